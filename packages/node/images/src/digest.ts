@@ -11,7 +11,7 @@ export function digestOf(data: Buffer | string): string {
  * @param digest `sha256:…`
  * @param what the content's name in the error, such as `layer`
  */
-export async function* verified(source: AsyncIterable<Buffer>, digest: string, what: string): AsyncIterable<Buffer> {
+export async function* verifyDigest(source: AsyncIterable<Buffer>, digest: string, what: string): AsyncIterable<Buffer> {
   const hash = createHash('sha256');
   for await (const chunk of source) {
     hash.update(chunk);

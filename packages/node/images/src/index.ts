@@ -3,19 +3,34 @@ export { dockerCredentials } from './credentials/docker-config.js';
 export { credentialsFor, matchesImage } from './credentials/keyring.js';
 export { parseSecretJson, runCredentialProgram } from './credentials/run-program.js';
 export { openArchive } from './files/open-archive.js';
+export {
+  type CollectionPlan,
+  type CollectionPolicy,
+  type Disk,
+  diskPressurePolicy,
+  /** @deprecated Use `diskPressurePolicy`. */
+  diskPressurePolicy as urgent,
+  planCollection,
+} from './garbage-collection/plan-collection.js';
 export { describeLoaded, type ImageConfig, type StoredImage } from './image.js';
 export { ImageError, type ImageErrorCode } from './image-error.js';
 export type { LayerProgress } from './layer-progress.js';
 export { decompress } from './layers/decompress.js';
 export type { NewImage, NewLayer } from './new-image.js';
 export { imageArchive } from './own/image-archive.js';
-export { ensureOwnImages, findOwnImage } from './own/own-images.js';
+export {
+  ensureBuiltinImages,
+  /** @deprecated Use `ensureBuiltinImages`. */
+  ensureBuiltinImages as ensureOwnImages,
+  findBuiltinImage,
+  /** @deprecated Use `findBuiltinImage`. */
+  findBuiltinImage as findOwnImage,
+} from './own/own-images.js';
 export { type LocalFile, type LocalImage, packLocalImage } from './own/pack-local-image.js';
 export { parseReference, type Reference } from './reference.js';
 export { serveConnect } from './registry/serve-connect.js';
 export { type RegistryHostSettings, type RegistrySettings, readRegistryHosts } from './registry/settings.js';
 export type { RemovedImage } from './store/image-index.js';
 export { ImageStore, type ImageStoreOptions, type PullOptions } from './store/image-store.js';
-export { type CollectionPlan, type CollectionPolicy, type Disk, planCollection, urgent } from './store/plan-collection.js';
 export { type PullIntent, PullRecords } from './store/pull-records.js';
 export { ArchiveSender, archiveProtocol, type LoadResult, receiveArchive } from './transfer/archive-transfer.js';

@@ -1,19 +1,22 @@
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { availableParallelism, hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Taint } from '@flotilla/api';
 import { errorMessage, parseSubnet, type Subnet } from '@flotilla/base';
 import { ConfigError, hasCloudController, requiredFlag, tlsPolicy } from '@flotilla/process';
-import { readThresholds, type Threshold } from './configuration/eviction-thresholds.js';
+import { type CertificateSettings, certificateSettings } from './configuration/certificate-settings.js';
+import { isDerivedSignal, readThresholds, type Threshold } from './configuration/eviction-thresholds.js';
 import { withFieldFlags } from './configuration/field-flags.js';
 import { fieldsFromFlags } from './configuration/fields-from-flags.js';
 import { checkImagePullSettings } from './configuration/image-pulls.js';
 import { type KubeletSettings, kubeletConfiguration } from './configuration/kubelet-configuration.js';
 import type { KubeletFlags } from './configuration/kubelet-flags.js';
 import { resolveConfiguration } from './configuration/resolve.js';
-import { endedLogsByDefault } from './limits.js';
+import { defaultArchivedLogLimits } from './limits.js';
+import type { ClusterDns } from './network/dns-config.js';
 import { defaultAddress } from './node/machine.js';
-import type { ClusterDns } from './pods/dns-config.js';
+import { readNodeIps } from './node/node-ips.js';
 import { realPath } from './real-path.js';
 import type { HostPathRules } from './volumes/host-paths.js';
 
@@ -25,12 +28,15 @@ export interface KubeletConfig {
   readonly kubeconfig: string;
   readonly nodeName: string;
   readonly nodeIp: string;
+  /** Returns `nodeIp`, followed by the node's address of the other IP family if it has one. */
+  readonly nodeIps?: () => readonly string[];
   readonly nodeExternalIp?: string | undefined;
   /** Defined only if the node uses an external cloud provider. `givenIp` is `--node-ip`, if specified. */
   readonly cloud: { readonly givenIp: string | undefined } | undefined;
   readonly address: string;
   readonly port: number;
   readonly tls: { readonly cert: string; readonly key: string; readonly clientCa: string | undefined };
+  readonly certificates?: CertificateSettings;
   readonly rootDir: string;
   readonly nodeLabels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
@@ -87,29 +93,22 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     throw new ConfigError(`--pod-network: want loopback or host-routes, not "${flags.podNetwork}"`);
   }
   const rootDir = realPath(flags.rootDir);
-  const nodeIp = flags.nodeIp ?? defaultAddress();
-  if (nodeIp?.includes(',')) throw new ConfigError(`--node-ip: dual-stack is not supported; want one address, not "${nodeIp}"`);
+  const { nodeIp, nodeIps } = readNodeIps(flags.nodeIp ?? defaultAddress());
   tlsPolicy(settings);
   checkImagePullSettings(settings);
+  checkCgroupSettings(settings);
   if (settings.enableSystemLogQuery && !settings.enableSystemLogHandler)
     throw new ConfigError('--config: enableSystemLogQuery needs enableSystemLogHandler');
-  if (nodeIp === undefined || isIP(nodeIp) === 0)
-    throw new ConfigError(
-      `--node-ip: ${nodeIp === undefined ? 'this host has only loopback addresses; set one explicitly' : `"${nodeIp}" is not an IP address`}`,
-    );
   return {
     kubeconfig: requiredFlag('kubeconfig', flags.kubeconfig),
     nodeName: (flags.hostnameOverride ?? hostname()).toLowerCase(),
     nodeIp,
+    nodeIps,
     nodeExternalIp: externalIpOf(flags),
-    cloud: hasCloudController(flags.cloudProvider) ? { givenIp: flags.nodeIp } : undefined,
+    cloud: hasCloudController(flags.cloudProvider) ? { givenIp: flags.nodeIp && nodeIps().join() } : undefined,
     address: settings.address || nodeIp,
     port: settings.port,
-    tls: {
-      cert: requiredFlag('tls-cert-file', settings.tlsCertFile),
-      key: requiredFlag('tls-private-key-file', settings.tlsPrivateKeyFile),
-      clientCa: settings.authentication.x509.clientCAFile || undefined,
-    },
+    ...certificateSettings(flags, settings),
     rootDir,
     nodeLabels: Object.fromEntries(flags.nodeLabels.map(parseLabel)),
     taints: settings.registerWithTaints,
@@ -136,8 +135,8 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     }),
     resolvConf: settings.resolvConf,
     endedLogs: {
-      ageMaxMs: flags.endedLogsMaxAge ?? endedLogsByDefault.ageMaxMs,
-      bytesMax: flags.endedLogsMaxMib === undefined ? endedLogsByDefault.bytesMax : flags.endedLogsMaxMib * 2 ** 20,
+      ageMaxMs: flags.endedLogsMaxAge ?? defaultArchivedLogLimits.ageMaxMs,
+      bytesMax: flags.endedLogsMaxMib === undefined ? defaultArchivedLogLimits.bytesMax : flags.endedLogsMaxMib * 2 ** 20,
     },
     settings,
     effective,
@@ -149,13 +148,26 @@ function resolveSettings(flags: KubeletFlags, { members = {}, isGiven = () => tr
   const fields = withFieldFlags({ ...members, ...fieldsFromFlags(flags, isGiven) }, flags);
   try {
     const resolved = resolveConfiguration(kubeletConfiguration, fields);
-    const unenforced = resolved.settings.enforceNodeAllocatable.filter((name) => name !== 'pods' && name !== 'none');
-    const ineffective = [...resolved.ineffective, ...unenforced.map((name) => `enforceNodeAllocatable: ${name}`)];
+    const ineffective = [...resolved.ineffective, ...ineffectiveValues(resolved.settings)];
     if (ineffective.length > 0) warn?.(ineffective);
     return resolved;
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }
+}
+
+/** The values of implemented fields that have no effect. */
+function ineffectiveValues(settings: KubeletSettings): readonly string[] {
+  const { enforceNodeAllocatable, serverTLSBootstrap, tlsCertFile, evictionHard, evictionSoft, memorySwap } = settings;
+  const lacksSwapLimits = memorySwap.swapBehavior === 'LimitedSwap' && !existsSync('/sys/fs/cgroup/cgroup.controllers');
+  return [
+    ...enforceNodeAllocatable
+      .filter((name) => name !== 'pods' && name !== 'none')
+      .map((name) => `enforceNodeAllocatable: ${name}`),
+    ...(serverTLSBootstrap && tlsCertFile !== '' ? ['serverTLSBootstrap together with tlsCertFile'] : []),
+    ...(lacksSwapLimits ? ['memorySwap on cgroup v1'] : []),
+    ...Object.keys({ ...evictionHard, ...evictionSoft }).filter(isDerivedSignal),
+  ];
 }
 
 function thresholdsOf(settings: KubeletSettings): readonly Threshold[] {
@@ -164,6 +176,11 @@ function thresholdsOf(settings: KubeletSettings): readonly Threshold[] {
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }
+}
+
+function checkCgroupSettings({ cpuCFSQuotaPeriod }: KubeletSettings): void {
+  if (cpuCFSQuotaPeriod < 1 || cpuCFSQuotaPeriod > 1_000)
+    throw new ConfigError('--config: cpuCFSQuotaPeriod must be between 1ms and 1s');
 }
 
 function maxPodsOf({ maxPods, podsPerCore }: KubeletSettings): number {

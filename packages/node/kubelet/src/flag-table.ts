@@ -8,14 +8,6 @@ export const flagTable: FlagTable = [
   rejectedFlags('the node is always registered', 'register-node=true'),
   rejectedFlags('images and containers use the same runtime; remove the flag', 'image-service-endpoint'),
   ignoredFlags(
-    'TLS bootstrapping is not implemented; --kubeconfig must exist, which "flotilla join" ensures',
-    'bootstrap-kubeconfig',
-  ),
-  ignoredFlags(
-    'the kubelet requests no certificates, but reloads them when their files change',
-    'cert-dir rotate-certificates=false rotate-server-certificates=false',
-  ),
-  ignoredFlags(
     'only health checks are served anonymously; everything else is authorized by the API server',
     'anonymous-auth=false authorization-mode=Webhook read-only-port=0',
   ),
@@ -27,7 +19,6 @@ export const flagTable: FlagTable = [
     `cgroups-per-qos=true kube-reserved-cgroup kubelet-cgroups runtime-cgroups system-cgroups
      system-reserved-cgroup qos-reserved experimental-allocatable-ignore-eviction=false kernel-memcg-notification=false`,
   ),
-  ignoredFlags('CPU limits are always enforced with a period of 100ms', 'cpu-cfs-quota=true cpu-cfs-quota-period=100ms'),
   ignoredFlags(
     'there is no CPU, memory or topology manager',
     `cpu-manager-policy=none cpu-manager-policy-options cpu-manager-reconcile-period reserved-cpus memory-manager-policy=None

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ConfigMap, type ContainerStatus, kinds, type Pod, type PodSpec } from '@flotilla/api';
 import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
-import { until } from '@flotilla/testing';
+import { eventually, until } from '@flotilla/testing';
 import { loseStore, nodeName, type TestNode, testNode } from './testing/test-node.js';
 
 const timeout = 30_000;
@@ -279,6 +279,9 @@ test('serves health checks anonymously and requires authentication for other pat
   assert.match(metrics.body, /^kubelet_node_name\{node="node-t"\} 1$/m);
   assert.match(metrics.body, /^kubelet_running_containers\{container_state="running"\} 0$/m);
   assert.equal((await subject.get('/stats/summary', 'admin')).code, 200);
+  await eventually('a relist is measured', async () =>
+    assert.match((await subject.get('/metrics', 'admin')).body, /^kubelet_pleg_relist_duration_seconds_count [1-9]/m),
+  );
   assert.deepEqual(await subject.get('/containerLogs/default/web/main', 'admin'), {
     code: 404,
     body: 'pod "web" does not exist\n',

@@ -1,19 +1,18 @@
 import { join } from 'node:path';
-import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { type Clock, compareText, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
-import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
+import { type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { sleepUnlessAborted } from '@flotilla/base';
+import { type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
-import { type Metrics, reloadingTls, tlsPolicy, type ZPages } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import type { Tracer } from '@flotilla/tracing';
 import { BackupHolds } from './backup/backup-holds.js';
 import type { KubeletConfig } from './config.js';
-import type { NodeCredentials } from './credentials/node-credentials.js';
-import { pressureRefusal } from './eviction/admit.js';
+import type { DeviceManager } from './devices/device-manager.js';
+import { pressureRejection } from './eviction/admit.js';
 import type { EvictionManager } from './eviction/eviction-manager.js';
-import { makeEviction } from './eviction/make-eviction.js';
+import { createEvictionManager } from './eviction/make-eviction.js';
+import type { KubeletDeps } from './kubelet-deps.js';
 import { lastStatusTimeoutMs, statusRetry } from './limits.js';
-import type { EndedLogs } from './logs/ended-logs.js';
+import type { ArchivedLogs } from './logs/ended-logs.js';
 import { registerCertificateTtls } from './metrics/certificate-ttls.js';
 import { measuredRuntime } from './metrics/measured-runtime.js';
 import { podStartCounter } from './metrics/pod-starts.js';
@@ -26,55 +25,30 @@ import { nodeEvents } from './node/node-events.js';
 import { NodeImages } from './node/node-images.js';
 import { nodeProperties } from './node/node-info.js';
 import type { Readiness } from './node/node-object.js';
-import { PodCidr } from './node/pod-cidr.js';
+import { PodCidr, usablePodCidrs } from './node/pod-cidr.js';
 import { RuntimeMonitor } from './node/runtime-monitor.js';
 import { type NodeHost, realHost } from './node-host.js';
-import { withApiSource } from './pod-model/critical.js';
 import { podUid } from './pod-model/pod-state.js';
-import { neverRecall } from './pod-model/recall.js';
+import { uncachedRead } from './pod-model/recall.js';
+import { PodSources } from './pod-sources.js';
 import { podEvents } from './pods/api-events.js';
 import { deletePod } from './pods/delete-pod.js';
-import { makePodStarter } from './pods/make-pod-starter.js';
+import { createPodStarter } from './pods/make-pod-starter.js';
 import type { Termination } from './pods/pod-worker.js';
 import { PodWorkers } from './pods/pod-workers.js';
 import { type StartInputs, savedStartInputs } from './pods/start-inputs.js';
-import { sysctlRefusal } from './pods/sysctls.js';
+import { sysctlRejection } from './pods/sysctls.js';
 import { reportProgress } from './pods/termination-progress.js';
 import { ProbeManager } from './probes/probe-manager.js';
-import { Access, accessTtls } from './server/access/access.js';
-import { OwnUsage } from './server/own-usage.js';
-import type { RunningServer } from './server/server.js';
-import { planShutdown } from './shutdown/plan-shutdown.js';
-import { shutDownPods, shutdownRefusal } from './shutdown/shutdown.js';
-import { StaticPods } from './static-pods/static-pods.js';
+import { serve } from './serve.js';
+import { hasShutdownGrace, planShutdown } from './shutdown/plan-shutdown.js';
+import { shutDownPods, shutdownRejection } from './shutdown/shutdown.js';
 import { StatusWriter } from './status/status-writer.js';
 import { PodTraces } from './tracing/pod-traces.js';
 import { tracedRuntime } from './tracing/traced-runtime.js';
 import { ClaimedVolumes } from './volumes/claims.js';
 import type { Csi } from './volumes/csi/open-csi.js';
-import type { VolumeStats } from './volumes/csi/volume-stats.js';
-import { localStats } from './volumes/local-stats.js';
 import { VolumeOperations } from './volumes/operation-metrics.js';
-
-export interface KubeletDeps {
-  readonly client: ApiClient;
-  readonly runtime: ContainerRuntime;
-  /** Access to the machine's kernel and disks. Defaults to the real machine. */
-  readonly host?: NodeHost;
-  /** Rewrites each pod from the API before it runs, for a simulated node. */
-  readonly adaptPod?: ((pod: Pod) => Pod) | undefined;
-  readonly credentials?: NodeCredentials;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  readonly metrics: Metrics;
-  /** Undefined if tracing is off. */
-  readonly tracer?: Tracer | undefined;
-  readonly zPages?: ZPages;
-  readonly signal: AbortSignal;
-  /** Aborts when the host is about to shut down. */
-  readonly hostShutdown: AbortSignal;
-}
 
 /** The kubelet's composition root: creates, connects and runs its components. */
 export class Kubelet {
@@ -89,17 +63,18 @@ export class Kubelet {
   readonly #probes: ProbeManager;
   readonly #workers: PodWorkers;
   readonly #monitor: RuntimeMonitor;
-  readonly #staticPods: StaticPods;
+  readonly #sources: PodSources;
   readonly #eviction: EvictionManager;
   readonly #csi: Csi;
+  readonly #devices: DeviceManager;
   readonly #range: PodCidr;
-  readonly #endedLogs: EndedLogs;
+  readonly #endedLogs: ArchivedLogs;
   readonly #claims: ClaimedVolumes;
   readonly #probeResults = new ProbeResults();
   readonly #traces: PodTraces | undefined;
   readonly #backupHolds = new BackupHolds();
   readonly #inputs: StartInputs;
-  #hasListedPods = false;
+  #shutdown: Promise<void> | undefined;
   #evicting: Promise<void> | undefined;
 
   constructor(config: KubeletConfig, deps: KubeletDeps) {
@@ -137,11 +112,20 @@ export class Kubelet {
       random,
       log,
     });
+    this.#devices = this.#host.openDevices({
+      config,
+      runtime: this.#runtime,
+      clock,
+      log,
+      metrics: deps.metrics,
+      workers: () => this.#workers,
+      onChange: () => void this.#agent.report(),
+    });
     this.#csi = this.#openCsi(recorder);
     this.#inputs =
       client.checkpoints === undefined
-        ? { whileResumed: neverRecall, duringOutage: neverRecall }
-        : savedStartInputs(config.rootDir, () => this.#pods.isRestored, log);
+        ? { whileResumed: uncachedRead, duringOutage: uncachedRead }
+        : savedStartInputs(config.rootDir, () => this.#sources.isRestored, log);
     this.#claims = new ClaimedVolumes({
       recall: this.#inputs.whileResumed,
       claims: client.resource(resourceTypes.persistentVolumeClaims),
@@ -156,7 +140,7 @@ export class Kubelet {
       random,
       log,
       limits: statusRetry,
-      apiUid: (pod) => this.#staticPods.apiUid(pod),
+      apiUid: (pod) => this.#sources.staticPods.apiUid(pod),
       onSet: (pod, before, wanted) => {
         countTerminations(before, wanted);
         this.#traces?.statusChanged(pod, before, wanted);
@@ -174,7 +158,7 @@ export class Kubelet {
       kubeletStartMs: clock.wallMs(),
       onChange: (uid) => this.#workers.wake(uid),
     });
-    this.#eviction = makeEviction({
+    this.#eviction = createEvictionManager({
       metrics: deps.metrics,
       config,
       readMachine: this.#host.readMachine,
@@ -189,7 +173,18 @@ export class Kubelet {
       onChange: () => void this.#agent.report(),
     });
     this.#workers = this.#makeWorkers(events);
-    this.#staticPods = this.#makeStaticPods();
+    this.#sources = new PodSources({
+      ...deps,
+      config,
+      runtime: this.#runtime,
+      factory: this.#factory,
+      nodes: this.#nodes,
+      monitor: this.#monitor,
+      range: this.#range,
+      workers: this.#workers,
+      node: () => this.#node,
+      seeNode: (node) => this.#seeNode(node),
+    });
     registerCertificateTtls(deps.metrics, config, clock, log);
     registerMetrics(deps.metrics, { nodeName: config.nodeName, runtime: this.#runtime, pods: () => this.#workers.list() });
   }
@@ -201,14 +196,26 @@ export class Kubelet {
   async run(): Promise<void> {
     const { signal, hostShutdown, log } = this.#deps;
     const stopListening = this.#runtime.onChange((uid) => this.#workers.wake(uid));
-    const server = await this.#serve();
+    const server = await serve(this.#config, {
+      ...this.#deps,
+      runtime: this.#runtime,
+      sources: this.#sources,
+      workers: this.#workers,
+      statuses: this.#statuses,
+      probeResults: this.#probeResults,
+      endedLogs: this.#endedLogs,
+      backupHolds: this.#backupHolds,
+      claims: this.#claims,
+      csi: this.#csi,
+      readiness: () => this.#readiness,
+    });
     try {
       const informers = this.#factory.run(signal);
       this.#monitor.start(signal);
       hostShutdown.addEventListener('abort', () => void this.#shutDown(), { once: true });
-      await this.#csi.volumes.recover();
+      await Promise.all([this.#csi.volumes.recover(), this.#devices.start()]);
       void this.#eviction.tryCheck(); // detect resource pressure before admitting pods
-      await this.#followManifests();
+      await this.#sources.followManifests();
       this.#resumePods().catch((err: unknown) => signal.aborted || log.error({ err }, 'failed to resume pods without the API'));
       await this.#agent.start(signal, (node) => this.#seeNode(node));
       if (this.#nodes.isRestored) await this.#nodes.listed(signal);
@@ -223,17 +230,19 @@ export class Kubelet {
       this.#statuses.close();
       this.#csi.close();
       this.#endedLogs.close();
-      await Promise.all([server.close(), this.#runtime.close()]);
+      await Promise.all([server.close(), this.#devices.close(), this.#runtime.close()]);
     }
   }
 
   /**
    * Terminates all pods gracefully without deleting them from the API. The next kubelet handles
    * them as it would after a reboot. Works without an API server.
+   * If the machine is shutting down, a configured graceful node shutdown comes first.
    */
   async terminatePods(): Promise<void> {
     const { clock, log, signal } = this.#deps;
     this.#backupHolds.abort();
+    if (hasShutdownGrace(this.#config.settings) && this.#host.isShuttingDown()) await this.#shutDown();
     const pods = await this.#workers.halt();
     log.info({ pods: pods.length }, 'terminating all pods');
     await reportProgress(this.#config.rootDir, pods, log);
@@ -242,20 +251,32 @@ export class Kubelet {
   }
 
   /** Graceful node shutdown: terminates pods by priority if a grace period is configured, and admits no new ones. */
-  async #shutDown(): Promise<void> {
-    const { clock, log } = this.#deps;
+  #shutDown(): Promise<void> {
+    this.#shutdown ??= Promise.resolve().then(() => this.#runShutdown()); // It reports a status that depends on this field.
+    return this.#shutdown;
+  }
+
+  async #runShutdown(): Promise<void> {
+    const { clock, log, signal } = this.#deps;
     this.#backupHolds.abort();
     const groups = planShutdown(this.#config.settings, this.#workers.active());
     log.warn({ groups: groups.length }, 'the node is shutting down');
-    await this.#agent.report();
+    await Promise.race([this.#agent.report(), sleepUnlessAborted(clock, lastStatusTimeoutMs, signal)]);
     const terminate = (pod: Pod, termination: Termination) => this.#workers.terminate(pod, termination);
-    await shutDownPods(groups, { clock, log, terminate });
+    const stopped = shutDownPods(groups, { clock, log, terminate });
+    const graceSeconds = groups.reduce((sum, group) => sum + group.graceSeconds, 0);
+    const pods = groups.flatMap((group) => group.pods.map((pod) => ({ pod, stopped, graceSeconds })));
+    await reportProgress(this.#config.rootDir, pods, log);
     log.info({}, 'graceful node shutdown is complete');
   }
 
   /** The readiness reported in the Node's status and at `/readyz`. */
+  get #isShuttingDown(): boolean {
+    return this.#deps.hostShutdown.aborted || this.#shutdown !== undefined;
+  }
+
   get #readiness(): Readiness {
-    return this.#deps.hostShutdown.aborted ? { ready: false, message: 'node is shutting down' } : this.#monitor.readiness;
+    return this.#isShuttingDown ? { ready: false, message: 'node is shutting down' } : this.#monitor.readiness;
   }
 
   /** Runs and evicts pods. It does not wait for the pod network, which a host-network pod may have to install. */
@@ -263,70 +284,17 @@ export class Kubelet {
     const { signal } = this.#deps;
     await this.#monitor.untilRuntimeReady(signal);
     await this.#agent.report();
-    await this.#runPods();
+    await this.#sources.followApi();
     await this.#runEviction();
   }
 
-  /**
-   * If the API is unreachable, takes over the checkpoint's pods that still run. No other pod starts: the cluster may have
-   * replaced it long ago. No pod is removed either, because the checkpoint may lack the newest ones.
-   */
   async #resumePods(): Promise<void> {
-    const { client, signal, log } = this.#deps;
-    if (client.checkpoints === undefined) return;
-    const pods = this.#pods;
-    await Promise.all([pods, this.#services, this.#nodes].map((informer) => informer.synced(signal)));
-    if (!pods.isRestored) return;
-    if (this.#node !== undefined && this.#nodes.isRestored) await this.#seeNode(this.#node);
-    await this.#monitor.untilRuntimeReady(signal);
-    const sandboxes = await this.#runtime.listPodSandboxes();
-    if (!pods.isRestored || signal.aborted) return;
-    const running = new Set(sandboxes.filter(({ state }) => state === 'SANDBOX_READY').map((sandbox) => sandbox.podUid));
-    const resumed = pods.list().filter((pod) => running.has(podUid(pod)) && pod.status?.startTime !== undefined);
-    log.warn({ pods: resumed.length }, 'resuming the running pods; other pods start once the API responds');
-    for (const pod of resumed) this.#workers.update(withApiSource(pod));
-    pods.addHandler({ deleted: (pod) => void (this.#hasListedPods || this.#workers.remove(pod)) });
-    await this.#runEviction();
+    if (await this.#sources.resume()) await this.#runEviction();
   }
 
   #runEviction(): Promise<void> {
     this.#evicting ??= this.#eviction.run(this.#deps.signal);
     return this.#evicting;
-  }
-
-  async #runPods(): Promise<void> {
-    const { signal, adaptPod = (pod: Pod) => pod } = this.#deps;
-    const workers = this.#workers;
-    const pods = this.#pods;
-    await this.#services.listed(signal);
-    const seen = (pod: Pod) => (isMirror(pod) ? this.#staticPods.seen(pod) : workers.update(withApiSource(adaptPod(pod))));
-    await pods.listed(signal);
-    // Process pods in creation order, so that the oldest are admitted if not all fit on the node.
-    const createdAt = ({ metadata }: Pod) => metadata.creationTimestamp ?? '';
-    const listed = new Set(pods.list().toSorted((a, b) => compareText(createdAt(a), createdAt(b))));
-    for (const pod of listed) seen(pod);
-    pods.addHandler({
-      added: (pod) => {
-        if (!listed.delete(pod)) seen(pod);
-      },
-      updated: (_before, pod) => seen(pod),
-      deleted: (pod) => void (isMirror(pod) ? this.#staticPods.gone(pod) : workers.remove(adaptPod(pod))),
-    });
-    this.#hasListedPods = true;
-    void this.#staticPods.run(signal);
-    await this.#monitor.retryOnRuntimeError(() => workers.removeOrphans(), signal);
-  }
-
-  /** Starts static pods, which need no API server. */
-  async #followManifests(): Promise<void> {
-    const { nodeName, settings } = this.#config;
-    const { staticPodPath: path, fileCheckFrequency: everyMs } = settings;
-    if (path === '') return;
-    const { clock, log, signal } = this.#deps;
-    this.#range.recall().catch((error: unknown) => log.warn({ err: error }, 'failed to restore the saved pod CIDR'));
-    // Lazy: most nodes have no static pods.
-    const { ManifestDirectory } = await import('./static-pods/manifest-directory.js');
-    new ManifestDirectory({ path, nodeName, everyMs, clock, log }).follow((pods) => this.#staticPods.set(pods), signal);
   }
 
   #recordNodeEvents(recorder: EventRecorder): void {
@@ -340,37 +308,8 @@ export class Kubelet {
     });
   }
 
-  #makeStaticPods(): StaticPods {
-    const { client, clock, log, signal } = this.#deps;
-    return new StaticPods({
-      pods: client.resource(resourceTypes.pods),
-      workers: this.#workers,
-      clock,
-      log,
-      node: () => this.#node,
-      deletePod: (pod) => deletePod(client, pod),
-      ready: async (pod) => {
-        const ownNetwork = pod.spec.hostNetwork !== true;
-        await (ownNetwork ? this.#monitor.untilReady(signal) : this.#monitor.untilRuntimeReady(signal));
-        await this.#monitor.retryOnRuntimeError(() => this.#workers.removeSameNamePods(pod), signal);
-      },
-    });
-  }
-
   get #node(): Persisted<Node> | undefined {
     return this.#nodes.list().find(({ metadata }) => metadata.name === this.#config.nodeName);
-  }
-
-  get #pods(): Informer<Pod> {
-    // Start with a consistent read, because pods missing from a stale watch cache would be removed as orphans.
-    return this.#factory.informer(resourceTypes.pods, {
-      fieldSelector: `spec.nodeName=${this.#config.nodeName}`,
-      initialResourceVersion: '',
-    });
-  }
-
-  get #services() {
-    return this.#factory.informer(resourceTypes.services);
   }
 
   /**
@@ -388,7 +327,7 @@ export class Kubelet {
 
   async #seeNode({ metadata, spec }: Node): Promise<void> {
     if (metadata.name !== this.#config.nodeName) return;
-    await this.#range.use(spec.podCIDR ?? '');
+    await this.#range.use(usablePodCidrs(spec, this.#runtime.name));
   }
 
   #makeAgent(): NodeAgent {
@@ -412,6 +351,7 @@ export class Kubelet {
       images: () => images.list(),
       capabilities: () => this.#monitor.capabilities,
       volumesInUse: () => this.#csi.volumesInUse(),
+      withDevices: (status) => this.#devices.withCapacity(status),
     });
   }
 
@@ -425,6 +365,9 @@ export class Kubelet {
       clock,
       log,
       canOwn: this.#runtime.ownRoot,
+      devicePlugins: this.#devices,
+      hasSeLinux: async () => (await this.#runtime.features?.(''))?.seLinux === true,
+      recorder,
       report: () => this.#agent.report(),
       recordNodeEvent: (type, reason, message) => this.#node && recorder[type](this.#node, reason, message),
       rejectPod: (pod) => {
@@ -438,7 +381,7 @@ export class Kubelet {
     const { client, clock, random, log, signal } = this.#deps;
     const { nodeIp: hostIp, settings } = this.#config;
     const runtime = this.#runtime;
-    const { volumes, backoff, starter } = makePodStarter({
+    const { volumes, backoff, starter } = createPodStarter({
       config: this.#config,
       client,
       runtime,
@@ -449,13 +392,14 @@ export class Kubelet {
       credentials: this.#deps.credentials,
       claims: this.#claims,
       csi: this.#csi.volumes,
+      devices: this.#devices,
       volumeOperations: new VolumeOperations(this.#deps.metrics),
       inputs: this.#inputs,
       countStart: podStartCounter(this.#deps.metrics),
       signal,
       networkProblem: () => this.#monitor.networkProblem,
       untilStartable: (pod) => this.#backupHolds.untilStartable(pod),
-      services: () => this.#services.list(),
+      services: () => this.#sources.services.list(),
       nodeAllocatable: () => this.#agent.allocatable,
     });
     return new PodWorkers({
@@ -469,9 +413,11 @@ export class Kubelet {
       volumes,
       endedLogs: this.#endedLogs,
       withTerminationMessages: this.#host.withTerminationMessages,
+      devices: this.#devices,
       starter,
       backoff,
       hostIp,
+      hostIps: this.#config.nodeIps,
       cgroups: settings,
       times: podTimes(this.#deps.metrics),
       traces: this.#traces,
@@ -479,64 +425,13 @@ export class Kubelet {
       node: () => this.#node,
       fetchNode: () => client.resource(resourceTypes.nodes).get(this.#config.nodeName),
       ruleRefusal: (pod) =>
-        (this.#deps.hostShutdown.aborted ? shutdownRefusal : undefined) ??
-        pressureRefusal(pod, this.#eviction.conditions) ??
-        sysctlRefusal(pod, settings.allowedUnsafeSysctls),
-      expects: (uid) => this.#staticPods.has(uid),
-      finished: (uid) => this.#staticPods.finished(uid),
+        (this.#isShuttingDown ? shutdownRejection : undefined) ??
+        pressureRejection(pod, this.#eviction.conditions) ??
+        sysctlRejection(pod, settings.allowedUnsafeSysctls),
+      expects: (uid) => this.#sources.staticPods.has(uid),
+      finished: (uid) => this.#sources.staticPods.finished(uid),
       shutdown: signal,
       deletePod: (pod) => deletePod(client, pod),
-    });
-  }
-
-  async #volumeStats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
-    const [drivers, local] = await Promise.all([this.#csi.volumes.stats(), localStats(this.#claims, this.#deps.clock)]);
-    return new Map(
-      [...drivers.keys(), ...local.keys()].map((uid) => [uid, [...(drivers.get(uid) ?? []), ...(local.get(uid) ?? [])]]),
-    );
-  }
-
-  async #serve(): Promise<RunningServer> {
-    const { address, port, tls, nodeName, rootDir, settings } = this.#config;
-    const { client, clock, log, metrics } = this.#deps;
-    const pods = () => this.#workers.list().map((pod) => this.#statuses.withNewestStatus(pod));
-    if (!settings.enableServer) return { port, close: async () => {} };
-    const { startServer } = await import('./server/server.js');
-    return startServer({
-      address,
-      port,
-      tlsPolicy: tlsPolicy(settings),
-      tls: reloadingTls({ cert: tls.cert, key: tls.key, ...(tls.clientCa !== undefined && { ca: tls.clientCa }) }, log),
-      routes: {
-        runtime: this.#runtime,
-        metrics,
-        probeMetrics: this.#probeResults.metrics,
-        nodeName,
-        rootDir,
-        ownUsage: this.#config.sharedMachine ? new OwnUsage() : undefined,
-        systemLogDir: settings.enableSystemLogHandler ? '/var/log' : undefined,
-        systemLogQuery: settings.enableSystemLogQuery,
-        debuggingHandlers: settings.enableDebuggingHandlers,
-        endedLogs: this.#endedLogs,
-        clock,
-        configuration: this.#config.effective,
-        zPages: this.#deps.zPages,
-        pods,
-        readiness: () => this.#readiness,
-        volumeStats: () => this.#volumeStats(),
-        backups: {
-          runtime: this.#runtime,
-          rootDir,
-          holds: this.#backupHolds,
-          claims: this.#claims,
-          clock,
-          log,
-          pods: () => (this.#hasListedPods ? this.#workers.list() : undefined),
-        },
-      },
-      access: new Access(client, nodeName, clock, accessTtls(settings), settings.authentication.webhook.enabled),
-      tracer: this.#deps.tracer,
-      log,
     });
   }
 }

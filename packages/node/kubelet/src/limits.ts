@@ -57,13 +57,13 @@ export const probeAttemptsMax = 3;
 export const terminationMessageBytesMax = 4_096;
 export const terminationLogTail = { lines: 80, bytesMax: 2_048 } as const;
 /** The default age and size limits for the logs of deleted containers. Flotilla-specific. */
-export const endedLogsByDefault = { ageMaxMs: 24 * 3_600_000, bytesMax: 256 * 1024 * 1024 } as const;
+export const defaultArchivedLogLimits = { ageMaxMs: 24 * 3_600_000, bytesMax: 256 * 1024 * 1024 } as const;
 /** How often retention limits are applied to archived logs, which may exceed them in between. Flotilla-specific. */
-export const endedLogsTrimMs = 60_000;
+export const archivedLogsTrimMs = 60_000;
 /** All archived logs are deleted when the disk has less free space than this. Flotilla-specific. */
 export const diskKeptFreeBytes = 1024 * 1024 * 1024;
 /** The size limits of a search result from archived logs. The newest lines are kept. Flotilla-specific. */
-export const endedLinesAnswer = { linesMax: 10_000, charactersMax: 8 * 1024 * 1024 } as const;
+export const logSearchLimits = { linesMax: 10_000, charactersMax: 8 * 1024 * 1024 } as const;
 /** Total size of a pod's termination messages, divided equally among its containers. */
 export const terminationMessagesOfPodBytesMax = 12 * 1024;
 
@@ -115,6 +115,11 @@ export const pluginRescanMs = 10_000;
 export const csiDriverRereadMs = 60_000;
 /** How long a pod waits for its volumes to be attached before the timeout is reported. */
 export const attachWaitMs = 123_000;
+/** The timeout of a call to a device plugin. */
+export const devicePluginTimeoutMs = 30_000;
+/** How long a Node keeps the capacity of a device plugin that has disconnected. */
+export const devicePluginGraceMs = 300_000;
+
 /** Backoff between attempts to unstage a CSI volume. */
 export const unstageRetry = { baseMs: 500, maxMs: 122_000 };
 /** The polling interval while a pod waits for its volumes to be attached. Flotilla-specific. */
@@ -128,3 +133,10 @@ export const lastStatusTimeoutMs = 2_000;
 
 /** How long an eviction waits for a stopped pod's files to be deleted before it checks the node again; as in Kubernetes. */
 export const podCleanupTimeoutMs = 30_000;
+
+/** How often a pending CertificateSigningRequest is read. */
+export const signingPoll = { baseMs: 200, maxMs: 10_000 } as const;
+/** The back-off after a failed certificate request. */
+export const certificateRetry = { baseMs: 2_000, maxMs: 120_000 } as const;
+/** How often rotated certificates are compared with the clock and the Node's addresses. */
+export const certificateCheckMs = 60_000;

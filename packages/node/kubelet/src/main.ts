@@ -5,9 +5,12 @@ import {
   checkpointOptions,
   defineDaemon,
   durationFlag,
+  feedWatchdog,
   integerFlag,
   kubernetesRelease,
   listFlag,
+  notifyReady,
+  registerBuildInfo,
   restClientMetrics,
   systemClock,
   warnIgnored,
@@ -34,15 +37,23 @@ export const daemon = defineDaemon<KubeletFlags>({
     addCheckpointFlags(command);
     command
       .option('--kubeconfig <file>', 'kubeconfig with the API server address and the credentials of the node')
+      .option(
+        '--bootstrap-kubeconfig <file>',
+        'kubeconfig for requesting a client certificate if --kubeconfig is missing or expired',
+      )
+      .option('--cert-dir <dir>', 'directory of the certificates that the kubelet obtains (default: pki/ in --root-dir)')
       .option('--config-dir <dir>', 'directory of KubeletConfiguration files, named *.conf, that are merged into --config')
       .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
       .option('--hostname-override <name>', 'node name (default: the hostname)')
-      .option('--node-ip <address>', 'IP address of the node (default: the first non-loopback address)')
+      .option(
+        '--node-ip <address>',
+        'IP address of the node, or one per family; ADDRESS,:: adds the IPv6 address of its interface (default: the first non-loopback address)',
+      )
       .option('--node-external-ip <address>', "the node's ExternalIP, which need not be on an interface")
       .option('--cloud-provider <name>', '"external" lets a cloud controller manager initialize the node and set its addresses')
       .option('--provider-id <id>', 'ID of this machine at the cloud provider')
       .option('--address <address>', "IP address to listen on (default: the node's address)")
-      .option('--tls-cert-file <file>', 'TLS serving certificate')
+      .option('--tls-cert-file <file>', 'TLS serving certificate (default: a self-signed one in --cert-dir)')
       .option('--tls-private-key-file <file>', 'private key for --tls-cert-file')
       .option('--root-dir <dir>', 'directory for volumes, logs and the kubelet state', '/var/lib/flotilla/kubelet')
       .option(
@@ -112,6 +123,8 @@ export const daemon = defineDaemon<KubeletFlags>({
     const terminated = new AbortController();
     const signal = AbortSignal.any([stopped, terminated.signal]);
     process.umask(0o022); // Containers must be able to read the kubelet's files, whichever user they run as.
+    void feedWatchdog(clock, log, signal);
+    registerBuildInfo(metrics);
     const members = await readFields(flags, log);
     const config = readConfig(flags, {
       members,
@@ -120,16 +133,31 @@ export const daemon = defineDaemon<KubeletFlags>({
         log.warn({ fields }, 'these KubeletConfiguration fields are ignored: the kubelet does not implement them'),
     });
     warnIgnored(log, checkGatesOfFile(config.settings.featureGates));
-    const [{ ApiClient, loadKubeconfig }, { Kubelet }, { openRuntime }, { openNodeCredentials }] = await Promise.all([
-      import('@flotilla/client'),
-      import('./kubelet.js'),
-      import('./open-runtime.js'),
-      import('./credentials/node-credentials.js'),
-    ]);
+    const [{ ApiClient }, { CertificateManager }, { loadNodeKubeconfig }, { Kubelet }, { openRuntime }, { openNodeCredentials }] =
+      await Promise.all([
+        import('@flotilla/client'),
+        import('./certificates/certificate-manager.js'),
+        import('./certificates/certificate-files.js'),
+        import('./kubelet.js'),
+        import('./open-runtime.js'),
+        import('./credentials/node-credentials.js'),
+      ]);
     const tracer = await tracerOf(config, { clock, random, log });
     const credentials = await openNodeCredentials(config, clock, log);
+    const certificates = new CertificateManager({
+      config,
+      master: flags.master,
+      clock,
+      random,
+      log,
+      metrics,
+      signal,
+      connect: (connection) => new ApiClient({ connection, clock, random, log }),
+    });
     const runtime = await openRuntime(config, { clock, log, tracer, credentials });
-    const connection = await loadKubeconfig(config.kubeconfig, flags.master === undefined ? {} : { servers: [flags.master] });
+    await certificates.prepare();
+    if (signal.aborted) return runtime.close();
+    const connection = await loadNodeKubeconfig(config, flags.master);
     const client = new ApiClient({
       connection,
       clock,
@@ -162,8 +190,11 @@ export const daemon = defineDaemon<KubeletFlags>({
         .then(() => kubelet.terminatePods())
         .catch((error: unknown) => log.error({ err: error }, 'failed to terminate pods; run "flotilla kubelet stop-pods"'))
         .finally(() => terminated.abort());
+      void notifyReady(log);
+      void certificates.rotate(client);
       await kubelet.run();
     } finally {
+      terminated.abort();
       await client.close();
       await tracer?.close();
     }

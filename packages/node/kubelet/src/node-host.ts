@@ -1,4 +1,6 @@
-import { EndedLogs } from './logs/ended-logs.js';
+import { isShuttingDown } from '@flotilla/system';
+import { DeviceManager, type DeviceManagerOptions } from './devices/device-manager.js';
+import { ArchivedLogs } from './logs/ended-logs.js';
 import { PodLogs } from './logs/pod-logs.js';
 import { readMachine, readMachineInfo } from './node/machine.js';
 import { withTerminationMessages } from './status/termination-messages.js';
@@ -9,11 +11,13 @@ import { VolumeManager, type VolumeManagerOptions } from './volumes/volume-manag
 export const realHost = {
   readMachine,
   readMachineInfo,
+  isShuttingDown,
   withTerminationMessages,
   openCsi,
+  openDevices: (options: DeviceManagerOptions) => new DeviceManager(options),
   openVolumes: (options: VolumeManagerOptions) => new VolumeManager(options),
   openPodLogs: (...args: ConstructorParameters<typeof PodLogs>) => new PodLogs(...args),
-  openEndedLogs: (...args: ConstructorParameters<typeof EndedLogs>) => new EndedLogs(...args),
+  openEndedLogs: (...args: ConstructorParameters<typeof ArchivedLogs>) => new ArchivedLogs(...args),
 };
 
 export type NodeHost = typeof realHost;

@@ -9,7 +9,7 @@ import type { KubeletConfig } from './config.js';
 import { markNewNode } from './configuration/image-pulls.js';
 import type { KubeletSettings } from './configuration/kubelet-configuration.js';
 import type { NodeCredentials } from './credentials/node-credentials.js';
-import { settleRuntime } from './runtime-choice.js';
+import { selectRuntime } from './runtime-choice.js';
 
 /**
  * Opens the runtime selected by `--container-runtime-endpoint`, including its existing containers.
@@ -35,11 +35,11 @@ export async function openRuntime(
   const { bytesMax: logBytesMax, filesMax: logFilesMax } = housekeeping.logs;
   try {
     markNewNode(rootDir);
-    const runtime = await settleRuntime(config, clock, log);
+    const runtime = await selectRuntime(config, clock, log);
     if (runtime === 'cri') {
-      const { openCri, rememberPods } = await import('@flotilla/runtimes/cri');
+      const { openCri, recordRuntime } = await import('@flotilla/runtimes/cri');
       const { nodeName, nodeIp: hostIp, cgroupRoot, sandboxImage } = config;
-      rememberPods(rootDir, { socketPath: criSocket, nodeName, cgroupRoot });
+      recordRuntime(rootDir, { socketPath: criSocket, nodeName, cgroupRoot });
       const node = { nodeName, hostIp, rootDir, cgroupRoot, sandboxImage };
       // Propagates the trace context to containerd.
       const headers = tracer && (() => tracer.headers());

@@ -7,10 +7,10 @@ import type { Pod } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { PodLogs } from './logs/pod-logs.js';
-import { readHostDns } from './pods/dns-config.js';
+import { readHostDns } from './network/dns-config.js';
 import { allocateIdRange } from './pods/user-namespaces.js';
-import { settleRuntime } from './runtime-choice.js';
-import { publishedIn, targetPathOf, writeVolumeData } from './volumes/csi/volume-data.js';
+import { selectRuntime } from './runtime-choice.js';
+import { publishedVolumesOfPod, targetPathOf, writeVolumeData } from './volumes/csi/volume-data.js';
 
 async function scratch(t: TestContext): Promise<string> {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-root-'));
@@ -56,16 +56,24 @@ test('podLogsDir applies to new pods; an existing pod keeps its directory', asyn
 test('user namespaces get disjoint, stable ID ranges that are released with the pod', async (t) => {
   const dir = await scratch(t);
   const rangeOf = (uid: string) => allocateIdRange(join(dir, uid)).hostId / 65_536;
-  assert.deepEqual(['a', 'b', 'a'].map(rangeOf), [1, 2, 1]);
+  const rival = 'b29432'; // starts its search at the same range as 'a'
+  const first = rangeOf('a');
+  assert.deepEqual([rival, 'a'].map(rangeOf), [first + 1, first]);
   await rm(join(dir, 'a'), { recursive: true });
-  await writeFile(join(dir, 'b/userns'), '');
-  assert.deepEqual(['c', 'b'].map(rangeOf), [1, 2]);
+  assert.equal(rangeOf(rival), first + 1);
+  await writeFile(join(dir, rival, 'userns'), '');
+  assert.deepEqual([rival, 'a'].map(rangeOf), [first, first + 1]);
+});
+
+test('the first pods of two nodes get different ID ranges', async (t) => {
+  const dir = await scratch(t);
+  assert.notDeepEqual(allocateIdRange(join(dir, 'node-1/a')), allocateIdRange(join(dir, 'node-2/b')));
 });
 
 test('automatic runtime selection keeps the container runtime that the node used before, even while it is down', async (t) => {
   const rootDir = await scratch(t);
   const settle = (runtime: 'auto' | 'builtin') =>
-    settleRuntime({ rootDir, runtime, criSocket: join(rootDir, 'none.sock') }, systemClock, silentLogger);
+    selectRuntime({ rootDir, runtime, criSocket: join(rootDir, 'none.sock') }, systemClock, silentLogger);
   await writeFile(join(rootDir, 'cri.json'), '');
   assert.deepEqual(
     [await settle('auto'), await settle('auto'), await settle('builtin'), await settle('auto')],
@@ -85,7 +93,7 @@ test('an empty vol_data.json does not keep the kubelet from recovering the other
   for (const name of ['a', 'b']) await writeVolumeData(targetPathOf(dir, name), { driverName: 'd', volumeHandle: name });
   await writeFile(join(targetPathOf(dir, 'a'), '../vol_data.json'), '');
   assert.deepEqual(
-    (await publishedIn(dir)).map(({ data }) => data.volumeHandle),
+    (await publishedVolumesOfPod(dir)).map(({ data }) => data.volumeHandle),
     ['b'],
   );
 });

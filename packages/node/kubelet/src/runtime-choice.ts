@@ -13,7 +13,7 @@ type Kind = (typeof kinds)[number];
  * Decides which runtime the node uses. `auto` keeps its first choice, and an explicit change stops the pods of the previous runtime:
  * otherwise every pod would run twice on the same volumes.
  */
-export async function settleRuntime(
+export async function selectRuntime(
   { rootDir, runtime, criSocket }: Pick<KubeletConfig, 'rootDir' | 'runtime' | 'criSocket'>,
   clock: Clock,
   log: Logger,

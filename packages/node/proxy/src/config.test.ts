@@ -43,7 +43,10 @@ for (const [change, message] of [
     { clusterCidr: 'fd00::/48,fd01::/48' },
     '--cluster-cidr: want a CIDR such as 10.244.0.0/16, or one of each family, not "fd00::/48,fd01::/48"',
   ],
-  [{ serviceClusterIpRange: 'all' }, '--service-cluster-ip-range: want an IPv4 CIDR such as 10.96.0.0/16, not "all"'],
+  [
+    { serviceClusterIpRange: 'all' },
+    '--service-cluster-ip-range: want a CIDR such as 10.96.0.0/16, or one of each family, not "all"',
+  ],
   [{ nodeportAddresses: ['eth0'] }, '--nodeport-addresses: want addresses, CIDRs or primary, not "eth0"'],
 ] as const) {
   test(`rejects the flags ${JSON.stringify(change)}`, () => {

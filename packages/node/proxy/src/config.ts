@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { cidrText, type Ipv4Range, networkOf, parseCidr, parseIpv4Range } from '@flotilla/base';
+import { type Ipv4Range, ofFamily, parseCidr, parseIpv4Range, type Subnet, splitCidrs, subnetOf } from '@flotilla/base';
 import { type CheckpointFlags, ConfigError, type IgnoredSetting } from '@flotilla/process';
 import { firstAddress, ipFamily, isLoopback } from './plan/ip-address.js';
 
@@ -13,6 +13,7 @@ export interface Options extends CheckpointFlags {
   readonly healthzBindAddress?: string;
   readonly metricsBindAddress?: string;
   readonly iptablesLocalhostNodeports?: boolean;
+  readonly gatewayIpv6?: boolean;
   readonly proxyMode: string;
   readonly clusterCidr?: string;
   readonly serviceClusterIpRange: string;
@@ -29,6 +30,8 @@ export interface Config {
   /** `auto` uses nftables if the host supports it. */
   readonly proxyMode: (typeof proxyModes)[number];
   readonly serviceRange: Ipv4Range;
+  /** The IPv6 Service CIDR of a dual-stack cluster. */
+  readonly serviceRange6?: Subnet | undefined;
   /** True if the Service CIDR is in 127.0.0.0/8, so it needs no route and all nodes on this machine share it. */
   readonly loopbackServices: boolean;
   /** The IPv4 cluster CIDR; undefined if `--cluster-cidr` has none. */
@@ -45,8 +48,10 @@ export function readConfig(options: Options): Config {
   const isSubstituted = ['iptables', 'ipvs'].includes(options.proxyMode);
   const proxyMode = isSubstituted || options.proxyMode === '' ? 'auto' : proxyModes.find((mode) => mode === options.proxyMode);
   if (proxyMode === undefined) throw new ConfigError(`--proxy-mode: want ${proxyModes.join(', ')}, not "${options.proxyMode}"`);
-  const serviceRange = parseRange('--service-cluster-ip-range', options.serviceClusterIpRange);
-  const { podRange, podRange6 } = parsePodRanges(options.clusterCidr);
+  const [serviceRange, serviceRange6] = parseRanges('--service-cluster-ip-range', '10.96.0.0/16', options.serviceClusterIpRange);
+  if (serviceRange === undefined)
+    throw new ConfigError(`--service-cluster-ip-range: want an IPv4 CIDR too, not only "${options.serviceClusterIpRange}"`);
+  const [podRange, podRange6] = parseRanges('--cluster-cidr', '10.244.0.0/16', options.clusterCidr);
   for (const range of options.nodeportAddresses) {
     if (range !== 'primary' && ipFamily(range) === undefined && parseCidr(range) === undefined) {
       throw new ConfigError(`--nodeport-addresses: want addresses, CIDRs or primary, not "${range}"`);
@@ -59,6 +64,7 @@ export function readConfig(options: Options): Config {
       ? [{ setting: `proxy mode ${options.proxyMode}`, reason: 'nftables is used, or else the userspace proxy' }]
       : [],
     serviceRange,
+    serviceRange6,
     podRange,
     podRange6,
     loopbackServices: isLoopback(firstAddress(serviceRange)),
@@ -66,20 +72,16 @@ export function readConfig(options: Options): Config {
   };
 }
 
-/** Parses `--cluster-cidr`: at most one CIDR per IP family. */
-function parsePodRanges(text: string | undefined): Pick<Config, 'podRange' | 'podRange6'> {
-  const texts = text ? text.split(',').map((range) => range.trim()) : [];
-  const ipv6 = texts.flatMap((range) => parseCidr(range) ?? []).filter(({ family }) => family === 6);
-  const ipv4 = texts.flatMap((range) => parseIpv4Range(range) ?? []);
-  if (ipv4.length + ipv6.length < texts.length || ipv4.length > 1 || ipv6.length > 1) {
-    throw new ConfigError(`--cluster-cidr: want a CIDR such as 10.244.0.0/16, or one of each family, not "${text}"`);
-  }
-  const [podRange6] = ipv6.map((range) => cidrText(networkOf(range)));
-  return { podRange: ipv4[0], podRange6 };
+/** The Service CIDR of each family that has one. */
+export function serviceCidrs({ serviceRange, serviceRange6 }: Config): readonly Subnet[] {
+  return [subnetOf(serviceRange.text), ...(serviceRange6 === undefined ? [] : [serviceRange6])];
 }
 
-function parseRange(flag: string, text: string): Ipv4Range {
-  const range = parseIpv4Range(text);
-  if (range === undefined) throw new ConfigError(`${flag}: want an IPv4 CIDR such as 10.96.0.0/16, not "${text}"`);
-  return range;
+function parseRanges(flag: string, example: string, text = ''): readonly [Ipv4Range | undefined, Subnet | undefined] {
+  try {
+    const cidrs: readonly Subnet[] = text === '' ? [] : splitCidrs(text);
+    return [parseIpv4Range(ofFamily(cidrs, 'IPv4') ?? ''), ofFamily(cidrs, 'IPv6')];
+  } catch {
+    throw new ConfigError(`${flag}: want a CIDR such as ${example}, or one of each family, not "${text}"`);
+  }
 }

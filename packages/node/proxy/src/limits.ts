@@ -70,4 +70,19 @@ export const policyRulesMax = 10_000;
 export const notEnforcedRepeatMs = 600_000;
 
 /** Probes of this node's DNS server and gateway. The period is below the second for which a stopping one keeps serving. */
-export const ownAddonProbe = { periodMs: 500, timeoutMs: 3_000 } as const;
+export const localAddonProbe = { periodMs: 500, timeoutMs: 3_000 } as const;
+
+export const wireguardTimes = {
+  /** How often handshakes are read, and peers probed. It is also each candidate endpoint's turn: two handshake attempts. */
+  pollMs: 10_000,
+  /** Below the 30 s after which many NATs forget a UDP flow. */
+  keepaliveSeconds: 15,
+  /** A session expires after 180 s, and the next keepalive then starts a handshake. */
+  handshakeAgeMsMax: 205_000,
+  /** For this long, a new peer's handshake is polled more often. */
+  settleMs: 20_000,
+} as const;
+/** Clouds give their machines jumbo frames, which end at the provider's border. */
+export const internetMtu = 1_500;
+/** WireGuard adds 60 bytes over IPv4. The rest leaves room for PPPoE on the way. */
+export const wireguardOverheadBytes = 80;

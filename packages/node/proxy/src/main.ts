@@ -1,25 +1,24 @@
 import { cpus, networkInterfaces } from 'node:os';
 import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
-import { parseSubnet } from '@flotilla/base';
-import { ApiClient, type Informer, InformerFactory, loadKubeconfig, nodeLoadBalancer } from '@flotilla/client';
+import { cidrOf, parseSubnet } from '@flotilla/base';
+import { ApiClient, type Informer, InformerFactory, nodeLoadBalancer } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
+import { connectWithCheckpoints, loadConnection } from '@flotilla/controller-kit/daemon';
 import {
   addCheckpointFlags,
   booleanFlag,
   ConfigError,
-  checkpointOptions,
   type DaemonContext,
   defineDaemon,
   integerFlag,
   listFlag,
-  requiredFlag,
-  restClientMetrics,
   warnIgnored,
   zPages,
 } from '@flotilla/process';
 import { watchRuleDeletions } from '@flotilla/system';
+import { ChangeMetrics } from './change-metrics.js';
 import { CommandError, runCommand } from './command.js';
-import { type Config, type Options, readConfig } from './config.js';
+import { type Config, type Options, readConfig, serviceCidrs } from './config.js';
 import { servicesTable } from './dataplane/nftables/services-table.js';
 import { nftablesProblem } from './dataplane/nftables/support.js';
 import { openDataPlane } from './dataplane/open-data-plane.js';
@@ -27,17 +26,18 @@ import { shieldTable } from './dataplane/userspace/range-shield.js';
 import { componentConfig, flagTable } from './flag-table.js';
 import { removeAcceptRules } from './host/accept-rules.js';
 import { conntrackSize, growConntrackTable } from './host/conntrack-size.js';
+import { GatewayAddresses } from './host/gateway-addresses.js';
 import { hostRules } from './host/host-rules.js';
 import { OriginalClients } from './host/original-clients.js';
 import { watchAddresses } from './host/watch-addresses.js';
 import { removeTables } from './kernel-table/remove-tables.js';
 import { conntrackEntries, resyncMs } from './limits.js';
 import { registerMetrics, syncMetrics } from './metrics.js';
-import { OwnAddons } from './own-addons.js';
+import { LocalAddonProbes } from './own-addons.js';
 import { zoneLabel } from './plan/endpoints.js';
 import { isInCidr, isLoopback } from './plan/ip-address.js';
 import { nodePortAddresses } from './plan/node-port-addresses.js';
-import { ownRanges } from './plan/plan-routes.js';
+import { podCidrs } from './plan/plan-routes.js';
 import { otherProxyLabel } from './plan/plan-service.js';
 import type { Flow } from './plan/rule.js';
 import { openPodFirewall } from './policies/open-pod-firewall.js';
@@ -48,15 +48,16 @@ import { Proxier } from './proxier.js';
 import { refusePodClash, refuseServiceClash } from './routes/cidr-overlap.js';
 import { Overlay } from './routes/overlay.js';
 import { RouteTable } from './routes/route-table.js';
-import { syncRoutes } from './routes/sync-routes.js';
 import { serve } from './serve.js';
 import { HealthPorts } from './service-health/health-ports.js';
 import { isStuck, proxyHealth } from './service-health/proxy-health.js';
-import { discoverServiceRange } from './service-range.js';
+import { discoverServiceRange, watchServiceCidrs } from './service-range.js';
 import { SyncLoop } from './sync-loop.js';
 import { type EmitWarning, WarningReporter } from './warnings.js';
+import { addWireguardFlags, readWireguardFlags, type WireguardFlags } from './wireguard/flags.js';
+import { leaveMesh, openNodeNetwork } from './wireguard/node-network.js';
 
-export const daemon = defineDaemon<Options>({
+export const daemon = defineDaemon<Options & WireguardFlags>({
   name: 'proxy',
   description: 'Proxies Services, maintains pod routes and enforces NetworkPolicies on a node',
   configKind: 'KubeProxyConfiguration',
@@ -86,10 +87,11 @@ export const daemon = defineDaemon<Options>({
     );
     command.option(
       '--service-cluster-ip-range <cidr>',
-      "Service CIDR; if unset, the ServiceCIDR 'kubernetes' overrides the default",
+      "Service CIDR, or one per IP family; if unset, the ServiceCIDR 'kubernetes' overrides the default",
       '10.96.0.0/16',
     );
     booleanFlag(command, 'iptables-localhost-nodeports', 'serve node ports on loopback addresses too', true);
+    booleanFlag(command, 'gateway-ipv6', "serve the built-in gateway on the node's IPv6 addresses too", false);
     listFlag(command, 'nodeport-addresses', 'CIDRs of the node IPs that serve node ports (default: the internal IPs)');
     integerFlag(
       command,
@@ -99,6 +101,7 @@ export const daemon = defineDaemon<Options>({
       { min: 0 },
     );
     integerFlag(command, 'conntrack-min', 'minimum size of the conntrack table', conntrackEntries.min, { min: 0 });
+    addWireguardFlags(command);
     booleanFlag(command, 'cleanup', "remove the proxy's rules and routes, and exit", false);
     command
       .command('check')
@@ -120,35 +123,40 @@ interface Informers {
   readonly nodes: Informer<Node>;
 }
 
-async function run(options: Options, context: DaemonContext, discoversServiceRange: boolean): Promise<void> {
+async function run(options: Options & WireguardFlags, context: DaemonContext, discoversServiceRange: boolean): Promise<void> {
   const { clock, random, log, signal } = context;
   const routes = new RouteTable(runCommand, log);
   const overlay = new Overlay(runCommand);
   if (options.cleanup) {
     await removeTables([servicesTable, podsTable, shieldTable], runCommand);
     await removeAcceptRules(runCommand);
+    await leaveMesh(runCommand);
     await routes.removeAll();
     return overlay.remove();
   }
   warnIgnored(log, readConfig(options).ignored);
-  const client = await connect(options, context);
+  const wireguard = readWireguardFlags(options, readConfig(options).podRoutes);
+  const client = await connectWithCheckpoints('kube-proxy', options, context);
   const discovered = discoversServiceRange ? await discoverServiceRange(client, signal) : undefined;
   const config = readConfig({ ...options, serviceClusterIpRange: discovered ?? options.serviceClusterIpRange });
-  const { nodeName, podRange, serviceRange } = config;
-  if (!config.loopbackServices) await refuseServiceClash(serviceRange, runCommand);
+  const { nodeName, podRange } = config;
+  if (!config.loopbackServices) for (const cidr of serviceCidrs(config)) await refuseServiceClash(cidrOf(cidr), runCommand);
   const factory = new InformerFactory(client);
   const informers = openInformers(factory);
   const watching = factory.run(signal); // Start the informers now, so that they sync while the host's capabilities are checked.
   const synced = () => Object.values(informers).every((informer) => informer.hasSynced);
   const passes = syncMetrics(context.metrics, clock);
+  const changes = new ChangeMetrics(context.metrics, clock);
   let conntrackGrown: Promise<void> | undefined;
   const applyRules = async (): Promise<boolean> => {
     if (!synced()) return true;
     const beginMs = clock.monotonicMs();
+    const applied = changes.startSync();
     const isComplete = await proxier.sync().catch((error: unknown) => {
       passes.failed();
       throw error;
     });
+    applied();
     passes.succeeded((clock.monotonicMs() - beginMs) / 1_000);
     if (dataPlane.name === 'nftables') conntrackGrown ??= growConntrackTable(conntrackSize(options, cpus().length), log);
     await conntrackGrown;
@@ -167,7 +175,8 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   });
   // The NetworkPolicy check for userspace mode. As with nftables, the node's own traffic is always allowed.
   const allows = (flow: Flow) => isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config);
-  const dataPlane = await openDataPlane(config, { ...kernel, routes, onChanged, allows });
+  const originalClients = new OriginalClients();
+  const dataPlane = await openDataPlane(config, { ...kernel, routes, onChanged, allows, onRelayed: originalClients.onRelayed });
   const state = { hasSynced: synced, lagMs: () => rulesLoop.lagMs, node: () => informers.nodes.get(nodeName) };
   const healthPorts = new HealthPorts(() => !isStuck(state));
   const recorder = new EventRecorder({
@@ -177,7 +186,15 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
     host: nodeName,
   });
   const warn: EmitWarning = (object, reason, message) => recorder.warning(object, reason, message);
-  const ownAddons = new OwnAddons(informers.slices, nodeName);
+  const ownAddons = new LocalAddonProbes(informers.slices, nodeName);
+  // No other rule waits for this factory, because the proxy may lack permission to list its kinds.
+  const optional = new InformerFactory(client);
+  const gateway = options.gatewayIpv6 ? new GatewayAddresses(optional, () => syncAll()) : undefined;
+  watchServiceCidrs(optional, (cidrs) => {
+    // A ServiceCIDR that covers the nodes' network by mistake must not cut them off.
+    dataPlane.useServiceCidrs?.(cidrs.filter((cidr) => !hostAddresses().some((address) => isInCidr(address, cidr))));
+    onChanged();
+  });
   const proxier = new Proxier({
     ...informers,
     slices: ownAddons,
@@ -187,36 +204,53 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
     nodePortRanges: options.nodeportAddresses,
     loopbackNodePorts: options.iptablesLocalhostNodeports ?? true,
     hostAddresses,
+    gatewayIpv6: gateway?.beside,
     warn,
     log,
   });
   const clusterCidrs = [podRange?.text, config.podRange6].flatMap((range) => parseSubnet(range ?? '') ?? []);
   const routing = { nodeName, clusterCidrs, table: routes, overlay, warnings: new WarningReporter(warn, log) };
-  const routesLoop = new SyncLoop(
-    'applying routes',
-    async () => !synced() || syncRoutes(informers.nodes.list(), routing),
-    context,
-  );
+  const connectAsNode = async (kubeconfig: string) =>
+    new ApiClient({ connection: await loadConnection({ ...options, kubeconfig }), clock, random, log, userAgent: 'kube-proxy' });
+  const network = openNodeNetwork(wireguard, {
+    ...kernel,
+    ...routing,
+    ...informers,
+    serviceCidrs: serviceCidrs(config),
+    connectAsNode,
+  });
+  const routesLoop = new SyncLoop('applying routes', async () => !synced() || network.sync(), context);
   registerMetrics(context.metrics, proxier, dataPlane);
   const { checks, pages } = proxyHealth(state);
-  const originalClients = new OriginalClients();
   const health = await serve(options, {
     checks,
     pages: {
       ...pages,
       [nodeLoadBalancer.clientLookup.path]: originalClients.page,
-      '/degraded': () => ({ code: 200, text: JSON.stringify({ services: dataPlane.reason, policies: firewall.problem }) }),
+      '/proxyMode': () => ({ code: 200, text: dataPlane.name }),
+      '/degraded': () => ({
+        code: 200,
+        text: JSON.stringify({ services: dataPlane.reason, policies: firewall.problem, wireguard: network.problem }),
+      }),
     },
     metrics: context.metrics,
     zPages: zPages('kube-proxy', context),
     log,
   });
-  const hostLoop = new SyncLoop('applying host rules', hostRules(config, dataPlane.name === 'userspace', kernel), context);
+  const hostLoop = new SyncLoop(
+    'applying host rules',
+    hostRules(config, dataPlane.name === 'userspace', kernel, gateway?.isServing),
+    context,
+  );
   const loops = [rulesLoop, firewall, ...(config.podRoutes ? [routesLoop, hostLoop] : [])];
+  changes.watch(informers.services, informers.slices);
   listen(informers, rulesLoop, firewall, loops);
+  const syncAll = (): void => {
+    for (const loop of loops) loop.changed();
+  };
   const onFlush = () => {
     flushes++;
-    for (const loop of loops) loop.changed();
+    syncAll();
   };
   const usesNftables = dataPlane.name === 'nftables' || firewall.problem === undefined;
   const stopWatching = usesNftables ? watchRuleDeletions(flushedRule, onFlush, log) : undefined;
@@ -224,11 +258,21 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   const stopPolling = watchNodePortAddresses(options.nodeportAddresses, onChanged, context);
   const begin = async () => {
     if (!(await isSynced(factory, signal))) return;
-    const own = ownRanges(informers.nodes.get(nodeName));
-    if (config.podRoutes && podRange !== undefined) await refusePodClash(podRange, own, runCommand);
-    for (const loop of loops) loop.changed();
+    const node = informers.nodes.get(nodeName);
+    if (node !== undefined) recorder.normal(node, 'Starting', `Proxying Services in ${dataPlane.name} mode`);
+    const own = podCidrs(node).map(cidrOf);
+    if (config.podRoutes) for (const cidr of clusterCidrs) await refusePodClash(cidrOf(cidr), own, runCommand);
+    syncAll();
   };
-  await Promise.all([watching, firewall.run(signal), ownAddons.run(clock, onChanged, signal), begin()]);
+  const polling = network.run?.(() => routesLoop.changed(), signal);
+  await Promise.all([
+    watching,
+    polling,
+    optional.run(signal),
+    firewall.run(signal),
+    ownAddons.run(clock, onChanged, signal),
+    begin(),
+  ]);
 
   cancelResync();
   stopPolling?.();
@@ -240,22 +284,6 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   await health.close();
   await originalClients.close();
   await client.close();
-}
-
-async function connect(options: Options, { clock, random, log, metrics }: DaemonContext): Promise<ApiClient> {
-  const connection = await loadKubeconfig(
-    requiredFlag('kubeconfig', options.kubeconfig),
-    options.master === undefined ? {} : { servers: [options.master] },
-  );
-  return new ApiClient({
-    connection,
-    clock,
-    random,
-    log,
-    userAgent: 'kube-proxy',
-    onAttempt: restClientMetrics(metrics),
-    checkpoints: checkpointOptions(options),
-  });
 }
 
 function openInformers(factory: InformerFactory): Informers {
@@ -321,8 +349,8 @@ function resync({ clock }: DaemonContext, loops: readonly Loop[]): () => void {
  * Whether a source address is this node's. That includes the Service CIDR: in userspace mode it is local, so
  * the node connects to a cluster IP from that same IP.
  */
-function isOwnAddress(address: string, { serviceRange }: Config): boolean {
-  return isInCidr(address, serviceRange.text) || hostAddresses().includes(address);
+function isOwnAddress(address: string, config: Config): boolean {
+  return serviceCidrs(config).some((cidr) => isInCidr(address, cidr)) || hostAddresses().includes(address);
 }
 
 /** @returns undefined if the ranges name only single addresses, as on most nodes, which then need no polling */

@@ -1,7 +1,8 @@
 import type { Clock } from '@flotilla/base';
-import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
+import { Buckets, type Metrics, readHistogram, registerBuildInfo } from '@flotilla/process';
 import { Counter, exponentialBuckets, Gauge } from 'prom-client';
 import type { DataPlane } from './dataplane/data-plane.js';
+import type { Proxier } from './proxier.js';
 
 const secondsBuckets = exponentialBuckets(0.001, 2, 15);
 
@@ -12,7 +13,10 @@ export interface SyncMetrics {
   failed(): void;
 }
 
-/** kube-proxy's metrics about applying rules. */
+/**
+ * kube-proxy's metrics about applying rules. One sync covers both IP families, so there is no `ip_family` label; nor are there
+ * series for kube-proxy's own mechanisms, such as full syncs, iptables-restore and its conntrack reconciler.
+ */
 export function syncMetrics({ registry }: Metrics, clock: Pick<Clock, 'wallMs'>): SyncMetrics {
   const prefix = 'kubeproxy_sync_proxy_rules';
   const registers = [registry];
@@ -39,9 +43,10 @@ export function syncMetrics({ registry }: Metrics, clock: Pick<Clock, 'wallMs'>)
 /** Registers the proxy's metrics whose values are read at scrape time. */
 export function registerMetrics(
   metrics: Metrics,
-  proxier: { readonly stats: { readonly rules: number; readonly failed: number } },
+  proxier: Pick<Proxier, 'stats'>,
   dataPlane: Pick<DataPlane, 'servesServiceRange'>,
 ): void {
+  registerBuildInfo(metrics);
   const gauge = (name: string, help: string, value: () => number) =>
     new Gauge({
       name,
@@ -51,6 +56,15 @@ export function registerMetrics(
         this.set(value());
       },
     });
+  new Gauge({
+    name: 'kubeproxy_sync_proxy_rules_no_local_endpoints_total',
+    help: 'Number of Service ports with a Local traffic policy whose endpoints are all on other nodes.',
+    labelNames: ['traffic_policy'],
+    registers: [metrics.registry],
+    collect() {
+      for (const [policy, count] of Object.entries(proxier.stats.withoutLocalEndpoints)) this.labels(policy).set(count);
+    },
+  });
   gauge('kubeproxy_sync_proxy_rules_total', 'Number of rules in the last sync.', () => proxier.stats.rules);
   gauge('kubeproxy_sync_proxy_rules_failed', 'Number of rules that failed in the last sync.', () => proxier.stats.failed);
   gauge('kubeproxy_serves_service_range', '1 if this process serves the Service CIDR on its host.', () =>

@@ -5,7 +5,7 @@ import { Informer } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
-import { OwnAddons } from './own-addons.js';
+import { LocalAddonProbes } from './own-addons.js';
 
 test("the node's own DNS server is used while it passes a probe, although its EndpointSlice calls it unready", async (t) => {
   const api = await FakeCluster.start();
@@ -18,7 +18,7 @@ test("the node's own DNS server is used while it passes a probe, although its En
     return api.stop();
   });
   const slices = new Informer(api.client().resource(resourceTypes.endpointSlices));
-  const own = new OwnAddons(slices, 'n1');
+  const own = new LocalAddonProbes(slices, 'n1');
   let readiness = '';
   const changed = () => {
     readiness = String(own.list()[0]?.endpoints.map(({ conditions }) => conditions?.ready));

@@ -2,7 +2,7 @@ import { get } from 'node:http';
 import type { EndpointSlice, Persisted } from '@flotilla/api';
 import { type Clock, Wakeup } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
-import { ownAddonProbe } from './limits.js';
+import { localAddonProbe } from './limits.js';
 
 type Slice = Persisted<EndpointSlice>;
 
@@ -17,7 +17,7 @@ const gatewayManager = 'gateway.flotilla.local';
  * Probes this node's DNS server and gateway while their EndpointSlices call them unready, and uses them if they
  * pass. The control plane that would correct the slices may be down, or unable to reach this node.
  */
-export class OwnAddons {
+export class LocalAddonProbes {
   readonly #slices: Informer<EndpointSlice>;
   readonly #nodeName: string;
   /** The keys of the slices whose endpoint on this node is overruled. */
@@ -54,7 +54,7 @@ export class OwnAddons {
           else this.#passing.delete(key);
           changed();
         }
-        await wakeup.pause(clock, host === undefined ? undefined : ownAddonProbe.periodMs, signal);
+        await wakeup.pause(clock, host === undefined ? undefined : localAddonProbe.periodMs, signal);
       }
     };
     await Promise.all(addons.map(follow));
@@ -73,7 +73,7 @@ export class OwnAddons {
 
 function passes(host: string, port: number, path: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const signal = AbortSignal.timeout(ownAddonProbe.timeoutMs);
+    const signal = AbortSignal.timeout(localAddonProbe.timeoutMs);
     get({ host, port, path, signal }, (response) => resolve(response.resume().statusCode === 200)).on('error', () =>
       resolve(false),
     );

@@ -1,5 +1,5 @@
 import type { EndpointSlice, Node, Service } from '@flotilla/api';
-import type { Logger } from '@flotilla/base';
+import { type Ip, joinHostPort, type Logger } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
 import type { DataPlane, RuleFailure } from './dataplane/data-plane.js';
 import { occupiedPorts } from './host/occupied-ports.js';
@@ -27,6 +27,8 @@ export interface ProxierDeps {
   readonly loopbackNodePorts?: boolean;
   /** Addresses of this host's interfaces. */
   readonly hostAddresses: () => readonly string[];
+  /** Returns the IPv6 addresses that serve the gateway beside these addresses. */
+  readonly gatewayIpv6?: ((addresses: readonly Ip[]) => readonly Ip[]) | undefined;
   readonly warn: EmitWarning;
   readonly log: Logger;
 }
@@ -46,7 +48,7 @@ export class Proxier {
   /** The last known Node. Node ports stay open while it is deleted and registered again. */
   #node: Node | undefined;
   /** The number of rules in the last sync, and how many of them failed. */
-  readonly stats = { rules: 0, failed: 0 };
+  readonly stats = { rules: 0, failed: 0, withoutLocalEndpoints: { internal: 0, external: 0 } };
 
   constructor(deps: ProxierDeps) {
     this.#deps = deps;
@@ -55,7 +57,7 @@ export class Proxier {
 
   /** @returns false if a rule or health check port failed, so that the sync should be retried */
   async sync(): Promise<boolean> {
-    const { nodes, nodeName, nodePortRanges, hostAddresses, dataPlane, healthPorts } = this.#deps;
+    const { nodes, nodeName, nodePortRanges, hostAddresses, dataPlane, healthPorts, gatewayIpv6 } = this.#deps;
     const node = nodes.get(nodeName) ?? this.#node;
     this.#node = node;
     const services = this.#deps.services.list();
@@ -74,11 +76,16 @@ export class Proxier {
       nodePortAddresses: addresses,
       nodeIps: nodeIps(node),
       loadBalancerIps: loadBalancerIps(node).filter((ip) => usesDnat || hostAddresses().includes(ip)),
+      gatewayIpv6: gatewayIpv6 && { nodePort: gatewayIpv6(addresses), loadBalancer: gatewayIpv6(loadBalancerIps(node)) },
     });
     const conflicts = usesDnat ? await occupiedPorts(rules) : [];
     const skipped = new Set(conflicts.map(({ rule }) => rule));
     const failures = [...conflicts, ...(await dataPlane.apply(rules.filter((rule) => !skipped.has(rule))))];
     this.stats.rules = rules.length;
+    const dropping = rules.filter(({ targets, refusal }) => targets.length === 0 && refusal === 'drop');
+    const ports = (isInternal: boolean) =>
+      new Set(dropping.filter(({ kind }) => (kind === 'clusterIP') === isInternal).map(({ service }) => service)).size;
+    this.stats.withoutLocalEndpoints = { internal: ports(true), external: ports(false) };
     this.stats.failed = failures.length;
     const unbound = await healthPorts.sync(planServiceHealth(services, slices, nodeName), addresses);
     const isComplete = unbound.length + failures.length === 0;
@@ -92,7 +99,7 @@ export class Proxier {
       ...this.#planner.warnings,
       ...failures.flatMap(({ rule, error }) => {
         const open = rule.kind === 'loadBalancerIP' || rule.kind === 'nodePort' ? alternatives.get(rule.service) : undefined;
-        const advice = open === undefined ? '' : `; use ${open.address}:${open.port} instead`;
+        const advice = open === undefined ? '' : `; use ${joinHostPort(open.address, open.port)} instead`;
         return warning(rule.service.replace(/:.*/, ''), failureReasons[rule.kind], `${error.message}${advice}`);
       }),
       ...unbound.flatMap(({ health, message }) =>

@@ -10,6 +10,8 @@ export interface MountPoint {
   /** The mount options, such as `rw`, `nosuid` and `nodev`. */
   readonly options: readonly string[];
   readonly type: string;
+  /** The device number and the directory within its file system. Mounts of the same files have the same source. */
+  readonly source: string;
   /** Whether the mount has shared propagation. */
   readonly isShared: boolean;
 }
@@ -28,7 +30,7 @@ export function parseMountInfo(text: string): readonly MountPoint[] {
     if (path === undefined || options === undefined) return [];
     const type = fields[fields.indexOf('-') + 1] ?? '';
     const isShared = fields.slice(6, fields.indexOf('-')).some((field) => field.startsWith('shared:'));
-    return [{ path: unescapeOctal(path), options: options.split(','), type, isShared }];
+    return [{ path: unescapeOctal(path), options: options.split(','), type, source: `${fields[2]} ${fields[3]}`, isShared }];
   });
 }
 
@@ -60,6 +62,11 @@ export async function unmountBelow(folder: string): Promise<void> {
 /** @throws Error with the message of mount(8) */
 export async function mountTmpfs(folder: string, options: string): Promise<void> {
   await run('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', folder]);
+}
+
+/** @throws Error with the message of mount(8) */
+export async function mountHugetlbfs(folder: string, options: string): Promise<void> {
+  await run('mount', ['-t', 'hugetlbfs', '-o', options, 'nodev', folder]);
 }
 
 /** @throws Error with the message of mount(8) */

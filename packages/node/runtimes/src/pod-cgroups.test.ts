@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { specResources } from './builtin/oci/resources.js';
 import { criResources } from './cri/container-config.js';
 import { applyPodCgroup, limitPodsCgroup, workingSetBytes } from './pod-cgroups.js';
 
@@ -48,4 +49,27 @@ test('cgroup v2: all pods together get memory and PID limits, keep their CPU wei
     ['4096', 'max', '100'],
   );
   assert.equal(workingSetBytes(cgroup), 70);
+});
+
+test('both runtimes apply a custom CPU period, and swap only on cgroup v2', () => {
+  const resources = {
+    memoryBytes: 4_096,
+    swapBytes: 100,
+    cpuMillis: 500,
+    cpuPeriodMicros: 10_000,
+    cpuRequestMillis: 0,
+    oomScoreAdj: 0,
+    pids: 20_000,
+  };
+  for (const [version, total, swap] of [
+    [1, 4_096, undefined],
+    [2, 4_196, '100'],
+  ] as const) {
+    const cri = criResources(resources, { version, swap: true });
+    const oci = specResources(resources, { version, folders: [], path: '', controllers: ['cpu', 'memory', 'pids', 'swap'] });
+    const expected = [5_000, 10_000, total, swap];
+    assert.deepEqual([cri.cpuQuota, cri.cpuPeriod, cri.memorySwapLimitInBytes, cri.unified?.['memory.swap.max']], expected);
+    assert.deepEqual([oci.cpu?.quota, oci.cpu?.period, oci.memory?.swap, oci.unified?.['memory.swap.max']], expected);
+    assert.equal(oci.pids?.limit, 20_000);
+  }
 });

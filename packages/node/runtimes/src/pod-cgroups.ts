@@ -12,8 +12,6 @@ export interface PodsCgroup {
 
 export type CgroupOwner = Pick<PodSandboxConfig, 'podUid' | 'cgroupParent'>;
 
-export const cpuPeriodMicros = 100_000;
-
 /** `burstable/pod<uid>`, relative to the cgroup of all pods. Guaranteed pods have no QoS cgroup. */
 export function podCgroupPath({ podUid, cgroupParent }: CgroupOwner): string {
   return join(cgroupParent, `pod${podUid}`);
@@ -24,9 +22,12 @@ export function cpuShares(requestMillis = 0): number {
   return Math.min(262_144, Math.max(2, Math.floor((requestMillis * 1_024) / 1_000)));
 }
 
-/** Converts a CPU limit to a CFS quota in microseconds per period. The kernel's minimum is 1 ms. */
-export function cpuQuotaMicros(limitMillis: number): number {
-  return Math.max(1_000, Math.floor((limitMillis * cpuPeriodMicros) / 1_000));
+/** Converts a CPU limit to a CFS quota and period, in microseconds. The kernel's minimum quota is 1 ms. */
+export function cpuBandwidth({ cpuMillis, cpuPeriodMicros: period = 100_000 }: Partial<PodResources>): {
+  period: number;
+  quota?: number;
+} {
+  return cpuMillis ? { period, quota: Math.max(1_000, Math.floor((cpuMillis * period) / 1_000)) } : { period };
 }
 
 /** The value of `cpu.shares` (v1) or `cpu.weight` (v2), by Kubernetes' conversion. */
@@ -54,6 +55,7 @@ export function applyPodCgroup({ version, folders }: PodsCgroup, pod: CgroupOwne
       const dir = join(home, podCgroupPath(pod));
       createCgroup(dir);
       if (version === 2) for (const level of new Set([home, join(home, pod.cgroupParent), dir])) enableControllers(level);
+      else setV1Period(dir, cpuBandwidth(resources ?? {}).period);
       for (const [file, value] of Object.entries(cgroupFiles(version, resources ?? {}))) writeIfPresent(join(dir, file), value);
       updateQosWeight(version, home, pod.cgroupParent);
     }
@@ -123,11 +125,19 @@ export function readCgroupFile(path: string): string {
 }
 
 function cgroupFiles(version: 1 | 2, resources: Partial<PodResources>): Readonly<Record<string, string | number>> {
-  const { memoryBytes, cpuMillis, cpuRequestMillis, pids } = resources;
-  const quota = cpuMillis === undefined ? undefined : cpuQuotaMicros(cpuMillis);
+  const { memoryBytes, cpuRequestMillis, pids } = resources;
+  const { quota, period } = cpuBandwidth(resources);
   const common = { [weightFile(version)]: cpuWeight(version, cpuRequestMillis), 'pids.max': pids ?? 'max' };
-  if (version === 2) return { ...common, 'memory.max': memoryBytes ?? 'max', 'cpu.max': `${quota ?? 'max'} ${cpuPeriodMicros}` };
+  if (version === 2) return { ...common, 'memory.max': memoryBytes ?? 'max', 'cpu.max': `${quota ?? 'max'} ${period}` };
   return { ...common, 'memory.limit_in_bytes': memoryBytes ?? -1, 'cpu.cfs_quota_us': quota ?? -1 };
+}
+
+/** Lifts the quota first, because the kernel rejects a ratio of quota to period below that of a child. */
+export function setV1Period(dir: string, period: number): void {
+  const current = readCgroupFile(join(dir, 'cpu.cfs_period_us'));
+  if (current === '' || Number(current) === period) return;
+  writeFileSync(join(dir, 'cpu.cfs_quota_us'), '-1');
+  writeFileSync(join(dir, 'cpu.cfs_period_us'), String(period));
 }
 
 function updateQosWeight(version: 1 | 2, home: string, qos: string): void {

@@ -1,4 +1,5 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
+import type { ContainerDevices } from './container-devices.js';
 
 /**
  * The kubelet's interface to a container runtime, modelled on the Container Runtime Interface (CRI `runtime.v1`):
@@ -105,6 +106,10 @@ export interface ContainerRuntime {
   onCollectionWarning?(listener: (reason: string, message: string) => void): void;
   /** A directory on the image file system; undefined if the runtime has no images. */
   imageFolder(): Promise<string | undefined>;
+  /** A directory on the file system of the writable layers. Without one, they are stored with the images. */
+  layerDirectory?(): Promise<string | undefined>;
+  /** Calls the listener with the duration of each relist, and of each change to a pod's cgroup. */
+  onTiming?(listener: TimingListener): void;
 
   /**
    * Calls the listener with the pod's UID whenever one of its containers changes state.
@@ -114,6 +119,9 @@ export interface ContainerRuntime {
   /** Releases watches and timers; containers keep running. */
   close(): Promise<void>;
 }
+
+export type TimedOperation = 'relist' | 'create' | 'update' | 'destroy';
+export type TimingListener = (operation: TimedOperation, seconds: number) => void;
 
 /** CRI's `RuntimeReady` and `NetworkReady` conditions. `message` explains the one that is false. */
 export interface RuntimeStatus {
@@ -182,7 +190,8 @@ export interface IdRange {
   readonly length: number;
 }
 
-export interface PodResources extends Pick<ContainerResources, 'memoryBytes' | 'cpuMillis' | 'cpuRequestMillis'> {
+export interface PodResources
+  extends Pick<ContainerResources, 'memoryBytes' | 'cpuMillis' | 'cpuRequestMillis' | 'cpuPeriodMicros'> {
   /** Maximum number of processes and threads. */
   readonly pids: number | undefined;
 }
@@ -233,6 +242,7 @@ export interface ContainerConfig {
   readonly workingDir: string | undefined;
   readonly envs: readonly EnvEntry[];
   readonly mounts: readonly Mount[];
+  readonly devices?: ContainerDevices | undefined;
   /** Keeps stdin open for attach. */
   readonly stdin: boolean;
   /** Closes stdin when the first attached client detaches. */
@@ -296,6 +306,12 @@ export interface ContainerResources {
   readonly memoryBytes: number | undefined;
   /** The CPU limit in millicores. */
   readonly cpuMillis: number | undefined;
+  /** The period in which the CPU limit applies. Default: 100 ms. */
+  readonly cpuPeriodMicros?: number;
+  /** The swap that the container may use in addition to its memory, on cgroup v2. Default: none. */
+  readonly swapBytes?: number;
+  /** The pod's limit on processes and threads, which replaces a runtime's own default. */
+  readonly pids?: number | undefined;
   /** Requested thousandths of a core: the container's weight under CPU contention. */
   readonly cpuRequestMillis: number | undefined;
   /** Priority for the OOM killer: -1000 (never) to 1000. */
@@ -363,12 +379,12 @@ export interface ContainerStats {
   /** A process of the container, in the host's PID namespace. */
   readonly pid: number | undefined;
   /** The disk usage of the container's writable layer, or the path of a directory in which the caller must measure it. */
-  readonly written: DiskUse | string | undefined;
+  readonly written: DiskUsage | string | undefined;
   /** When the runtime measured `written`, on the wall clock; 0 if it has not yet. */
   readonly measuredAtMs?: number | undefined;
 }
 
-export interface DiskUse {
+export interface DiskUsage {
   readonly bytes: number;
   readonly files: number;
 }
@@ -420,7 +436,7 @@ export interface TerminalSize {
   readonly height: number;
 }
 
-export interface CommandEnd {
+export interface CommandExit {
   /** 128 + n for a command killed by signal n. */
   readonly exitCode: number;
 }
@@ -430,7 +446,7 @@ export interface AttachedProcess {
   readonly stdin: Writable | undefined;
   readonly stdout: Readable | undefined;
   readonly stderr: Readable | undefined;
-  readonly ended: Promise<CommandEnd>;
+  readonly ended: Promise<CommandExit>;
   /** Does nothing without a terminal. */
   resize(size: TerminalSize): void;
   /** Releases the streams without stopping the process. Idempotent. */

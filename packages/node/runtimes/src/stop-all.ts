@@ -1,19 +1,19 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clock, silentLogger } from '@flotilla/base';
-import { cgroupNameOf, openCgroupHome, removeCgroupHome } from './builtin/cgroups.js';
+import { cgroupNameOf, openKubepodsCgroup, removeKubepodsCgroup } from './builtin/cgroups.js';
 import { detachMounts, detachUnrecorded, releaseBundle } from './builtin/engines.js';
 import { HostPorts } from './builtin/host-ports.js';
-import { KeeperProcess } from './builtin/keeper-process.js';
+import { LogKeeperProcess } from './builtin/keeper-process.js';
 import { parentLauncher } from './builtin/parent-launcher.js';
 import { releaseSandbox, sandboxDir } from './builtin/pod-sandbox.js';
-import { stopLeftPods } from './cri/stop-without-kubelet.js';
+import { stopOrphanedPods } from './cri/stop-without-kubelet.js';
 import type { Launcher } from './local/container-process.js';
 import { ContainerSet } from './local/container-set.js';
 import { containersDir } from './local/local-runtime.js';
 import { SandboxStore } from './local/sandbox-store.js';
 import { shimLauncher } from './process/shim-launcher.js';
-import { stopStrays } from './process/stray-processes.js';
+import { stopOrphanedContainers } from './process/stray-processes.js';
 import { StopDeadline } from './runtime.js';
 import { runtimeDir } from './runtime-dir.js';
 
@@ -33,10 +33,10 @@ export async function stopAllContainers(
   { clock, remove = false }: { readonly clock: Clock; readonly remove?: boolean },
 ): Promise<number> {
   const processes = containersDir(runtimeDir(rootDir, 'process'));
-  const strays = await stopStrays(processes, graceMs, clock);
+  const strays = await stopOrphanedContainers(processes, graceMs, clock);
   const local =
     (await stopContainers(processes, shimLauncher, clock)) + (await stopBuiltin(runtimeDir(rootDir, 'builtin'), clock));
-  const left = await stopLeftPods(rootDir, graceMs, clock, remove);
+  const left = await stopOrphanedPods(rootDir, graceMs, clock, remove);
   return strays + local + left;
 }
 
@@ -64,7 +64,7 @@ async function stopContainers(dir: string, launcher: Launcher, clock: Clock): Pr
  */
 async function stopBuiltin(dir: string, clock: Clock): Promise<number> {
   if (!existsSync(dir)) return 0;
-  const keeper = new KeeperProcess(dir, containersDir(dir), clock, silentLogger);
+  const keeper = new LogKeeperProcess(dir, containersDir(dir), clock, silentLogger);
   await detachUnrecorded(containersDir(dir));
   keeper.start(); // Start the log-writing process, because it also records the containers' exits.
   const stopped = await stopContainers(containersDir(dir), parentLauncher, clock);
@@ -73,6 +73,6 @@ async function stopBuiltin(dir: string, clock: Clock): Promise<number> {
   keeper.stop();
   await new HostPorts(dir, silentLogger).apply([]);
   await detachMounts(dir);
-  for (const fromRoot of [false, true]) removeCgroupHome(openCgroupHome(cgroupNameOf(dir), { fromRoot }));
+  for (const fromRoot of [false, true]) removeKubepodsCgroup(openKubepodsCgroup(cgroupNameOf(dir), { fromRoot }));
   return stopped;
 }

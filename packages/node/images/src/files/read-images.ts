@@ -2,7 +2,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { digestOf, verified, wrongDigest } from '../digest.js';
+import { digestOf, verifyDigest, wrongDigest } from '../digest.js';
 import { findManifest } from '../find-manifest.js';
 import { ImageError } from '../image-error.js';
 import type { BlobUnpacker } from '../layers/blob-unpacker.js';
@@ -110,7 +110,7 @@ async function readLayout(
     names: namesOf(entry),
     configuration,
     layers: pairLayers(paths, parseConfiguration(configuration)).map(([path, diffId], i) =>
-      unpacker.layer(diffId, () => verified(createReadStream(path), layers[i]?.digest ?? '', 'blob')),
+      unpacker.layer(diffId, () => verifyDigest(createReadStream(path), layers[i]?.digest ?? '', 'blob')),
     ),
   };
 }

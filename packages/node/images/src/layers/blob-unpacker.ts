@@ -1,15 +1,15 @@
 import type { Logger } from '@flotilla/base';
-import { verified } from '../digest.js';
+import { verifyDigest } from '../digest.js';
 import { withContext } from '../image-error.js';
 import type { NewLayer } from '../new-image.js';
 import { decompress } from './decompress.js';
 import { unpackLayer } from './unpack.js';
-import { fileRights } from './user-namespace.js';
+import { filePrivileges } from './user-namespace.js';
 
 /** Unpacks layer blobs, compressed or not, from registries and image archives. */
 export class BlobUnpacker {
   readonly #log: Logger;
-  readonly #rights = fileRights();
+  readonly #rights = filePrivileges();
   #warnedAboutOwnership = false;
 
   constructor(log: Logger) {
@@ -26,7 +26,12 @@ export class BlobUnpacker {
       fill: async (folder, signal) => {
         this.#warnAboutOwnership();
         try {
-          const unpacked = await unpackLayer(verified(decompress(open(signal)), diffId, 'layer'), folder, this.#rights, signal);
+          const unpacked = await unpackLayer(
+            verifyDigest(decompress(open(signal)), diffId, 'layer'),
+            folder,
+            this.#rights,
+            signal,
+          );
           this.#log.debug(
             { diffId, sizeBytes: unpacked.sizeBytes, deviceNodesLeftOut: unpacked.deviceNodesLeftOut },
             'unpacked layer',

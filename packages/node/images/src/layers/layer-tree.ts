@@ -26,6 +26,7 @@ const directoryBytes = 512;
 /**
  * An in-memory file tree that decides where a layer's tar entries are written. Symlinks are resolved in this
  * tree, as in a chroot, and created last, so no write can follow one out of the layer.
+ * As with containerd on overlayfs, lower layers are not visible: their files cannot be hard-linked, nor their symlinks followed.
  */
 export class LayerTree {
   readonly #root = newDirectory(undefined, '');

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { pipeline } from 'node:stream/promises';
 import { ImageError } from '../image-error.js';
 import { stderrCharsMax } from '../limits.js';
-import type { FileRights } from './user-namespace.js';
+import type { FilePrivileges } from './user-namespace.js';
 
 const unreadCodes = new Set(['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE']);
 
@@ -14,7 +14,7 @@ const unreadCodes = new Set(['EPIPE', 'ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE'
 export async function runTar(
   archive: AsyncIterable<Buffer> | Iterable<Buffer>,
   folder: string,
-  rights: FileRights,
+  rights: FilePrivileges,
   signal?: AbortSignal,
 ): Promise<void> {
   const args = [

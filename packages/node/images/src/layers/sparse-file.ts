@@ -1,6 +1,6 @@
+import { ByteReader } from '@flotilla/system';
 import { ImageError } from '../image-error.js';
 import { sparseMapBytesMax } from '../limits.js';
-import { ByteReader } from './byte-reader.js';
 import { blockBytes } from './tar-writer.js';
 
 const zeros = Buffer.alloc(64 * 1_024);
@@ -8,6 +8,7 @@ const zeros = Buffer.alloc(64 * 1_024);
 /**
  * The content of a sparse file in GNU tar's PAX formats 0.1 and 1.0, with its holes filled, as containerd unpacks it. The map lists the
  * offset and length of each piece of data: in a PAX record (0.1), or as lines before the data, after their count (1.0).
+ * The old GNU format is rejected, as by Docker, and so is PAX 0.0, which no image builder writes.
  */
 export async function* expandSparse(
   pax: Readonly<Record<string, string>>,

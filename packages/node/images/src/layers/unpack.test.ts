@@ -20,7 +20,7 @@ import { ImageError } from '../image-error.js';
 import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { type TarEntry, writeTar } from './tar-writer.js';
 import { unpackLayer } from './unpack.js';
-import { fileRights } from './user-namespace.js';
+import { filePrivileges } from './user-namespace.js';
 
 let dir: string;
 let folders = 0;
@@ -40,7 +40,7 @@ async function* inPieces(data: Buffer, size = 1000) {
   for (let at = 0; at < data.length; at += size) yield data.subarray(at, at + size);
 }
 
-async function unpack(entries: readonly TarEntry[], rights = fileRights()) {
+async function unpack(entries: readonly TarEntry[], rights = filePrivileges()) {
   const folder = newFolder();
   const result = await unpackLayer(inPieces(writeTar(entries)), folder, rights);
   return { folder, result };
@@ -80,11 +80,11 @@ const overlayProgram = `
   import { execFileSync } from 'node:child_process';
   import { mkdirSync, readFileSync } from 'node:fs';
   import { unpackLayer } from ${JSON.stringify(fileURLToPath(new URL('./unpack.js', import.meta.url)))};
-  import { fileRights } from ${JSON.stringify(fileURLToPath(new URL('./user-namespace.js', import.meta.url)))};
+  import { filePrivileges } from ${JSON.stringify(fileURLToPath(new URL('./user-namespace.js', import.meta.url)))};
   const [dir, option] = process.argv.slice(1);
   for (const name of ['lower', 'upper']) {
     mkdirSync(dir + '/' + name);
-    await unpackLayer([readFileSync(dir + '/' + name + '.tar')], dir + '/' + name, fileRights());
+    await unpackLayer([readFileSync(dir + '/' + name + '.tar')], dir + '/' + name, filePrivileges());
   }
   for (const name of ['up', 'work', 'merged']) mkdirSync(dir + '/' + name);
   const layers = 'lowerdir=' + dir + '/upper:' + dir + '/lower,upperdir=' + dir + '/up,workdir=' + dir + '/work';
@@ -164,7 +164,7 @@ test('sparse files are expanded, or rejected if their format is obsolete', async
     const archive = execFileSync('tar', ['--create', '--sparse', ...format, '-C', source, '.']);
     assert.ok(archive.length < 1_000_000, format.join());
     const folder = newFolder();
-    const unpacked = unpackLayer(inPieces(archive, 10_000), folder, fileRights());
+    const unpacked = unpackLayer(inPieces(archive, 10_000), folder, filePrivileges());
     if (/gnu|0\.0/.test(format.join())) {
       await assert.rejects(unpacked, /unsupported.*rebuild the layer/);
       continue;
@@ -231,7 +231,7 @@ for (const { name, entries, message } of outside) {
     const inner = join(parent, 'layer');
     mkdirSync(inner);
     writeFileSync(join(parent, 'secret'), 'secret');
-    await assert.rejects(unpackLayer(inPieces(writeTar(entries)), inner, fileRights()), (error) => {
+    await assert.rejects(unpackLayer(inPieces(writeTar(entries)), inner, filePrivileges()), (error) => {
       assert.ok(error instanceof ImageError);
       assert.match(error.message, message);
       return true;
@@ -250,8 +250,11 @@ test('an absolute path is unpacked relative to the layer root', async () => {
 
 test('a corrupt or truncated archive fails', async () => {
   const whole = writeTar([file('a', 'x'.repeat(5000))]);
-  await assert.rejects(unpackLayer(inPieces(whole.subarray(0, 4000)), newFolder(), fileRights()), /unexpected EOF/);
-  await assert.rejects(unpackLayer(inPieces(Buffer.alloc(2048, 'no tar file')), newFolder(), fileRights()), /invalid tar header/);
+  await assert.rejects(unpackLayer(inPieces(whole.subarray(0, 4000)), newFolder(), filePrivileges()), /unexpected EOF/);
+  await assert.rejects(
+    unpackLayer(inPieces(Buffer.alloc(2048, 'no tar file')), newFolder(), filePrivileges()),
+    /invalid tar header/,
+  );
 });
 
 test('symlinks are followed inside the layer, as in a chroot', async () => {
@@ -293,8 +296,8 @@ test('an archive may end right after its data, and nothing after its end marker 
   const end = whole.indexOf('hello') + 5;
   for (const archive of [whole.subarray(0, end), Buffer.concat([whole, writeTar([file('hidden')])])]) {
     const folder = newFolder();
-    await unpackLayer(inPieces(archive), folder, fileRights());
+    await unpackLayer(inPieces(archive), folder, filePrivileges());
     assert.deepEqual(readdirSync(folder), ['a']);
   }
-  await assert.rejects(unpackLayer(inPieces(whole.subarray(0, end - 1)), newFolder(), fileRights()), /unexpected EOF/);
+  await assert.rejects(unpackLayer(inPieces(whole.subarray(0, end - 1)), newFolder(), filePrivileges()), /unexpected EOF/);
 });

@@ -3,7 +3,7 @@ import { LayerTree } from './layer-tree.js';
 import { readTar } from './read-tar.js';
 import { runTar } from './run-tar.js';
 import { tarEnd, tarHeaders, tarPadding } from './tar-writer.js';
-import type { FileRights } from './user-namespace.js';
+import type { FilePrivileges } from './user-namespace.js';
 
 export interface UnpackedLayer {
   readonly sizeBytes: number;
@@ -21,7 +21,7 @@ export interface UnpackedLayer {
 export async function unpackLayer(
   archive: AsyncIterable<Buffer>,
   folder: string,
-  rights: FileRights,
+  rights: FilePrivileges,
   signal?: AbortSignal,
 ): Promise<UnpackedLayer> {
   const tree = new LayerTree();

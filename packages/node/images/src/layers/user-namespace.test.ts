@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fileRights } from './user-namespace.js';
+import { filePrivileges } from './user-namespace.js';
 
 const cases = [
   {
@@ -29,4 +29,4 @@ const cases = [
   },
 ];
 
-for (const { name, map, uid, rights } of cases) test(name, () => assert.deepEqual(fileRights(map, uid), rights));
+for (const { name, map, uid, rights } of cases) test(name, () => assert.deepEqual(filePrivileges(map, uid), rights));

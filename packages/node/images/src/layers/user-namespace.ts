@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 /** Which privileged file operations this process can perform when it unpacks an image. */
-export interface FileRights {
+export interface FilePrivileges {
   /** Whether this process can chown files to other users. */
   readonly owners: boolean;
   /** Whether this process can create device nodes and set `trusted.*` extended attributes. */
@@ -12,7 +12,10 @@ export interface FileRights {
  * Detects this process's file privileges. Root on the host has all of them. Root in a user namespace can only
  * chown, and only to mapped IDs.
  */
-export function fileRights(uidMap = readFileSync('/proc/self/uid_map', 'utf8'), uid = process.getuid?.() ?? 0): FileRights {
+export function filePrivileges(
+  uidMap = readFileSync('/proc/self/uid_map', 'utf8'),
+  uid = process.getuid?.() ?? 0,
+): FilePrivileges {
   const idCount = uidMap
     .trim()
     .split('\n')

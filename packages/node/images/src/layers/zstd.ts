@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { errorMessage } from '@flotilla/base';
+import { ByteReader } from '@flotilla/system';
 import { Decompress } from 'fzstd';
 import { ImageError } from '../image-error.js';
 import { zstdWindowBytesMax } from '../limits.js';
-import { ByteReader } from './byte-reader.js';
 
 // The frame format is that of RFC 8878.
 const frameMagic = 0xfd2f_b528;

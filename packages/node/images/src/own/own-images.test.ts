@@ -9,7 +9,7 @@ import { privileged, requires } from '@flotilla/testing';
 import { ImageStore } from '../store/image-store.js';
 import { realClock } from '../testing/real-clock.js';
 import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
-import { ensureOwnImages } from './own-images.js';
+import { ensureBuiltinImages } from './own-images.js';
 import { packLocalImage } from './pack-local-image.js';
 import { externalBuiltins } from './shared-libraries.js';
 
@@ -23,13 +23,13 @@ before(async () => {
 after(() => rm(dir, { recursive: true, force: true }));
 
 test('built-in images are built locally, match any tag and are never pulled', async () => {
-  const [hello] = await ensureOwnImages(store);
+  const [hello] = await ensureBuiltinImages(store);
   assert.deepEqual(hello!.repoTags, ['docker.io/flotilla/hello:latest']);
   for (const name of ['flotilla/hello', 'flotilla/hello:v2', 'docker.io/flotilla/hello:latest']) {
     assert.deepEqual(await store.find(name), hello);
     assert.deepEqual(await store.pull(name), hello);
   }
-  assert.deepEqual((await ensureOwnImages(store))[0], hello);
+  assert.deepEqual((await ensureBuiltinImages(store))[0], hello);
   assert.equal((await store.list()).length, 2);
 });
 
@@ -42,7 +42,7 @@ const mappedIds = await subordinateIds();
 const inside = requires(privileged);
 
 test('the programs in built-in images run in a chroot of the image', inside, async () => {
-  const images = await ensureOwnImages(store);
+  const images = await ensureBuiltinImages(store);
   const [hello, pause] = images.map((image) => join(store.layersDir, image.layers[0]!));
   // Some programs use /proc to locate their libraries relative to the executable.
   const script = 'mkdir -p "$0/proc" && mount --rbind /proc "$0/proc" && exec chroot "$0" "$@"';
@@ -61,7 +61,7 @@ test('the programs in built-in images run in a chroot of the image', inside, asy
 test('flotilla/pause exits with 0 on SIGTERM when it is PID 1', {
   ...requires(mappedIds),
 }, async () => {
-  const pause = (await ensureOwnImages(store))[1]!;
+  const pause = (await ensureBuiltinImages(store))[1]!;
   const root = join(store.layersDir, pause.layers[0]!);
   const script = `
     root=$1; shift

@@ -33,14 +33,14 @@ const baseFiles: readonly LocalFile[] = [
  * Builds the images `flotilla/hello` and `flotilla/pause` from this machine's current Node.js,
  * shell and libraries, unless they are up to date. No registry is contacted.
  */
-export async function ensureOwnImages(store: ImageStore): Promise<readonly StoredImage[]> {
+export async function ensureBuiltinImages(store: ImageStore): Promise<readonly StoredImage[]> {
   return Promise.all(Object.keys(ownPrograms).map(async (program) => packLocalImage(store, await ownImage(program))));
 }
 
 /**
  * Returns the built-in image that a reference names, with any tag, for import into a CRI runtime.
  */
-export async function findOwnImage(reference: string): Promise<LocalImage | undefined> {
+export async function findBuiltinImage(reference: string): Promise<LocalImage | undefined> {
   const program = Object.keys(ownPrograms).find((one) => parseReference(reference).repository === `docker.io/flotilla/${one}`);
   return program === undefined ? undefined : { ...(await ownImage(program)), name: reference };
 }

@@ -7,6 +7,8 @@ import type { RegistryClient } from './registry-client.js';
 
 export interface DownloadContext {
   readonly client: RegistryClient;
+  /** The number of bytes that the caller already has. */
+  readonly offset?: number;
   readonly clock: Clock;
   readonly random: Random;
   readonly signal?: AbortSignal | undefined;
@@ -23,7 +25,7 @@ export function downloadDocument(what: string, accept: string | undefined, conte
  */
 export async function* download(what: string, context: DownloadContext, accept?: string): AsyncIterable<Buffer> {
   const { client, clock, random, signal } = context;
-  let offset = 0;
+  let { offset = 0 } = context;
   for (let failures = 0; ; ) {
     let failure: unknown;
     try {

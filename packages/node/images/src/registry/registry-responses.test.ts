@@ -100,3 +100,18 @@ test("the system's CA bundle is trusted", async (t) => {
   process.env['SSL_CERT_FILE'] = join(dir, 'bundle');
   assert.ok(trustedCas().includes('company CA'));
 });
+
+test('a layer that a mirror stops serving is completed from the registry', async (t) => {
+  const { registry, pull } = await setUp(t);
+  const mirror = await startFakeRegistry();
+  t.after(() => mirror.stop());
+  mirror.intercept = ({ url = '' }, response) => {
+    if (!url.includes(mirror.layerDigest) || !mirror.documents.delete(`blobs/${mirror.layerDigest}`)) return false;
+    response
+      .writeHead(200, { 'content-length': mirror.layer.length })
+      .write(mirror.layer.subarray(0, 20), () => response.socket?.end());
+    return true;
+  };
+  assert.equal(await pull(undefined, { hosts: { [registry.host]: { mirrors: [mirror.url] } } }), registry.id);
+  assert.deepEqual(registry.requests, [`GET /v2/app/blobs/${registry.layerDigest}`]);
+});

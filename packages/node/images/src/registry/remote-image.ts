@@ -1,6 +1,6 @@
 import { type Clock, errorMessage, type Logger, type Random } from '@flotilla/base';
 import type { Credentials } from '../credentials/credentials.js';
-import { digestOf, verified, wrongDigest } from '../digest.js';
+import { digestOf, verifyDigest, wrongDigest } from '../digest.js';
 import { findManifest } from '../find-manifest.js';
 import type { StoredImage } from '../image.js';
 import { ImageError, withContext } from '../image-error.js';
@@ -39,22 +39,25 @@ export interface ResolveOptions {
  * @throws ImageError from the registry itself if no endpoint has the image
  */
 export async function resolveImage(reference: Reference, options: ResolveOptions): Promise<RemoteImage | StoredImage> {
-  const { settings, signal, present, log } = options;
+  const { signal, present, log } = options;
   let failure: unknown;
-  for await (const { endpoint, credentials, host } of attemptsAt(reference, options)) {
-    const isLoopbackTls = !endpoint.isMirror && isLoopback(host) && endpoint.url.startsWith('https:');
-    const transport = openTransport(host, settings, log, isLoopbackTls);
-    const client = new RegistryClient(endpoint, reference.path, credentials, transport, async (url, repository) => {
-      // Another server chose this URL, so plain HTTP gets credentials only where the node's settings allow it.
-      const isTrusted = url.protocol === 'https:' || isLoopback(url.host) || settings.hosts?.[url.host]?.insecure === true;
-      return isTrusted ? nodeCredentials(url.host, repository, settings) : [];
-    });
+  let tried = 0;
+  for await (const attempt of attemptsAt(reference, options)) {
+    const { endpoint } = attempt;
+    const { client, transport, isLoopbackTls } = connect(reference, attempt, options);
+    tried++;
     try {
       if (present !== undefined && (await isUnchanged(reference, present, client, options))) {
         await transport.destroy();
         return present;
       }
-      const image = await openImage(reference, options.unpacker, { ...options, client });
+      const readBlob: ReadBlob = (digest, stop) => {
+        const context = { ...options, client, signal: stop };
+        return endpoint.isMirror
+          ? fromAnyEndpoint(reference, `blobs/${digest}`, context, tried)
+          : download(`blobs/${digest}`, context);
+      };
+      const image = await openImage(reference, readBlob, { ...options, client });
       return { ...image, close: () => transport.destroy() };
     } catch (error) {
       // Most loopback registries use plain HTTP, so that attempt's error is the more useful one.
@@ -69,14 +72,71 @@ export async function resolveImage(reference: Reference, options: ResolveOptions
   throw explain(reference, failure);
 }
 
+interface Attempt {
+  readonly endpoint: Endpoint;
+  readonly credentials: Credentials;
+  /** The host whose TLS settings apply. */
+  readonly host: string;
+}
+
+type ReadBlob = (digest: string, signal: AbortSignal) => AsyncIterable<Buffer>;
+
+function connect({ path }: Reference, { endpoint, credentials, host }: Attempt, { settings, log }: ResolveOptions) {
+  const isLoopbackTls = !endpoint.isMirror && isLoopback(host) && endpoint.url.startsWith('https:');
+  const transport = openTransport(host, settings, log, isLoopbackTls);
+  const client = new RegistryClient(endpoint, path, credentials, transport, async (url, repository) => {
+    // Another server chose this URL, so plain HTTP gets credentials only where the node's settings allow it.
+    const isTrusted = url.protocol === 'https:' || isLoopback(url.host) || settings.hosts?.[url.host]?.insecure === true;
+    return isTrusted ? nodeCredentials(url.host, repository, settings) : [];
+  });
+  return { client, transport, isLoopbackTls };
+}
+
+/**
+ * Downloads a blob from the mirror that served its manifest. If that fails, the later endpoints continue the download.
+ * @param tried the number of attempts up to that mirror
+ */
+async function* fromAnyEndpoint(
+  reference: Reference,
+  what: string,
+  context: DownloadContext & ResolveOptions,
+  tried: number,
+): AsyncIterable<Buffer> {
+  let offset = 0;
+  let failure: unknown;
+  async function* completes(client: RegistryClient): AsyncGenerator<Buffer, boolean> {
+    try {
+      for await (const chunk of download(what, { ...context, client, offset })) {
+        offset += chunk.length;
+        yield chunk;
+      }
+      return true;
+    } catch (error) {
+      context.signal?.throwIfAborted();
+      if (client.hasResponded) failure = error;
+      return false;
+    }
+  }
+  if (yield* completes(context.client)) return;
+  let index = 0;
+  for await (const attempt of attemptsAt(reference, context)) {
+    if (index++ < tried) continue;
+    const { client, transport } = connect(reference, attempt, context);
+    try {
+      if (yield* completes(client)) return;
+    } finally {
+      await transport.destroy();
+    }
+    if (!attempt.endpoint.isMirror && client.hasResponded) break;
+  }
+  throw failure;
+}
+
 /**
  * Yields the endpoints and credentials to try, in order. A mirror gets the credentials for its own host,
  * never the registry's. It uses the registry's TLS settings unless it has its own.
  */
-async function* attemptsAt(
-  { domain, path }: Reference,
-  { settings, credentials }: ResolveOptions,
-): AsyncIterable<{ endpoint: Endpoint; credentials: Credentials; host: string }> {
+async function* attemptsAt({ domain, path }: Reference, { settings, credentials }: ResolveOptions): AsyncIterable<Attempt> {
   for (const endpoint of endpointsOf(domain, settings)) {
     if (!endpoint.isMirror) {
       yield { endpoint, credentials, host: domain };
@@ -110,11 +170,7 @@ async function isUnchanged(
   return present.repoDigests.includes(`${repository}@${answer?.headers['docker-content-digest']}`);
 }
 
-async function openImage(
-  reference: Reference,
-  unpacker: BlobUnpacker,
-  context: DownloadContext & ResolveOptions,
-): Promise<NewImage> {
+async function openImage(reference: Reference, readBlob: ReadBlob, context: DownloadContext & ResolveOptions): Promise<NewImage> {
   const accept = manifestTypes.join(', ');
   const readManifest = async (object: string) => {
     const bytes = await downloadDocument(`manifests/${object}`, accept, context);
@@ -130,9 +186,9 @@ async function openImage(
     names: [`${reference.repository}@${digest}`, ...(reference.digest === undefined ? [reference.name] : [])],
     configuration,
     layers: pairLayers(layers, parseConfiguration(configuration)).map(([blob, diffId]) =>
-      unpacker.layer(diffId, (signal) => {
-        const chunks = download(`blobs/${blob.digest}`, { ...context, signal });
-        return verified(reportingProgress(chunks, blob, context.onProgress), blob.digest, 'blob');
+      context.unpacker.layer(diffId, (signal) => {
+        const chunks = readBlob(blob.digest, signal);
+        return verifyDigest(reportingProgress(chunks, blob, context.onProgress), blob.digest, 'blob');
       }),
     ),
   };

@@ -2,6 +2,7 @@ import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '@flotilla/base';
 import { digestOf } from '../digest.js';
+import { type CollectionPlan, type CollectionPolicy, planCollection } from '../garbage-collection/plan-collection.js';
 import type { StoredImage } from '../image.js';
 import { ImageError } from '../image-error.js';
 import { orphanAgeMsMin, parallelLayersMax } from '../limits.js';
@@ -10,10 +11,9 @@ import type { NewImage, NewLayer } from '../new-image.js';
 import { withLock } from './file-lock.js';
 import { ImageRecords } from './image-records.js';
 import { inParallel } from './in-parallel.js';
-import { InUse } from './in-use.js';
+import { ImagesInUse } from './in-use.js';
 import { inheritedDirectories } from './inherited-directories.js';
 import { LayerDirectories, layerName } from './layer-directories.js';
-import { type CollectionPlan, type CollectionPolicy, planCollection } from './plan-collection.js';
 import { PullRecords } from './pull-records.js';
 
 export interface RemovedImage {
@@ -31,7 +31,7 @@ export class ImageIndex {
   readonly layers: LayerDirectories;
   readonly records: ImageRecords;
   readonly pulls: PullRecords;
-  readonly #inUse: InUse;
+  readonly #inUse: ImagesInUse;
   readonly #dir: string;
   readonly #clock: Clock;
   /**
@@ -43,7 +43,7 @@ export class ImageIndex {
     this.layers = new LayerDirectories(dir);
     this.records = new ImageRecords(dir);
     this.pulls = new PullRecords(dir);
-    this.#inUse = new InUse(dir);
+    this.#inUse = new ImagesInUse(dir);
     this.#dir = dir;
     this.#clock = clock;
   }

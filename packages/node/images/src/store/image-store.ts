@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { Credentials } from '../credentials/credentials.js';
 import { readImages } from '../files/read-images.js';
+import type { CollectionPlan, CollectionPolicy } from '../garbage-collection/plan-collection.js';
 import type { StoredImage } from '../image.js';
 import { ImageError, withContext } from '../image-error.js';
 import type { LayerProgress } from '../layer-progress.js';
@@ -13,7 +14,6 @@ import type { NewImage } from '../new-image.js';
 import { parseReference, type Reference } from '../reference.js';
 import type { RegistrySettings } from '../registry/settings.js';
 import { ImageIndex, type RemovedImage } from './image-index.js';
-import type { CollectionPlan, CollectionPolicy } from './plan-collection.js';
 
 export interface ImageStoreOptions {
   readonly dir: string;

@@ -13,7 +13,7 @@ interface NodeRecord {
 }
 
 /** Records which images each node uses, in one file per node. */
-export class InUse {
+export class ImagesInUse {
   readonly #dir: string;
 
   constructor(root: string) {

@@ -4,7 +4,7 @@ import { ignoreCodes } from '@flotilla/base';
 import { digestOf } from '../digest.js';
 import { runTar } from '../layers/run-tar.js';
 import { type TarEntry, writeTar } from '../layers/tar-writer.js';
-import { fileRights } from '../layers/user-namespace.js';
+import { filePrivileges } from '../layers/user-namespace.js';
 import type { NewLayer } from '../new-image.js';
 import type { LayerDirectories } from './layer-directories.js';
 
@@ -38,7 +38,7 @@ export async function inheritedDirectories(store: LayerDirectories, names: reado
   const archive = writeTar([...entries.values()]);
   return {
     diffId: digestOf(archive),
-    fill: (folder, signal) => runTar([archive], folder, fileRights(), signal).then(() => ({ sizeBytes: 0 })),
+    fill: (folder, signal) => runTar([archive], folder, filePrivileges(), signal).then(() => ({ sizeBytes: 0 })),
   };
 }
 

@@ -5,10 +5,11 @@
  * The sender writes chunks, each after its length (32 bits, big-endian), and then a length of 0.
  * The receiver writes an empty line as a heartbeat, and finally a `LoadResult` as one line of JSON.
  */
+
 import { type Duplex, PassThrough } from 'node:stream';
 import { type Clock, errorMessage } from '@flotilla/base';
+import { ByteReader } from '@flotilla/system';
 import { ImageError } from '../image-error.js';
-import { ByteReader } from '../layers/byte-reader.js';
 import { documentBytesMax, transferHeartbeatMs, transferSilenceMsMax } from '../limits.js';
 
 /** The value of the `Upgrade` header. */

@@ -2,7 +2,7 @@ import { type BackupVolume, claimNameOf, type Pod } from '@flotilla/api';
 import { podUid } from '../pod-model/pod-state.js';
 
 /** A volume backup in progress. Until it is released, pods that can write to its volumes start no containers. */
-export interface Hold {
+export interface BackupHold {
   readonly volumes: readonly BackupVolume[];
   /** The UIDs of the paused pods. */
   readonly paused: Set<string>;
@@ -22,10 +22,10 @@ export function writesTo(pod: Pod, { claim }: BackupVolume): boolean {
 
 /** Tells the rest of the kubelet which volumes are being copied, and which pods are paused. */
 export class BackupHolds {
-  #current: Hold | undefined;
+  #current: BackupHold | undefined;
 
   /** Marks the volumes as being backed up. Waits for another backup, because finishing one would resume the other's pods. */
-  async acquire(volumes: readonly BackupVolume[], aborter: AbortController): Promise<Hold> {
+  async acquire(volumes: readonly BackupVolume[], aborter: AbortController): Promise<BackupHold> {
     while (this.#current !== undefined) await this.#current.released;
     aborter.signal.throwIfAborted();
     let notify = () => {};

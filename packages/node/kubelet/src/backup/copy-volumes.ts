@@ -6,7 +6,7 @@ import { type BackupVolume, type Pod, type VolumeNote, volumeFrameHeaderBytes, v
 import { errorMessage, type Logger } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import type { ClaimedVolumes } from '../volumes/claims.js';
-import { type BackupHolds, type Hold, writesTo } from './backup-holds.js';
+import { type BackupHold, type BackupHolds, writesTo } from './backup-holds.js';
 import { harmlessStallMs, heartbeatMs, transferStallMs } from './limits.js';
 import { type QuiesceDeps, whileQuiesced } from './quiesce.js';
 import { packVolume } from './tar.js';
@@ -53,7 +53,7 @@ export function planCopies(deps: VolumeBackupDeps, volumes: readonly BackupVolum
 
 interface Copy {
   readonly output: Writable;
-  readonly hold: Hold;
+  readonly hold: BackupHold;
   note(note: VolumeNote): void;
 }
 
@@ -74,7 +74,7 @@ export async function copyVolumes(
   const terminating = () => (deps.pods() ?? []).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
   // Only pods deleted during the backup abort it. Otherwise a pod stuck in Terminating would fail every backup.
   const alreadyTerminating = new Set(terminating().map(keyOf));
-  let copying: Hold | undefined;
+  let copying: BackupHold | undefined;
   const beat = () => {
     writeFrame(output, volumeFrames.heartbeat);
     cancelBeat = clock.after(heartbeatMs, beat);
@@ -116,7 +116,7 @@ export async function copyVolumes(
 }
 
 /** Called at each heartbeat. */
-function abortIfStalled(deps: VolumeBackupDeps, hold: Hold, output: Writable): void {
+function abortIfStalled(deps: VolumeBackupDeps, hold: BackupHold, output: Writable): void {
   hold.idleMs += heartbeatMs;
   const isBlocked = output.writableNeedDrain;
   const limitMs = isBlocked && writersOf(deps, hold.volumes).length > 0 ? transferStallMs : harmlessStallMs;

@@ -3,7 +3,7 @@ import { type Clock, errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { podUid } from '../pod-model/pod-state.js';
-import type { Hold } from './backup-holds.js';
+import type { BackupHold } from './backup-holds.js';
 import { processesOf } from './container-processes.js';
 import { type Hooks, hooksOf, runHook } from './hooks.js';
 import { ProcessPause } from './process-pause.js';
@@ -21,7 +21,7 @@ export interface QuiesceDeps {
 export async function whileQuiesced(
   deps: QuiesceDeps,
   pods: readonly Pod[],
-  hold: Hold,
+  hold: BackupHold,
   copy: () => Promise<void>,
 ): Promise<readonly string[]> {
   const begun: Hooks[] = [];
@@ -44,7 +44,7 @@ export async function whileQuiesced(
   return failures.map(errorMessage);
 }
 
-async function whilePaused({ runtime, clock }: QuiesceDeps, pods: readonly Pod[], hold: Hold, copy: () => Promise<void>) {
+async function whilePaused({ runtime, clock }: QuiesceDeps, pods: readonly Pod[], hold: BackupHold, copy: () => Promise<void>) {
   const runningIds = async (pod: Pod) =>
     (await runtime.podStatus(podUid(pod))).containers.filter(({ state }) => state === 'CONTAINER_RUNNING').map(({ id }) => id);
   const pausedIds = new Set<string>();

@@ -4,6 +4,8 @@ import { isRecord } from '@flotilla/api';
 
 /** A marker file in the root directory. With it, the node enforces its reservations by default. */
 export const enforcementMarker = 'enforce-allocatable';
+/** With this marker, a `hostPath` PersistentVolume that has mount options is not mounted. */
+export const mountOptionsMarker = 'check-mount-options';
 
 export const legacyAllocatableWarning =
   'this node keeps a behavior of an earlier release: pods can use the memory and PIDs that are reserved. To disable it, set --enforce-node-allocatable=pods and restart the kubelet';

@@ -110,7 +110,8 @@ test("flags override single fields of the file, and keep the fields' siblings", 
   const withoutQuantity = { ...flags, kubeReserved: ['cpu'] };
   assert.throws(() => readConfig(withoutQuantity), /--kube-reserved: invalid entry "cpu"/);
   assert.throws(() => readConfig(flags, { members: { tlsCipherSuites: ['strong'] } }), /unknown cipher suite/);
-  assert.throws(() => readConfig({ ...flags, nodeIp: '10.0.0.1,fd00::1' }), /dual-stack is not supported/);
+  assert.deepEqual(readConfig({ ...flags, nodeIp: '10.0.0.1,FD00::1' }).nodeIps?.(), ['10.0.0.1', 'fd00::1']);
+  assert.throws(() => readConfig({ ...flags, nodeIp: '10.0.0.1,10.0.0.2' }), /one address per IP family/);
 });
 
 test('--config-dir merges .conf files in the order of their names', async (t) => {

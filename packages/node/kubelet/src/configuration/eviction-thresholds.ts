@@ -43,8 +43,10 @@ type EvictionSettings = Pick<
  */
 export function readThresholds(settings: EvictionSettings, defaults: Readonly<Record<string, string>>): readonly Threshold[] {
   const { evictionHard, evictionSoft, evictionSoftGracePeriod, evictionMinimumReclaim, mergeDefaultEvictionSettings } = settings;
-  for (const signal of [...Object.keys(evictionSoftGracePeriod), ...Object.keys(evictionMinimumReclaim)]) signalOf(signal);
+  for (const signal of [...Object.keys(evictionSoftGracePeriod), ...Object.keys(evictionMinimumReclaim)])
+    if (!isDerivedSignal(signal)) signalOf(signal);
   const make = (name: string, text: string, hard: boolean): Threshold[] => {
+    if (isDerivedSignal(name)) return [];
     const signal = signalOf(name);
     if (text === '0%' || text === '100%') return []; // these values disable the threshold
     const reclaim = evictionMinimumReclaim[signal];
@@ -65,7 +67,12 @@ export function readThresholds(settings: EvictionSettings, defaults: Readonly<Re
   ];
 }
 
-export function absolute(amount: Amount, capacity: number): number {
+/** As in Kubernetes, `containerfs` has the thresholds of the file system that it is on, and its own are ignored. */
+export function isDerivedSignal(name: string): boolean {
+  return name === 'containerfs.available' || name === 'containerfs.inodesFree';
+}
+
+export function absoluteAmount(amount: Amount, capacity: number): number {
   return 'value' in amount ? amount.value : Math.floor(capacity * amount.fraction);
 }
 

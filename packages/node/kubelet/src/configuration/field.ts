@@ -101,7 +101,7 @@ export function textMap(byDefault: Readonly<Record<string, string>> = {}): Field
 }
 
 /** A mapping that is validated by the code that uses it. Undefined if unset. */
-export function members(): Field<Readonly<Record<string, unknown>> | undefined> {
+export function rawMapping(): Field<Readonly<Record<string, unknown>> | undefined> {
   return new Field<Readonly<Record<string, unknown>> | undefined>(undefined, (value) => {
     if (value !== undefined && !isRecord(value)) throw new TypeError('want a mapping');
     return value;

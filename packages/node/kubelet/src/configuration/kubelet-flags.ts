@@ -5,6 +5,8 @@ export interface KubeletFlags extends CheckpointFlags {
   readonly config?: string;
   readonly configDir?: string;
   readonly kubeconfig?: string;
+  readonly bootstrapKubeconfig?: string;
+  readonly certDir?: string;
   readonly master?: string;
   readonly hostnameOverride?: string;
   readonly nodeIp?: string;

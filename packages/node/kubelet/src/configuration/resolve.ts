@@ -12,7 +12,7 @@ export type SettingsOf<S> = {
   readonly [K in keyof S as S[K] extends NoEffect ? never : K]: S[K] extends Field<infer T> ? T : SettingsOf<S[K]>;
 };
 
-export interface Resolved<S> {
+export interface ResolvedConfiguration<S> {
   readonly settings: SettingsOf<S>;
   /** The effective settings, as they would be written in a configuration file. */
   readonly effective: Readonly<Record<string, unknown>>;
@@ -27,7 +27,7 @@ export interface Resolved<S> {
 export function resolveConfiguration<S extends ConfigurationSchema>(
   schema: S,
   given: Readonly<Record<string, unknown>>,
-): Resolved<S> {
+): ResolvedConfiguration<S> {
   const notes: Notes = { unknown: [], ineffective: [] };
   const { settings, effective } = resolvePart(schema, given, '', notes);
   if (notes.unknown.length > 0)

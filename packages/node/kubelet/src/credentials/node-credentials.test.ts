@@ -30,7 +30,7 @@ test('a credential provider runs for matching images, once per cache period; a b
     return openNodeCredentials({ rootDir: dir, credentialProviders: { config: dir, binDir: dir } }, clock, silentLogger);
   };
   const credentials = await open();
-  assert.deepEqual(await Promise.all(['a.example.com/x:1', 'a.example.com/x:2', 'nginx'].map(credentials)), [
+  assert.deepEqual(await Promise.all(['a.example.com/x:1', 'a.example.com/x:2', 'nginx'].map((image) => credentials(image))), [
     [login],
     [login],
     [],
@@ -45,6 +45,35 @@ test('a credential provider runs for matching images, once per cache period; a b
   );
 
   assert.deepEqual(await (await open({ args: ['not JSON'] }))('a.example.com/x'), []);
-  await assert.rejects(open({ tokenAttributes: {} }), /field "tokenAttributes" is not supported/);
+  await assert.rejects(open({ tokenAttributes: {} }), /tokenAttributes: serviceAccountTokenAudience is required/);
   await assert.rejects(open({ name: 'absent' }), /no such file.*absent/);
+
+  await t.test("with tokenAttributes, it gets the pod's token, and its response is not shared with other accounts", async () => {
+    const account = (uid: string, token: string, annotations: Record<string, string> = { role: 'reader', other: 'x' }) => ({
+      read: async () => ({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { uid, annotations } }) as const,
+      token: async () => token,
+    });
+    const attributes = {
+      serviceAccountTokenAudience: 'registry',
+      requireServiceAccount: true,
+      requiredServiceAccountAnnotationKeys: ['role'],
+    };
+    const image = 'a.example.com/x';
+    for (const [cacheType, tokens] of Object.entries({ ServiceAccount: ['a1', 'b1'], Token: ['a1', 'a2', 'b1'] })) {
+      await rm(join(dir, 'requests'));
+      const lookUp = await open({ tokenAttributes: { ...attributes, cacheType } });
+      for (const token of ['a1', 'a1', 'a2', 'b1'])
+        assert.deepEqual(await lookUp(image, account(token.charAt(0), token)), [{ ...login, accountUid: token.charAt(0) }]);
+      assert.deepEqual([await lookUp(image), await lookUp(image, account('c', 'c1', {}))], [[], []]);
+      const sent = (await readFile(join(dir, 'requests'), 'utf8'))
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+      assert.deepEqual(
+        sent.map((one) => [one.serviceAccountToken, one.serviceAccountAnnotations]),
+        tokens.map((token) => [token, { role: 'reader' }]),
+      );
+      assert.equal((await lookUp(image, account('d', login.password))).length, cacheType === 'Token' ? 1 : 0);
+    }
+  });
 });

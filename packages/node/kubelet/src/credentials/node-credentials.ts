@@ -1,10 +1,11 @@
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
-import { type Credentials, dockerCredentials } from '@flotilla/images';
+import { dockerCredentials } from '@flotilla/images';
 import type { KubeletConfig } from '../config.js';
-import { CredentialProvider } from './credential-provider.js';
+import { CredentialProvider, type ProvidedCredentials } from './credential-provider.js';
+import type { PullAccount } from './token-attributes.js';
 
-/** The registry credentials that every pod of the node may use. */
-export type NodeCredentials = (image: string) => Promise<readonly Credentials[]>;
+/** The registry credentials that every pod of the node may use, and those for a pod's service account. */
+export type NodeCredentials = (image: string, account?: PullAccount) => Promise<readonly ProvidedCredentials[]>;
 
 /**
  * Looks up credentials in Docker's `config.json`, then from the credential providers.
@@ -22,9 +23,9 @@ export async function openNodeCredentials(
     for (const config of await readProviderConfigs(given.config, given.binDir))
       providers.push(new CredentialProvider(config, clock));
   }
-  return async (image) => {
+  return async (image, account) => {
     const provided = providers.map((provider) =>
-      provider.credentials(image).catch((error: unknown) => {
+      provider.credentials(image, account).catch((error: unknown) => {
         log.warn({ image, error: errorMessage(error) }, 'a credential provider failed; pulling without its credentials');
         return [];
       }),

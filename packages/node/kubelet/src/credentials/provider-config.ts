@@ -4,12 +4,14 @@ import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError, parseDuration } from '@flotilla/process';
 import { parseConfig } from '@flotilla/yaml';
+import { isStrings, readTokenAttributes, type TokenAttributes } from './token-attributes.js';
 
 export interface ProviderConfig {
   readonly program: string;
   readonly apiVersion: string;
   readonly matchImages: readonly string[];
   readonly defaultCacheMs: number;
+  readonly tokenAttributes: TokenAttributes | undefined;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
@@ -37,7 +39,16 @@ export async function readProviderConfigs(path: string, binDir: string): Promise
 }
 
 function readProvider(value: unknown, binDir: string): ProviderConfig {
-  const { name, apiVersion, matchImages, defaultCacheDuration, args = [], env = [], ...others } = isRecord(value) ? value : {};
+  const {
+    name,
+    apiVersion,
+    matchImages,
+    defaultCacheDuration,
+    args = [],
+    env = [],
+    tokenAttributes,
+    ...others
+  } = isRecord(value) ? value : {};
   if (typeof name !== 'string' || !/^[^./ ][^/ ]*$/.test(name))
     throw new Error('each provider needs the file name of its program as "name"');
   const invalid = (why: string) => new Error(`provider "${name}": ${why}`);
@@ -50,16 +61,16 @@ function readProvider(value: unknown, binDir: string): ProviderConfig {
   if (!isStrings(args)) throw invalid('args must be a list of strings');
   const variables = Array.isArray(env) ? env.map((one) => [one?.name, one?.value]) : undefined;
   if (!variables?.every(isStrings)) throw invalid('env must be a list of name and value');
+  if (tokenAttributes && !apiVersion.endsWith('/v1')) throw invalid('tokenAttributes needs credentialprovider.kubelet.k8s.io/v1');
   return {
     program: resolve(binDir, name),
     apiVersion,
     matchImages,
     args,
     env: Object.fromEntries(variables),
+    tokenAttributes: tokenAttributes
+      ? readTokenAttributes(tokenAttributes, (why) => invalid(`tokenAttributes: ${why}`))
+      : undefined,
     defaultCacheMs: parseDuration(defaultCacheDuration),
   };
-}
-
-function isStrings(value: unknown): value is string[] {
-  return Array.isArray(value) && value.every((one) => typeof one === 'string');
 }

@@ -1,13 +1,13 @@
 import type { Pod } from '@flotilla/api';
 import { tolerates } from '@flotilla/controller-kit';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
-import type { Refusal } from '../pod-model/admission.js';
+import type { AdmissionRejection } from '../pod-model/admission.js';
 import { isCritical } from '../pod-model/critical.js';
 
 const memoryTaint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' } as const;
 
 /** Rejects a pod while the node is under pressure, with Kubernetes' reason and message. */
-export function pressureRefusal(pod: Pod, conditions: ReadonlySet<PressureCondition>): Refusal | undefined {
+export function pressureRejection(pod: Pod, conditions: ReadonlySet<PressureCondition>): AdmissionRejection | undefined {
   if (admits(pod, conditions)) return undefined;
   return { reason: 'Evicted', message: `The node had condition: [${[...conditions].join(' ')}]. ` };
 }

@@ -1,25 +1,25 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { ContainerStats, DiskUse } from '@flotilla/runtimes';
+import type { ContainerStats, DiskUsage } from '@flotilla/runtimes';
 
 const run = promisify(execFile);
 
-export const noDiskUse: DiskUse = { bytes: 0, files: 0 };
+export const noDiskUsage: DiskUsage = { bytes: 0, files: 0 };
 
 /** Disk usage of a container's writable layer. */
-export async function writtenBy({ written = noDiskUse }: ContainerStats): Promise<DiskUse> {
-  return typeof written === 'string' ? { bytes: await bytesIn(written), files: await filesIn(written) } : written;
+export async function writableLayerUsage({ written = noDiskUsage }: ContainerStats): Promise<DiskUsage> {
+  return typeof written === 'string' ? { bytes: await directoryBytes(written), files: await directoryInodes(written) } : written;
 }
 
 /**
  * Disk usage of a directory, excluding other file systems mounted below it.
  * @returns 0 if the directory does not exist
  */
-export function bytesIn(folder: string): Promise<number> {
+export function directoryBytes(folder: string): Promise<number> {
   return count('--block-size=1', folder);
 }
 
-export function filesIn(folder: string): Promise<number> {
+export function directoryInodes(folder: string): Promise<number> {
   return count('--inodes', folder);
 }
 

@@ -4,10 +4,10 @@ import { type PressureCondition, type StarvedResource, signals, type Threshold }
 import { evictionCheckMs, hardEvictionGraceSeconds } from '../limits.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from '../pods/pod-worker.js';
-import type { NodeSignals } from './node-signals.js';
+import { contentsOf, type DiskContents, type NodeSignals } from './node-signals.js';
 import { evaluateThresholds, isRelieved, noPressure, type PressureState } from './pressure.js';
-import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
-import type { Excess } from './storage-usage.js';
+import { describeEviction, type PodUsage, rankForEviction } from './rank.js';
+import type { PodOverLimit } from './storage-usage.js';
 
 export interface EvictionOptions {
   readonly thresholds: readonly Threshold[];
@@ -20,14 +20,14 @@ export interface EvictionOptions {
   readSignals(): Promise<NodeSignals>;
   /** The node's active pods. */
   pods(): readonly Pod[];
-  /** Resource usage by pod UID. With `disk`, only the files on that file system count. */
-  uses(pods: readonly Pod[], resource: StarvedResource, disk?: 'nodefs' | 'imagefs'): Promise<ReadonlyMap<string, PodUse>>;
+  /** Resource usage by pod UID. Only the files on `disk` count. */
+  uses(pods: readonly Pod[], resource: StarvedResource, disk: DiskContents): Promise<ReadonlyMap<string, PodUsage>>;
   /** The pods that exceed their ephemeral storage limits. */
-  storageExcesses(pods: readonly Pod[]): Promise<readonly Excess[]>;
-  /** Deletes the containers of finished pods, and then the images that are unused. */
-  reclaimDisk(): Promise<void>;
+  storageExcesses(pods: readonly Pod[]): Promise<readonly PodOverLimit[]>;
+  /** Deletes the containers of finished pods, and then the images that are unused, as far as `disk` has them. */
+  reclaimDisk(disk: DiskContents): Promise<void>;
   /** Terminates a pod, and resolves when its resources are released. */
-  terminate(pod: Pod, termination: Termination, signal: string): Promise<void>;
+  terminate(pod: Pod, termination: Termination, signal: string, annotations?: Readonly<Record<string, string>>): Promise<void>;
   /** Records an event on the Node. */
   recordNodeEvent(reason: string, message: string): void;
   /** Called when the node's pressure conditions change. */
@@ -104,19 +104,20 @@ export class EvictionManager {
   }
 
   /** @returns whether garbage collection relieved the pressure */
-  async #reclaim({ signal }: Threshold, { ownImageDisk }: NodeSignals): Promise<boolean> {
+  async #reclaim({ signal }: Threshold, layout: NodeSignals): Promise<boolean> {
     const { thresholds, readSignals, reclaimDisk, log } = this.#options;
-    if (signals[signal].condition !== 'DiskPressure' || (ownImageDisk && signal.startsWith('nodefs'))) return false;
-    await reclaimDisk().catch((error: unknown) => log.warn({ err: error }, 'failed to reclaim disk space'));
+    if (signals[signal].condition !== 'DiskPressure') return false;
+    await reclaimDisk(contentsOf(signal, layout)).catch((error: unknown) =>
+      log.warn({ err: error }, 'failed to reclaim disk space'),
+    );
     return isRelieved(thresholds, (await readSignals()).observations);
   }
 
-  async #evictOne(threshold: Threshold, { observations, ownImageDisk }: NodeSignals): Promise<boolean> {
+  async #evictOne(threshold: Threshold, { observations, ...layout }: NodeSignals): Promise<boolean> {
     const { pods, uses, readSignals, terminate, softGraceSeconds, log } = this.#options;
     const { resource } = signals[threshold.signal];
     const running = pods();
-    const disk = threshold.signal.startsWith('imagefs') ? 'imagefs' : 'nodefs';
-    const used = await uses(running, resource, ownImageDisk ? disk : undefined);
+    const used = await uses(running, resource, contentsOf(threshold.signal, layout));
     // Measuring disk usage takes seconds, in which the pressure may end.
     if (isRelieved([threshold], (await readSignals()).observations)) return false;
     const pod = rankForEviction(running, resource, used).find((one) => !isCritical(one));
@@ -125,10 +126,10 @@ export class EvictionManager {
       log.warn({ resource }, 'eviction thresholds are exceeded, but no pod can be evicted');
       return false;
     }
-    const message = evictionMessage(pod, threshold, seen, used.get(pod.metadata.uid ?? ''));
+    const { message, annotations } = describeEviction(pod, threshold, seen, used.get(pod.metadata.uid ?? ''));
     const ofPod = Number(pod.spec.terminationGracePeriodSeconds ?? softGraceSeconds);
     const graceSeconds = threshold.hard ? hardEvictionGraceSeconds : Math.min(softGraceSeconds, ofPod);
-    await terminate(pod, { reason: 'Evicted', message, graceSeconds }, threshold.signal);
+    await terminate(pod, { reason: 'Evicted', message, graceSeconds }, threshold.signal, annotations);
     return true;
   }
 

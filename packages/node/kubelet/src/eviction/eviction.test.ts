@@ -10,13 +10,13 @@ import type { ContainerRuntime } from '@flotilla/runtimes';
 import { type PressureCondition, readThresholds, type Signal, type Threshold } from '../configuration/eviction-thresholds.js';
 import { readMachine } from '../node/machine.js';
 import type { Termination } from '../pods/pod-worker.js';
-import { pressureRefusal } from './admit.js';
+import { pressureRejection } from './admit.js';
 import { EvictionManager } from './eviction-manager.js';
-import { readSignals } from './node-signals.js';
-import { podUses } from './pod-usage.js';
+import { contentsOf, readSignals } from './node-signals.js';
+import { measurePodUsage } from './pod-usage.js';
 import { evaluateThresholds, noPressure, type Observations, type PressureState } from './pressure.js';
-import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
-import { hasStorageLimit, storageExcess } from './storage-limits.js';
+import { describeEviction, type PodUsage, rankForEviction } from './rank.js';
+import { exceededStorageLimit, hasStorageLimit } from './storage-limits.js';
 
 const mebi = 1_024 * 1_024;
 
@@ -36,7 +36,7 @@ function pod(name: string, spec: Partial<PodSpec> = {}, requests: Record<string,
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default', uid: name }, spec: { containers, ...spec } };
 }
 
-function use(memory: number): PodUse {
+function use(memory: number): PodUsage {
   const total = { memory: memory * mebi, 'ephemeral-storage': 0, inodes: 0, pids: memory };
   return { total, containers: [{ name: 'main', use: total }] };
 }
@@ -126,7 +126,7 @@ test('the eviction message names the resource and the containers that exceed the
   assert.ok(threshold !== undefined);
   const seen = { available: 60 * mebi, capacity: 1_000 * mebi };
   assert.equal(
-    evictionMessage(pod('web'), threshold, seen, use(300)),
+    describeEviction(pod('web'), threshold, seen, use(300)).message,
     'The node was low on resource: memory. Threshold quantity: 100Mi, available: 60Mi. ' +
       'Container main was using 300Mi, request is 0, has larger consumption of memory. ',
   );
@@ -134,7 +134,7 @@ test('the eviction message names the resource and the containers that exceed the
 
 test('under pressure admits only critical pods, and under memory pressure also non-BestEffort or tolerating pods', () => {
   const refused = (subject: Pod, ...conditions: PressureCondition[]) =>
-    pressureRefusal(subject, new Set(conditions)) !== undefined;
+    pressureRejection(subject, new Set(conditions)) !== undefined;
   const bestEffort: Pod = { ...pod('web'), status: { qosClass: 'BestEffort' } };
   const burstable: Pod = { ...pod('web'), status: { qosClass: 'Burstable' } };
   const tolerations = [{ key: 'node.kubernetes.io/memory-pressure', operator: 'Exists', effect: 'NoSchedule' }] as const;
@@ -144,7 +144,7 @@ test('under pressure admits only critical pods, and under memory pressure also n
   assert.equal(refused({ ...bestEffort, spec: { ...bestEffort.spec, tolerations } }, 'MemoryPressure'), false);
   assert.equal(refused(burstable, 'DiskPressure'), true);
   assert.equal(refused(pod('system', { priority: 2_000_000_000 }), 'DiskPressure', 'MemoryPressure'), false);
-  assert.deepEqual(pressureRefusal(burstable, new Set(['DiskPressure'] as const)), {
+  assert.deepEqual(pressureRejection(burstable, new Set(['DiskPressure'] as const)), {
     reason: 'Evicted',
     message: 'The node had condition: [DiskPressure]. ',
   });
@@ -159,7 +159,7 @@ test('detects pods that exceed an emptyDir, container or pod ephemeral storage l
   const one = { name: 'one', image: 'x', ...limited('20Mi') };
   const two = { name: 'two', image: 'x', ...limited('5Mi') };
   const excess = (cache: number, first: number, second: number, spec: Partial<PodSpec> = {}) =>
-    storageExcess(pod('web', { volumes, containers: [one, two], ...spec }), {
+    exceededStorageLimit(pod('web', { volumes, containers: [one, two], ...spec }), {
       volumes: new Map([['cache', cache * mebi]]),
       containers: new Map([
         ['one', first * mebi],
@@ -191,7 +191,7 @@ test('under disk pressure deletes unused images first, then evicts non-critical 
     readSignals: async () => ({ observations: left({ 'nodefs.available': free }), ownImageDisk: false }),
     pods: () => pods,
     uses: async () => {
-      const of = (bytes: number): PodUse => ({ total: { ...use(0).total, 'ephemeral-storage': bytes }, containers: [] });
+      const of = (bytes: number): PodUsage => ({ total: { ...use(0).total, 'ephemeral-storage': bytes }, containers: [] });
       return new Map([
         ['small', of(1)],
         ['large', of(2)],
@@ -280,7 +280,10 @@ test('the PID eviction signal uses the lower of kernel.pid_max and kernel.thread
 
 test('an ephemeral storage limit of zero is no limit', () => {
   const containers = [{ name: 'main', resources: { limits: { 'ephemeral-storage': '0' } } }];
-  assert.equal(storageExcess(pod('web', { containers }), { volumes: new Map(), containers: new Map([['main', 1]]) }), undefined);
+  assert.equal(
+    exceededStorageLimit(pod('web', { containers }), { volumes: new Map(), containers: new Map([['main', 1]]) }),
+    undefined,
+  );
 });
 
 test("eviction ranking counts a pod's overhead toward its requests", () => {
@@ -305,11 +308,12 @@ test('eviction ranks pods by usage of the file system under pressure, and does n
   for (const [resource, disk, victim] of [
     ['memory', undefined, 'layer'],
     ['ephemeral-storage', undefined, 'layer'],
-    ['ephemeral-storage', 'imagefs', 'layer'],
-    ['ephemeral-storage', 'nodefs', 'volume'],
+    ['ephemeral-storage', contentsOf('imagefs.available', { ownImageDisk: true }), 'layer'],
+    ['ephemeral-storage', contentsOf('nodefs.available', { ownImageDisk: true }), 'volume'],
+    ['ephemeral-storage', contentsOf('nodefs.available', { ownImageDisk: true, isSplit: true }), 'layer'],
   ] as const) {
-    const uses = await podUses(deps, pods, resource, disk);
-    assert.equal(rankForEviction(pods, resource, uses)[0]?.metadata.name, victim, `${resource} on ${disk}`);
+    const uses = await measurePodUsage(deps, pods, resource, disk);
+    assert.equal(rankForEviction(pods, resource, uses)[0]?.metadata.name, victim, `${resource} on ${JSON.stringify(disk)}`);
   }
 });
 
@@ -326,11 +330,20 @@ test('waits up to 15 s until the runtime has measured the writable layers again'
       containerStats: async () => new Map([['c', clock.wallMs() < nextMs ? stale : fresh]]),
       listContainers: async () => [{ id: 'c', podUid: 'p', name: 'main' }],
     } as unknown as ContainerRuntime; // The cast is safe, because the test calls no other methods.
-    const uses = podUses({ runtime, clock, foldersOf: () => [] }, [pod('p')], 'ephemeral-storage');
+    const uses = measurePodUsage({ runtime, clock, foldersOf: () => [] }, [pod('p')], 'ephemeral-storage');
     for (let second = 0; second < 70; second++) {
       await new Promise(setImmediate);
       clock.advance(1_000);
     }
     assert.equal((await uses).get('p')?.total['ephemeral-storage'], expectedBytes);
   }
+});
+
+test('writable layers count toward the file system that has them, and containerfs has no thresholds of its own', async () => {
+  const source = { machine: await readMachine('/'), rootDir: '/', imageDir: '/dev' };
+  const split = await readSignals({ ...source, layerDir: '/' });
+  assert.deepEqual(contentsOf('nodefs.available', split), { images: false, layers: true, podFiles: true });
+  assert.deepEqual(contentsOf('imagefs.inodesFree', split), { images: true, layers: false, podFiles: false });
+  assert.equal(contentsOf('imagefs.available', await readSignals({ ...source, layerDir: '/dev' })).layers, true);
+  assert.deepEqual(thresholds({ evictionHard: { 'containerfs.available': '5%' } }), []);
 });

@@ -7,7 +7,7 @@ import type { ContainerRuntime } from '@flotilla/runtimes';
 import { Counter } from 'prom-client';
 import type { KubeletConfig } from '../config.js';
 import { signals } from '../configuration/eviction-thresholds.js';
-import type { EndedLogs } from '../logs/ended-logs.js';
+import type { ArchivedLogs } from '../logs/ended-logs.js';
 import { PodLogs } from '../logs/pod-logs.js';
 import type { Machine } from '../node/machine.js';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -15,9 +15,9 @@ import type { PodWorkers } from '../pods/pod-workers.js';
 import { AllocatableEnforcer, withAllocatableThreshold } from './allocatable.js';
 import { EvictionManager } from './eviction-manager.js';
 import { readSignals } from './node-signals.js';
-import { podUses } from './pod-usage.js';
+import { measurePodUsage } from './pod-usage.js';
 import { storageSignals } from './storage-limits.js';
-import { storageExcesses } from './storage-usage.js';
+import { podsOverStorageLimit } from './storage-usage.js';
 
 export interface EvictionDeps {
   readonly config: KubeletConfig;
@@ -27,7 +27,7 @@ export interface EvictionDeps {
   readonly metrics: Metrics;
   readonly recorder: EventRecorder;
   readonly events: EventSink;
-  readonly endedLogs: EndedLogs;
+  readonly endedLogs: ArchivedLogs;
   readMachine(dir: string): Promise<Machine>;
   workers(): PodWorkers;
   node(): Persisted<Node> | undefined;
@@ -41,7 +41,7 @@ export interface EvictionDeps {
 const ephemeralPaths = ['volumes/kubernetes.io~empty-dir', 'volumes/kubernetes.io~configmap', 'containers', 'etc-hosts'];
 
 /** Creates an eviction manager that reads the host's and the runtime's statistics. */
-export function makeEviction({ config, runtime, clock, log, recorder, events, ...deps }: EvictionDeps): EvictionManager {
+export function createEvictionManager({ config, runtime, clock, log, recorder, events, ...deps }: EvictionDeps): EvictionManager {
   const { rootDir, settings, thresholds } = config;
   const podDirOf = ({ metadata: { uid = '' } }: Pod) => join(rootDir, 'pods', uid);
   const volumesDirOf = (pod: Pod) => join(podDirOf(pod), 'volumes', 'kubernetes.io~empty-dir');
@@ -61,7 +61,7 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
   });
   // A series must exist before its first eviction, or `rate()` misses that one.
   for (const signal of [...Object.keys(signals), ...storageSignals]) evictions.inc({ eviction_signal: signal }, 0);
-  let imageDir: string | undefined;
+  let directories: readonly (string | undefined)[] | undefined;
   return new EvictionManager({
     thresholds: withAllocatableThreshold(thresholds),
     transitionMs: settings.evictionPressureTransitionPeriod,
@@ -69,26 +69,27 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
     clock,
     log,
     async readSignals() {
-      // Cached: the path never changes.
-      imageDir ??= await runtime.imageFolder().catch((error: unknown) => {
+      // Cached: the paths never change.
+      directories ??= await Promise.all([runtime.imageFolder(), runtime.layerDirectory?.()]).catch((error: unknown) => {
         log.debug({ error: errorMessage(error) }, 'failed to locate the image file system');
         return undefined;
       });
+      const [imageDir, layerDir] = directories ?? [];
       const machine = await deps.readMachine(rootDir);
-      return readSignals({ machine, rootDir, imageDir, allocatableMemory: await allocatable.check(machine) });
+      return readSignals({ machine, rootDir, imageDir, layerDir, allocatableMemory: await allocatable.check(machine) });
     },
     pods: () => deps.workers().active(),
-    uses: (pods, resource, disk) => podUses({ runtime, clock, foldersOf }, pods, resource, disk),
+    uses: (pods, resource, disk) => measurePodUsage({ runtime, clock, foldersOf }, pods, resource, disk),
     storageExcesses: async (pods) =>
-      settings.localStorageCapacityIsolation ? storageExcesses({ runtime, volumesDirOf, logsDirOf }, pods) : [],
-    async reclaimDisk() {
-      await deps.workers().reclaim();
-      await deps.endedLogs.trim();
-      await runtime.removeUnusedImages();
+      settings.localStorageCapacityIsolation ? podsOverStorageLimit({ runtime, volumesDirOf, logsDirOf }, pods) : [],
+    async reclaimDisk({ images, layers, podFiles }) {
+      if (images || layers) await deps.workers().reclaim(); // A finished container also keeps its image in use.
+      if (podFiles) await deps.endedLogs.trim();
+      if (images) await runtime.removeUnusedImages();
     },
-    async terminate(pod, termination, signal) {
+    async terminate(pod, termination, signal, annotations) {
       evictions.inc({ eviction_signal: signal });
-      events.record(pod, 'Warning', termination.reason, termination.message);
+      events.record(pod, 'Warning', termination.reason, termination.message, undefined, annotations);
       await deps.workers().terminate(pod, termination);
     },
     recordNodeEvent,

@@ -9,6 +9,8 @@ export interface SignalSource {
   readonly rootDir: string;
   /** A directory on the runtime's image file system (imagefs), if known. */
   readonly imageDir: string | undefined;
+  /** A directory on the file system of the writable layers (containerfs), if it may differ from imagefs. */
+  readonly layerDir?: string | undefined;
   readonly allocatableMemory?: Observation | undefined;
 }
 
@@ -16,9 +18,33 @@ export interface NodeSignals {
   readonly observations: Observations;
   /** Whether imagefs is a separate file system. If so, deleting images frees nothing on nodefs. */
   readonly ownImageDisk: boolean;
+  /** Whether a separate imagefs has only the images, and the writable layers are on nodefs. */
+  readonly isSplit?: boolean;
 }
 
-export async function readSignals({ machine, rootDir, imageDir, allocatableMemory }: SignalSource): Promise<NodeSignals> {
+/** What one file system stores. Deleting anything else frees no space on it. */
+export interface DiskContents {
+  readonly images: boolean;
+  readonly layers: boolean;
+  /** Logs and ephemeral volumes. */
+  readonly podFiles: boolean;
+}
+
+export const wholeDisk: DiskContents = { images: true, layers: true, podFiles: true };
+
+export function contentsOf(signal: Signal, { ownImageDisk, isSplit = false }: Omit<NodeSignals, 'observations'>): DiskContents {
+  if (!ownImageDisk) return wholeDisk;
+  const images = signal.startsWith('imagefs');
+  return { images, layers: images !== isSplit, podFiles: !images };
+}
+
+export async function readSignals({
+  machine,
+  rootDir,
+  imageDir,
+  layerDir,
+  allocatableMemory,
+}: SignalSource): Promise<NodeSignals> {
   const nodefs = { available: machine.diskAvailableBytes, capacity: machine.diskBytes };
   const nodeInodes = { available: machine.inodesFree, capacity: machine.inodes };
   const images = imageDir === undefined || (await sameDisk(rootDir, imageDir)) ? undefined : await statfs(imageDir);
@@ -36,7 +62,8 @@ export async function readSignals({ machine, rootDir, imageDir, allocatableMemor
   if (nodeInodes.capacity > 0) observations.set('nodefs.inodesFree', nodeInodes);
   const imageInodes = images === undefined ? nodeInodes : { available: images.ffree, capacity: images.files };
   if (imageInodes.capacity > 0) observations.set('imagefs.inodesFree', imageInodes);
-  return { observations, ownImageDisk: images !== undefined };
+  const ownImageDisk = images !== undefined;
+  return { observations, ownImageDisk, isSplit: ownImageDisk && layerDir !== undefined && (await sameDisk(rootDir, layerDir)) };
 }
 
 async function sameDisk(one: string, other: string): Promise<boolean> {

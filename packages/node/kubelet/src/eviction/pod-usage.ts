@@ -1,12 +1,13 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, sleep } from '@flotilla/base';
-import type { ContainerRuntime, ContainerStats, DiskUse } from '@flotilla/runtimes';
+import type { ContainerRuntime, ContainerStats, DiskUsage } from '@flotilla/runtimes';
 import type { StarvedResource } from '../configuration/eviction-thresholds.js';
 import { layerStatsWait } from '../limits.js';
-import { bytesIn, filesIn, noDiskUse, writtenBy } from './disk-usage.js';
-import type { PodUse } from './rank.js';
+import { directoryBytes, directoryInodes, noDiskUsage, writableLayerUsage } from './disk-usage.js';
+import { type DiskContents, wholeDisk } from './node-signals.js';
+import type { PodUsage } from './rank.js';
 
-export interface PodUsesDeps {
+export interface PodUsageDeps {
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   /** The pod's paths on the node's disk outside its writable layers: volumes and logs. */
@@ -16,34 +17,36 @@ export interface PodUsesDeps {
 /**
  * Resource usage by pod UID. Measuring disk usage is slow, so it is done only for disk resources.
  * A pod is missing if it has running containers, but statistics for none of them.
- * @param disk the file system under pressure, if writable layers are on one of their own
+ * @param disk the contents of the file system under pressure
  */
-export async function podUses(
-  { runtime, clock, foldersOf }: PodUsesDeps,
+export async function measurePodUsage(
+  { runtime, clock, foldersOf }: PodUsageDeps,
   pods: readonly Pod[],
   resource: StarvedResource,
-  disk?: 'nodefs' | 'imagefs',
-): Promise<ReadonlyMap<string, PodUse>> {
+  disk: DiskContents = wholeDisk,
+): Promise<ReadonlyMap<string, PodUsage>> {
   const ofDisk = resource === 'ephemeral-storage' || resource === 'inodes';
-  const countsLayers = ofDisk && disk !== 'nodefs';
+  const countsLayers = ofDisk && disk.layers;
   const stats = await (countsLayers ? freshStats(runtime, clock) : runtime.containerStats());
   const containers = await runtime.listContainers();
-  const uses = new Map<string, PodUse>();
+  const uses = new Map<string, PodUsage>();
   for (const pod of pods) {
     const uid = pod.metadata.uid ?? '';
     const own: { name: string; use: ResourceUse }[] = [];
     for (const { id, podUid, name } of containers) {
       const one = podUid === uid ? stats.get(id) : undefined;
-      if (one !== undefined) own.push({ name, use: useOf(one, countsLayers ? await writtenBy(one) : noDiskUse) });
+      if (one !== undefined) own.push({ name, use: useOf(one, countsLayers ? await writableLayerUsage(one) : noDiskUsage) });
     }
     if (own.length === 0 && containers.some(({ podUid, state }) => podUid === uid && state === 'CONTAINER_RUNNING')) continue;
     const shared =
-      ofDisk && disk !== 'imagefs'
-        ? await Promise.all(foldersOf(pod).map(async (dir) => ({ bytes: await bytesIn(dir), files: await filesIn(dir) })))
+      ofDisk && disk.podFiles
+        ? await Promise.all(
+            foldersOf(pod).map(async (dir) => ({ bytes: await directoryBytes(dir), files: await directoryInodes(dir) })),
+          )
         : [];
     uses.set(uid, {
       containers: own,
-      total: [...own.map(({ use }) => use), ...shared.map(onDisk)].reduce(add, onDisk(noDiskUse)),
+      total: [...own.map(({ use }) => use), ...shared.map(onDisk)].reduce(add, onDisk(noDiskUsage)),
     });
   }
   return uses;
@@ -66,11 +69,11 @@ async function freshStats(runtime: ContainerRuntime, clock: Clock): Promise<Read
 
 type ResourceUse = Readonly<Record<StarvedResource, number>>;
 
-function useOf({ memoryBytes, processes }: ContainerStats, disk: DiskUse): ResourceUse {
+function useOf({ memoryBytes, processes }: ContainerStats, disk: DiskUsage): ResourceUse {
   return { ...onDisk(disk), memory: memoryBytes, pids: processes };
 }
 
-function onDisk({ bytes, files }: DiskUse): ResourceUse {
+function onDisk({ bytes, files }: DiskUsage): ResourceUse {
   return { 'ephemeral-storage': bytes, inodes: files, memory: 0, pids: 0 };
 }
 

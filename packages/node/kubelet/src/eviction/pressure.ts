@@ -1,4 +1,10 @@
-import { absolute, type PressureCondition, type Signal, signals, type Threshold } from '../configuration/eviction-thresholds.js';
+import {
+  absoluteAmount,
+  type PressureCondition,
+  type Signal,
+  signals,
+  type Threshold,
+} from '../configuration/eviction-thresholds.js';
 
 /** The available amount and the capacity of one eviction signal. */
 export interface Observation {
@@ -59,6 +65,6 @@ export function isRelieved(thresholds: readonly Threshold[], observations: Obser
 function isMet({ signal, least, minimumReclaim }: Threshold, observations: Observations, withReclaim: boolean): boolean {
   const seen = observations.get(signal);
   if (seen === undefined) return false; // the signal is unavailable on this node
-  const margin = withReclaim && minimumReclaim !== undefined ? absolute(minimumReclaim, seen.capacity) : 0;
-  return seen.available < absolute(least, seen.capacity) + margin;
+  const margin = withReclaim && minimumReclaim !== undefined ? absoluteAmount(minimumReclaim, seen.capacity) : 0;
+  return seen.available < absoluteAmount(least, seen.capacity) + margin;
 }

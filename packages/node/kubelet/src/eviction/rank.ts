@@ -1,10 +1,10 @@
 import { type Pod, quantityText, quantityValue } from '@flotilla/api';
-import { absolute, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.js';
+import { absoluteAmount, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.js';
 import { podRequests } from '../pod-model/resources.js';
 import type { Observation } from './pressure.js';
 
 /** A pod's resource usage, in total and per container where known. */
-export interface PodUse {
+export interface PodUsage {
   readonly total: Readonly<Record<StarvedResource, number>>;
   readonly containers: readonly { readonly name: string; readonly use: Readonly<Partial<Record<StarvedResource, number>>> }[];
 }
@@ -13,7 +13,7 @@ export interface PodUse {
  * Ranks pods for eviction: by whether usage exceeds requests, then by lowest priority, then by
  * highest usage above requests. A pod without statistics counts as having unlimited usage.
  */
-export function rankForEviction(pods: readonly Pod[], resource: StarvedResource, uses: ReadonlyMap<string, PodUse>): Pod[] {
+export function rankForEviction(pods: readonly Pod[], resource: StarvedResource, uses: ReadonlyMap<string, PodUsage>): Pod[] {
   const places = pods.map((pod) => {
     const use = uses.get(pod.metadata.uid ?? '');
     const excess = (use?.total[resource] ?? Number.POSITIVE_INFINITY) - requestOf(pod, resource);
@@ -25,18 +25,35 @@ export function rankForEviction(pods: readonly Pod[], resource: StarvedResource,
     .map(({ pod }) => pod);
 }
 
-/** The evicted pod's status message, in Kubernetes' format. */
-export function evictionMessage(pod: Pod, threshold: Threshold, seen: Observation, use: PodUse | undefined): string {
+/** The evicted pod's status message and the annotations of its event, in Kubernetes' format. */
+export function describeEviction(pod: Pod, threshold: Threshold, seen: Observation, use: PodUsage | undefined) {
   const { resource } = signals[threshold.signal];
   const text = (value: number) => quantityText({ nano: BigInt(Math.round(value)) * 1_000_000_000n, format: formatOf(resource) });
-  const least = absolute(threshold.least, seen.capacity);
+  const least = absoluteAmount(threshold.least, seen.capacity);
   const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].flatMap(({ name, resources }) => {
     const used = use?.containers.find((one) => one.name === name)?.use[resource];
     const request = resources?.requests?.[resource] ?? '0';
     if (used === undefined || used <= quantityValue(request)) return [];
-    return [`Container ${name} was using ${text(used)}, request is ${request}, has larger consumption of ${resource}. `];
+    return [{ name, usage: text(used), request }];
   });
-  return `The node was low on resource: ${resource}. Threshold quantity: ${text(least)}, available: ${text(seen.available)}. ${containers.join('')}`;
+  const request = pod.spec.resources?.requests?.[resource];
+  const whole =
+    use && request !== undefined ? { name: pod.metadata.name ?? '', usage: text(use.total[resource]), request } : undefined;
+  const sentence = (kind: string, one: (typeof containers)[number]) =>
+    `${kind} ${one.name} was using ${one.usage}, request is ${one.request}, has larger consumption of ${resource}. `;
+  return {
+    message: [
+      `The node was low on resource: ${resource}. Threshold quantity: ${text(least)}, available: ${text(seen.available)}. `,
+      whole && sentence('Pod', whole),
+      ...containers.map((one) => sentence('Container', one)),
+    ].join(''),
+    annotations: {
+      starved_resource: resource,
+      offending_containers: containers.map(({ name }) => name).join(),
+      offending_containers_usage: containers.map(({ usage }) => usage).join(),
+      ...(whole && { offending_pod: whole.name, offending_pod_usage: whole.usage }),
+    },
+  };
 }
 
 function formatOf(resource: StarvedResource) {

@@ -1,7 +1,7 @@
 import { type Container, type Draft, type Pod, type PodSpec, podAmounts, quantityValue } from '@flotilla/api';
 
 /** A pod's ephemeral storage usage, in bytes. */
-export interface StorageUse {
+export interface StorageUsage {
   /** The bytes used by each emptyDir volume, keyed by volume name. */
   readonly volumes: ReadonlyMap<string, number>;
   /** By container: its writable layer plus its logs. */
@@ -25,7 +25,7 @@ export function hasStorageLimit({ spec }: Pod): boolean {
 }
 
 /** @returns the first storage limit that the pod exceeds */
-export function storageExcess({ spec }: Pod, { volumes, containers }: StorageUse): ExceededLimit | undefined {
+export function exceededStorageLimit({ spec }: Pod, { volumes, containers }: StorageUsage): ExceededLimit | undefined {
   for (const { name, limit } of limitedVolumes(spec))
     if ((volumes.get(name) ?? 0) > quantityValue(limit))
       return { signal: 'emptydirfs.limit', message: `Usage of EmptyDir volume "${name}" exceeds the limit "${limit}". ` };
@@ -59,7 +59,7 @@ function limitOf({ resources }: Container): string | undefined {
 /** Disk-backed emptyDir volumes with a `sizeLimit`. A tmpfs enforces its own limit. */
 function limitedVolumes({ volumes = [] }: PodSpec): readonly { readonly name: string; readonly limit: string }[] {
   return volumes.flatMap(({ name, emptyDir }) =>
-    emptyDir?.sizeLimit === undefined || emptyDir.medium === 'Memory' || quantityValue(emptyDir.sizeLimit) === 0
+    emptyDir?.sizeLimit === undefined || emptyDir.medium || quantityValue(emptyDir.sizeLimit) === 0
       ? []
       : [{ name, limit: emptyDir.sizeLimit }],
   );

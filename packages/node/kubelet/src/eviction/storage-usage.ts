@@ -1,37 +1,39 @@
 import { join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { bytesIn, writtenBy } from './disk-usage.js';
-import { type ExceededLimit, hasStorageLimit, storageExcess } from './storage-limits.js';
+import { directoryBytes, writableLayerUsage } from './disk-usage.js';
+import { type ExceededLimit, exceededStorageLimit, hasStorageLimit } from './storage-limits.js';
 
-export interface StorageUsesDeps {
+export interface StorageUsageDeps {
   readonly runtime: ContainerRuntime;
   volumesDirOf(pod: Pod): string;
   logsDirOf(pod: Pod): string;
 }
 
-export interface Excess extends ExceededLimit {
+export interface PodOverLimit extends ExceededLimit {
   readonly pod: Pod;
 }
 
 /** Returns the pods that exceed their ephemeral storage limits. */
-export async function storageExcesses({ runtime, ...dirs }: StorageUsesDeps, pods: readonly Pod[]): Promise<readonly Excess[]> {
+export async function podsOverStorageLimit(
+  { runtime, ...dirs }: StorageUsageDeps,
+  pods: readonly Pod[],
+): Promise<readonly PodOverLimit[]> {
   const limited = pods.filter(hasStorageLimit);
   if (limited.length === 0) return [];
   const [stats, statuses] = await Promise.all([runtime.containerStats(), runtime.listContainers()]);
-  const excesses: Excess[] = [];
+  const excesses: PodOverLimit[] = [];
   for (const pod of limited) {
     const volumes = new Map<string, number>();
     for (const { name, emptyDir } of pod.spec.volumes ?? [])
-      if (emptyDir !== undefined && emptyDir.medium !== 'Memory')
-        volumes.set(name, await bytesIn(join(dirs.volumesDirOf(pod), name)));
+      if (emptyDir !== undefined && !emptyDir.medium) volumes.set(name, await directoryBytes(join(dirs.volumesDirOf(pod), name)));
     const containers = new Map<string, number>();
     for (const { id, podUid, name } of statuses) {
       const one = podUid === pod.metadata.uid ? stats.get(id) : undefined;
       if (one !== undefined)
-        containers.set(name, (await writtenBy(one)).bytes + (await bytesIn(join(dirs.logsDirOf(pod), name))));
+        containers.set(name, (await writableLayerUsage(one)).bytes + (await directoryBytes(join(dirs.logsDirOf(pod), name))));
     }
-    const limit = storageExcess(pod, { volumes, containers });
+    const limit = exceededStorageLimit(pod, { volumes, containers });
     if (limit !== undefined) excesses.push({ pod, ...limit });
   }
   return excesses;

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -6,8 +7,8 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type Pod, parseLabelSelector } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
-import { EndedLogs } from './ended-logs.js';
-import { type EndedLogQuery, searchEndedLogs } from './search-ended-logs.js';
+import { ArchivedLogs } from './ended-logs.js';
+import { type ArchivedLogQuery, searchArchivedLogs } from './search-ended-logs.js';
 
 const dayMs = 24 * 3_600_000;
 const pod = (name: string, app: string): Pod => ({
@@ -20,7 +21,7 @@ const pod = (name: string, app: string): Pod => ({
 async function open(t: TestContext, bytesMax = 1_000_000) {
   const root = await mkdtemp(join(tmpdir(), 'flotilla-ended-'));
   const clock = new ManualClock();
-  const logs = new EndedLogs({ dir: join(root, 'ended'), ageMaxMs: dayMs, bytesMax, clock, log: silentLogger });
+  const logs = new ArchivedLogs({ dir: join(root, 'ended'), ageMaxMs: dayMs, bytesMax, clock, log: silentLogger });
   t.after(async () => {
     logs.close();
     await rm(root, { recursive: true });
@@ -35,9 +36,9 @@ async function open(t: TestContext, bytesMax = 1_000_000) {
     await utimes(path, endMs / 1_000, endMs / 1_000);
     return path;
   };
-  const search = async (query: Partial<EndedLogQuery> = {}) => {
+  const search = async (query: Partial<ArchivedLogQuery> = {}) => {
     const all = { namespace: 'default', pod: undefined, container: undefined, labels: [], sinceMs: 0, text: '', linesMax: 100 };
-    const found = await searchEndedLogs(logs, { ...all, ...query }, new AbortController().signal);
+    const found = await searchArchivedLogs(logs, { ...all, ...query }, new AbortController().signal);
     return found.map((line) => `${line.pod}/${line.container} ${line.text}`);
   };
   return { root, clock, logs, write, search, folder: (name: string) => join(root, 'logs', name) };
@@ -92,4 +93,12 @@ test('archives nothing when the size limit is 0, and tolerates a missing log dir
   await logs.keepPod(pod('web-1', 'web'), folder('web-1'));
   await logs.keepPod(pod('none', 'web'), folder('none'));
   assert.equal(existsSync(join(root, 'ended')), false);
+});
+
+test('searches rotated logs that were compressed', async (t) => {
+  const { logs, write, search, folder } = await open(t);
+  execFileSync('gzip', [await write('web-1', 'c/0.log.1', 60_000, 'old')]);
+  await write('web-1', 'c/0.log', 0, 'new');
+  await logs.keepPod(pod('web-1', 'web'), folder('web-1'));
+  assert.deepEqual(await search(), ['web-1/c old', 'web-1/c new']);
 });

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { findLogDirectory, type PinnedPath, removeTree } from '@flotilla/runtimes';
-import { diskKeptFreeBytes, endedLogsTrimMs } from '../limits.js';
+import { archivedLogsTrimMs, diskKeptFreeBytes } from '../limits.js';
 
 interface EndedLogsOptions {
   readonly dir: string;
@@ -38,7 +38,7 @@ const podFile = 'pod.json';
  * Archives the logs of deleted containers at `DIR/<uid>/<container>/<attempt>.log`. The oldest are
  * deleted first when a limit is exceeded. Archiving is best-effort: errors are only logged.
  */
-export class EndedLogs {
+export class ArchivedLogs {
   readonly #options: EndedLogsOptions;
   #cancel: Cancel | undefined;
 
@@ -66,7 +66,7 @@ export class EndedLogs {
       this.#options.log.warn({ logDir, error: errorMessage(error) }, 'failed to list the logs of a deleted pod');
       return [];
     });
-    for (const container of containers) await this.#take(pod, join(logDir, container), () => true);
+    for (const container of containers) await this.#take(pod, join(logDir, container), (file) => !file.endsWith('.tmp'));
   }
 
   /** The archived files of a namespace, oldest first. */
@@ -135,7 +135,7 @@ export class EndedLogs {
 
   #scheduleCheck(): void {
     const { clock, log } = this.#options;
-    this.#cancel = clock.after(endedLogsTrimMs, async () => {
+    this.#cancel = clock.after(archivedLogsTrimMs, async () => {
       const cancel = this.#cancel;
       await this.trim().catch((error: unknown) =>
         log.warn({ error: errorMessage(error) }, 'failed to delete expired container logs'),

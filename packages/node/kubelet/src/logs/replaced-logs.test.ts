@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { podWith } from '../testing/test-volumes.js';
-import { EndedLogs } from './ended-logs.js';
+import { ArchivedLogs } from './ended-logs.js';
 import { readLog } from './read-log.js';
 
 for (const replaced of ['pod', 'pod/c', 'pod/c/0.log']) {
@@ -25,7 +25,7 @@ for (const replaced of ['pod', 'pod/c', 'pod/c/0.log']) {
     assert.match(shown, /^$|is a symbolic link/);
 
     const limits = { ageMaxMs: 1_000, bytesMax: 1_000 };
-    const ended = new EndedLogs({ dir: join(dir, 'ended'), ...limits, clock: new ManualClock(), log: silentLogger });
+    const ended = new ArchivedLogs({ dir: join(dir, 'ended'), ...limits, clock: new ManualClock(), log: silentLogger });
     await ended.keepPod(podWith([]), join(dir, 'logs/pod'));
     assert.deepEqual(await ended.files('default'), []);
     assert.deepEqual(await readdir(join(dir, 'outside/pod/c')), ['0.log']);

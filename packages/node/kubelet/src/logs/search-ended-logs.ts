@@ -1,12 +1,14 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { pipeline, type Readable } from 'node:stream';
+import { constants, createGunzip } from 'node:zlib';
 import { matchesRequirements, type Requirement } from '@flotilla/api';
 import { compareText } from '@flotilla/base';
-import { endedLinesAnswer } from '../limits.js';
+import { logSearchLimits } from '../limits.js';
 import { parseLogLine } from './cri-log.js';
-import type { EndedLogs } from './ended-logs.js';
+import type { ArchivedLogs } from './ended-logs.js';
 
-export interface EndedLogQuery {
+export interface ArchivedLogQuery {
   readonly namespace: string;
   /** Undefined matches all pods. */
   readonly pod: string | undefined;
@@ -18,7 +20,7 @@ export interface EndedLogQuery {
   readonly linesMax: number;
 }
 
-export interface EndedLine {
+export interface ArchivedLine {
   /** The RFC 3339 timestamp, exactly as it appears in the log file. */
   readonly time: string;
   readonly pod: string;
@@ -27,17 +29,17 @@ export interface EndedLine {
 }
 
 /** Returns the newest matching lines from the logs of deleted containers, oldest first. */
-export async function searchEndedLogs(
-  logs: Pick<EndedLogs, 'files'>,
-  query: EndedLogQuery,
+export async function searchArchivedLogs(
+  logs: Pick<ArchivedLogs, 'files'>,
+  query: ArchivedLogQuery,
   signal: AbortSignal,
-): Promise<readonly EndedLine[]> {
+): Promise<readonly ArchivedLine[]> {
   const wanted = query.text.toLowerCase();
-  const found = new LastLines(Math.min(query.linesMax, endedLinesAnswer.linesMax));
+  const found = new LastLines(Math.min(query.linesMax, logSearchLimits.linesMax));
   for (const { path, pod, container, atMs } of await logs.files(query.namespace)) {
     if (atMs < query.sinceMs || (query.pod ?? pod.name) !== pod.name || (query.container ?? container) !== container) continue;
     if (!matchesRequirements(query.labels, pod.labels)) continue;
-    const lines = createInterface({ input: createReadStream(path, { encoding: 'latin1' }), crlfDelay: Number.POSITIVE_INFINITY });
+    const lines = createInterface({ input: openLog(path).setEncoding('latin1'), crlfDelay: Number.POSITIVE_INFINITY });
     for await (const line of lines) {
       signal.throwIfAborted();
       const record = parseLogLine(Buffer.from(line, 'latin1'));
@@ -49,24 +51,31 @@ export async function searchEndedLogs(
   return found.sorted();
 }
 
+/** A compressed log that a power cut has truncated is read as far as it goes. */
+function openLog(path: string): Readable {
+  const file = createReadStream(path);
+  // The callback ignores errors, because the returned stream emits them too.
+  return path.endsWith('.gz') ? pipeline(file, createGunzip({ finishFlush: constants.Z_SYNC_FLUSH }), () => {}) : file;
+}
+
 /** Keeps the newest lines across files, bounded by count and total size. */
 class LastLines {
   readonly #linesMax: number;
-  #lines: EndedLine[] = [];
+  #lines: ArchivedLine[] = [];
   #characters = 0;
 
   constructor(linesMax: number) {
     this.#linesMax = linesMax;
   }
 
-  add(line: EndedLine): void {
+  add(line: ArchivedLine): void {
     this.#lines.push(line);
     this.#characters += line.text.length;
     // Sort and trim in batches rather than for each line.
-    if (this.#lines.length > 2 * this.#linesMax || this.#characters > 2 * endedLinesAnswer.charactersMax) this.#cut();
+    if (this.#lines.length > 2 * this.#linesMax || this.#characters > 2 * logSearchLimits.charactersMax) this.#cut();
   }
 
-  sorted(): readonly EndedLine[] {
+  sorted(): readonly ArchivedLine[] {
     this.#cut();
     return this.#lines;
   }
@@ -78,7 +87,7 @@ class LastLines {
     this.#characters = 0;
     while (first > 0 && sorted.length - first < this.#linesMax) {
       const { length } = sorted[first - 1]?.text ?? '';
-      if (this.#characters + length > endedLinesAnswer.charactersMax) break;
+      if (this.#characters + length > logSearchLimits.charactersMax) break;
       this.#characters += length;
       first -= 1;
     }

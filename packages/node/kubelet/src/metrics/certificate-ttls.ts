@@ -1,15 +1,15 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { Clock, Logger } from '@flotilla/base';
-import { loadKubeconfig } from '@flotilla/client';
 import type { Metrics } from '@flotilla/process';
 import { Gauge } from 'prom-client';
+import { loadNodeKubeconfig } from '../certificates/certificate-files.js';
 import type { KubeletConfig } from '../config.js';
 
 /** Registers the gauges behind the usual expiry alerts. Each scrape reads the files, because they are renewed in place. */
 export function registerCertificateTtls({ registry }: Metrics, config: KubeletConfig, clock: Clock, log: Logger): void {
   const readers = {
-    client: async () => (await loadKubeconfig(config.kubeconfig)).cert,
+    client: async () => (await loadNodeKubeconfig(config)).cert,
     server: () => readFile(config.tls.cert, 'utf8'),
   };
   for (const [role, read] of Object.entries(readers)) {

@@ -2,6 +2,7 @@ import type { Clock } from '@flotilla/base';
 import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { Counter } from 'prom-client';
+import { runtimeTimings } from './runtime-timings.js';
 
 /** Kubernetes' `operation_type` label for each runtime method. */
 const operations: Partial<Record<keyof ContainerRuntime, string>> = {
@@ -33,7 +34,9 @@ const operations: Partial<Record<keyof ContainerRuntime, string>> = {
 const secondsBuckets = Array.from({ length: 14 }, (_, i) => Number((0.005 * 2.5 ** i).toPrecision(6)));
 
 /** Wraps a runtime to record the count, errors and duration of its operations. */
-export function measuredRuntime(runtime: ContainerRuntime, { registry }: Metrics, clock: Clock): ContainerRuntime {
+export function measuredRuntime(runtime: ContainerRuntime, metrics: Metrics, clock: Clock): ContainerRuntime {
+  runtime.onTiming?.(runtimeTimings(metrics, clock));
+  const { registry } = metrics;
   const registers = [registry];
   const labelNames = ['operation_type'];
   const name = 'kubelet_runtime_operations';

@@ -2,12 +2,16 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, networkInterfaces, release, totalmem } from 'node:os';
+import { swapCapacityBytes } from '../pod-model/swap.js';
+import { readHugePages } from './huge-pages.js';
 
 /** The machine's capacity and usage, in bytes and counts. */
 export interface Machine {
   readonly cpus: number;
   readonly memoryBytes: number;
   readonly memoryAvailableBytes: number;
+  /** By resource name. They are a part of `memoryBytes`. Absent if the kernel has set none aside. */
+  readonly hugePages?: Readonly<Record<string, number>>;
   readonly diskBytes: number;
   readonly diskAvailableBytes: number;
   readonly inodes: number;
@@ -23,6 +27,7 @@ export interface MachineInfo {
   readonly kernelVersion: string;
   readonly osImage: string;
   readonly architecture: string;
+  readonly swap?: { readonly capacity: number };
 }
 
 /** @param dir any directory on the file system to measure */
@@ -34,6 +39,7 @@ export async function readMachine(dir: string): Promise<Machine> {
     cpus: availableParallelism(),
     memoryBytes: totalmem(),
     memoryAvailableBytes: available === undefined ? totalmem() : Number(available) * 1_024,
+    ...(/^Hugetlb:\s+[1-9]/m.test(meminfo) && { hugePages: readHugePages() }),
     diskBytes: disk.blocks * disk.bsize,
     diskAvailableBytes: disk.bavail * disk.bsize,
     inodes: disk.files,
@@ -57,8 +63,10 @@ function pidsMax(): number {
 
 export function readMachineInfo(): MachineInfo {
   const machineID = readText('/etc/machine-id').trim();
+  const capacity = swapCapacityBytes();
   return {
     machineID,
+    ...(capacity > 0 && { swap: { capacity } }),
     systemUUID: readText('/sys/class/dmi/id/product_uuid').trim() || machineID,
     bootID: readText('/proc/sys/kernel/random/boot_id').trim(),
     kernelVersion: release(),
@@ -78,7 +86,7 @@ export function defaultAddress(): string | undefined {
  * Adds a local route for the CIDR, so that pods can bind its addresses. Needs CAP_NET_ADMIN.
  * @throws Error with the output of `ip`
  */
-export function makeRangeLocal(cidr: string): void {
+export function addLocalRoute(cidr: string): void {
   execFileSync('ip', ['route', 'replace', 'local', cidr, 'dev', 'lo'], { stdio: ['ignore', 'ignore', 'pipe'], encoding: 'utf8' });
 }
 

@@ -1,9 +1,8 @@
-import { type ContainerImage, hasReason, type Lease, type Node, type NodeStatus } from '@flotilla/api';
+import { type ContainerImage, hasReason, type Lease, microTimeText, type Node, type NodeStatus } from '@flotilla/api';
 import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import type { Informer, ResourceClient } from '@flotilla/client';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
-import { apiMicroTime } from '../status/api-time.js';
 import { readMachine } from './machine.js';
 import {
   type NodeProperties,
@@ -38,6 +37,8 @@ export interface NodeAgentOptions {
   pressures(): ReadonlySet<PressureCondition>;
   /** Attached volumes that must not be detached. */
   volumesInUse(): readonly string[];
+  /** Sets the capacity and allocatable amounts of the device plugins' resources. */
+  withDevices?(status: NodeStatus): NodeStatus;
 }
 
 type StringMap = Readonly<Record<string, string>>;
@@ -185,13 +186,13 @@ export class NodeAgent {
     const machine = await (this.#options.readMachine ?? readMachine)(rootDir);
     const status = nodeStatus(facts, machine, state, old, clock.wallMs());
     this.#allocatable = status.allocatable ?? {};
-    return { ...status, volumesInUse: volumesInUse() };
+    return { ...(this.#options.withDevices?.(status) ?? status), volumesInUse: volumesInUse() };
   }
 
   async #renewLease(): Promise<void> {
     const { leases, facts, clock, log } = this.#options;
     if (this.#isDeleted) return;
-    const renewTime = apiMicroTime(clock.wallMs());
+    const renewTime = microTimeText(clock.wallMs());
     const lease = this.#lease;
     try {
       this.#lease = await this.#soon((signal) =>

@@ -4,7 +4,7 @@ import { type MachineInfo, readMachineInfo } from './machine.js';
 import type { NodeProperties } from './node-object.js';
 import { reservedOf } from './reserved.js';
 
-/** Node properties that are constant while the kubelet runs. */
+/** Node properties that are constant while the kubelet runs, except for the version of a runtime that is upgraded. */
 export function nodeProperties(
   config: KubeletConfig,
   runtime: ContainerRuntime,
@@ -14,12 +14,15 @@ export function nodeProperties(
   return {
     name: config.nodeName,
     address: config.nodeIp,
+    addresses: config.nodeIps,
     externalAddress: config.nodeExternalIp,
     port: config.port,
     maxPods: config.maxPods,
     labels: config.nodeLabels,
     taints: config.taints,
-    runtimeVersion: `${runtime.name}://${runtime.version.replace(/^v/, '')}`,
+    get runtimeVersion() {
+      return `${runtime.name}://${runtime.version.replace(/^v/, '')}`;
+    },
     info,
     providerId: settings.providerID,
     cloud: config.cloud,

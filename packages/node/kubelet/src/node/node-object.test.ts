@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Node, NodeStatus } from '@flotilla/api';
-import { HollowRuntime } from '../testing/hollow-runtime.js';
+import { applyPatch, kinds, type Node, type NodeStatus, patchTypes } from '@flotilla/api';
+import { HollowRuntime } from '../hollow/hollow-runtime.js';
+import { readHugePages } from './huge-pages.js';
 import type { Machine } from './machine.js';
 import { nodeEvents } from './node-events.js';
 import { type NodeProperties, newNode, nodeStatus, nodeStatusPatch, statusKey } from './node-object.js';
@@ -39,6 +43,7 @@ test('extended resources in capacity are allocatable until they are removed', ()
   const after = statusAfter({ ...status, capacity: plain.capacity ?? {} });
   assert.deepEqual(after.allocatable, plain.allocatable);
   assert.deepEqual(nodeStatusPatch(status, after)['allocatable'], { ...plain.allocatable, 'example.com/dongle': null });
+  assert.deepEqual(nodeStatusPatch(status, status)['capacity'], {}, 'a concurrent removal is not undone');
 });
 
 test("with an external cloud provider, registers with the uninitialized taint and keeps the cloud's addresses", () => {
@@ -104,6 +109,19 @@ test('reports the declared external address', () => {
   assert.deepEqual(addresses?.[1], { type: 'ExternalIP', address: '203.0.113.7' });
 });
 
+test('a node keeps its IPv4 address when it gains or loses an IPv6 address', () => {
+  const single = statusAfter(undefined);
+  const dual = statusAfter(undefined, { addresses: () => ['10.0.0.1', 'fd00::1'] });
+  for (const [status, wanted] of [
+    [single, dual],
+    [dual, single],
+  ] as const) {
+    const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-1' }, spec: {}, status } as Node;
+    const patched = applyPatch(kinds.nodes, patchTypes.strategic, node, { status: nodeStatusPatch(status, wanted) });
+    assert.deepEqual((patched as unknown as Node).status?.addresses, wanted.addresses);
+  }
+});
+
 test('--node-labels cannot misstate the operating system or the architecture', () => {
   const labels = { 'kubernetes.io/os': 'windows', 'kubernetes.io/arch': 'amd64' };
   const info = { ...properties.info, architecture: 'arm64' };
@@ -112,4 +130,16 @@ test('--node-labels cannot misstate the operating system or the architecture', (
     Object.keys(labels).map((key) => metadata.labels?.[key]),
     ['linux', 'arm64'],
   );
+});
+
+test('huge pages are allocatable instead of memory, until the kernel releases them', (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'flotilla-pages-'));
+  t.after(() => rmSync(dir, { recursive: true }));
+  mkdirSync(join(dir, 'hugepages-32768kB'));
+  writeFileSync(join(dir, 'hugepages-32768kB/nr_hugepages'), '8\n');
+  const state = { ready: true, message: '', pressures: new Set<never>(), images: [] };
+  const status = nodeStatus(properties, { ...machine, hugePages: readHugePages(dir) }, state, undefined, 0);
+  assert.equal(status.allocatable?.['hugepages-32Mi'], '256Mi');
+  assert.equal(status.allocatable?.['memory'], '786432Ki');
+  assert.equal(statusAfter(status).capacity?.['hugepages-32Mi'], '0');
 });

@@ -1,15 +1,25 @@
-import type { ContainerImage, Node, NodeAddress, NodeCondition, NodeStatus, Taint } from '@flotilla/api';
-import { declarableFeatures } from '@flotilla/api';
+import {
+  type ContainerImage,
+  declarableFeatures,
+  type Node,
+  type NodeAddress,
+  type NodeCondition,
+  type NodeStatus,
+  type Taint,
+  timeText,
+} from '@flotilla/api';
 import { isGateEnabled, kubernetesVersion } from '@flotilla/process';
 import type { KubeletConfig } from '../config.js';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
-import { apiTime } from '../status/api-time.js';
+import { isExtendedResource } from '../pod-model/resources.js';
+import { bytesText } from './huge-pages.js';
 import type { Machine, MachineInfo } from './machine.js';
 import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
 export interface NodeProperties {
   readonly name: string;
   readonly address: string;
+  readonly addresses?: KubeletConfig['nodeIps'];
   readonly externalAddress?: string | undefined;
   readonly port: number;
   readonly maxPods: number;
@@ -93,11 +103,16 @@ export function nodeStatus(
   old: NodeStatus | undefined,
   nowMs: number,
 ): NodeStatus {
+  const hugePages = Object.entries(machine.hugePages ?? {});
+  const reservedBytes = hugePages.reduce((sum, [, bytes]) => sum + bytes, facts.reserved('memory', machine.memoryBytes));
+  const formerSizes = Object.keys(old?.capacity ?? {}).filter((name) => name.startsWith('hugepages-'));
   const resources = {
     cpu: String(machine.cpus),
     'ephemeral-storage': `${Math.floor(machine.diskBytes / 1_024)}Ki`,
     'hugepages-1Gi': '0',
     'hugepages-2Mi': '0',
+    ...Object.fromEntries(formerSizes.map((name) => [name, '0'])),
+    ...Object.fromEntries(hugePages.map(([name, bytes]) => [name, bytesText(bytes)])),
     memory: `${Math.floor(machine.memoryBytes / 1_024)}Ki`,
     pods: String(facts.maxPods),
   };
@@ -110,7 +125,7 @@ export function nodeStatus(
       ...resources,
       cpu: cpuText(machine.cpus - facts.reserved('cpu', machine.cpus)),
       'ephemeral-storage': String(machine.diskBytes - facts.reserved('ephemeral-storage', machine.diskBytes)),
-      memory: `${Math.floor((machine.memoryBytes - facts.reserved('memory', machine.memoryBytes)) / 1_024)}Ki`,
+      memory: `${Math.floor(Math.max(0, machine.memoryBytes - reservedBytes) / 1_024)}Ki`,
     },
     conditions: conditions(state, old, nowMs),
     addresses: addressesOf(facts, old?.addresses ?? []),
@@ -132,13 +147,13 @@ export function nodeStatus(
 
 /** With an external cloud provider, keeps the addresses that the Node already has. */
 function addressesOf(
-  { name, address, externalAddress, cloud }: NodeProperties,
+  { name, address, addresses = () => [address], externalAddress, cloud }: NodeProperties,
   known: readonly NodeAddress[],
 ): readonly NodeAddress[] {
   if (cloud !== undefined && known.length > 0) return known;
   const isKnown = cloud === undefined || cloud.givenIp !== undefined;
   return [
-    ...(isKnown ? [{ type: 'InternalIP', address }] : []),
+    ...(isKnown ? addresses().map((ip) => ({ type: 'InternalIP', address: ip })) : []),
     ...(externalAddress === undefined ? [] : [{ type: 'ExternalIP' as const, address: externalAddress }]),
     { type: 'Hostname', address: name },
   ];
@@ -150,21 +165,21 @@ function cpuText(cores: number): string {
   return millis % 1_000 === 0 ? String(millis / 1_000) : `${millis}m`;
 }
 
-/** Whether the name is that of an extended resource, such as `example.com/dongle`. */
-function isExtendedResource(name: string): boolean {
-  return name.includes('/') && !name.includes('kubernetes.io/');
-}
-
 /**
- * Builds a JSON merge patch, in which removed allocatable resources must be null. Unchanged
- * addresses are omitted, so that a concurrent update to them is not overwritten.
+ * Builds a strategic merge patch, in which removed allocatable resources must be null. Unchanged
+ * addresses and capacities are omitted, so that a concurrent update to them is not overwritten.
  */
 export function nodeStatusPatch(seen: NodeStatus | undefined, { addresses, ...wanted }: NodeStatus): Record<string, unknown> {
   const gone = Object.keys(seen?.allocatable ?? {}).filter((name) => wanted.allocatable?.[name] === undefined);
   const isNew = JSON.stringify(seen?.addresses) !== JSON.stringify(addresses);
   return {
     ...wanted,
-    ...(isNew && { addresses }),
+    // Addresses merge by type, which would keep only one of a dual-stack node's InternalIPs.
+    ...(isNew && { addresses: [...(addresses ?? []), { $patch: 'replace' }] }),
+    capacity: Object.fromEntries(
+      Object.entries(wanted.capacity ?? {}).filter(([name, amount]) => seen?.capacity?.[name] !== amount),
+    ),
+    ...(seen?.nodeInfo?.swap && wanted.nodeInfo && { nodeInfo: { swap: null, ...wanted.nodeInfo } }),
     allocatable: { ...wanted.allocatable, ...Object.fromEntries(gone.map((name) => [name, null])) },
   };
 }
@@ -225,7 +240,7 @@ function conditions({ pressures, ...readiness }: NodeState, old: NodeStatus | un
   return verdicts.map((verdict) => {
     const before = old?.conditions?.find(({ type }) => type === verdict.type);
     const since = before?.status === verdict.status ? before.lastTransitionTime : undefined;
-    return { ...verdict, lastHeartbeatTime: apiTime(nowMs), lastTransitionTime: since ?? apiTime(nowMs) };
+    return { ...verdict, lastHeartbeatTime: timeText(nowMs), lastTransitionTime: since ?? timeText(nowMs) };
   });
 }
 

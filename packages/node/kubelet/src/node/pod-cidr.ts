@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { NodeSpec } from '@flotilla/api';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { writeFileAtomic } from '@flotilla/system';
-import { makeRangeLocal } from './machine.js';
+import { ipv6Problem, writeFileAtomic } from '@flotilla/system';
+import { addLocalRoute } from './machine.js';
 import type { RuntimeMonitor } from './runtime-monitor.js';
 
 export interface PodCidrOptions {
@@ -13,6 +14,11 @@ export interface PodCidrOptions {
   readonly isLocal: boolean;
   /** Whether to save the pod CIDR to disk, for static pods that start before the API server is reachable. */
   readonly isKept: boolean;
+}
+
+/** Pods get only the primary family if they are processes, which bind one address, or if they could not start with IPv6. */
+export function usablePodCidrs({ podCIDR = '', podCIDRs = [] }: NodeSpec, runtimeName: string): string {
+  return podCIDRs.length < 2 || runtimeName === 'process' || ipv6Problem() !== undefined ? podCIDR : podCIDRs.join();
 }
 
 /** Passes the Node's pod CIDR to the container runtime. */
@@ -40,7 +46,7 @@ export class PodCidr {
   }
 
   /**
-   * @param cidr the Node's `spec.podCIDR`; empty until one is assigned
+   * @param cidr the Node's pod CIDRs, separated by a comma; empty until one is assigned
    * @throws ConfigError
    */
   async use(cidr: string): Promise<void> {
@@ -56,7 +62,7 @@ export class PodCidr {
 
   async #updateRuntime(cidr: string): Promise<void> {
     try {
-      if (this.#options.isLocal) makeRangeLocal(cidr);
+      if (this.#options.isLocal) addLocalRoute(cidr);
     } catch (error) {
       throw new ConfigError(`--pod-network=host-routes: ip route replace local ${cidr} dev lo: ${errorMessage(error)}`);
     }

@@ -1,5 +1,5 @@
 import { quantityMilliValue, quantityValue } from '@flotilla/api';
-import { absolute, type Threshold } from '../configuration/eviction-thresholds.js';
+import { absoluteAmount, type Threshold } from '../configuration/eviction-thresholds.js';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
 
 const signalOf: Readonly<Record<string, Threshold['signal']>> = {
@@ -20,5 +20,5 @@ export function reservedOf(
   const amount = (text = '0') => (resource === 'cpu' ? quantityMilliValue(text) / 1_000 : quantityValue(text));
   const hard = thresholds.find((threshold) => threshold.hard && threshold.signal === signalOf[resource]);
   const kept = amount(systemReserved[resource]) + amount(kubeReserved[resource]);
-  return Math.min(capacity, kept + (hard === undefined ? 0 : absolute(hard.least, capacity)));
+  return Math.min(capacity, kept + (hard === undefined ? 0 : absoluteAmount(hard.least, capacity)));
 }

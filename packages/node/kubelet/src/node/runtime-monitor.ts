@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, type Logger, sleep, unlessAborted } from '@flotilla/base';
 import { type ContainerRuntime, RuntimeError, type RuntimeStatus } from '@flotilla/runtimes';
 import { runtimeCheckMs, runtimeSilenceMaxMs } from '../limits.js';
 import type { Readiness } from './node-object.js';
@@ -19,6 +19,7 @@ export class RuntimeMonitor {
   #appliedCidr: string | undefined;
   #status: RuntimeStatus | undefined;
   #capabilities: RuntimeCapabilities | undefined;
+  #version: string | undefined;
   #answeredAtMs = 0;
   #isSilent = false;
   #check: Promise<void> | undefined;
@@ -88,13 +89,14 @@ export class RuntimeMonitor {
     return this.#until(() => !this.#isSilent && this.#status?.runtimeReady === true, signal);
   }
 
-  #until(isMet: () => boolean, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (isMet()) return resolve();
-      if (signal.aborted) return reject(signal.reason);
-      this.#waiting.add({ isMet, resolve });
-      signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+  async #until(isMet: () => boolean, signal: AbortSignal): Promise<void> {
+    if (isMet()) return;
+    const waiter = { isMet, resolve() {} };
+    const met = new Promise<void>((resolve) => {
+      waiter.resolve = resolve;
     });
+    this.#waiting.add(waiter);
+    await unlessAborted(met, signal).finally(() => this.#waiting.delete(waiter));
   }
 
   #notifyWaiters(): void {
@@ -124,7 +126,9 @@ export class RuntimeMonitor {
       if (podCidr !== undefined && podCidr !== this.#appliedCidr) await runtime.updateRuntimeConfig(podCidr);
       this.#appliedCidr = podCidr;
       const status = await runtime.status();
-      this.#capabilities ??= await readCapabilities(runtime);
+      if (this.#capabilities === undefined || this.#isSilent || this.#version !== runtime.version)
+        this.#capabilities = await readCapabilities(runtime);
+      this.#version = runtime.version;
       this.#status = status;
       this.#answeredAtMs = clock.monotonicMs();
       this.#isSilent = false;

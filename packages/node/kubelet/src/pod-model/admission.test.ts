@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Node, Pod, PodSpec } from '@flotilla/api';
-import { refusalOf } from './admission.js';
+import { admissionRejectionOf } from './admission.js';
 
 const node: Node = {
   apiVersion: 'v1',
@@ -82,7 +82,7 @@ test("rejects pods that do not fit the node, with Kubernetes' reasons and messag
       ['PodOSNotSupported', "Failed to admit pod as the OS field doesn't match node OS"],
     ],
   ] as const) {
-    const refusal = refusalOf(wanted, node, others);
+    const refusal = admissionRejectionOf(wanted, node, others);
     assert.deepEqual(refusal && [refusal.reason, refusal.message], expected, name);
   }
 });

@@ -3,7 +3,7 @@ import { hostPortsCollide, hostPortsOf, matchesRequiredNodes, untoleratedTaint }
 import { podRequests } from './resources.js';
 
 /** The reason and message of an admission rejection, as shown in the pod's status. */
-export interface Refusal {
+export interface AdmissionRejection {
   readonly reason: string;
   readonly message: string;
 }
@@ -13,7 +13,7 @@ export interface Refusal {
  * data. Returns the first failure.
  * @param others the node's other active pods
  */
-export function refusalOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal | undefined {
+export function admissionRejectionOf(pod: Pod, node: Node, others: readonly Pod[]): AdmissionRejection | undefined {
   if ((pod.metadata.labels?.['kubernetes.io/os'] ?? 'linux') !== 'linux')
     return {
       reason: 'PodOSSelectorNodeLabelDoesNotMatch',
@@ -36,7 +36,7 @@ export function refusalOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal
  * Rejects an in-place resize: `Infeasible` if it exceeds the node's allocatable CPU or memory,
  * `Deferred` if it fits only after other pods leave.
  */
-export function resizeRefusalOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal | undefined {
+export function resizeRejectionOf(pod: Pod, node: Node, others: readonly Pod[]): AdmissionRejection | undefined {
   const found = shortages(pod, node, others).filter(({ name }) => name === 'cpu' || name === 'memory');
   const never = found.find(({ requested, capacity }) => requested > capacity);
   if (never !== undefined) {
@@ -48,7 +48,7 @@ export function resizeRefusalOf(pod: Pod, node: Node, others: readonly Pod[]): R
   return first === undefined ? undefined : { reason: 'Deferred', message: shortageText(first) };
 }
 
-function shortageOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal | undefined {
+function shortageOf(pod: Pod, node: Node, others: readonly Pod[]): AdmissionRejection | undefined {
   const [first] = shortages(pod, node, others);
   return first === undefined ? undefined : { reason: `OutOf${first.name}`, message: shortageText(first) };
 }
@@ -87,6 +87,6 @@ function amountOf(name: string, amount: string): number {
   return name === 'cpu' ? quantityMilliValue(amount) : quantityValue(amount);
 }
 
-function failed(name: string, why: string): Refusal {
+function failed(name: string, why: string): AdmissionRejection {
   return { reason: name, message: `Predicate ${name} failed: ${why}` };
 }

@@ -1,9 +1,28 @@
 import { type Container, type Pod, quantityMilliValue, type ResourceFieldSelector } from '@flotilla/api';
+import { familyOf, ofFamily } from '@flotilla/base';
 
 /** IP addresses that are not yet in the pod's status when its containers are created. */
 export interface Addresses {
   readonly podIp: string;
   readonly hostIp: string;
+  /** This and `hostIps` have one address per IP family. Default: only the primary one. */
+  readonly podIps?: readonly string[];
+  readonly hostIps?: readonly string[];
+}
+
+/** A pod has at most one address per family, and that of the node's primary family comes first. */
+export function podAddresses(
+  { spec, status }: Pod,
+  sandbox: { readonly ip: string; readonly ips: readonly string[] } | undefined,
+  hostIps: readonly string[],
+): Required<Addresses> {
+  const [hostIp = ''] = hostIps;
+  const current = sandbox?.ip ? [sandbox.ip, ...sandbox.ips] : [];
+  // Fall back to the last known addresses, because containerd reports none for a stopped sandbox.
+  const previous = current.length > 0 ? [] : [status?.podIP ?? [], ...(status?.podIPs ?? []).map(({ ip }) => ip)].flat();
+  const all = [...current, ...(spec.hostNetwork === true ? hostIps : previous)];
+  const podIps = [...new Set([hostIp, ...all].map(familyOf))].flatMap((family) => ofFamily(all, family) ?? []);
+  return { podIp: podIps[0] ?? '', podIps, hostIp, hostIps };
 }
 
 /**
@@ -13,7 +32,7 @@ export interface Addresses {
 export function podField(pod: Pod, fieldPath: string, addresses: Addresses): string | undefined {
   const { metadata, spec } = pod;
   const keyed = /^metadata\.(labels|annotations)\['([^']+)'\]$/.exec(fieldPath);
-  if (keyed !== null) return ownValue(metadata[keyed[1] === 'labels' ? 'labels' : 'annotations'], keyed[2] ?? '') ?? '';
+  if (keyed !== null) return ownProperty(metadata[keyed[1] === 'labels' ? 'labels' : 'annotations'], keyed[2] ?? '') ?? '';
   switch (fieldPath) {
     case 'metadata.name':
       return metadata.name ?? '';
@@ -30,11 +49,13 @@ export function podField(pod: Pod, fieldPath: string, addresses: Addresses): str
     case 'spec.serviceAccountName':
       return spec.serviceAccountName ?? '';
     case 'status.hostIP':
-    case 'status.hostIPs':
       return addresses.hostIp;
+    case 'status.hostIPs':
+      return addresses.hostIps?.join() ?? addresses.hostIp;
     case 'status.podIP':
-    case 'status.podIPs':
       return addresses.podIp;
+    case 'status.podIPs':
+      return addresses.podIps?.join() ?? addresses.podIp;
     default:
       return undefined;
   }
@@ -78,6 +99,6 @@ function formatMap(map: Readonly<Record<string, string>> = {}): string {
 }
 
 /** Looks up a user-supplied key, ignoring inherited properties such as `constructor`. */
-export function ownValue(map: Readonly<Record<string, string>> | undefined, key: string): string | undefined {
+export function ownProperty(map: Readonly<Record<string, string>> | undefined, key: string): string | undefined {
   return map !== undefined && Object.hasOwn(map, key) ? map[key] : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Container, EnvVar, EnvVarSource, FileKeySelector, Pod } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { EnvEntry } from '@flotilla/runtimes';
-import { containerResource, ownValue, podField } from './downward-fields.js';
+import { containerResource, ownProperty, podField } from './downward-fields.js';
 import { envFileValue } from './env-file.js';
 import { expand } from './expansion.js';
 
@@ -117,7 +117,7 @@ async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise
     const { name = '', key, optional } = source.configMapKeyRef;
     const map = await input.config.configMap(namespace, name);
     return present(
-      ownValue(map?.data, key),
+      ownProperty(map?.data, key),
       optional,
       map === undefined ? `configmap "${name}" not found` : `couldn't find key ${key} in ConfigMap ${namespace}/${name}`,
     );
@@ -126,7 +126,7 @@ async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise
     const { name = '', key, optional } = source.secretKeyRef;
     const secret = await input.config.secret(namespace, name);
     const value = present(
-      ownValue(secret, key),
+      ownProperty(secret, key),
       optional,
       secret === undefined ? `secret "${name}" not found` : `couldn't find key ${key} in Secret ${namespace}/${name}`,
     );

@@ -1,15 +1,15 @@
 import type { ContainerStatus as ApiContainerStatus, ContainerStateTerminated, Pod } from '@flotilla/api';
 import { isStatic } from './critical.js';
-import { type Attempt, latestOf, podUid, type RuntimePod } from './pod-state.js';
+import { type ContainerAttempt, latestOf, podUid, type RuntimePod } from './pod-state.js';
 
 /**
  * The restarts that the kubelet has decided on, by container ID: of that container alone, or of all
  * containers in the pod.
  */
-export type Restarts = Readonly<Record<string, Attempt['restart']>>;
+export type Restarts = Readonly<Record<string, ContainerAttempt['restart']>>;
 
 /** The terminated state of a container that is not running, but whose exit was never observed. */
-export const unknownEnd: ContainerStateTerminated = {
+export const unknownTermination: ContainerStateTerminated = {
   exitCode: 137,
   reason: 'ContainerStatusUnknown',
   message: 'The container could not be located when the pod was terminated',
@@ -32,15 +32,15 @@ export function withHistory(pod: Pod, runtime: RuntimePod, restarts: Restarts = 
 }
 
 /** Derives a terminated state from the API status of a container that no longer exists in the runtime. */
-export function lastEndOf({ state, lastState, containerID }: ApiContainerStatus): ContainerStateTerminated | undefined {
+export function lastTerminationOf({ state, lastState, containerID }: ApiContainerStatus): ContainerStateTerminated | undefined {
   if (state?.running === undefined) return state?.terminated ?? lastState?.terminated;
   const message = 'The container was running, but the container runtime no longer has it';
-  return { ...unknownEnd, message, ...(containerID !== undefined && { containerID }) };
+  return { ...unknownTermination, message, ...(containerID !== undefined && { containerID }) };
 }
 
-function lostAttempt(pod: Pod, status: ApiContainerStatus, latest: Attempt | undefined): Attempt | undefined {
+function lostAttempt(pod: Pod, status: ApiContainerStatus, latest: ContainerAttempt | undefined): ContainerAttempt | undefined {
   if (latest !== undefined && (latest.state !== 'CONTAINER_EXITED' || latest.attempt >= status.restartCount)) return undefined;
-  const lost = lastEndOf(status);
+  const lost = lastTerminationOf(status);
   if (lost === undefined) return undefined;
   const finishedAtMs = Date.parse(lost.finishedAt ?? '') || 0;
   return {

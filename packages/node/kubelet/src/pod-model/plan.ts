@@ -1,7 +1,15 @@
 import { type Container, durationMs, type Pod } from '@flotilla/api';
 import type { ContainerStatus } from '@flotilla/runtimes';
-import { type Attempt, containersOf, isSidecar, latestOf, podText, type RuntimePod, specHashOf } from './pod-state.js';
-import { currentRound, type Finish, finishOf, hasCompleted, hasPassed, restartsAll, runsAgain } from './progress.js';
+import { type ContainerAttempt, containersOf, isSidecar, latestOf, podText, type RuntimePod, specHashOf } from './pod-state.js';
+import {
+  hasCompleted,
+  isPastInitContainer,
+  restartsAll,
+  shouldRestart,
+  sinceLastPodRestart,
+  type TerminalPhase,
+  terminalPhaseOf,
+} from './progress.js';
 
 export interface PlanInput {
   readonly pod: Pod;
@@ -21,7 +29,7 @@ export interface PlanInput {
   isStarted(containerId: string): boolean;
 }
 
-export interface Start {
+export interface ContainerToStart {
   readonly container: Container;
   readonly attempt: number;
   /** The ID of a container that was created but not started before the kubelet restarted. */
@@ -30,7 +38,7 @@ export interface Start {
   readonly previousFinishedAtMs: number | undefined;
 }
 
-export interface Kill {
+export interface ContainerToKill {
   readonly status: ContainerStatus;
   readonly message: string;
   /** True if the container is restarted after the kill, regardless of its exit code. */
@@ -42,26 +50,26 @@ export interface Kill {
 /** The actions of one pod sync. A pure function of `PlanInput`. */
 export interface Plan {
   readonly createSandbox: boolean;
-  readonly kill: readonly Kill[];
+  readonly kill: readonly ContainerToKill[];
   /** True if the pod restarts from its first init container, in the same sandbox, once its containers are killed. */
   readonly restartAll: boolean;
-  readonly start: readonly Start[];
+  readonly start: readonly ContainerToStart[];
   /** Containers that wait, with the reason that their status shows. */
   readonly waiting: ReadonlyMap<string, { readonly reason: string; readonly message: string }>;
   /** Set when the pod reaches a terminal phase. Its containers and sandbox must then be stopped. */
-  readonly finished: Finish | undefined;
+  readonly finished: TerminalPhase | undefined;
   /** Delay until the next sync that is needed even without an event. */
   readonly wakeInMs: number | undefined;
 }
 
 interface Draft {
-  readonly kill: Kill[];
-  readonly start: Start[];
+  readonly kill: ContainerToKill[];
+  readonly start: ContainerToStart[];
   readonly waiting: Map<string, { reason: string; message: string }>;
   wakeInMs: number | undefined;
 }
 
-export const deadlineExceeded: Finish = {
+export const deadlineExceeded: TerminalPhase = {
   phase: 'Failed',
   reason: 'DeadlineExceeded',
   message: 'Pod was active on the node longer than the specified deadline',
@@ -83,7 +91,7 @@ export function plan(input: PlanInput): Plan {
   const leftMs = activeMsLeft(pod, input.startTimeMs, input.nowMs);
   if (leftMs <= 0) return { ...idle, finished: deadlineExceeded };
   if (restartsAll(pod, runtime)) return { ...idle, restartAll: true, kill: killsOfRestartAll(input) };
-  const finished = finishOf(pod, runtime);
+  const finished = terminalPhaseOf(pod, runtime);
   if (finished !== undefined) return { ...idle, finished };
   const left = leftBehind(input);
   if (left.length > 0) return { ...idle, kill: left };
@@ -96,7 +104,7 @@ export function plan(input: PlanInput): Plan {
 }
 
 /** `RestartAllContainers` skips `preStop` hooks and the grace period, and spares ephemeral containers. */
-function killsOfRestartAll({ pod, runtime }: PlanInput): readonly Kill[] {
+function killsOfRestartAll({ pod, runtime }: PlanInput): readonly ContainerToKill[] {
   return containersOf(pod.spec).flatMap(({ name }) => {
     const status = latestOf(runtime, name);
     if (status?.state !== 'CONTAINER_RUNNING') return [];
@@ -108,7 +116,7 @@ function killsOfRestartAll({ pod, runtime }: PlanInput): readonly Kill[] {
  * Containers that outlived their sandbox. They must restart in the new sandbox, which has a
  * different network namespace.
  */
-function leftBehind({ pod, runtime: { sandbox, containers } }: PlanInput): readonly Kill[] {
+function leftBehind({ pod, runtime: { sandbox, containers } }: PlanInput): readonly ContainerToKill[] {
   const readyId = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
   return containers
     .filter(({ state, podSandboxId }) => state === 'CONTAINER_RUNNING' && podSandboxId !== readyId)
@@ -126,10 +134,10 @@ function restartsOnFailure({ spec }: Pod, container: Container): boolean {
 /** @returns whether the pod's app containers may run */
 function planInit(input: PlanInput, draft: Draft): boolean {
   const { pod } = input;
-  const round = currentRound(input.runtime);
+  const round = sinceLastPodRestart(input.runtime);
   for (const container of pod.spec.initContainers ?? []) {
     const status = latestOf(round, container.name);
-    const isPassed = hasPassed(pod, round, container);
+    const isPassed = isPastInitContainer(pod, round, container);
     if (isSidecar(container)) {
       planContainer(input, container, 'sidecar', draft);
       if (!isPassed && !(status?.state === 'CONTAINER_RUNNING' && input.isStarted(status.id))) return false;
@@ -148,7 +156,7 @@ function planContainer(input: PlanInput, container: Container, role: Role, draft
   if (status === undefined) {
     draft.start.push({ container, attempt: 0, createdId: undefined, previousFinishedAtMs: undefined });
   } else if (status.state === 'CONTAINER_CREATED') {
-    const isUsable = currentRound(input.runtime).containers.includes(status) && status.specHash === specHashOf(container);
+    const isUsable = sinceLastPodRestart(input.runtime).containers.includes(status) && status.specHash === specHashOf(container);
     const start = isUsable
       ? { attempt: status.attempt, createdId: status.id }
       : { attempt: status.attempt + 1, createdId: undefined };
@@ -156,13 +164,18 @@ function planContainer(input: PlanInput, container: Container, role: Role, draft
   } else if (status.state === 'CONTAINER_RUNNING') {
     const kill = role === 'app' || role === 'sidecar' ? killOf(input, container, status, role) : undefined;
     if (kill !== undefined) draft.kill.push(kill);
-  } else if (role === 'app' ? runsAgain(input.pod, container, status) : role !== 'ephemeral') {
-    // `finishOf` has already failed the pod if an init container may not run again.
+  } else if (role === 'app' ? shouldRestart(input.pod, container, status) : role !== 'ephemeral') {
+    // `terminalPhaseOf` has already failed the pod if an init container may not run again.
     planRestart(input, container, status, draft);
   }
 }
 
-function killOf(input: PlanInput, container: Container, status: Attempt, role: 'app' | 'sidecar'): Kill | undefined {
+function killOf(
+  input: PlanInput,
+  container: Container,
+  status: ContainerAttempt,
+  role: 'app' | 'sidecar',
+): ContainerToKill | undefined {
   const kill = (what: string, restarts: boolean) => {
     const intent = restarts ? ', will be restarted' : '';
     const message = role === 'app' ? `Container ${container.name} ${what}${intent}` : `Init container ${container.name} ${what}`;

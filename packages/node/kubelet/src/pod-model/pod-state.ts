@@ -4,7 +4,7 @@ import type { ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { gracePeriodSecondsDefault } from '../limits.js';
 
 /** One run of a container. The optional fields are added by `withHistory`. */
-export interface Attempt extends ContainerStatus {
+export interface ContainerAttempt extends ContainerStatus {
   /**
    * Set if the container must restart regardless of its exit code: `container` if the kubelet killed it for a
    * restart, or `all` for a `RestartAllContainers` rule.
@@ -18,7 +18,7 @@ export interface Attempt extends ContainerStatus {
 export interface RuntimePod {
   readonly sandbox: PodSandbox | undefined;
   /** All containers, including earlier attempts. */
-  readonly containers: readonly Attempt[];
+  readonly containers: readonly ContainerAttempt[];
 }
 
 export function podUid(pod: Pod): string {
@@ -36,13 +36,13 @@ export function podText(pod: Pod): string {
 }
 
 /** All attempts of one container, latest first. */
-export function attemptsOf(runtime: RuntimePod, name: string): readonly Attempt[] {
+export function attemptsOf(runtime: RuntimePod, name: string): readonly ContainerAttempt[] {
   return runtime.containers
     .filter((status) => status.name === name)
     .sort((a, b) => b.attempt - a.attempt || b.createdAtMs - a.createdAtMs);
 }
 
-export function latestOf(runtime: RuntimePod, name: string): Attempt | undefined {
+export function latestOf(runtime: RuntimePod, name: string): ContainerAttempt | undefined {
   return attemptsOf(runtime, name)[0];
 }
 
@@ -74,10 +74,6 @@ export function specHashOf(container: Container): string {
 
 export function isTerminating(pod: Pod): boolean {
   return pod.metadata.deletionTimestamp !== undefined;
-}
-
-export function isFinished(pod: Pod): boolean {
-  return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 }
 
 /** The termination grace period: the deletion's if set, otherwise the one in the pod's spec. */

@@ -1,9 +1,9 @@
 import { type Container, type Pod, restartAction } from '@flotilla/api';
 import { isStatic } from './critical.js';
-import { type Attempt, containersOf, isSidecar, latestOf, type RuntimePod } from './pod-state.js';
+import { type ContainerAttempt, containersOf, isSidecar, latestOf, type RuntimePod } from './pod-state.js';
 
 /** A pod's terminal phase, and why it has it. */
-export interface Finish {
+export interface TerminalPhase {
   readonly phase: 'Succeeded' | 'Failed';
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
@@ -17,7 +17,7 @@ export interface Finish {
  * Returns the terminal phase already recorded in the pod's status, which is final. Static pods are exempt:
  * they must run again even if a node shutdown left their mirror pod Failed.
  */
-export function recordedFinish(pod: Pod): Finish | undefined {
+export function recordedTerminalPhase(pod: Pod): TerminalPhase | undefined {
   const { phase, reason, message } = pod.status ?? {};
   return (phase === 'Succeeded' || phase === 'Failed') && !isStatic(pod) ? { phase, reason, message } : undefined;
 }
@@ -26,19 +26,19 @@ export function recordedFinish(pod: Pod): Finish | undefined {
  * Keeps only the containers started in the ready sandbox since the last `RestartAllContainers`. Earlier runs
  * of init containers do not count, because what they prepared may be lost.
  */
-export function currentRound({ sandbox, containers }: RuntimePod): RuntimePod {
+export function sinceLastPodRestart({ sandbox, containers }: RuntimePod): RuntimePod {
   const id = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
   return { sandbox, containers: containers.filter(({ podSandboxId, restart }) => podSandboxId === id && restart !== 'all') };
 }
 
 /** Whether a container later in the start order exists, which proves that the pod has progressed past this init container. */
-export function hasPassed({ spec }: Pod, runtime: RuntimePod, initContainer: Container): boolean {
+export function isPastInitContainer({ spec }: Pod, runtime: RuntimePod, initContainer: Container): boolean {
   const all = containersOf(spec);
   return all.slice(all.indexOf(initContainer) + 1).some(({ name }) => runtime.containers.some((status) => status.name === name));
 }
 
 /** Whether a regular init container has succeeded. */
-export function hasCompleted(status: Attempt | undefined): boolean {
+export function hasCompleted(status: ContainerAttempt | undefined): boolean {
   return status?.state === 'CONTAINER_EXITED' && initExitCode(status) === 0;
 }
 
@@ -46,21 +46,26 @@ export function hasCompleted(status: Attempt | undefined): boolean {
  * The effective exit code of an init container. An OOM kill counts as a failure even if the main process
  * survived and exited with 0.
  */
-function initExitCode({ exitCode = 0, reason }: Attempt): number {
+function initExitCode({ exitCode = 0, reason }: ContainerAttempt): number {
   return exitCode === 0 && reason === 'OOMKilled' ? 137 : exitCode;
 }
 
 /** Whether all init containers have completed, and all sidecars have started. */
 export function isInitialized(pod: Pod, runtime: RuntimePod, isStarted: (containerId: string) => boolean): boolean {
   return (pod.spec.initContainers ?? []).every((container) => {
-    if (hasPassed(pod, runtime, container)) return true;
+    if (isPastInitContainer(pod, runtime, container)) return true;
     const status = latestOf(runtime, container.name);
     return isSidecar(container) ? status?.state === 'CONTAINER_RUNNING' && isStarted(status.id) : hasCompleted(status);
   });
 }
 
 /** Whether a container that has exited is restarted. */
-export function runsAgain({ spec }: Pod, container: Container, status: Attempt, exitCode = status.exitCode ?? 0): boolean {
+export function shouldRestart(
+  { spec }: Pod,
+  container: Container,
+  status: ContainerAttempt,
+  exitCode = status.exitCode ?? 0,
+): boolean {
   return status.restart !== undefined || restartAction(container, spec.restartPolicy, exitCode) !== undefined;
 }
 
@@ -78,16 +83,19 @@ export function restartsAll({ spec }: Pod, runtime: RuntimePod): boolean {
 }
 
 /** The terminal phase that the containers' exits amount to, if any. */
-export function finishOf(pod: Pod, runtime: RuntimePod): Finish | undefined {
+export function terminalPhaseOf(pod: Pod, runtime: RuntimePod): TerminalPhase | undefined {
   const hasFailedInit = (pod.spec.initContainers ?? []).some((container) => {
     const status = latestOf(runtime, container.name);
     if (status?.state !== 'CONTAINER_EXITED' || hasCompleted(status)) return false;
-    return !runsAgain(pod, container, status, initExitCode(status)) && !hasPassed(pod, currentRound(runtime), container);
+    return (
+      !shouldRestart(pod, container, status, initExitCode(status)) &&
+      !isPastInitContainer(pod, sinceLastPodRestart(runtime), container)
+    );
   });
   if (hasFailedInit) return { phase: 'Failed' };
   const exitCodes = pod.spec.containers.map((container) => {
     const status = latestOf(runtime, container.name);
-    return status?.state === 'CONTAINER_EXITED' && !runsAgain(pod, container, status) ? (status.exitCode ?? 0) : undefined;
+    return status?.state === 'CONTAINER_EXITED' && !shouldRestart(pod, container, status) ? (status.exitCode ?? 0) : undefined;
   });
   if (exitCodes.length === 0 || exitCodes.includes(undefined)) return undefined;
   return { phase: exitCodes.every((code) => code === 0) ? 'Succeeded' : 'Failed' };

@@ -3,7 +3,7 @@ import type { ContainerStatus } from '@flotilla/runtimes';
 import { containersOf, latestOf, type RuntimePod } from './pod-state.js';
 
 /** The resources that a container runs with. It inherits the pod-level limits that it lacks. */
-export interface Actuated {
+export interface ActuatedResources {
   readonly container: ResourceRequirements;
   readonly pod: ResourceRequirements | undefined;
 }
@@ -34,7 +34,7 @@ type Resizable = (typeof resizable)[number];
 export function planResizes(
   { spec }: Pod,
   runtime: RuntimePod,
-  actuatedOf: (containerId: string, container: Container) => Actuated,
+  actuatedOf: (containerId: string, container: Container) => ActuatedResources,
 ): readonly Resize[] {
   const resizes = containersOf(spec).flatMap((container) => {
     const status = latestOf(runtime, container.name);
@@ -85,7 +85,7 @@ export function withResources(
 }
 
 /** The effective limit in milli-units; Infinity if there is none. */
-function limitOf({ container, pod }: Actuated, name: Resizable): number {
+function limitOf({ container, pod }: ActuatedResources, name: Resizable): number {
   const millis = (resources: ResourceRequirements | undefined) => quantityMilliValue(resources?.limits?.[name] ?? '0');
   return millis(container) || millis(pod) || Number.POSITIVE_INFINITY;
 }

@@ -3,6 +3,7 @@ import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
 import { containerResources, podResources } from './resources.js';
+import { limitedSwapBytes } from './swap.js';
 
 const podOf = (spec: PodSpec): Pod => ({ apiVersion: 'v1', kind: 'Pod', metadata: {}, spec });
 const limited = { name: 'a', resources: { requests: { cpu: '100m' }, limits: { cpu: '200m', memory: '1000' } } };
@@ -46,4 +47,19 @@ test("a sidecar's OOM score is no higher than an app container's, and a pod-leve
   const app = { name: 'a', resources: tenths(2) };
   assert.equal(containerResources(podOf({ containers: [app], initContainers: [sidecar] }), sidecar).oomScoreAdj, 800);
   assert.equal(containerResources(podOf({ containers: [unlimited, sidecar], resources: tenths(6) }), unlimited).oomScoreAdj, 700);
+});
+
+test('cpuCFSQuota, its period and podPidsLimit apply to pods and their containers', () => {
+  const pod = podOf({ containers: [limited] });
+  const settings = { cpuCFSQuota: false, cpuCFSQuotaPeriod: 10, podPidsLimit: 9 };
+  for (const one of [podResources(pod, settings), containerResources(pod, limited, settings)])
+    assert.deepEqual([one.cpuMillis, one.cpuRequestMillis, one.cpuPeriodMicros, one.pids], [undefined, 100, 10_000, 9]);
+});
+
+test("LimitedSwap is proportional to a Burstable container's request, unless it is critical or requests its limit", () => {
+  const swapOf = (memory: string, priority = 0) => {
+    const container = { name: 'a', resources: { requests: { memory }, limits: { memory: '1000' } } };
+    return limitedSwapBytes({ ...podOf({ containers: [], priority }), status: { qosClass: 'Burstable' } }, container, 0.5);
+  };
+  assert.deepEqual([swapOf('600'), swapOf('1k'), swapOf('0'), swapOf('600', 2e9)], [300, 0, 0, 0]);
 });

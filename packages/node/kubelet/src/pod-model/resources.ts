@@ -15,8 +15,11 @@ import type { ContainerResources, PodResources } from '@flotilla/runtimes';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
 import { isNodeCritical } from './critical.js';
 import { containersOf, isSidecar } from './pod-state.js';
+import { limitedSwapBytes } from './swap.js';
 
-export type CgroupSettings = Partial<Pick<KubeletSettings, 'podPidsLimit' | 'singleProcessOOMKill'>>;
+export type CgroupSettings = Partial<
+  Pick<KubeletSettings, 'podPidsLimit' | 'singleProcessOOMKill' | 'cpuCFSQuota' | 'cpuCFSQuotaPeriod' | 'memorySwap'>
+>;
 
 /** A pod's effective requests, with the RuntimeClass overhead. */
 export function podRequests(spec: PodSpec): Amounts {
@@ -44,13 +47,13 @@ export function podRequirements(spec: PodSpec): ResourceRequirements {
   };
 }
 
-export function podResources({ spec }: Pick<Pod, 'spec'>, { podPidsLimit = -1 }: CgroupSettings = {}): PodResources {
+export function podResources({ spec }: Pick<Pod, 'spec'>, settings: CgroupSettings = {}): PodResources {
   const { limits = {}, requests = {} } = podRequirements(spec);
   return {
     memoryBytes: bytes(limits['memory']),
-    cpuMillis: millis(limits['cpu']),
+    ...cpuLimit(millis(limits['cpu']), settings),
     cpuRequestMillis: millis(requests['cpu']),
-    pids: podPidsLimit > 0 ? podPidsLimit : undefined,
+    pids: pidsLimit(settings),
   };
 }
 
@@ -64,11 +67,24 @@ export function containerResources(pod: Pod, container: Container, settings: Cgr
   const cpuMillis = millis(limits['cpu']) ?? millis(podLimits['cpu']);
   return {
     memoryBytes: bytes(limits['memory']) ?? bytes(podLimits['memory']),
-    cpuMillis,
+    ...cpuLimit(cpuMillis, settings),
+    ...(settings.memorySwap?.swapBehavior === 'LimitedSwap' && { swapBytes: limitedSwapBytes(pod, container) }),
+    pids: pidsLimit(settings),
     cpuRequestMillis: requests['cpu'] === undefined ? cpuMillis : millis(requests['cpu']),
     oomScoreAdj: oomScoreAdj(pod, protectedBytes(pod, container), totalmem()),
     singleProcessOomKill: settings.singleProcessOOMKill,
   };
+}
+
+function cpuLimit(cpuMillis: number | undefined, { cpuCFSQuota = true, cpuCFSQuotaPeriod = 100 }: CgroupSettings) {
+  return {
+    cpuMillis: cpuCFSQuota ? cpuMillis : undefined,
+    ...(cpuCFSQuotaPeriod !== 100 && { cpuPeriodMicros: Math.round(cpuCFSQuotaPeriod * 1_000) }),
+  };
+}
+
+function pidsLimit({ podPidsLimit = -1 }: CgroupSettings): number | undefined {
+  return podPidsLimit > 0 ? podPidsLimit : undefined;
 }
 
 /** Parses a quantity to bytes. Returns undefined for zero, which Kubernetes treats as unset. */
@@ -103,4 +119,9 @@ function oomScoreAdj(pod: Pod, requestBytes: number, nodeMemoryBytes: number): n
   if (isNodeCritical(pod) || status?.qosClass === 'Guaranteed') return -997;
   if (status?.qosClass === 'BestEffort') return 1_000;
   return Math.min(999, Math.max(3, 1_000 - Math.floor((1_000 * requestBytes) / nodeMemoryBytes)));
+}
+
+/** Whether the name is that of an extended resource, such as `example.com/dongle`. */
+export function isExtendedResource(name: string): boolean {
+  return name.includes('/') && !name.includes('kubernetes.io/');
 }

@@ -1,6 +1,6 @@
 import { type Container, isRecord, type Pod } from '@flotilla/api';
 import type { ContainerRuntime, RuntimeFeatures } from '@flotilla/runtimes';
-import type { Refusal } from './admission.js';
+import type { AdmissionRejection } from './admission.js';
 
 // Decides how to handle a pod whose fields this node cannot apply. `pod-fields.test.ts` classifies
 // every field of the schema.
@@ -20,11 +20,11 @@ export async function nodeFeatures(runtime: ContainerRuntime, handler = ''): Pro
  * Returns an admission rejection, as Kubernetes does, if the pod requires a feature that the node lacks, such
  * as AppArmor.
  */
-export function featureRefusal(
+export function featureRejection(
   { spec }: Pod,
   features: NodeFeatures,
   containers: readonly Container[] = [...spec.containers, ...(spec.initContainers ?? [])],
-): Refusal | undefined {
+): AdmissionRejection | undefined {
   const profiles = containers.map(
     ({ securityContext }) => securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile,
   );
@@ -67,7 +67,7 @@ export function containerProblem(pod: Pod, container: Container, features: NodeF
       return `cannot mount a subPath of image volume "${name}": it needs the built-in runtime, containerd 2.2 or CRI-O 1.33`;
   }
   // Repeat the admission check, because ephemeral containers are added after admission.
-  return featureRefusal(pod, features, [container])?.message;
+  return featureRejection(pod, features, [container])?.message;
 }
 
 const seeDoctor = 'run "flotilla doctor" on the node';
@@ -82,7 +82,8 @@ export function ignoredFields({ spec }: Pod, container: Container, features: Nod
     appArmorProfile: _,
     ...security
   } = { ...spec.securityContext, ...container.securityContext };
-  const { cpu, memory } = { ...spec.resources?.limits, ...container.resources?.limits };
+  const { cpu, memory, ...otherLimits } = { ...spec.resources?.limits, ...container.resources?.limits };
+  const hasHugePages = Object.entries(otherLimits).some(([name, amount]) => name.startsWith('hugepages-') && amount !== '0');
   const { ports = [], volumeMounts = [] } = container;
   const isolation = {
     ...security,
@@ -96,6 +97,7 @@ export function ignoredFields({ spec }: Pod, container: Container, features: Nod
   };
   return [
     ...warn(false, { windowsOptions }, 'this is a Linux node'),
+    ...warn(false, { 'limits.hugepages': hasHugePages }, 'the pages are reserved, but their use is limited only in an emptyDir'),
     ...warn(features.seLinux, { seLinuxOptions }, 'SELinux is not enabled on this node or in its runtime'),
     ...warn(
       features.seccomp,

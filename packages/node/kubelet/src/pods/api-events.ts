@@ -5,11 +5,11 @@ import type { EventSink } from '../pod-model/event-sink.js';
 /** Records pod Events in the API. Skips pods that do not come from the API, such as orphans. */
 export function podEvents(recorder: EventRecorder): EventSink {
   return {
-    record(pod, type, reason, message, container) {
+    record(pod, type, reason, message, container, annotations) {
       if (!isPersisted(pod)) return;
       const fieldPath = container === undefined ? undefined : containerPath(pod, container);
       if (type === 'Normal') recorder.normal(pod, reason, message, fieldPath);
-      else recorder.warning(pod, reason, message, fieldPath);
+      else recorder.warning(pod, reason, message, fieldPath, annotations);
     },
   };
 }

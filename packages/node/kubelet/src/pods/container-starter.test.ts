@@ -4,10 +4,10 @@ import type { Container, Pod, Volume } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { ContainerConfig, ImageSpec } from '@flotilla/runtimes';
 import { RuntimeConfigError, RuntimeError } from '@flotilla/runtimes';
+import { HollowRuntime } from '../hollow/hollow-runtime.js';
+import { ImagePuller } from '../images/image-puller.js';
 import type { EventSink } from '../pod-model/event-sink.js';
-import { HollowRuntime } from '../testing/hollow-runtime.js';
 import { ContainerStarter } from './container-starter.js';
-import { ImagePuller } from './image-puller.js';
 
 const clock = new ManualClock();
 

@@ -9,27 +9,31 @@ import {
   type PodSandbox,
   RuntimeConfigError,
 } from '@flotilla/runtimes';
+import type { DeviceManager } from '../devices/device-manager.js';
+import type { ImagePuller } from '../images/image-puller.js';
 import { envFileBytesMax } from '../limits.js';
+import { podAddresses } from '../pod-model/downward-fields.js';
 import { type ConfigSource, containerEnv } from '../pod-model/environment.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import { expand } from '../pod-model/expansion.js';
-import type { Start } from '../pod-model/plan.js';
+import type { ContainerToStart } from '../pod-model/plan.js';
 import { podText, podUid, specHashOf } from '../pod-model/pod-state.js';
-import { neverRecall, type Recall } from '../pod-model/recall.js';
+import { type CachedRead, uncachedRead } from '../pod-model/recall.js';
 import { type CgroupSettings, containerResources } from '../pod-model/resources.js';
+import { StartError } from '../pod-model/start-error.js';
 import { containerProblem, ignoredFields, type NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { readVolumeFile } from '../volumes/read-volume-file.js';
-import type { ImagePuller } from './image-puller.js';
 import { containerSecurity } from './security.js';
-import { StartError } from './start-error.js';
 
 export interface ContainerStarterOptions {
   readonly runtime: ContainerRuntime;
   readonly images: ImagePuller;
+  readonly devices?: Pick<DeviceManager, 'allocate' | 'prepare'>;
   readonly events: EventSink;
   readonly config: ConfigSource;
-  readonly recall?: Recall;
+  readonly recall?: CachedRead;
   readonly hostIp: string;
+  readonly hostIps?: (() => readonly string[]) | undefined;
   /** If true, containers without a seccomp profile get `RuntimeDefault`. */
   readonly seccompDefault: boolean;
   readonly cgroups?: CgroupSettings;
@@ -38,14 +42,14 @@ export interface ContainerStarterOptions {
   untilStartable?(pod: Pod): Promise<void>;
   serviceEnv(pod: Pod): EnvEntry[];
   /** The container's volume mounts and kubelet-managed files. */
-  mounts(pod: Pod, container: Container, place: ContainerPlace): Promise<Mount[]>;
+  mounts(pod: Pod, container: Container, place: ContainerSetup): Promise<Mount[]>;
   /** The supplemental groups that the pod's volumes ask for. */
   volumeGroups?(pod: Pod): readonly number[];
   logPath(pod: Pod, containerName: string, attempt: number): string;
 }
 
 /** The sandbox, volumes and environment of a container that is about to be created. */
-export interface ContainerPlace {
+export interface ContainerSetup {
   readonly sandbox: PodSandbox;
   readonly volumes: ReadonlyMap<string, string>;
   readonly env: readonly EnvEntry[];
@@ -59,6 +63,15 @@ export class ContainerStarter {
 
   constructor(options: ContainerStarterOptions) {
     this.#options = options;
+  }
+
+  /** @throws StartError */
+  async allocateDevices(pod: Pod, container: Container, sandbox: PodSandbox): Promise<void> {
+    const { devices, events } = this.#options;
+    await devices?.allocate(pod, container, sandbox.id).catch((error: unknown) => {
+      events.record(pod, 'Warning', 'Failed', `Error: ${errorMessage(error)}`, container.name);
+      throw new StartError('CreateContainerConfigError', errorMessage(error));
+    });
   }
 
   /**
@@ -86,7 +99,7 @@ export class ContainerStarter {
   async start(
     pod: Pod,
     sandbox: PodSandbox,
-    start: Start,
+    start: ContainerToStart,
     volumes: ReadonlyMap<string, string>,
     features: NodeFeatures = {},
   ): Promise<string> {
@@ -108,7 +121,7 @@ export class ContainerStarter {
     this.#options.images.forget(uid);
   }
 
-  async #create(pod: Pod, container: Container, place: Omit<ContainerPlace, 'env'>): Promise<string> {
+  async #create(pod: Pod, container: Container, place: Omit<ContainerSetup, 'env'>): Promise<string> {
     const { runtime, events } = this.#options;
     // Any failure before the runtime is called counts as a configuration error.
     let reason = 'CreateContainerConfigError';
@@ -129,7 +142,7 @@ export class ContainerStarter {
     }
   }
 
-  async #configure(pod: Pod, container: Container, place: Omit<ContainerPlace, 'env'>): Promise<ContainerConfig> {
+  async #configure(pod: Pod, container: Container, place: Omit<ContainerSetup, 'env'>): Promise<ContainerConfig> {
     const { config, hostIp, nodeAllocatable, serviceEnv, mounts, logPath } = this.#options;
     const { sandbox, attempt, features = {} } = place;
     const problem = containerProblem(pod, container, features);
@@ -140,16 +153,17 @@ export class ContainerStarter {
       containerEnv({
         pod,
         container,
-        podIp: sandbox.ip,
-        hostIp,
+        ...podAddresses(pod, sandbox, this.#options.hostIps?.() ?? [hostIp]),
         nodeAllocatable: nodeAllocatable(),
         serviceEnv: serviceEnv(pod),
         config,
         readFile: (volume, path) => readVolumeFile(defined(place.volumes.get(volume), `volume ${volume}`), path, envFileBytesMax),
       });
     // Saving values from Secrets exposes nothing new: the runtime stores a container's environment on the same disk.
-    const recall = (usesConfig(container) && this.#options.recall) || neverRecall;
-    const envs = await recall(pod, `env/${container.name}/${sandbox.ip}`, readEnv);
+    const recall = (usesConfig(container) && this.#options.recall) || uncachedRead;
+    const own = await recall(pod, `env/${container.name}/${sandbox.ip}`, readEnv);
+    const fromPlugins = await this.#options.devices?.prepare(pod, container);
+    const envs = [...(fromPlugins?.envs ?? []), ...own];
     const security = containerSecurity(pod, container, this.#options.seccompDefault);
     const groups = [...security.supplementalGroups, ...(this.#options.volumeGroups?.(pod) ?? [])];
     const targetId = await this.#targetOf(pod, container);
@@ -166,7 +180,8 @@ export class ContainerStarter {
       stdin: container.stdin ?? false,
       stdinOnce: container.stdinOnce ?? false,
       tty: container.tty ?? false,
-      mounts: await mounts(pod, container, { ...place, env: envs }),
+      mounts: [...(fromPlugins?.mounts ?? []), ...(await mounts(pod, container, { ...place, env: envs }))],
+      devices: fromPlugins?.devices,
       logPath: logPath(pod, container.name, attempt),
       specHash: specHashOf(container),
       security: { ...security, supplementalGroups: [...new Set(groups)] },

@@ -4,7 +4,7 @@ import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import { StopDeadline } from '@flotilla/runtimes';
 import type { EventSink } from '../pod-model/event-sink.js';
 import { isSidecar, podKey, type RuntimePod } from '../pod-model/pod-state.js';
-import { runHook } from './lifecycle-hooks.js';
+import { fallbackWarner, runHook } from './lifecycle-hooks.js';
 
 /**
  * Kubernetes' minimum time between SIGTERM and SIGKILL, regardless of the grace period and the time
@@ -101,7 +101,14 @@ async function runPreStop(
   const handler = container?.lifecycle?.preStop;
   const leftMs = deadline.atMs - clock.monotonicMs();
   if (container === undefined || handler === undefined || leftMs <= 0) return;
-  const target = { runtime, clock, container, containerId: status.id, podIp: sandbox?.ip ?? '' };
+  const target = {
+    runtime,
+    clock,
+    container,
+    containerId: status.id,
+    podIp: sandbox?.ip ?? '',
+    onFallback: fallbackWarner(events, pod),
+  };
   await unlessCutShort(runHook(handler, target, leftMs), deadline, clock).catch((error: unknown) => {
     log.warn({ err: error, pod: podKey(pod), container: status.name }, 'the preStop hook failed');
     // Omit the hook's output from the event: it may contain secrets, and more users can read events than pods.

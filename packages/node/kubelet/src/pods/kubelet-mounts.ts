@@ -3,9 +3,9 @@ import { join, resolve } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
 import type { Mount } from '@flotilla/runtimes';
+import { hostsFile } from '../network/hosts-file.js';
 import { terminationMessageFile } from '../status/termination-messages.js';
-import type { ContainerPlace } from './container-starter.js';
-import { hostsFile } from './hosts-file.js';
+import type { ContainerSetup } from './container-starter.js';
 
 const terminationMessagePathDefault = '/dev/termination-log';
 
@@ -16,7 +16,7 @@ export async function kubeletMounts(
   podDir: string,
   pod: Pod,
   container: Container,
-  { sandbox, attempt }: ContainerPlace,
+  { sandbox, attempt }: ContainerSetup,
   clusterDomain: string,
 ): Promise<Mount[]> {
   await mkdir(podDir, { recursive: true, mode: 0o755 });

@@ -1,9 +1,23 @@
-import { type Container, durationMs, type LifecycleHandler } from '@flotilla/api';
+import { type Container, durationMs, type LifecycleHandler, type Pod } from '@flotilla/api';
 import { type Clock, sleep, timerMsMax } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
+import type { EventSink } from '../pod-model/event-sink.js';
 import { check } from '../probes/check.js';
 import { type HttpTarget, httpGet, httpTarget } from '../probes/http-get.js';
 import { BodyError } from '../probes/http-response.js';
+
+/** Called when an HTTPS hook has succeeded only over HTTP. */
+type FallbackListener = (target: HttpTarget) => void;
+
+export function fallbackWarner(events: EventSink, pod: Pod): FallbackListener {
+  return ({ port }) =>
+    events.record(
+      pod,
+      'Warning',
+      'LifecycleHTTPFallback',
+      `port ${port} does not serve HTTPS, so the hook was sent over HTTP; set its scheme to HTTP`,
+    );
+}
 
 /**
  * Runs one `postStart` or `preStop` handler.
@@ -17,6 +31,7 @@ export async function runHook(
     readonly container: Container;
     readonly containerId: string;
     readonly podIp: string;
+    readonly onFallback?: FallbackListener;
   },
   graceMs: number,
 ): Promise<void> {
@@ -24,7 +39,7 @@ export async function runHook(
   const { runtime, clock, container, containerId, podIp } = target;
   const ports = container.ports ?? [];
   if (handler.sleep !== undefined) return sleep(clock, Math.min(durationMs(handler.sleep.seconds), timeoutMs));
-  if (handler.httpGet !== undefined) return ask(httpTarget(handler.httpGet, podIp, ports), timeoutMs);
+  if (handler.httpGet !== undefined) return ask(httpTarget(handler.httpGet, podIp, ports), timeoutMs, target.onFallback);
   if (handler.exec === undefined) throw new Error('tcpSocket is not supported in lifecycle hooks; use exec, httpGet or sleep');
   const verdict = await check({ exec: handler.exec }, { runtime, containerId, podIp, ports }, timeoutMs);
   if (!verdict.healthy) throw new Error(`command ${JSON.stringify(handler.exec.command ?? [])} failed: ${verdict.output.trim()}`);
@@ -34,7 +49,7 @@ export async function runHook(
  * Sends an HTTP hook. Any status code counts as success. An HTTPS request to a plain HTTP server is
  * retried over HTTP, without its credentials.
  */
-async function ask(target: HttpTarget, timeoutMs: number): Promise<void> {
+async function ask(target: HttpTarget, timeoutMs: number, onFallback?: FallbackListener): Promise<void> {
   try {
     await httpGet(target, 'kube-lifecycle', timeoutMs);
   } catch (error) {
@@ -44,5 +59,6 @@ async function ask(target: HttpTarget, timeoutMs: number): Promise<void> {
     if (!target.https || !['EPROTO', 'ERR_SSL_WRONG_VERSION_NUMBER'].includes(cause?.code ?? '')) throw error;
     const headers = target.headers.filter(([name]) => name.toLowerCase() !== 'authorization');
     await ask({ ...target, https: false, headers }, timeoutMs);
+    onFallback?.(target);
   }
 }

@@ -62,3 +62,22 @@ for (const when of ['before', 'just after'] as const) {
     assert.deepEqual([isReady(node.pod('healthy')!), isReady(node.pod('broken')!)], [true, false]);
   });
 }
+
+test('the Evicted event has annotations that name the resource and the containers', async (t) => {
+  const node = await virtualNode(t);
+  node.addPod('leak', spec([scripted('main', { memoryBytes: 2 ** 34 }), scripted('idle')]));
+  assert.deepEqual((await eventOf(node, 'Evicted')).metadata.annotations, {
+    starved_resource: 'memory',
+    offending_containers: 'main',
+    offending_containers_usage: '16Gi',
+  });
+});
+
+test('a sync of an unready pod runs its readiness probe without waiting for the period', async (t) => {
+  const node = await virtualNode(t);
+  const readinessProbe = { exec: { command: ['ready'] }, periodSeconds: 3_600 };
+  node.addPod('slow', spec([scripted('main', { warmUpMs: 5_000 }, { readinessProbe })]));
+  await node.api.sleep(100_000);
+  assert.ok(isReady(node.pod('slow')!));
+  assert.equal(node.runtime.history.filter((line) => line === 'exec main ready').length, 2);
+});

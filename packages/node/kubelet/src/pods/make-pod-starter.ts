@@ -6,10 +6,15 @@ import { PullRecords } from '@flotilla/images';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import type { NodeCredentials } from '../credentials/node-credentials.js';
+import type { DeviceManager } from '../devices/device-manager.js';
+import { ImagePuller } from '../images/image-puller.js';
+import { pullCredentials } from '../images/pull-credentials.js';
+import { PullVerifier } from '../images/pull-verifier.js';
 import { crashLoopBackoff } from '../limits.js';
 import type { CountPodStart } from '../metrics/pod-starts.js';
 import type { NodeHost } from '../node-host.js';
 import type { EventSink } from '../pod-model/event-sink.js';
+import { RestartBackoff } from '../pod-model/restart-backoff.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import type { Csi } from '../volumes/csi/open-csi.js';
 import { HostPaths } from '../volumes/host-paths.js';
@@ -17,12 +22,8 @@ import type { VolumeOperations } from '../volumes/operation-metrics.js';
 import { TokenCache } from '../volumes/service-account-token.js';
 import { ApiConfigSource } from './api-config-source.js';
 import { ContainerStarter } from './container-starter.js';
-import { ImagePuller } from './image-puller.js';
 import { kubeletMounts } from './kubelet-mounts.js';
 import { PodStarter } from './pod-starter.js';
-import { pullCredentials } from './pull-credentials.js';
-import { PullVerifier } from './pull-verifier.js';
-import { RestartBackoff } from './restart-backoff.js';
 import { serviceEnv } from './service-environment.js';
 import type { StartInputs } from './start-inputs.js';
 
@@ -37,6 +38,7 @@ export interface PodStarterParts {
   readonly credentials: NodeCredentials | undefined;
   readonly claims: ClaimedVolumes;
   readonly csi: Csi['volumes'];
+  readonly devices: DeviceManager;
   readonly volumeOperations: VolumeOperations;
   readonly inputs: StartInputs;
   readonly countStart: CountPodStart;
@@ -49,7 +51,7 @@ export interface PodStarterParts {
 }
 
 /** Creates the pod starter with its volume manager and restart backoff. */
-export function makePodStarter({
+export function createPodStarter({
   config,
   host,
   client,
@@ -60,6 +62,7 @@ export function makePodStarter({
   credentials,
   claims,
   csi,
+  devices,
   volumeOperations,
   inputs,
   countStart,
@@ -102,19 +105,29 @@ export function makePodStarter({
     pullsMax: settings.serializeImagePulls ? 1 : settings.maxParallelImagePulls,
     async logins(pod, image) {
       const ofPod = await pullCredentials(pod, image, source.secretObject, events);
-      const ofNode = (await credentials?.(image)) ?? [];
+      const { serviceAccountName: name = '' } = pod.spec;
+      const account = {
+        read: () => client.resource(resourceTypes.serviceAccounts).get(name, { namespace: pod.metadata.namespace }),
+        token: (audience: string) => tokens.get(pod, audience),
+      };
+      const ofNode = (await credentials?.(image, name === '' ? undefined : account)) ?? [];
       // Try an anonymous pull last, so that expired node credentials do not block a public image.
-      const shared = ofNode.length === 0 ? [] : [...ofNode, {}];
-      return [...ofPod, ...shared.map((one) => ({ credentials: one, secretUids: [] }))];
+      const shared: typeof ofNode = ofNode.length === 0 ? [] : [...ofNode, {}];
+      return [
+        ...ofPod,
+        ...shared.map(({ accountUid, ...one }) => ({ credentials: one, secretUids: accountUid ? [accountUid] : [] })),
+      ];
     },
   });
   const containers = new ContainerStarter({
     runtime,
     images,
+    devices,
     events,
     config: source,
     recall: inputs.duringOutage,
     hostIp,
+    hostIps: config.nodeIps,
     nodeAllocatable,
     cgroups: settings,
     seccompDefault: settings.seccompDefault,

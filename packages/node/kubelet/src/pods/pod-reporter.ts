@@ -70,6 +70,7 @@ export class PodReporter {
       isReady: (id) => probes.isReady(id),
       isStarted: (id) => probes.isStarted(id),
       hostIp,
+      hostIps: this.#deps.hostIps?.(),
       startTimeMs: this.startTimeMs,
       nowMs: clock.wallMs(),
       terminated,
@@ -78,7 +79,7 @@ export class PodReporter {
       actuatedSpec: run?.resizer.actuatedSpec ?? pod.spec,
       resourcesOf: (id, container) => run?.resizer.actuatedOf(id, container).container ?? container.resources ?? {},
     });
-    statuses.set(subject.pod(), status);
+    statuses.set(subject.pod(), this.#deps.devices?.withHealth(newest, status) ?? status);
     if (this.#pendingSinceMs === undefined || status.phase !== 'Running') return;
     times.started((clock.monotonicMs() - this.#pendingSinceMs) / 1_000);
     this.#pendingSinceMs = undefined;

@@ -1,10 +1,10 @@
 import { type Container, equalJson, jsonText, type Pod, type PodSpec } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { PodResources } from '@flotilla/runtimes';
-import type { Kill } from '../pod-model/plan.js';
+import type { ContainerToKill } from '../pod-model/plan.js';
 import { containersOf, latestOf, type RuntimePod } from '../pod-model/pod-state.js';
 import {
-  type Actuated,
+  type ActuatedResources,
   planResizes,
   type Resize,
   type ResizeCondition,
@@ -31,7 +31,7 @@ export class PodResizer {
   #allocated: PodSpec;
   #actuatedSpec: PodSpec;
   /** The resources that each container actually runs with, by container ID. */
-  readonly #actuated = new Map<string, Actuated>();
+  readonly #actuated = new Map<string, ActuatedResources>();
   #podCgroup: { readonly sandboxId: string; readonly resources: PodResources } | undefined;
   #pending: ResizeCondition | undefined;
   #inProgress: ResizeCondition | undefined;
@@ -85,7 +85,7 @@ export class PodResizer {
    * Returns the resources that a container runs with. An unknown container has just started, so its allocated
    * resources are recorded for it.
    */
-  actuatedOf(containerId: string, container: Container): Actuated {
+  actuatedOf(containerId: string, container: Container): ActuatedResources {
     const known = this.#actuated.get(containerId) ?? { container: container.resources ?? {}, pod: this.#allocated.resources };
     this.#actuated.set(containerId, known);
     return known;
@@ -123,7 +123,7 @@ export class PodResizer {
    * @param pod as returned by `allocated`
    * @returns the containers whose `resizePolicy` requires a restart
    */
-  async actuate(pod: Pod, runtime: RuntimePod): Promise<readonly Kill[]> {
+  async actuate(pod: Pod, runtime: RuntimePod): Promise<readonly ContainerToKill[]> {
     for (const id of this.#actuated.keys()) if (!runtime.containers.some((status) => status.id === id)) this.#actuated.delete(id);
     const resizes = planResizes(pod, runtime, (id, container) => this.actuatedOf(id, container));
     const restarts = resizes.filter(({ needsRestart }) => needsRestart);

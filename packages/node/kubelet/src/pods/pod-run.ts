@@ -2,11 +2,18 @@ import { durationMs, equalJson, type Pod, type PodSpec } from '@flotilla/api';
 import { StopDeadline } from '@flotilla/runtimes';
 import { slowStartMs, slowStartReportMs } from '../limits.js';
 import { type Restarts, withHistory } from '../pod-model/history.js';
-import { activeMsLeft, deadlineExceeded, type Kill, type Plan, plan, type Start } from '../pod-model/plan.js';
+import {
+  activeMsLeft,
+  type ContainerToKill,
+  type ContainerToStart,
+  deadlineExceeded,
+  type Plan,
+  plan,
+} from '../pod-model/plan.js';
 import { backoffKey, containersOf, graceMs, podKey, podText, podUid, type RuntimePod } from '../pod-model/pod-state.js';
-import type { Finish } from '../pod-model/progress.js';
+import type { TerminalPhase } from '../pod-model/progress.js';
+import { removeOldContainers, removeOldSandboxes } from './container-gc.js';
 import { ContainerStop } from './container-stopper.js';
-import { removeOldContainers, removeOldSandboxes } from './old-containers.js';
 import { readCheckpoint, readRestarts, saveCheckpoint, saveRestarts } from './pod-checkpoint.js';
 import { PodResizer } from './pod-resizer.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
@@ -22,12 +29,12 @@ interface RunOwner {
   /** The newest desired state. */
   pod(): Pod;
   /** Tells the pod worker to begin terminating the pod, with this final phase. */
-  finish(outcome: Finish): void;
+  finish(outcome: TerminalPhase): void;
 }
 
 type Activity =
   | { readonly kind: 'idle' }
-  | { readonly kind: 'starting'; readonly starts: readonly Start[]; readonly cancel: AbortController }
+  | { readonly kind: 'starting'; readonly starts: readonly ContainerToStart[]; readonly cancel: AbortController }
   | { readonly kind: 'killing'; readonly stop: ContainerStop };
 
 /** Implements a `PodWorker`'s `running` state: starts, restarts and resizes containers. */
@@ -162,7 +169,7 @@ export class PodRun {
     return { atMs: 0 };
   }
 
-  async #kill(pod: Pod, runtime: RuntimePod, kills: readonly Kill[]): Promise<void> {
+  async #kill(pod: Pod, runtime: RuntimePod, kills: readonly ContainerToKill[]): Promise<void> {
     const restarted = kills.filter(({ restarts }) => restarts).map(({ status }) => status.id);
     this.#decideRestarts(pod, runtime, restarted, 'container');
     await this.#owner.reporter.report(); // Report the status before stopping containers, because the grace period may be long.

@@ -1,21 +1,21 @@
 import type { Pod } from '@flotilla/api';
-import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger, unlessAborted } from '@flotilla/base';
 import { type ContainerRuntime, type PodSandbox, StopDeadline } from '@flotilla/runtimes';
 import { attachPollMs, postStartTimeoutMs } from '../limits.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { CountPodStart } from '../metrics/pod-starts.js';
 import type { EventSink } from '../pod-model/event-sink.js';
-import type { Plan, Start } from '../pod-model/plan.js';
+import type { ContainerToStart, Plan } from '../pod-model/plan.js';
 import { backoffKey, graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { type CgroupSettings, podResources } from '../pod-model/resources.js';
+import type { RestartBackoff } from '../pod-model/restart-backoff.js';
+import { StartError } from '../pod-model/start-error.js';
 import { type NodeFeatures, nodeFeatures, sandboxProblem } from '../pod-model/unsupported-fields.js';
 import { VolumeError, type VolumeManager, VolumePending } from '../volumes/volume-manager.js';
 import type { ContainerStarter } from './container-starter.js';
 import { graceMsMin } from './container-stopper.js';
-import { runHook } from './lifecycle-hooks.js';
-import type { RestartBackoff } from './restart-backoff.js';
+import { fallbackWarner, runHook } from './lifecycle-hooks.js';
 import { type NodeIdentity, sandboxConfig } from './sandbox-config.js';
-import { StartError } from './start-error.js';
 import { allocateIdRange } from './user-namespaces.js';
 
 export interface PodStarterDeps {
@@ -89,7 +89,7 @@ export class PodStarter {
     } catch (error) {
       if (error instanceof VolumePending)
         return [{ container: undefined, reason: 'ContainerCreating', message: error.message, retryMs: attachPollMs }];
-      const reason = error instanceof VolumeError ? 'FailedMount' : 'FailedCreatePodSandBox';
+      const reason = error instanceof VolumeError ? error.reason : 'FailedCreatePodSandBox';
       const message = errorMessage(error);
       this.#deps.events.record(pod, 'Warning', reason, message);
       return [{ container: undefined, reason, message, retryMs: undefined }];
@@ -119,8 +119,8 @@ export class PodStarter {
       const problem = sandboxProblem(pod, await nodeFeatures(runtime, handler));
       if (problem !== undefined) throw new Error(problem);
       return await runtime.runPodSandbox({
-        ...sandboxConfig(pod, node, volumes.logDir(pod), handler, (message) =>
-          this.#deps.events.record(pod, 'Warning', 'DNSConfigForming', message),
+        ...sandboxConfig(pod, node, volumes.logDir(pod), handler, (message, reason = 'DNSConfigForming') =>
+          this.#deps.events.record(pod, 'Warning', reason, message),
         ),
         resources: podResources(pod, this.#deps.cgroups),
         userNamespace: pod.spec.hostUsers === false ? allocateIdRange(volumes.podDir(pod)) : undefined,
@@ -133,17 +133,20 @@ export class PodStarter {
 
   async #startOne(
     pod: Pod,
-    start: Start,
+    start: ContainerToStart,
     sandbox: PodSandbox,
     volumes: ReadonlyMap<string, string>,
     { signal, limit }: StartContext,
   ): Promise<StartFailure | undefined> {
     const { containers, backoff, log } = this.#deps;
     const { container, attempt, previousFinishedAtMs } = start;
-    if (previousFinishedAtMs !== undefined) backoff.next(backoffKey(pod, container), previousFinishedAtMs);
     try {
+      // Waiting for a device is not a crash, so it does not lengthen the back-off.
+      if (start.createdId === undefined) await untilDoneOrAborted(containers.allocateDevices(pod, container, sandbox), signal);
+      if (signal.aborted) return undefined;
+      if (previousFinishedAtMs !== undefined) backoff.next(backoffKey(pod, container), previousFinishedAtMs);
       // Image pulls and hooks run outside the limit on concurrent starts, so that slow ones do not block other pods.
-      if (start.createdId === undefined) await unlessAborted(containers.pull(pod, container), signal);
+      if (start.createdId === undefined) await untilDoneOrAborted(containers.pull(pod, container), signal);
       if (signal.aborted) return undefined;
       const id = await limit(async () =>
         signal.aborted ? undefined : containers.start(pod, sandbox, start, volumes, this.featuresOf(pod)),
@@ -153,7 +156,7 @@ export class PodStarter {
       await this.#deps.logs
         .link(pod, container.name, attempt, id)
         .catch((error: unknown) => log.warn({ err: error, pod: podKey(pod) }, 'failed to link the container log'));
-      await unlessAborted(this.#postStart(pod, start, id, sandbox.ip, signal), signal);
+      await untilDoneOrAborted(this.#postStart(pod, start, id, sandbox.ip, signal), signal);
       return undefined;
     } catch (error) {
       if (!(error instanceof StartError)) throw error;
@@ -162,12 +165,19 @@ export class PodStarter {
     }
   }
 
-  async #postStart(pod: Pod, { container }: Start, containerId: string, podIp: string, signal: AbortSignal): Promise<void> {
+  async #postStart(
+    pod: Pod,
+    { container }: ContainerToStart,
+    containerId: string,
+    podIp: string,
+    signal: AbortSignal,
+  ): Promise<void> {
     const handler = container.lifecycle?.postStart;
     if (handler === undefined) return;
     const { runtime, clock, events, log } = this.#deps;
+    const target = { runtime, clock, container, containerId, podIp, onFallback: fallbackWarner(events, pod) };
     try {
-      await runHook(handler, { runtime, clock, container, containerId, podIp }, postStartTimeoutMs);
+      await runHook(handler, target, postStartTimeoutMs);
     } catch (error) {
       if (signal.aborted) return; // the hook ended because its container was stopped
       const message = `PostStartHook failed: ${errorMessage(error)}`;
@@ -178,7 +188,7 @@ export class PodStarter {
       const deadlineMs = clock.monotonicMs() + graceMs(pod);
       const preStop = container.lifecycle?.preStop;
       if (preStop !== undefined && graceMs(pod) > 0) {
-        await runHook(preStop, { runtime, clock, container, containerId, podIp }, graceMs(pod)).catch((cause: unknown) => {
+        await runHook(preStop, target, graceMs(pod)).catch((cause: unknown) => {
           log.warn({ err: cause, pod: podKey(pod), container: container.name }, 'the preStop hook failed');
           events.record(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', container.name);
         });
@@ -190,10 +200,8 @@ export class PodStarter {
 }
 
 /** Waits for the work, or until the signal aborts. */
-function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
-  const aborted = new Promise<void>((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
+function untilDoneOrAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  return unlessAborted(work, signal).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
   });
-  return Promise.race([work, aborted]);
 }

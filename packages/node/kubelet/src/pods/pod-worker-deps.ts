@@ -1,19 +1,20 @@
 import type { Node, Pod } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import type { EndedLogs } from '../logs/ended-logs.js';
+import type { DeviceManager } from '../devices/device-manager.js';
+import type { ArchivedLogs } from '../logs/ended-logs.js';
 import type { PodTimes } from '../metrics/pod-times.js';
-import type { Refusal } from '../pod-model/admission.js';
+import type { AdmissionRejection } from '../pod-model/admission.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { RuntimePod } from '../pod-model/pod-state.js';
 import type { CgroupSettings } from '../pod-model/resources.js';
+import type { RestartBackoff } from '../pod-model/restart-backoff.js';
 import type { ProbeManager } from '../probes/probe-manager.js';
 import type { StatusWriter } from '../status/status-writer.js';
 import type { withTerminationMessages } from '../status/termination-messages.js';
 import type { PodTraces } from '../tracing/pod-traces.js';
 import type { VolumeManager } from '../volumes/volume-manager.js';
 import type { PodStarter } from './pod-starter.js';
-import type { RestartBackoff } from './restart-backoff.js';
 
 /** The pods that were preempted to admit a critical pod. */
 export interface Preemption {
@@ -31,12 +32,14 @@ export interface PodWorkerDeps {
   readonly probes: ProbeManager;
   readonly statuses: StatusWriter;
   readonly volumes: VolumeManager;
-  readonly endedLogs: EndedLogs;
+  readonly endedLogs: ArchivedLogs;
   readonly withTerminationMessages: typeof withTerminationMessages;
+  readonly devices?: Pick<DeviceManager, 'forAdmission' | 'withHealth'>;
   readonly starter: PodStarter;
   readonly backoff: RestartBackoff;
   readonly cgroups: CgroupSettings;
   readonly hostIp: string;
+  readonly hostIps?: (() => readonly string[]) | undefined;
   readonly times: PodTimes;
   /** Undefined if tracing is off. */
   readonly traces?: PodTraces | undefined;
@@ -46,11 +49,11 @@ export interface PodWorkerDeps {
   /** The Node to admit the pod against; undefined if it is not registered. */
   nodeFor(pod: Pod): Promise<Node | undefined>;
   /** Pod admission. Synchronous, so that no two pods are admitted to the same resources. */
-  admit(pod: Pod, node: Node | undefined): { readonly refusal?: Refusal; readonly preemption?: Preemption };
+  admit(pod: Pod, node: Node | undefined): { readonly refusal?: AdmissionRejection; readonly preemption?: Preemption };
   /** Called when a pod may hold fewer resources than before. */
   released(): void;
   /** Resize admission. Returns the rejection, if any. */
-  resizeRefusal(pod: Pod): Refusal | undefined;
+  resizeRefusal(pod: Pod): AdmissionRejection | undefined;
   /** Deletes the pod from the API, with a zero grace period and a UID precondition. */
   deletePod(pod: Pod): Promise<void>;
   runtimePod(uid: string): Promise<RuntimePod>;

@@ -3,8 +3,8 @@ import { errorMessage, timerMsMax } from '@flotilla/base';
 import { podCleanupTimeoutMs, slowStartMs, terminationGraceMsMin } from '../limits.js';
 import { isStatic } from '../pod-model/critical.js';
 import { graceMs, isTerminating, podUid, type RuntimePod } from '../pod-model/pod-state.js';
-import { type Finish, recordedFinish } from '../pod-model/progress.js';
-import { featureRefusal, nodeFeatures } from '../pod-model/unsupported-fields.js';
+import { recordedTerminalPhase, type TerminalPhase } from '../pod-model/progress.js';
+import { featureRejection, nodeFeatures } from '../pod-model/unsupported-fields.js';
 import { ContainerStop, stopPod } from './container-stopper.js';
 import { PodReporter } from './pod-reporter.js';
 import { PodRun } from './pod-run.js';
@@ -82,7 +82,7 @@ export class PodWorker {
 
   /** The pod with its allocated resources; undefined unless it holds resources and host ports. */
   get allocatedPod(): Pod | undefined {
-    const isReleased = this.#isGone || this.#state.kind === 'terminated' || recordedFinish(this.#pod) !== undefined;
+    const isReleased = this.#isGone || this.#state.kind === 'terminated' || recordedTerminalPhase(this.#pod) !== undefined;
     return isReleased ? undefined : this.#run?.resizer.allocated(this.#pod);
   }
 
@@ -174,7 +174,7 @@ export class PodWorker {
   }
 
   #newRun(): PodRun {
-    const finish = (outcome: Finish) => {
+    const finish = (outcome: TerminalPhase) => {
       if (outcome.reason !== undefined) this.#deps.events.record(this.#pod, 'Normal', outcome.reason, outcome.message ?? '');
       this.#beginTermination(outcome);
       this.wake();
@@ -183,7 +183,7 @@ export class PodWorker {
   }
 
   #followApi(): void {
-    const outcome = recordedFinish(this.#pod);
+    const outcome = recordedTerminalPhase(this.#pod);
     if (outcome !== undefined || isTerminating(this.#pod)) this.#beginTermination(outcome);
   }
 
@@ -191,7 +191,7 @@ export class PodWorker {
    * Moves the worker to `terminating`. If it is already in that state, a call can only shorten the grace
    * period or set a missing outcome.
    */
-  #beginTermination(outcome: Finish | undefined, graceMaxMs = Number.POSITIVE_INFINITY): void {
+  #beginTermination(outcome: TerminalPhase | undefined, graceMaxMs = Number.POSITIVE_INFINITY): void {
     const { kind } = this.#state;
     if (kind === 'admitting' || kind === 'preempting' || kind === 'running') {
       this.#state = { kind: 'terminating', run: this.#run, outcome, graceMaxMs, stop: undefined };
@@ -225,7 +225,7 @@ export class PodWorker {
     const features = await nodeFeatures(runtime);
     const node = await nodeFor(this.#pod);
     if (this.#state.kind !== 'admitting') return;
-    const unsupported = featureRefusal(this.#pod, features);
+    const unsupported = featureRejection(this.#pod, features);
     const { refusal, preemption } = unsupported === undefined ? admit(this.#pod, node) : { refusal: unsupported };
     if (refusal !== undefined) {
       const { reason, message } = refusal;

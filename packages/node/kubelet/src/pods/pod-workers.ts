@@ -3,7 +3,7 @@ import { compareText } from '@flotilla/base';
 import { matchesRequiredNodes, podCondition } from '@flotilla/controller-kit';
 import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';
 import { orphanGraceSeconds, podSyncsMax, preemptionWaitMsMin } from '../limits.js';
-import { type Refusal, refusalOf, resizeRefusalOf } from '../pod-model/admission.js';
+import { type AdmissionRejection, admissionRejectionOf, resizeRejectionOf } from '../pod-model/admission.js';
 import { graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { stopPod } from './container-stopper.js';
 import { readCheckpoint } from './pod-checkpoint.js';
@@ -20,7 +20,7 @@ export interface PodWorkersDeps extends Omit<PodWorkerDeps, Provided> {
   /** Reads this node from the API, bypassing the cache. */
   fetchNode(): Promise<Node>;
   /** Admission checks other than the scheduler's: node shutdown, node pressure and sysctls. */
-  ruleRefusal(pod: Pod): Refusal | undefined;
+  ruleRefusal(pod: Pod): AdmissionRejection | undefined;
   /** Whether a pod without a worker is about to get one, and so is not an orphan. */
   expects(uid: string): boolean;
   /** Called once a pod is completely cleaned up. */
@@ -166,7 +166,7 @@ export class PodWorkers {
     const { ruleRefusal, events, clock } = this.#deps;
     const forbidden = ruleRefusal(pod);
     if (forbidden !== undefined) return { refusal: forbidden };
-    const refusal = node && refusalOf(pod, node, this.active());
+    const refusal = node && admissionRejectionOf(pod, node, this.active());
     if (node === undefined || refusal === undefined) return {};
     const victims = refusal.reason.startsWith('OutOf') ? victimsOf(pod, node, this.active()) : undefined;
     if (victims === undefined) return { refusal };
@@ -186,17 +186,17 @@ export class PodWorkers {
     for (const worker of deferred) worker.wake();
   }
 
-  #resizeRefusal(pod: Pod): Refusal | undefined {
+  #resizeRefusal(pod: Pod): AdmissionRejection | undefined {
     const node = this.#deps.node();
     const others = this.active().filter((other) => podUid(other) !== podUid(pod));
-    return node === undefined ? undefined : resizeRefusalOf(pod, node, others);
+    return node === undefined ? undefined : resizeRejectionOf(pod, node, others);
   }
 
   #workerDeps(): PodWorkerDeps {
     return {
       ...this.#deps,
       nodeFor: (pod) => this.#nodeFor(pod),
-      admit: (pod, node) => this.#admit(pod, node),
+      admit: (pod, node) => this.#admit(pod, node && (this.#deps.devices?.forAdmission(node) ?? node)),
       released: () => this.#retryResizes(),
       resizeRefusal: (pod) => this.#resizeRefusal(pod),
       runtimePod: (uid) => runtimePodOf(this.#deps.runtime, uid),

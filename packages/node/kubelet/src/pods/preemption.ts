@@ -1,5 +1,5 @@
 import type { Node, Pod } from '@flotilla/api';
-import { refusalOf } from '../pod-model/admission.js';
+import { admissionRejectionOf } from '../pod-model/admission.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from './pod-worker.js';
 
@@ -22,7 +22,7 @@ export function victimsOf(pod: Pod, node: Node, others: readonly Pod[]): readonl
     .filter((other) => !isCritical(other) || hasLowerPriority(other, pod))
     .sort((a, b) => (a.spec.priority ?? 0) - (b.spec.priority ?? 0) || qualityOf(a) - qualityOf(b));
   const fitsWithout = (victims: readonly Pod[]) =>
-    refusalOf(
+    admissionRejectionOf(
       pod,
       node,
       others.filter((other) => !victims.includes(other)),

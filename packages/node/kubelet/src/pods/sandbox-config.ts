@@ -1,8 +1,8 @@
 import type { Pod } from '@flotilla/api';
 import type { PodSandboxConfig, PortMapping } from '@flotilla/runtimes';
+import { type ClusterDns, podDns, readHostDns } from '../network/dns-config.js';
+import { kernelHostname } from '../network/hosts-file.js';
 import { podUid } from '../pod-model/pod-state.js';
-import { type ClusterDns, podDns, readHostDns } from './dns-config.js';
-import { kernelHostname } from './hosts-file.js';
 import { sandboxSecurity } from './security.js';
 
 export interface NodeIdentity {
@@ -22,7 +22,7 @@ export function sandboxConfig(
   { nodeName, hostIp, dns, resolvConf }: NodeIdentity,
   logDirectory: string,
   runtimeHandler: string,
-  warnOfDns?: (message: string) => void,
+  warnOfDns?: (message: string, reason?: string) => void,
 ): PodSandboxConfig {
   const { metadata, spec, status } = pod;
   return {

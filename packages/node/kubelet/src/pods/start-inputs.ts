@@ -3,21 +3,21 @@ import { equalJson, type Pod } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import { podUid } from '../pod-model/pod-state.js';
-import type { Recall } from '../pod-model/recall.js';
+import type { CachedRead } from '../pod-model/recall.js';
 import { readStartInputs, saveStartInputs } from './pod-checkpoint.js';
 
 /** Saves what a container's start derives from the API, so that a restarted kubelet can start the container again without it. */
 export interface StartInputs {
   /** For values that hold only while the pod has kept running, such as a volume's mount. */
-  readonly whileResumed: Recall;
+  readonly whileResumed: CachedRead;
   /** Also recalls the value whenever the API is unreachable. */
-  readonly duringOutage: Recall;
+  readonly duringOutage: CachedRead;
 }
 
 /** @param isResumed whether the kubelet knows its pods only from a checkpoint */
 export function savedStartInputs(rootDir: string, isResumed: () => boolean, log: Logger): StartInputs {
   const recall =
-    (isOutage: (error: unknown) => boolean): Recall =>
+    (isOutage: (error: unknown) => boolean): CachedRead =>
     async <T>(pod: Pod, name: string, read: () => Promise<T>) => {
       const podDir = join(rootDir, 'pods', podUid(pod));
       // The cast is safe, because the name determines the type.

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from '@flotilla/api';
-import { sysctlRefusal } from './sysctls.js';
+import { sysctlRejection } from './sysctls.js';
 
 test('allows safe and allowlisted sysctls, but no network sysctls with hostNetwork', () => {
   const refusal = (name: string, allowed: string[] = [], more = {}) => {
     const spec = { containers: [], securityContext: { sysctls: [{ name, value: '1' }] }, ...more };
-    return sysctlRefusal({ spec, metadata: {} } as unknown as Pod, allowed);
+    return sysctlRejection({ spec, metadata: {} } as unknown as Pod, allowed);
   };
   assert.equal(refusal('kernel.shm_rmid_forced'), undefined);
   assert.deepEqual(refusal('kernel.msgmax'), {

@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import type { Refusal } from '../pod-model/admission.js';
+import type { AdmissionRejection } from '../pod-model/admission.js';
 
 /** Kubernetes' safe sysctls, which cannot affect other pods. */
 const safe = new Set([
@@ -18,7 +18,7 @@ const safe = new Set([
 ]);
 
 /** @param allowed `allowedUnsafeSysctls`: names, or prefixes that end with `*` */
-export function sysctlRefusal({ spec }: Pod, allowed: readonly string[]): Refusal | undefined {
+export function sysctlRejection({ spec }: Pod, allowed: readonly string[]): AdmissionRejection | undefined {
   for (const { name: given } of spec.securityContext?.sysctls ?? []) {
     const name = given.replaceAll('/', '.');
     const problem = problemOf(name, spec, allowed);

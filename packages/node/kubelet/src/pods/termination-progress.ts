@@ -9,14 +9,16 @@ export interface TerminatingPod {
   readonly pod: Pod;
   /** Resolves when the attempt to stop the pod has ended, even if it failed. */
   readonly stopped: Promise<void>;
+  /** How long the supervisor must wait, if not for the pod's own grace period. */
+  readonly graceSeconds?: number;
 }
 
 /** Waits for the pods, and meanwhile lists those that still run in `<root-dir>/terminating.json`, which `flotilla down` shows. */
 export async function reportProgress(rootDir: string, pods: readonly TerminatingPod[], log: Logger): Promise<void> {
   const path = join(rootDir, 'terminating.json');
-  const running = new Set(pods.map(({ pod }) => pod));
+  const running = new Map(pods.map(({ pod, graceSeconds = graceMs(pod) / 1_000 }) => [pod, graceSeconds]));
   const report = () => {
-    const entries = [...running].map((pod) => ({ pod: podKey(pod), graceSeconds: graceMs(pod) / 1_000 }));
+    const entries = [...running].map(([pod, graceSeconds]) => ({ pod: podKey(pod), graceSeconds }));
     try {
       writeFileAtomic(path, JSON.stringify(entries), { mode: 0o644, durable: false });
     } catch (error) {

@@ -1,4 +1,4 @@
-import type { Finish } from '../pod-model/progress.js';
+import type { TerminalPhase } from '../pod-model/progress.js';
 import type { ContainerStop } from './container-stopper.js';
 import type { PodRun } from './pod-run.js';
 import type { Preemption } from './pod-worker-deps.js';
@@ -25,7 +25,7 @@ export interface Terminating {
    * The final phase and reason, from the first cause of termination. Undefined for a deletion, where the exit
    * codes determine the phase.
    */
-  outcome: Finish | undefined;
+  outcome: TerminalPhase | undefined;
   /** An upper bound on the pod's grace period. It only shrinks. */
   graceMaxMs: number;
   /** Set only while an attempt to stop the containers is in progress. */
@@ -36,7 +36,7 @@ export interface Terminating {
 export interface Terminated {
   readonly kind: 'terminated';
   readonly run: PodRun | undefined;
-  readonly outcome: Finish | undefined;
+  readonly outcome: TerminalPhase | undefined;
   /** The pod's resources that remain on the node. */
   content: 'volumes and containers' | 'containers' | 'nothing';
   /** Whether exited containers are kept for their logs. False if the pod was evicted or the disk is full. */
@@ -53,7 +53,7 @@ interface Halted {
    * The final phase of a pod that was already terminating when the node began to stop. Set once its
    * containers have stopped.
    */
-  readonly outcome: Finish | undefined;
+  readonly outcome: TerminalPhase | undefined;
 }
 
 /** Whether the pod's status may show a terminal phase. */

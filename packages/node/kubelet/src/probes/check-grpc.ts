@@ -1,5 +1,5 @@
 import { choice, GrpcClient, GrpcError, Message, text } from '@flotilla/protobuf/grpc';
-import type { Verdict } from './probe-result.js';
+import type { ProbeResult } from './probe-result.js';
 
 /** The definition of the gRPC method `grpc.health.v1.Health/Check`. */
 const healthCheck = {
@@ -9,7 +9,7 @@ const healthCheck = {
 };
 
 /** Runs a gRPC probe. Only SERVING is healthy. Failure messages match Kubernetes'. */
-export async function checkGrpc(host: string, port: number, service: string, timeoutMs: number): Promise<Verdict> {
+export async function checkGrpc(host: string, port: number, service: string, timeoutMs: number): Promise<ProbeResult> {
   const client = new GrpcClient({ host, port });
   try {
     const { status } = await client.call(healthCheck, { service }, { timeoutMs });
@@ -33,6 +33,6 @@ export async function checkGrpc(host: string, port: number, service: string, tim
   }
 }
 
-function unhealthy(output: string): Verdict {
+function unhealthy(output: string): ProbeResult {
   return { healthy: false, output };
 }

@@ -2,13 +2,13 @@ import { connect } from 'node:net';
 import { errorMessage, networkErrorText } from '@flotilla/base';
 import { type HttpTarget, httpGet } from './http-get.js';
 import { BodyError } from './http-response.js';
-import type { Verdict } from './probe-result.js';
+import type { ProbeResult } from './probe-result.js';
 
 /**
  * Runs an HTTP probe. Status codes 200 to 399 are healthy. A redirect to another host is not
  * followed, and succeeds with a warning.
  */
-export async function checkHttp(target: HttpTarget, timeoutMs: number): Promise<Verdict> {
+export async function checkHttp(target: HttpTarget, timeoutMs: number): Promise<ProbeResult> {
   try {
     const { code, body } = await httpGet(target, 'kube-probe', timeoutMs);
     if (code < 200 || code >= 400) return { healthy: false, output: `HTTP probe failed with statuscode: ${code}` };
@@ -20,10 +20,10 @@ export async function checkHttp(target: HttpTarget, timeoutMs: number): Promise<
   }
 }
 
-export function checkTcp(host: string, port: number, timeoutMs: number): Promise<Verdict> {
+export function checkTcp(host: string, port: number, timeoutMs: number): Promise<ProbeResult> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
-    const finish = (verdict: Verdict) => {
+    const finish = (verdict: ProbeResult) => {
       socket.destroy();
       resolve(verdict);
     };

@@ -9,7 +9,7 @@ import type { Probe } from '@flotilla/api';
 import { seededRandom } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { type ContainerRuntime, RuntimeError } from '@flotilla/runtimes';
-import { runHook } from '../pods/lifecycle-hooks.js';
+import { fallbackWarner, runHook } from '../pods/lifecycle-hooks.js';
 import { check, runProbe } from './check.js';
 import { readResponse } from './http-response.js';
 
@@ -91,7 +91,10 @@ test('an HTTP hook accepts any status code and falls back from HTTPS to HTTP', a
   await runHook({ httpGet: { port, path: '/stop' } }, target, 4_999.5);
   // A timeout of 60 days must work, although it overflows a 32-bit timer.
   await runHook({ httpGet: { port, path: '/stop' } }, target, 60 * 24 * 3_600_000);
-  await runHook({ httpGet: { port, path: '/stop', scheme: 'HTTPS' } }, target, 5_000);
+  const reasons: string[] = [];
+  const onFallback = fallbackWarner({ record: (_pod, _type, reason) => reasons.push(reason) }, {} as never);
+  await runHook({ httpGet: { port, path: '/stop', scheme: 'HTTPS' } }, { ...target, onFallback }, 5_000);
+  assert.deepEqual(reasons, ['LifecycleHTTPFallback']);
   assert.deepEqual(
     seen.map(({ url }) => url),
     ['/stop', '/stop', '/stop'],

@@ -7,7 +7,7 @@ import { checkGrpc } from './check-grpc.js';
 import { checkHttp, checkTcp } from './check-network.js';
 import { httpTarget } from './http-get.js';
 import { PortError, portNumber } from './port-number.js';
-import type { Verdict } from './probe-result.js';
+import type { ProbeResult } from './probe-result.js';
 
 export interface ProbeTarget {
   readonly runtime: ContainerRuntime;
@@ -20,7 +20,12 @@ export interface ProbeTarget {
  * Runs a container's probe, and retries if it could not be run at all. `$(NAME)` in an exec command expands
  * to the variable's literal `value` in the container's `env`.
  */
-export async function runProbe(probe: Probe, { env = [] }: Container, target: ProbeTarget, timeoutMs: number): Promise<Verdict> {
+export async function runProbe(
+  probe: Probe,
+  { env = [] }: Container,
+  target: ProbeTarget,
+  timeoutMs: number,
+): Promise<ProbeResult> {
   const lookup = (name: string) => {
     const variable = env.findLast((one) => one.name === name);
     return variable && (variable.value ?? '');
@@ -33,7 +38,7 @@ export async function runProbe(probe: Probe, { env = [] }: Container, target: Pr
 }
 
 /** Runs a probe or hook once. Never throws: an error yields an unhealthy result. */
-export async function check(probe: Probe, target: ProbeTarget, timeoutMs: number): Promise<Verdict> {
+export async function check(probe: Probe, target: ProbeTarget, timeoutMs: number): Promise<ProbeResult> {
   try {
     if (probe.exec !== undefined) return await checkExec(probe.exec.command ?? [], target, timeoutMs);
     if (probe.httpGet !== undefined) return await checkHttp(httpTarget(probe.httpGet, target.podIp, target.ports), timeoutMs);
@@ -48,7 +53,7 @@ export async function check(probe: Probe, target: ProbeTarget, timeoutMs: number
   }
 }
 
-async function checkExec(command: readonly string[], target: ProbeTarget, timeoutMs: number): Promise<Verdict> {
+async function checkExec(command: readonly string[], target: ProbeTarget, timeoutMs: number): Promise<ProbeResult> {
   const { stdout, stderr, exitCode } = await target.runtime.execSync(target.containerId, command, timeoutMs);
   if (exitCode === undefined) {
     const words = `"${command.join(' ')}" timed out after ${Math.ceil(timeoutMs / 1_000)}s`;

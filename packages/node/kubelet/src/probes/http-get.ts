@@ -3,7 +3,7 @@ import { connect as connectTls } from 'node:tls';
 import type { ContainerPort, HTTPGetAction } from '@flotilla/api';
 import { networkErrorText, urlHost } from '@flotilla/base';
 import { kubernetesRelease } from '@flotilla/process';
-import { BodyError, type HttpAnswer, readResponse } from './http-response.js';
+import { BodyError, type HttpResponse, readResponse } from './http-response.js';
 import { portNumber } from './port-number.js';
 
 export interface HttpTarget {
@@ -32,7 +32,7 @@ export function httpTarget(action: HTTPGetAction, podIp: string, ports: readonly
  * @param agent the user agent: `kube-probe` or `kube-lifecycle`
  * @throws Error with the message that Go's HTTP client would give
  */
-export async function httpGet(first: HttpTarget, agent: string, timeoutMs: number): Promise<HttpAnswer> {
+export async function httpGet(first: HttpTarget, agent: string, timeoutMs: number): Promise<HttpResponse> {
   const signal = AbortSignal.timeout(Math.ceil(timeoutMs)); // AbortSignal.timeout accepts only integers
   let target = first;
   for (let requests = 1; ; requests++) {
@@ -44,7 +44,7 @@ export async function httpGet(first: HttpTarget, agent: string, timeoutMs: numbe
   }
 }
 
-function redirectTarget(from: HttpTarget, { code, location }: HttpAnswer): HttpTarget | undefined {
+function redirectTarget(from: HttpTarget, { code, location }: HttpResponse): HttpTarget | undefined {
   if (!redirects.has(code) || location === undefined) return undefined;
   const url = new URL(location, urlOf(from));
   const https = url.protocol === 'https:';
@@ -54,7 +54,7 @@ function redirectTarget(from: HttpTarget, { code, location }: HttpAnswer): HttpT
   return { host: urlHost(url), port, path: url.pathname + url.search, https, headers };
 }
 
-async function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): Promise<HttpAnswer> {
+async function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): Promise<HttpResponse> {
   const { host, port, https } = target;
   const request = requestText(target, agent);
   const socket = https

@@ -1,7 +1,7 @@
 import { ignoreCodes } from '@flotilla/base';
 import { probeBodyBytesMax, probeHeaderBytesMax } from '../limits.js';
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly code: number;
   /** The response body, truncated to `probeBodyBytesMax` bytes. */
   readonly body: string;
@@ -17,7 +17,7 @@ export class BodyError extends Error {}
  * and bytes after the body are ignored.
  * @throws Error with Go's message; BodyError
  */
-export async function readResponse(chunks: AsyncIterable<Buffer>): Promise<HttpAnswer> {
+export async function readResponse(chunks: AsyncIterable<Buffer>): Promise<HttpResponse> {
   const input = new Input(chunks[Symbol.asyncIterator]());
   for (;;) {
     const code = statusCodeOf(await input.line());

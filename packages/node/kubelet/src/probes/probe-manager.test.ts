@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from '@flotilla/api';
 import { ManualClock, seededRandom } from '@flotilla/base';
+import { HollowRuntime } from '../hollow/hollow-runtime.js';
 import { ProbeResults } from '../metrics/probe-results.js';
 import type { RuntimePod } from '../pod-model/pod-state.js';
-import { HollowRuntime } from '../testing/hollow-runtime.js';
 import { ProbeManager } from './probe-manager.js';
 
 test('a sidecar stays started and ready when the kubelet restarts', () => {

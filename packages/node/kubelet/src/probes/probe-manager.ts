@@ -37,11 +37,12 @@ export class ProbeManager {
     this.#options = options;
   }
 
-  /** Starts probes for running containers, and stops those of all others. Idempotent. */
+  /** Starts probes for running containers, and stops those of all others. Failing readiness probes run again. */
   sync(pod: Pod, runtime: RuntimePod): void {
     const containers = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
     const running = runtime.containers.filter(({ state }) => state === 'CONTAINER_RUNNING');
     for (const status of running) {
+      this.#probed.get(status.id)?.workers.get('readiness')?.retryNow();
       const container = containers.find(({ name }) => name === status.name);
       if (container !== undefined && !this.#probed.has(status.id)) this.#start(pod, container, status, runtime.sandbox?.ip ?? '');
     }

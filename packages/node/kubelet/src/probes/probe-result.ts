@@ -1,4 +1,4 @@
-export interface Verdict {
+export interface ProbeResult {
   readonly healthy: boolean;
   /** Text for the event, such as `HTTP probe failed with statuscode: 503`. */
   readonly output: string;

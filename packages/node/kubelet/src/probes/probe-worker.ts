@@ -1,6 +1,6 @@
 import type { Probe } from '@flotilla/api';
 import { type Cancel, type Clock, type Random, timerMsMax } from '@flotilla/base';
-import type { Verdict } from './probe-result.js';
+import type { ProbeResult } from './probe-result.js';
 
 export type ProbeKind = 'startup' | 'readiness' | 'liveness';
 
@@ -12,7 +12,7 @@ export interface ProbeWorkerOptions {
   readonly clock: Clock;
   readonly random: Random;
   /** Runs the probe once. Never rejects. */
-  attempt(timeoutMs: number): Promise<Verdict>;
+  attempt(timeoutMs: number): Promise<ProbeResult>;
   /** Whether the probe must wait for the startup probe to succeed, or for a paused pod to resume. */
   isHeld(): boolean;
   /** Called when the result changes, after reaching the success or failure threshold. */
@@ -39,6 +39,7 @@ export interface ProbeWorkerOptions {
  * then becomes ready without waiting a whole period. These early failures record no events.
  */
 const warmUpMsMin = 100;
+const retryPauseMsMin = 1_000;
 
 /**
  * Runs one probe with Kubernetes' timing: `initialDelaySeconds`, `periodSeconds`, `timeoutSeconds`,
@@ -53,6 +54,7 @@ export class ProbeWorker {
   #cancel: Cancel | undefined;
   #warmUpMs: number;
   #hasSucceeded = false;
+  #endedAtMs = 0;
   /**
    * The monotonic time from which a liveness or startup probe can fail: the first multiple of the period after
    * `initialDelaySeconds`. Manifests rely on it, because Kubernetes starts a probe's timer just before its container.
@@ -84,6 +86,12 @@ export class ProbeWorker {
   release(): void {
     if (!this.#stopped && this.#cancel !== undefined && this.#lastOutcome === undefined)
       this.#schedule(this.#msUntilAge(this.#initialDelayMs));
+  }
+
+  /** Probes a failing container now, unless a probe is running or has just ended, as when it caused the caller's sync. */
+  retryNow(): void {
+    const isRested = this.#cancel !== undefined && this.#options.clock.monotonicMs() - this.#endedAtMs >= retryPauseMsMin;
+    if (isRested && !this.#stopped && !this.#result && this.#lastOutcome === false) this.#schedule(0);
   }
 
   /** Makes the container unhealthy if it is healthy only because of `initial`. */
@@ -129,7 +137,8 @@ export class ProbeWorker {
       if (!isEarlyFailure && !this.#options.isHeld()) this.#take(verdict);
       if (this.#stopped) return;
     }
-    const tookMs = this.#options.clock.monotonicMs() - startMs;
+    this.#endedAtMs = this.#options.clock.monotonicMs();
+    const tookMs = this.#endedAtMs - startMs;
     this.#schedule(Math.max(0, this.#pauseMs() - tookMs));
   }
 
@@ -143,7 +152,7 @@ export class ProbeWorker {
     return !this.#result && this.#warmUpMs < this.#periodMs;
   }
 
-  #take({ healthy, output, warning, isVoid }: Verdict): void {
+  #take({ healthy, output, warning, isVoid }: ProbeResult): void {
     const { probe, kind, onFailure, onVoid, onWarning, onResult } = this.#options;
     if (isVoid) {
       onVoid(output);

@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { closeSignal } from '@flotilla/http/server';
-import { written } from '@flotilla/http/streams';
+import { writeAndFlush } from '@flotilla/http/streams';
 import { type ContainerRuntime, type ContainerStatus, RuntimeError } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type LogOptions, readLog } from '../logs/read-log.js';
@@ -61,7 +61,7 @@ async function streamLog(
     onChange: (listener: () => void) => runtime.onChange((uid) => uid === status.podUid && listener()),
   };
   for await (const piece of readLog(source, options, signal)) {
-    await written(response, piece);
+    await writeAndFlush(response, piece);
     if (signal.aborted) return;
   }
   response.end();

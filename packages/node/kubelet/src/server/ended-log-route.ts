@@ -1,9 +1,9 @@
 import { parseLabelSelector, SelectorError } from '@flotilla/api';
 import { closeSignal } from '@flotilla/http/server';
 import type { FastifyInstance } from 'fastify';
-import { endedLinesAnswer } from '../limits.js';
-import type { EndedLogs } from '../logs/ended-logs.js';
-import { searchEndedLogs } from '../logs/search-ended-logs.js';
+import { logSearchLimits } from '../limits.js';
+import type { ArchivedLogs } from '../logs/ended-logs.js';
+import { searchArchivedLogs } from '../logs/search-ended-logs.js';
 import { parseSinceTime } from './container-logs.js';
 import { HttpError } from './http-error.js';
 
@@ -15,7 +15,7 @@ interface EndedLogRequest {
 const schema = { querystring: { type: 'object', properties: { tailLines: { type: 'integer', minimum: 0 } } } };
 
 /** Serves the log lines of deleted containers, oldest first, as one JSON object per line. */
-export function addEndedLogRoute(app: FastifyInstance, logs: EndedLogs): void {
+export function addArchivedLogRoute(app: FastifyInstance, logs: ArchivedLogs): void {
   app.get<EndedLogRequest>('/endedLogs/:namespace', { schema }, async ({ params: { namespace }, query }, reply) => {
     const {
       pod,
@@ -23,11 +23,11 @@ export function addEndedLogRoute(app: FastifyInstance, logs: EndedLogs): void {
       labelSelector = '',
       sinceTime,
       grep: text = '',
-      tailLines: linesMax = endedLinesAnswer.linesMax,
+      tailLines: linesMax = logSearchLimits.linesMax,
     } = query;
     const sinceMs = parseSinceTime(sinceTime) ?? 0;
     const search = { namespace, pod, container, labels: selectorOf(labelSelector), sinceMs, text, linesMax };
-    const lines = await searchEndedLogs(logs, search, closeSignal(reply));
+    const lines = await searchArchivedLogs(logs, search, closeSignal(reply));
     reply.type('application/x-ndjson; charset=utf-8');
     return lines.map((line) => `${JSON.stringify(line)}\n`).join('');
   });

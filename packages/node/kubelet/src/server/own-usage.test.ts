@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OwnUsage } from './own-usage.js';
+import { SharedHostUsage } from './own-usage.js';
 
 test("a node's own usage sums its containers and kubelet, and keeps the CPU time of those that are gone", () => {
-  const usage = new OwnUsage();
+  const usage = new SharedHostUsage();
   const update = (cpuMs: Record<string, number>, existing: string[]) => {
     const stats = Object.entries(cpuMs).map(
       ([id, ms]) => [id, { cpuNanos: ms * 1e6, memoryBytes: 10, processes: 1, pid: 1, written: undefined }] as const,

@@ -10,7 +10,7 @@ export interface NodeUsage {
  * The usage of a node that shares its machine with others: that of its containers and its kubelet.
  * Such a node may have no cgroup of its own to read it from.
  */
-export class OwnUsage {
+export class SharedHostUsage {
   /** The latest CPU time of each container. */
   readonly #cpuNanos = new Map<string, number>();
   #removedCpuNanos = 0;

@@ -4,7 +4,7 @@ import type { Clock } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { type Machine, readMachine } from '../node/machine.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
-import type { NodeUsage, OwnUsage } from './own-usage.js';
+import type { NodeUsage, SharedHostUsage } from './own-usage.js';
 
 export interface StatsDeps {
   readonly runtime: ContainerRuntime;
@@ -12,7 +12,7 @@ export interface StatsDeps {
   readonly rootDir: string;
   readonly clock: Pick<Clock, 'wallMs'>;
   /** Set if the node shares its machine, whose usage is then not the node's. */
-  readonly ownUsage?: OwnUsage | undefined;
+  readonly ownUsage?: SharedHostUsage | undefined;
   pods(): readonly Pod[];
   /** Volume statistics by pod UID. */
   volumeStats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>>;

@@ -4,14 +4,14 @@ import { HealthMetrics, type Metrics, metricsText, type ZPages } from '@flotilla
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { VolumeBackupDeps } from '../backup/copy-volumes.js';
-import type { EndedLogs } from '../logs/ended-logs.js';
+import type { ArchivedLogs } from '../logs/ended-logs.js';
 import type { Readiness } from '../node/node-object.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
 import { addContainerLogRoute } from './container-logs.js';
-import { addEndedLogRoute } from './ended-log-route.js';
+import { addArchivedLogRoute } from './ended-log-route.js';
 import { addImageRoutes } from './image-routes.js';
 import { addLocalVolumeRoutes } from './local-volumes.js';
-import type { OwnUsage } from './own-usage.js';
+import type { SharedHostUsage } from './own-usage.js';
 import { resourceMetrics } from './resource-metrics.js';
 import { statsSummary } from './stats-summary.js';
 import { addStreamRoutes } from './streams/stream-routes.js';
@@ -25,14 +25,14 @@ export interface RouteDeps {
   readonly probeMetrics: Metrics;
   readonly nodeName: string;
   readonly rootDir: string;
-  readonly ownUsage?: OwnUsage | undefined;
+  readonly ownUsage?: SharedHostUsage | undefined;
   /** The directory that `/logs` serves. Undefined if `enableSystemLogHandler` is off. */
   readonly systemLogDir: string | undefined;
   /** Whether `/logs/?query=…` is served, as set by `enableSystemLogQuery` in the KubeletConfiguration. */
   readonly systemLogQuery?: boolean;
   /** Enables logs, exec, attach, port forwarding, image loading, `/configz`, `/flagz` and `/statusz`. */
   readonly debuggingHandlers: boolean;
-  readonly endedLogs: EndedLogs;
+  readonly endedLogs: ArchivedLogs;
   readonly clock: Clock;
   /** The effective `KubeletConfiguration`. */
   readonly configuration: Readonly<Record<string, unknown>>;
@@ -92,7 +92,7 @@ export function addRoutes(app: FastifyInstance, deps: RouteDeps): void {
     });
   }
   addContainerLogRoute(app, deps);
-  addEndedLogRoute(app, deps.endedLogs);
+  addArchivedLogRoute(app, deps.endedLogs);
   addSystemLogRoutes(app, deps.systemLogDir, deps.systemLogQuery);
   addStreamRoutes(app, deps);
   addImageRoutes(app, deps.runtime, deps.clock);

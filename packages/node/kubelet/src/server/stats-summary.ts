@@ -1,4 +1,6 @@
-import type { ContainerStats, ContainerStatus } from '@flotilla/runtimes';
+import { statfs } from 'node:fs/promises';
+import { ignoreCodes } from '@flotilla/base';
+import type { ContainerRuntime, ContainerStats, ContainerStatus } from '@flotilla/runtimes';
 import { cgroupStalls, nodeStalls, type Stalls } from './pressure-stall.js';
 import { readUsage, type StatsDeps } from './read-usage.js';
 
@@ -19,6 +21,7 @@ export async function statsSummary(deps: StatsDeps): Promise<object> {
         availableBytes: machine.memoryAvailableBytes,
       },
       io: io(time, ofNode),
+      runtime: await runtimeFileSystems(deps.runtime, time),
       rlimit: { time, maxpid: machine.pidsMax, curproc: machine.pids },
       fs: {
         time,
@@ -51,6 +54,18 @@ export async function statsSummary(deps: StatsDeps): Promise<object> {
       };
     }),
   };
+}
+
+/** The file systems of the images and of the writable layers. */
+async function runtimeFileSystems(runtime: ContainerRuntime, time: string) {
+  const [images, layers = images] = await Promise.all([runtime.imageFolder(), runtime.layerDirectory?.()]);
+  const read = async (dir: string | undefined) => {
+    const disk = dir === undefined ? undefined : await statfs(dir).catch(ignoreCodes('ENOENT', 'EACCES'));
+    if (disk === undefined) return undefined;
+    const { bavail, blocks, bsize, files, ffree } = disk;
+    return { time, availableBytes: bavail * bsize, capacityBytes: blocks * bsize, inodes: files, inodesFree: ffree };
+  };
+  return { imageFs: await read(images), containerFs: await read(layers) };
 }
 
 const nothing: ContainerStats = { cpuNanos: 0, memoryBytes: 0, processes: 0, pid: undefined, written: undefined };

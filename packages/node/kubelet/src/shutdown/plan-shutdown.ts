@@ -28,6 +28,10 @@ export function planShutdown(settings: ShutdownSettings, pods: readonly Pod[]): 
     .filter((group) => group.pods.length > 0);
 }
 
+export function hasShutdownGrace(settings: ShutdownSettings): boolean {
+  return classesOf(settings).length > 0;
+}
+
 function classesOf(settings: ShutdownSettings): readonly { readonly priority: number; readonly graceSeconds: number }[] {
   const { shutdownGracePeriod, shutdownGracePeriodCriticalPods, shutdownGracePeriodByPodPriority } = settings;
   if (shutdownGracePeriodByPodPriority.length > 0)

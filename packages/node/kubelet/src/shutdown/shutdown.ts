@@ -1,11 +1,11 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
-import type { Refusal } from '../pod-model/admission.js';
+import type { AdmissionRejection } from '../pod-model/admission.js';
 import type { Termination } from '../pods/pod-worker.js';
 import type { ShutdownGroup } from './plan-shutdown.js';
 
 /** Rejects new pods during node shutdown. */
-export const shutdownRefusal: Refusal = {
+export const shutdownRejection: AdmissionRejection = {
   reason: 'NodeShutdown',
   message: 'Pod was rejected as the node is shutting down.',
 };

@@ -1,14 +1,13 @@
 import { type FSWatcher, readdirSync, readFileSync, statSync, watch } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Pod } from '@flotilla/api';
+import { type Pod, timeText } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { decodeText } from '@flotilla/yaml';
 import { manifestSettleMs } from '../limits.js';
 import { podKey } from '../pod-model/pod-state.js';
-import { apiTime } from '../status/api-time.js';
 import { readManifest } from './manifest.js';
 
-export interface ManifestFolderOptions {
+export interface ManifestDirectoryOptions {
   /** A directory of manifests, or one manifest. It may not exist yet. */
   readonly path: string;
   readonly nodeName: string;
@@ -29,14 +28,14 @@ interface Known {
  * pod, so that a partially saved manifest cannot take down the control plane.
  */
 export class ManifestDirectory {
-  readonly #options: ManifestFolderOptions;
+  readonly #options: ManifestDirectoryOptions;
   #known = new Map<string, Known>();
   /** The last logged problem per file. The empty key is for `path` itself. */
   readonly #problems = new Map<string, string>();
   #watcher: FSWatcher | undefined;
   #cancel: Cancel = () => {};
 
-  constructor(options: ManifestFolderOptions) {
+  constructor(options: ManifestDirectoryOptions) {
     this.#options = options;
   }
 
@@ -126,7 +125,7 @@ export class ManifestDirectory {
 
   #parse(file: string, text: string): Pod {
     const { nodeName, clock, log } = this.#options;
-    const { pod, warnings } = readManifest(text, { file, nodeName, seenAt: apiTime(clock.wallMs()) });
+    const { pod, warnings } = readManifest(text, { file, nodeName, seenAt: timeText(clock.wallMs()) });
     this.#problems.delete(file);
     if (warnings.length > 0) log.warn({ file, warnings }, 'ignoring unknown fields in a static pod manifest');
     return pod;

@@ -1,8 +1,13 @@
-import { type ContainerStatus as ApiContainerStatus, hasRestartAllRule, type Pod, type PodCondition } from '@flotilla/api';
+import {
+  type ContainerStatus as ApiContainerStatus,
+  hasRestartAllRule,
+  type Pod,
+  type PodCondition,
+  timeText,
+} from '@flotilla/api';
 import { isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
 import { restartsAll } from '../pod-model/progress.js';
 import type { ResizeCondition } from '../pod-model/resize.js';
-import { apiTime } from './api-time.js';
 
 export interface ConditionsInput {
   readonly pod: Pod;
@@ -18,7 +23,7 @@ export interface ConditionsInput {
 }
 
 /** Conditions that are removed, rather than set to False, when they no longer apply. */
-export const passingConditionTypes: readonly string[] = ['PodResizePending', 'PodResizeInProgress'];
+export const transientConditionTypes: readonly string[] = ['PodResizePending', 'PodResizeInProgress'];
 
 interface Verdict {
   readonly status: 'True' | 'False';
@@ -29,7 +34,7 @@ interface Verdict {
 /** The conditions that the kubelet sets on every pod. */
 const ownConditionTypes = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'] as const;
 
-const kubeletTypes = new Set([...ownConditionTypes, ...passingConditionTypes, 'AllContainersRestarting']);
+const kubeletTypes = new Set([...ownConditionTypes, ...transientConditionTypes, 'AllContainersRestarting']);
 
 /** Whether the kubelet writes this condition. `DisruptionTarget` also has other writers. */
 export function isKubeletCondition({ type, reason }: PodCondition): boolean {
@@ -65,7 +70,7 @@ export function podConditions(input: ConditionsInput): PodCondition[] {
   const resizes = input.resizes.map(({ type, generation, ...why }) =>
     observed(withTransition(type, { status: 'True', ...why }, old, input.nowMs), generation),
   );
-  const types = new Set([...own.map(({ type }) => type), ...passingConditionTypes]);
+  const types = new Set([...own.map(({ type }) => type), ...transientConditionTypes]);
   return [...own.map((condition) => observed(condition)), ...resizes, ...old.filter(({ type }) => !types.has(type))];
 }
 
@@ -116,7 +121,7 @@ function readyVerdict({ pod }: ConditionsInput, containersReady: Verdict): Verdi
 function withTransition(type: string, verdict: Verdict, old: readonly PodCondition[], nowMs: number): PodCondition {
   const before = old.find((condition) => condition.type === type);
   const since = before?.status === verdict.status ? before.lastTransitionTime : undefined;
-  return { type, ...verdict, lastTransitionTime: since ?? apiTime(nowMs) };
+  return { type, ...verdict, lastTransitionTime: since ?? timeText(nowMs) };
 }
 
 function names(statuses: readonly ApiContainerStatus[]): string {

@@ -3,16 +3,16 @@ import {
   type Container,
   type ContainerState,
   type ContainerStateTerminated,
-  mayRunAgain,
+  mayRestart,
   type Pod,
   type ResourceRequirements,
+  timeText,
   type VolumeMount,
   type VolumeMountStatus,
 } from '@flotilla/api';
-import { lastEndOf } from '../pod-model/history.js';
-import { type Attempt, attemptsOf, type RuntimePod, specHashOf } from '../pod-model/pod-state.js';
+import { lastTerminationOf } from '../pod-model/history.js';
+import { attemptsOf, type ContainerAttempt, type RuntimePod, specHashOf } from '../pod-model/pod-state.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
-import { apiTime } from './api-time.js';
 
 /** The inputs for computing a container's status. */
 export interface ContainerStatusInput {
@@ -39,7 +39,7 @@ export function containerStatusOf(
   const before = old?.find(({ name }) => name === container.name);
   const state = stateOf(facts, container, latest);
   if (before?.state?.terminated !== undefined) {
-    const isFrozen = state.terminated === undefined && !mayRunAgain(facts.pod.spec, container, before.state.terminated.exitCode);
+    const isFrozen = state.terminated === undefined && !mayRestart(facts.pod.spec, container, before.state.terminated.exitCode);
     // Keep the terminated state, or the API would reject the status, as when an init container runs again in a new sandbox.
     if (isFrozen || state.terminated === before.state.terminated) return before;
   }
@@ -70,7 +70,7 @@ export function containerStatusOf(
  * Computes `restartCount`. A restart counts only once the new container has started, because clients assume
  * that a waiting container's `lastState` describes the run that `restartCount` refers to.
  */
-function restartCountOf(before: ApiContainerStatus | undefined, latest: Attempt | undefined): number {
+function restartCountOf(before: ApiContainerStatus | undefined, latest: ContainerAttempt | undefined): number {
   const reported = before?.restartCount ?? 0;
   return latest?.state === 'CONTAINER_CREATED' ? Math.max(reported, latest.attempt - 1) : (latest?.attempt ?? reported);
 }
@@ -79,7 +79,7 @@ function restartCountOf(before: ApiContainerStatus | undefined, latest: Attempt 
  * The `user` field of a container status. It is omitted if a UID or GID is 2^31 or more, which an image can
  * specify, because the API server would reject the whole status.
  */
-function userOf(attempt: Attempt | undefined): Pick<ApiContainerStatus, 'user'> {
+function userOf(attempt: ContainerAttempt | undefined): Pick<ApiContainerStatus, 'user'> {
   if (attempt?.user === undefined) return {};
   const { uid, gid, supplementalGroups } = attempt.user;
   if ([uid, gid, ...supplementalGroups].some((id) => id >= 2 ** 31)) return {};
@@ -87,9 +87,9 @@ function userOf(attempt: Attempt | undefined): Pick<ApiContainerStatus, 'user'> 
 }
 
 /** The `lastState` of a container whose previous instance no longer exists in the container runtime. */
-function lastStateOf(before: ApiContainerStatus | undefined, latest: Attempt | undefined): ContainerState {
+function lastStateOf(before: ApiContainerStatus | undefined, latest: ContainerAttempt | undefined): ContainerState {
   const isReplaced = before !== undefined && latest !== undefined && latest.attempt > before.restartCount;
-  const end = isReplaced ? lastEndOf(before) : before?.lastState?.terminated;
+  const end = isReplaced ? lastTerminationOf(before) : before?.lastState?.terminated;
   return end === undefined ? {} : { terminated: end };
 }
 
@@ -106,7 +106,7 @@ function volumeMountOf(
 function resources(
   facts: ContainerStatusInput,
   container: Container,
-  latest: Attempt,
+  latest: ContainerAttempt,
 ): Pick<ApiContainerStatus, 'resources' | 'allocatedResources'> {
   const allocated = container.resources ?? {};
   return {
@@ -115,14 +115,15 @@ function resources(
   };
 }
 
-function stateOf(facts: ContainerStatusInput, container: Container, latest: Attempt | undefined): ContainerState {
-  if (latest?.state === 'CONTAINER_RUNNING') return { running: { startedAt: apiTime(latest.startedAtMs ?? latest.createdAtMs) } };
+function stateOf(facts: ContainerStatusInput, container: Container, latest: ContainerAttempt | undefined): ContainerState {
+  if (latest?.state === 'CONTAINER_RUNNING')
+    return { running: { startedAt: timeText(latest.startedAtMs ?? latest.createdAtMs) } };
   const { spec } = facts.pod;
   const waiting = facts.waiting.get(container.name);
   const creating = { reason: (spec.initContainers ?? []).length > 0 ? 'PodInitializing' : 'ContainerCreating' };
   if (latest?.state !== 'CONTAINER_EXITED') return { waiting: waiting ?? creating };
   if (latest.restart === 'all') return { waiting: waiting ?? restartingAll };
-  const isFinal = !mayRunAgain(spec, container, latest.exitCode ?? 0);
+  const isFinal = !mayRestart(spec, container, latest.exitCode ?? 0);
   // Report a container that is about to restart as waiting: once it is reported as terminated, the API server
   // accepts no other state for it.
   if (isFinal && latest.restart !== undefined) return { waiting: waiting ?? creating };
@@ -134,7 +135,7 @@ const restartingAll = {
   message: 'The container waits for its turn after a RestartAllContainers rule matched',
 };
 
-function terminated(facts: ContainerStatusInput, status: Attempt): ContainerStateTerminated {
+function terminated(facts: ContainerStatusInput, status: ContainerAttempt): ContainerStateTerminated {
   if (status.lost !== undefined) return status.lost;
   const finishedAtMs = status.finishedAtMs ?? status.createdAtMs;
   return {
@@ -142,12 +143,12 @@ function terminated(facts: ContainerStatusInput, status: Attempt): ContainerStat
     ...(status.signal !== undefined && { signal: status.signal }),
     reason: status.reason ?? (status.exitCode === 0 ? 'Completed' : 'Error'),
     ...(status.message !== undefined && { message: status.message }),
-    startedAt: apiTime(status.startedAtMs ?? finishedAtMs),
-    finishedAt: apiTime(finishedAtMs),
+    startedAt: timeText(status.startedAtMs ?? finishedAtMs),
+    finishedAt: timeText(finishedAtMs),
     containerID: containerId(facts, status),
   };
 }
 
-function containerId(facts: ContainerStatusInput, status: Attempt): string {
+function containerId(facts: ContainerStatusInput, status: ContainerAttempt): string {
   return status.lost?.containerID ?? `${facts.runtimeName}://${status.id}`;
 }

@@ -3,11 +3,16 @@ import { test } from 'node:test';
 import type { Pod, PodStatus } from '@flotilla/api';
 import type { ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { withHistory } from '../pod-model/history.js';
-import type { Finish } from '../pod-model/progress.js';
+import type { TerminalPhase } from '../pod-model/progress.js';
 import { podStatus } from './pod-status.js';
 
 /** Computes the status of a pod with one container. */
-function statusOf(status: PodStatus, finished?: Finish, sandbox?: PodSandbox, containers: ContainerStatus[] = []): PodStatus {
+function statusOf(
+  status: PodStatus,
+  finished?: TerminalPhase,
+  sandbox?: PodSandbox,
+  containers: ContainerStatus[] = [],
+): PodStatus {
   const pod: Pod = {
     apiVersion: 'v1',
     kind: 'Pod',

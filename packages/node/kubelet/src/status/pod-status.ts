@@ -1,16 +1,29 @@
-import type { ContainerStatus as ApiContainerStatus, Container, PodSpec, PodStatus } from '@flotilla/api';
+import {
+  type ContainerStatus as ApiContainerStatus,
+  type Container,
+  type PodSpec,
+  type PodStatus,
+  timeText,
+} from '@flotilla/api';
 import { compareText } from '@flotilla/base';
-import { unknownEnd } from '../pod-model/history.js';
+import { podAddresses } from '../pod-model/downward-fields.js';
+import { unknownTermination } from '../pod-model/history.js';
 import { isSidecar, latestOf } from '../pod-model/pod-state.js';
-import { currentRound, type Finish, hasPassed, isInitialized, recordedFinish } from '../pod-model/progress.js';
+import {
+  isInitialized,
+  isPastInitContainer,
+  recordedTerminalPhase,
+  sinceLastPodRestart,
+  type TerminalPhase,
+} from '../pod-model/progress.js';
 import type { ResizeCondition } from '../pod-model/resize.js';
 import { podRequests, podRequirements } from '../pod-model/resources.js';
-import { apiTime } from './api-time.js';
 import { podConditions } from './conditions.js';
 import { type ContainerStatusInput, containerStatusOf } from './container-status.js';
 
 export interface PodStatusInput extends ContainerStatusInput {
   readonly hostIp: string;
+  readonly hostIps?: readonly string[] | undefined;
   /** When the kubelet first saw the pod. Used unless `status.startTime` is already set. */
   readonly startTimeMs: number;
   readonly nowMs: number;
@@ -20,7 +33,7 @@ export interface PodStatusInput extends ContainerStatusInput {
    * The final phase and reason of a terminated pod. Undefined for a deleted pod, whose phase follows from its
    * containers' exit codes.
    */
-  readonly finished: Finish | undefined;
+  readonly finished: TerminalPhase | undefined;
   readonly resizes: readonly ResizeCondition[];
   /** The pod spec as of the last in-place resize that was fully applied. */
   readonly actuatedSpec: PodSpec;
@@ -45,7 +58,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
   let initContainerStatuses = (pod.spec.initContainers ?? []).map((container) => {
     const status = containerStatusOf(input, container, old.initContainerStatuses);
     const isForgotten = !isSidecar(container) && !hasRun(status) && latestOf(runtime, container.name) === undefined;
-    if (isForgotten && hasPassed(pod, currentRound(runtime), container))
+    if (isForgotten && isPastInitContainer(pod, sinceLastPodRestart(runtime), container))
       return { ...status, ready: true, state: { terminated: assumedCompletion } };
     // A regular init container is ready once it has exited successfully.
     return isSidecar(container) ? status : { ...status, ready: status.state?.terminated?.exitCode === 0 };
@@ -65,8 +78,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     initContainerStatuses = initContainerStatuses.map((status, index) => (index <= reached ? asTerminated(status) : status));
     if (initialized) containerStatuses = containerStatuses.map(asTerminated);
   }
-  // Fall back to the last known pod IP, because containerd reports none for a stopped sandbox.
-  const podIp = runtime.sandbox?.ip || (pod.spec.hostNetwork === true ? hostIp : old.podIP);
+  const { podIp, podIps, hostIps } = podAddresses({ ...pod, status: old }, runtime.sandbox, input.hostIps ?? [hostIp]);
   const conditions = podConditions({
     pod,
     runtime,
@@ -83,8 +95,8 @@ export function podStatus(input: PodStatusInput): PodStatus {
     ...summaryOf(input, phase),
     conditions,
     hostIP: hostIp,
-    hostIPs: [{ ip: hostIp }],
-    ...(podIp !== undefined && { podIP: podIp, podIPs: [{ ip: podIp }] }),
+    hostIPs: hostIps.map((ip) => ({ ip })),
+    ...(podIp !== '' && { podIP: podIp, podIPs: podIps.map((ip) => ({ ip })) }),
     ...(initContainerStatuses.length > 0 && { initContainerStatuses }),
     containerStatuses: byName(containerStatuses),
     ...(ephemeralContainerStatuses.length > 0 && { ephemeralContainerStatuses: byName(ephemeralContainerStatuses) }),
@@ -97,13 +109,13 @@ export function podStatus(input: PodStatusInput): PodStatus {
 function summaryOf({ pod, finished, startTimeMs }: PodStatusInput, phase: Required<PodStatus>['phase']): PodStatus {
   const old = pod.status ?? {};
   const { generation } = pod.metadata;
-  const { reason, message } = recordedFinish(pod) ?? finished ?? (phase === old.phase ? old : {});
+  const { reason, message } = recordedTerminalPhase(pod) ?? finished ?? (phase === old.phase ? old : {});
   return {
     ...(generation !== undefined && { observedGeneration: generation }),
     phase,
     ...(reason !== undefined && { reason }),
     ...(message !== undefined && { message }),
-    startTime: old.startTime ?? apiTime(startTimeMs),
+    startTime: old.startTime ?? timeText(startTimeMs),
     ...(old.qosClass !== undefined && { qosClass: old.qosClass }),
   };
 }
@@ -114,7 +126,9 @@ function summaryOf({ pod, finished, startTimeMs }: PodStatusInput, phase: Requir
  */
 function hasNeverStarted({ pod, runtime, finished }: PodStatusInput): boolean {
   if (finished?.refused === true) return true;
-  return recordedFinish(pod)?.phase === 'Failed' && pod.status?.containerStatuses === undefined && runtime.sandbox === undefined;
+  return (
+    recordedTerminalPhase(pod)?.phase === 'Failed' && pod.status?.containerStatuses === undefined && runtime.sandbox === undefined
+  );
 }
 
 /** Follows "Pod phase" in Kubernetes' Pod Lifecycle documentation. */
@@ -124,7 +138,7 @@ function phaseOf(
   statuses: readonly ApiContainerStatus[],
   initStatuses: readonly ApiContainerStatus[],
 ): Required<PodStatus>['phase'] {
-  const finish = recordedFinish(pod) ?? finished;
+  const finish = recordedTerminalPhase(pod) ?? finished;
   if (finish !== undefined) return finish.phase;
   if (terminated) return statuses.every(({ state }) => state?.terminated?.exitCode === 0) ? 'Succeeded' : 'Failed';
   const isInitRunning = (container: Container, index: number) =>
@@ -137,7 +151,7 @@ function hasRun({ state, lastState }: ApiContainerStatus): boolean {
 }
 
 function asTerminated(status: ApiContainerStatus): ApiContainerStatus {
-  return status.state?.terminated === undefined ? { ...status, state: { terminated: unknownEnd } } : status;
+  return status.state?.terminated === undefined ? { ...status, state: { terminated: unknownTermination } } : status;
 }
 
 /** Sorts container statuses by name, as Kubernetes does for all but init containers. */

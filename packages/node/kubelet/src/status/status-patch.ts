@@ -1,6 +1,6 @@
 import { isRecord, jsonText, type PodStatus } from '@flotilla/api';
 import { compareText } from '@flotilla/base';
-import { isKubeletCondition, passingConditionTypes } from './conditions.js';
+import { isKubeletCondition, transientConditionTypes } from './conditions.js';
 
 /** The fields of a pod's status that the kubelet writes, except `conditions`. */
 const kubeletFields = [
@@ -32,7 +32,7 @@ export function statusPatch(old: PodStatus, wanted: PodStatus, sentConditions: I
   const removed = kubeletFields.filter((key) => key in old && !(key in wanted));
   const own = all.filter(isKubeletCondition).map((condition) => ({ reason: null, message: null, ...condition }));
   const stored = new Set([...(old.conditions ?? []).map(({ type }) => type), ...sentConditions]);
-  const passed = passingConditionTypes.filter((type) => stored.has(type) && !own.some((condition) => condition.type === type));
+  const passed = transientConditionTypes.filter((type) => stored.has(type) && !own.some((condition) => condition.type === type));
   const conditions = [...own, ...passed.map((type) => ({ type, $patch: 'delete' }))];
   return {
     ...fields,

@@ -1,8 +1,7 @@
-import { hasReason, type Pod, type PodStatus } from '@flotilla/api';
+import { hasReason, type Pod, type PodStatus, podIsTerminal } from '@flotilla/api';
 import { type BackoffLimits, backoffMs, type Cancel, type Clock, type Logger, type Random } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
-import { isFinished } from '../pod-model/pod-state.js';
-import { isKubeletCondition, passingConditionTypes } from './conditions.js';
+import { isKubeletCondition, transientConditionTypes } from './conditions.js';
 import { ownStatusText, statusPatch } from './status-patch.js';
 
 export interface StatusWriterOptions {
@@ -155,7 +154,7 @@ export class StatusWriter {
   async #send(entry: Entry): Promise<'now' | 'later'> {
     const { pod, apiUid: uid, wanted, wantedText } = entry;
     const { namespace, name = '' } = pod.metadata;
-    for (const { type } of wanted.conditions ?? []) if (passingConditionTypes.includes(type)) entry.sentConditions.add(type);
+    for (const { type } of wanted.conditions ?? []) if (transientConditionTypes.includes(type)) entry.sentConditions.add(type);
     // The stored status is unknown until this write succeeds, because a failed write may still have been
     // applied.
     entry.stored = undefined;
@@ -196,6 +195,6 @@ function withOthersChanges({ wanted, apiUid }: Entry, pod: Pod): PodStatus {
   const own = (wanted.conditions ?? []).filter(isKubeletCondition);
   const others = stored.filter((one) => !isKubeletCondition(one) && !own.some(({ type }) => type === one.type));
   const status = { ...wanted, conditions: [...own, ...others] };
-  if (phase === undefined || !isFinished(pod) || apiUid !== pod.metadata.uid) return status;
+  if (phase === undefined || !podIsTerminal(pod) || apiUid !== pod.metadata.uid) return status;
   return { ...status, phase, ...(reason !== undefined && { reason }), ...(message !== undefined && { message }) };
 }

@@ -1,18 +1,12 @@
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, type ConnectionConfig } from '@flotilla/client';
 import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
-import { type KubeletConfig, readConfig } from '../config.js';
+import { type HollowNodeSettings, hollowConfig } from '../hollow/hollow-config.js';
+import { HollowRuntime } from '../hollow/hollow-runtime.js';
 import { Kubelet } from '../kubelet.js';
-import { HollowRuntime } from './hollow-runtime.js';
 
-export interface HollowNodeOptions {
-  readonly name: string;
+export interface HollowNodeOptions extends HollowNodeSettings {
   readonly connection: ConnectionConfig;
-  /** The address of the kubelet's server, which listens on any free port. */
-  readonly address: string;
-  readonly tls: { readonly cert: string; readonly key: string };
-  /** The root directory, shared by all hollow nodes of a process. */
-  readonly folder: string;
   /** Called once the node has joined the cluster. */
   onStarted(): void;
 }
@@ -40,37 +34,4 @@ export async function runHollowNode(options: HollowNodeOptions, signal: AbortSig
   } finally {
     await client.close();
   }
-}
-
-/**
- * Builds the configuration of a kubelet that runs on a fake container runtime.
- * @param members `KubeletConfiguration` fields
- */
-export function hollowConfig(
-  { name, address, tls, folder }: Pick<HollowNodeOptions, 'name' | 'address' | 'tls' | 'folder'>,
-  members: Readonly<Record<string, unknown>> = {},
-): KubeletConfig {
-  const flags = {
-    kubeconfig: '-',
-    hostnameOverride: name,
-    nodeIp: address,
-    address,
-    port: 0,
-    rootDir: folder,
-    tlsCertFile: tls.cert,
-    tlsPrivateKeyFile: tls.key,
-    containerRuntimeEndpoint: 'process://',
-    cgroupRoot: '/',
-    podInfraContainerImage: '',
-    nodeLabels: [],
-    registerWithTaints: [],
-    maxPods: Number(members['maxPods'] ?? 110),
-    nodeStatusUpdateFrequency: 10_000,
-    podNetwork: 'loopback',
-    clusterDns: [],
-    clusterDomain: 'cluster.local',
-    resolvConf: '/etc/resolv.conf',
-    evictionHard: ['memory.available<1'], // fake pods must not be evicted for the host's pressure
-  };
-  return readConfig(flags, { members });
 }

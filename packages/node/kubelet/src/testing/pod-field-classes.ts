@@ -29,9 +29,7 @@ export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass,
   Container: { applied: `${container} restartPolicyRules` },
   EphemeralContainer: { applied: `${container} targetContainerName`, controlPlane: 'restartPolicyRules' },
   PodSecurityContext: {
-    // Volumes are always relabelled recursively, the only seLinuxChangePolicy that validation accepts.
-    controlPlane: 'seLinuxChangePolicy',
-    applied: 'fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser supplementalGroups sysctls',
+    applied: 'fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser seLinuxChangePolicy supplementalGroups sysctls',
     stops: 'appArmorProfile seccompProfile supplementalGroupsPolicy',
     warns: 'seLinuxOptions windowsOptions',
   },

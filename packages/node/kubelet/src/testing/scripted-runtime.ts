@@ -1,6 +1,13 @@
-import { type Clock, type Random, sleep } from '@flotilla/base';
-import { type ContainerConfig, type ContainerStatus, type ExecResult, RuntimeError, type StopDeadline } from '@flotilla/runtimes';
-import { HollowRuntime } from './hollow-runtime.js';
+import { sleep } from '@flotilla/base';
+import {
+  type ContainerConfig,
+  type ContainerStats,
+  type ContainerStatus,
+  type ExecResult,
+  RuntimeError,
+  type StopDeadline,
+} from '@flotilla/runtimes';
+import { NetworkedHollowRuntime } from '../hollow/networked-runtime.js';
 
 /** What a fake container's process does. */
 export interface Script {
@@ -12,8 +19,10 @@ export interface Script {
   readonly termMs?: number | null;
   /** The exit code after SIGTERM. Default: 0. */
   readonly termCode?: number;
-  /** The exec command `healthy` fails for this long after the start. Default: 0. */
+  /** The exec commands `healthy` and `ready` fail for this long after the start. Default: 0. */
   readonly warmUpMs?: number;
+  /** The memory that the process uses. Default: none. */
+  readonly memoryBytes?: number;
 }
 
 /** The `command` of a container that follows the script. */
@@ -28,7 +37,7 @@ const killedExitCode = 137;
  * `sleep SECONDS`, `healthy`, which fails in the containers in `unhealthy`, and `ready`, which fails in
  * those in `unready`. Any other command fails, and prints its name.
  */
-export class ScriptedRuntime extends HollowRuntime {
+export class ScriptedRuntime extends NetworkedHollowRuntime {
   /** The IDs of the containers in which the fake exec command `healthy` fails. */
   readonly unhealthy = new Set<string>();
   /** The IDs of the containers in which the fake exec command `ready` fails. */
@@ -42,41 +51,26 @@ export class ScriptedRuntime extends HollowRuntime {
   /** Called before a running container gets SIGKILL on the kubelet's behalf. */
   onKill: (container: ContainerStatus) => void = () => {};
   readonly #scripts = new Map<string, Script>();
-  #podCidr: string | undefined;
-  #addresses = 0;
-
-  constructor(clock: Clock, random: Random) {
-    super(() => {}, clock, random);
-  }
 
   override async status() {
     if (this.lacksNetworkPlugin) return { runtimeReady: true, networkReady: false, message: 'no network plugin' };
-    const networkReady = this.#podCidr !== undefined;
-    return { runtimeReady: true, networkReady, message: networkReady ? '' : 'the node has no pod CIDR' };
-  }
-
-  override async updateRuntimeConfig(podCidr: string): Promise<void> {
-    this.#podCidr = podCidr;
+    return super.status();
   }
 
   override async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
-    this.#checkReady(sandboxId);
     const id = await super.createContainer(sandboxId, config);
     const [program, script = '{}'] = config.command;
     if (program === 'script') this.#scripts.set(id, JSON.parse(script));
     return id;
   }
 
-  override async startContainer(id: string): Promise<void> {
-    const container = this.state.containers.get(id);
-    if (container === undefined) throw new RuntimeError(`no container ${id}`);
-    if (container.state !== 'CONTAINER_CREATED') return;
-    this.#checkReady(container.podSandboxId);
+  protected override launch(container: ContainerStatus): Promise<void> {
+    const { id } = container;
     this.onStart(container);
     this.history.push(`start ${container.name}`);
     const { runMs, exitCode = 0 } = this.#scripts.get(id) ?? {};
     if (runMs !== undefined) this.clock.after(runMs, () => this.exit(id, exitCode));
-    await super.startContainer(id);
+    return super.launch(container);
   }
 
   override async stopContainer(id: string, deadline?: StopDeadline): Promise<void> {
@@ -112,7 +106,7 @@ export class ScriptedRuntime extends HollowRuntime {
     const output = { stdout: '', stderr: '' };
     if (program === 'true') return { ...output, exitCode: 0 };
     if (program === 'healthy') return { ...output, exitCode: this.unhealthy.has(id) || this.isWarmingUp(id) ? 1 : 0 };
-    if (program === 'ready') return { ...output, exitCode: this.unready.has(id) ? 1 : 0 };
+    if (program === 'ready') return { ...output, exitCode: this.unready.has(id) || this.isWarmingUp(id) ? 1 : 0 };
     if (program !== 'sleep') return { ...output, stderr: `${program}: not found`, exitCode: 127 };
     const sleepMs = Number(seconds) * 1_000;
     await sleep(this.clock, Math.min(sleepMs, timeoutMs));
@@ -124,6 +118,17 @@ export class ScriptedRuntime extends HollowRuntime {
     super.exit(id, exitCode);
   }
 
+  override async containerStats(): Promise<ReadonlyMap<string, ContainerStats>> {
+    const idle = { cpuNanos: 0, processes: 1, pid: undefined, written: undefined };
+    const running = [...this.state.containers.keys()].filter((id) => this.#isRunning(id));
+    return new Map(running.map((id) => [id, { ...idle, memoryBytes: this.#scripts.get(id)?.memoryBytes ?? 0 }]));
+  }
+
+  /** The memory of all running containers. */
+  get usedMemoryBytes(): number {
+    return [...this.#scripts].reduce((sum, [id, { memoryBytes = 0 }]) => sum + (this.#isRunning(id) ? memoryBytes : 0), 0);
+  }
+
   isWarmingUp(id: string): boolean {
     return this.clock.wallMs() < (this.state.containers.get(id)?.startedAtMs ?? 0) + (this.#scripts.get(id)?.warmUpMs ?? 0);
   }
@@ -133,16 +138,9 @@ export class ScriptedRuntime extends HollowRuntime {
     for (const id of this.state.sandboxes.keys()) void super.stopPodSandbox(id);
   }
 
-  /** Allocates the next pod IP from the node's pod CIDR. Addresses are reused after 253 sandboxes. */
   protected override nextAddress(): string {
     if (this.lacksNetworkPlugin) throw new RuntimeError('no network plugin');
-    if (this.#podCidr === undefined) throw new RuntimeError('the node has no pod CIDR');
-    return this.#podCidr.replace(/\d+\/\d+$/, String(2 + (this.#addresses++ % 253)));
-  }
-
-  #checkReady(sandboxId: string): void {
-    if (this.state.sandboxes.get(sandboxId)?.state !== 'SANDBOX_READY')
-      throw new RuntimeError(`sandbox ${sandboxId} is not running`);
+    return super.nextAddress();
   }
 
   #nameOf(id: string): string | undefined {

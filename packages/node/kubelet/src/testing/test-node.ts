@@ -13,7 +13,7 @@ import { readThresholds } from '../configuration/eviction-thresholds.js';
 import { kubeletConfiguration } from '../configuration/kubelet-configuration.js';
 import { resolveConfiguration } from '../configuration/resolve.js';
 import { Kubelet } from '../kubelet.js';
-import { endedLogsByDefault } from '../limits.js';
+import { defaultArchivedLogLimits } from '../limits.js';
 import { openRuntime } from '../open-runtime.js';
 import { stopPods } from '../stop-pods.js';
 import { type NodeObjects, nodeName, nodeObjects } from './node-objects.js';
@@ -102,12 +102,12 @@ export async function testNode(
         criSocket: '',
         cgroupRoot: '/',
         sandboxImage: '',
-        dns: { servers: [], domain: 'cluster.local' },
+        dns: { servers: ['10.96.0.10'], domain: 'cluster.local' },
         imageDir: join(rootDir, 'images'),
         imageProxy: undefined,
         registries: undefined,
         resolvConf: '/etc/resolv.conf',
-        endedLogs: endedLogsByDefault,
+        endedLogs: defaultArchivedLogLimits,
         ...resolved,
         thresholds: readThresholds(resolved.settings, {}),
         ...overrides,

@@ -36,6 +36,7 @@ export async function open(
   };
   const nodeLabels: Record<string, string> = {};
   const node: Node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n', labels: nodeLabels }, spec: {} };
+  const csi = { setUp: async () => 'by a driver', tearDown: async () => {} };
   const manager = new VolumeManager({
     podsDir: join(dir, 'pods'),
     logs: new PodLogs(dir),
@@ -53,10 +54,10 @@ export async function open(
       token: async (_pod, audience) => `token for ${audience}`,
     },
     canMount,
-    csi: { setUp: async () => 'by a driver', tearDown: async () => {} },
+    csi,
     hostPaths: new HostPaths(dir, hostPaths),
     nodeAllocatable: () => ({ cpu: '4' }),
     forgetTokens: (pod) => tokensGone.push(pod),
   });
-  return { dir, manager, settings, clock, tokensGone, warnings, nodeLabels };
+  return { dir, manager, csi, settings, clock, tokensGone, warnings, nodeLabels };
 }

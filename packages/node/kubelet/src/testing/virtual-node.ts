@@ -5,8 +5,8 @@ import type { TestContext } from 'node:test';
 import { type Container, kinds, type Pod, type PodSpec } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
 import { until } from '@flotilla/testing';
-import { FakeDisk } from './fake-host.js';
-import { runFakeNode } from './fake-node.js';
+import { runEmbeddedKubelet } from '../embedded.js';
+import { HollowDisk } from '../hollow/hollow-host.js';
 import { type NodeObjects, nodeName, nodeObjects } from './node-objects.js';
 import { type Script, ScriptedRuntime, scriptCommand } from './scripted-runtime.js';
 
@@ -38,7 +38,7 @@ export async function virtualNode(
     address: '192.0.2.1',
     rootDir: mkdtempSync(join(tmpdir(), 'flotilla-kubelet-')),
     runtime: new ScriptedRuntime(client.clock, client.random),
-    disk: new FakeDisk(),
+    disk: new HollowDisk(),
     configuration,
     hostShutdown: hostShutdown.signal,
   };
@@ -47,7 +47,7 @@ export async function virtualNode(
     const own = hasCheckpoints
       ? api.client(undefined, { checkpoints: { directory: join(options.rootDir, 'checkpoints') } })
       : client;
-    const running = runFakeNode(own, options, controller.signal);
+    const running = runEmbeddedKubelet(own, options, controller.signal);
     return async () => {
       controller.abort();
       await running;

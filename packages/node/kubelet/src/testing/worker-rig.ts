@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { applyPatch, type Container, kinds, mayRunAgain, type Node, type Pod, type PodSpec, patchTypes } from '@flotilla/api';
+import { applyPatch, type Container, kinds, mayRestart, type Node, type Pod, type PodSpec, patchTypes } from '@flotilla/api';
 import { defined, ManualClock, silentLogger } from '@flotilla/base';
 import { crashLoopBackoff, statusRetry } from '../limits.js';
 import { backoffKey, containersOf, podUid } from '../pod-model/pod-state.js';
+import { RestartBackoff } from '../pod-model/restart-backoff.js';
 import type { PodStarter } from '../pods/pod-starter.js';
 import { PodWorkers, type PodWorkersDeps } from '../pods/pod-workers.js';
-import { RestartBackoff } from '../pods/restart-backoff.js';
 import { StatusWriter, type StatusWriterOptions } from '../status/status-writer.js';
 import { withTerminationMessages } from '../status/termination-messages.js';
 import { StubRuntime } from './stub-runtime.js';
@@ -156,7 +156,7 @@ export class WorkerRig {
           (one) => one.name === container.name,
         )?.state?.terminated;
       const end = endIn(old);
-      if (end !== undefined && endIn(pod) === undefined && !mayRunAgain(pod.spec, container, end.exitCode))
+      if (end !== undefined && endIn(pod) === undefined && !mayRestart(pod.spec, container, end.exitCode))
         throw new Error('may not be transitioned to non-terminated state');
     }
     this.written.push(pod);
@@ -209,10 +209,12 @@ export class WorkerRig {
       },
       endedLogs: { keepRun: async () => {}, keepPod: async () => {} },
       withTerminationMessages,
+      devices: undefined,
       starter: { start, featuresOf: ignore, forget: ignore },
       backoff,
       cgroups: {},
       hostIp: '192.0.2.100',
+      hostIps: undefined,
       times: { synced: ignore, started: ignore },
       traces: undefined,
       resyncMs: 60_000,

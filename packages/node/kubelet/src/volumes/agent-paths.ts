@@ -10,7 +10,7 @@ import { mountDirectory } from './mount-device.js';
  * directory, or `volumeDevices/PLUGIN/PV` for a block device. Containers do not use this path. Idempotent.
  * @param source the prepared directory or device
  */
-export async function exposeToAgents(volume: SourcedVolume, source: string, podDir: string): Promise<void> {
+export async function exposeToBackupAgents(volume: SourcedVolume, source: string, podDir: string): Promise<void> {
   const { persistentVolumeName: name, isBlock = false } = volume;
   const plugin = pluginOf(volume);
   if (name === undefined || plugin === undefined) return;

@@ -14,7 +14,7 @@ import {
 import type { ResourceClient } from '@flotilla/client';
 import { controllerOf, isReachableFrom, localProvisioner, volumeAnnotations } from '@flotilla/controller-kit';
 import { podUid } from '../pod-model/pod-state.js';
-import { neverRecall, type Recall } from '../pod-model/recall.js';
+import { type CachedRead, uncachedRead } from '../pod-model/recall.js';
 import { VolumeError } from './payload.js';
 
 /**
@@ -52,7 +52,7 @@ interface Resources {
   readonly claims: Pick<ResourceClient<PersistentVolumeClaim>, 'get'>;
   readonly volumes: Pick<ResourceClient<PersistentVolume>, 'get'>;
   readonly rootDir: string;
-  readonly recall?: Recall;
+  readonly recall?: CachedRead;
   /** Returns this kubelet's Node. Without one, no volume with a node affinity is usable. */
   node?(): Node | undefined;
 }
@@ -78,11 +78,12 @@ export class ClaimedVolumes {
     const claimName = claimNameOf(pod, volume);
     if (claimName === undefined) return volume;
     const ofPod = this.#found.get(podUid(pod)) ?? new Map<string, SourcedVolume>();
+    this.#found.set(podUid(pod), ofPod);
     const known = ofPod.get(name);
     if (known !== undefined) return known;
-    const { recall = neverRecall } = this.#resources;
+    const { recall = uncachedRead } = this.#resources;
     const found = await recall(pod, `claim/${name}`, () => this.#resolve(pod, volume, claimName));
-    this.#found.set(podUid(pod), ofPod.set(name, found));
+    ofPod.set(name, found);
     return found;
   }
 

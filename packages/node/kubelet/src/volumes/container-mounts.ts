@@ -6,6 +6,7 @@ import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { expand } from '../pod-model/expansion.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import type { SourcedVolume } from './claims.js';
+import { readVolumeData } from './csi/volume-data.js';
 import { VolumeError } from './payload.js';
 import { checkSubPath, pinSubPath, prepareSubPath, subPathTarget } from './sub-path.js';
 
@@ -53,7 +54,7 @@ export async function containerMounts(
       containerPath,
       readOnly: readOnly || isReadOnly(source),
       ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
-      ...(features.seLinux && isRelabeled(source) && { selinuxRelabel: true }),
+      ...(features.seLinux && isRelabeled(source) && !(await hasMountLabel(source, path)) && { selinuxRelabel: true }),
       ...(propagation !== undefined && { propagation }),
     };
     mounts.push(mount);
@@ -94,6 +95,10 @@ function isFromApi({ configMap, secret, downwardAPI, projected }: SourcedVolume)
 function isRelabeled(volume: SourcedVolume): boolean {
   const isShared = volume.persistent?.spec.accessModes?.some((mode) => mode.endsWith('Many')) ?? false;
   return isFromApi(volume) || (volume.hostPath === undefined && volume.nfs === undefined && !isShared && !isReadOnly(volume));
+}
+
+async function hasMountLabel({ persistent }: SourcedVolume, path: string): Promise<boolean> {
+  return persistent !== undefined && (await readVolumeData(dirname(path)))?.seLinuxMountContext !== undefined;
 }
 
 function subPathOf({ subPath = '', subPathExpr = '' }: VolumeMount, env: readonly EnvEntry[]): string {

@@ -1,7 +1,9 @@
+import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import type { Mount } from '@flotilla/runtimes';
+import { writeFileAtomic } from '@flotilla/system';
 import { standardRootDir } from './csi/drivers.js';
 
 export interface HostPathRules {
@@ -30,9 +32,17 @@ export class HostPaths {
 
   /** Like `locate`, and maps `/var/lib/kubelet`, which CSI drivers assume, to the root directory. */
   async locateHostPath(path: string): Promise<string> {
+    if (path === machineIdFile && !existsSync(path)) return this.#substituteMachineId();
     return contains(standardRootDir, resolve('/', path))
       ? join(this.#rootDir, relative(standardRootDir, resolve('/', path)))
       : this.locate(path);
+  }
+
+  /** Creates a machine ID for a node that has none, such as one in a container. Fluent Bit's pods do not start without it. */
+  #substituteMachineId(): string {
+    const path = this.privatePath(machineIdFile);
+    if (!existsSync(path)) writeFileAtomic(path, `${randomBytes(16).toString('hex')}\n`, { mode: 0o444, directoryMode: 0o755 });
+    return path;
   }
 
   /**
@@ -75,6 +85,8 @@ export class HostPaths {
     );
   }
 }
+
+const machineIdFile = '/etc/machine-id';
 
 /** Directories that manifests expect on every node. */
 const standardDirectories = [standardRootDir, '/opt/cni/bin', '/etc/cni/net.d'];

@@ -6,7 +6,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@flotilla/api
 import { mountTmpfs, readMounts } from '@flotilla/runtimes';
 import { requires, rootUser } from '@flotilla/testing';
 import { open, podWith } from '../testing/test-volumes.js';
-import { exposeToAgents } from './agent-paths.js';
+import { exposeToBackupAgents } from './agent-paths.js';
 
 /** A volume manager with a local PersistentVolume that the claim `data` is bound to. */
 async function openLocal(t: TestContext, annotations: Record<string, string> = {}, mountOptions: string[] = []) {
@@ -91,7 +91,7 @@ test("a block volume is linked in the pod's volumeDevices until it is released",
   const { manager } = await open(t);
   const podDir = manager.podDir(user('a'));
   const link = join(podDir, 'volumeDevices/kubernetes.io~csi/disk');
-  await exposeToAgents({ name: 'v', persistentVolumeName: 'disk', isBlock: true }, '/published/device', podDir);
+  await exposeToBackupAgents({ name: 'v', persistentVolumeName: 'disk', isBlock: true }, '/published/device', podDir);
   assert.equal(await readlink(link), '/published/device');
   await manager.release(user('a'));
   await assert.rejects(readlink(link), /ENOENT/);

@@ -11,9 +11,15 @@ export interface VolumeFile {
   readonly mode: number;
 }
 
-/** Volume setup failed. Reported as a `FailedMount` event, and retried. */
+/** Volume setup failed. Reported as an event, and retried. */
 export class VolumeError extends Error {
   override readonly name: string = 'VolumeError';
+  readonly reason: string = 'FailedMount';
+}
+
+/** The setup of a raw block volume failed. */
+export class VolumeMapError extends VolumeError {
+  override readonly reason = 'FailedMapVolume';
 }
 
 /** The volume is not ready yet, as during attachment. The pod waits without an event. */

@@ -1,24 +1,27 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Container, Pod, Volume } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { removeTree, unmountBelow } from '@flotilla/runtimes';
+import { mountOptionsMarker } from '../configuration/allocatable-default.js';
+import { KeyedLock } from '../keyed-lock.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import { podUid } from '../pod-model/pod-state.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
-import { exposeToAgents } from './agent-paths.js';
+import { exposeToBackupAgents } from './agent-paths.js';
 import type { ClaimedVolumes, SourcedVolume } from './claims.js';
 import { containerMounts, isReadOnly } from './container-mounts.js';
 import type { CsiVolumes } from './csi/csi-volumes.js';
 import type { HostPaths } from './host-paths.js';
 import type { VolumeOperations } from './operation-metrics.js';
 import { applyFsGroup } from './ownership.js';
-import { type PayloadContext, VolumeError, VolumePending } from './payload.js';
+import { type PayloadContext, VolumeError, VolumeMapError, VolumePending } from './payload.js';
 import { volumePlugins } from './plugins/index.js';
 import type { SetUpContext, VolumePlugin } from './plugins/plugin.js';
+import { StepError, setUpFailure } from './set-up-failure.js';
 import { releaseSubPaths } from './sub-path.js';
 
 export { VolumeError, VolumePending } from './payload.js';
@@ -57,6 +60,7 @@ export class VolumeManager {
    * recursively only for the first pod that uses a source.
    */
   readonly #given = new Map<string, string>();
+  readonly #lock = new KeyedLock();
   readonly #fingerprints = new Map<string, string>();
 
   constructor(options: VolumeManagerOptions) {
@@ -64,33 +68,58 @@ export class VolumeManager {
   }
 
   /**
-   * Sets up the volumes that containers use. One that fails or waits does not delay the others.
+   * Sets up the volumes that containers use, concurrently.
    *
    * @returns the directory or file of each, by the volume's name
    * @throws VolumeError
    */
   async prepare(pod: Pod, { isRunning = false, containers }: PrepareOptions = {}): Promise<ReadonlyMap<string, string>> {
     const context = this.#setUpContext(pod, isRunning);
-    // A pod that has already run on this node must restart after a reboot, even if the node's labels have changed.
-    const hasRunHere = isRunning || pod.status?.phase === 'Running';
-    const paths = new Map<string, string>();
-    const failures: string[] = [];
-    let pending: VolumePending | undefined;
-    for (const volume of usedVolumes(pod, containers)) {
-      try {
-        const source = await this.#options.claims.sourceOf(pod, volume);
-        if (!hasRunHere) this.#options.claims.checkNodeAffinity(source);
-        const path = await this.#prepareMeasured(source, context);
-        paths.set(volume.name, path);
-        await this.#expose(pod, source, path);
-      } catch (error) {
-        if (error instanceof VolumePending) pending ??= error;
-        else failures.push(setUpFailure(volume.name, error));
-      }
+    const outcomes = await Promise.all(usedVolumes(pod, containers).map((volume) => this.#trySetUp(volume, context)));
+    const unready = outcomes.filter(({ path }) => path === undefined);
+    const failed = unready.filter(({ error }) => !(error instanceof VolumePending));
+    if (failed.length > 0) {
+      const message = failed.map(({ source, error }) => setUpFailure(source, error)).join('; ');
+      throw failed.every(({ source }) => source.isBlock) ? new VolumeMapError(message) : new VolumeError(message);
     }
-    if (failures.length > 0) throw new VolumeError(failures.join('; '));
-    if (pending !== undefined) throw pending;
-    return paths;
+    if (unready.length > 0) throw unready[0]?.error;
+    for (const { source } of isRunning ? [] : outcomes.filter((one) => one.source.isBlock)) {
+      const message = `MapVolume.MapPodDevice succeeded for volume "${source.persistentVolumeName}"`;
+      this.#options.events.record(pod, 'Normal', 'SuccessfulMountVolume', message);
+    }
+    return new Map(outcomes.map(({ source, path = '' }) => [source.name, path]));
+  }
+
+  async #trySetUp(volume: Volume, context: SetUpContext): Promise<{ source: SourcedVolume; path?: string; error?: unknown }> {
+    const { pod, isRunning } = context;
+    let source: SourcedVolume = volume;
+    try {
+      source = await this.#options.claims.sourceOf(pod, volume);
+      // A pod that has already run on this node must restart after a reboot, even if the node's labels have changed.
+      if (!isRunning && pod.status?.phase !== 'Running') this.#check(pod, source);
+      // Two uses of one disk must not format it together, and one `hostPath` may create the directory of the next.
+      const key = source.persistentVolumeName ?? `${podUid(pod)}/${source.hostPath === undefined ? source.name : ''}`;
+      return await this.#lock.run(key, async () => {
+        const path = await this.#prepareMeasured(source, context);
+        await this.#expose(pod, source, path);
+        return { source, path };
+      });
+    } catch (error) {
+      return { source, error };
+    }
+  }
+
+  #check(pod: Pod, volume: SourcedVolume): void {
+    const { claims, events, podsDir } = this.#options;
+    try {
+      claims.checkNodeAffinity(volume);
+    } catch (error) {
+      throw new StepError('affinity', error);
+    }
+    if (volume.hostPath === undefined || !volume.mountOptions?.length) return;
+    const problem = 'mount options are not supported for this volume type; remove them, or use a local volume';
+    if (existsSync(join(dirname(podsDir), mountOptionsMarker))) throw new StepError('options', problem);
+    events.record(pod, 'Warning', 'FieldNotApplied', `PV ${volume.persistentVolumeName}: ${problem}`);
   }
 
   /**
@@ -212,7 +241,7 @@ export class VolumeManager {
       events.record(pod, 'Warning', 'VolumeNotExposed', `backup agents on the node cannot read volume "${volume.name}": ${why}`);
     const namesake = pod.spec.volumes?.find(({ name }) => name === volume.persistentVolumeName && name !== volume.name);
     if (namesake === undefined || isCsi(volume))
-      await exposeToAgents(volume, path, this.podDir(pod)).catch((error: unknown) => warn(errorMessage(error)));
+      await exposeToBackupAgents(volume, path, this.podDir(pod)).catch((error: unknown) => warn(errorMessage(error)));
     else warn(`the pod's volume "${namesake.name}" has the name of its PersistentVolume; rename that volume`);
   }
 
@@ -231,7 +260,7 @@ export class VolumeManager {
       isRunning,
       fingerprints: this.#fingerprints,
       fsGroup: canMount && group !== undefined ? Number(group) : undefined,
-      refreshFailed: (name, error) => events.record(pod, 'Warning', 'FailedMount', setUpFailure(name, error)),
+      refreshFailed: (name, error) => events.record(pod, 'Warning', 'FailedMount', setUpFailure({ name }, error)),
     };
   }
 
@@ -299,8 +328,4 @@ function pluginName(volume: SourcedVolume): string {
 
 function pluginDir(podDir: string, { name }: VolumePlugin): string {
   return join(podDir, 'volumes', `kubernetes.io~${name}`);
-}
-
-function setUpFailure(volume: string, error: unknown): string {
-  return `MountVolume.SetUp failed for volume "${volume}" : ${errorMessage(error)}`;
 }

@@ -25,6 +25,8 @@ export interface DataPlane {
    * @returns the rules that failed; all others are in effect
    */
   apply(rules: readonly Rule[]): Promise<readonly RuleFailure[]>;
+  /** From the next `apply`, rejects traffic to unallocated addresses of these CIDRs, which would otherwise leave the cluster. */
+  useServiceCidrs?(cidrs: readonly string[]): void;
   /** Leaves kernel rules in place, so that traffic continues while the proxy restarts. */
   close(): Promise<void>;
 }

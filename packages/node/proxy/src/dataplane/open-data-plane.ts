@@ -34,6 +34,7 @@ export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promis
       podRange: parseSubnet(config.podRange?.text ?? ''),
       podRange6: parseSubnet(config.podRange6 ?? ''),
       serviceRange: subnetOf(config.serviceRange.text),
+      serviceRange6: config.serviceRange6,
     };
     return new NftablesDataPlane({ ...ranges, expressions }, { ...deps, loopback });
   }

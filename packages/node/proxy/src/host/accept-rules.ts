@@ -1,4 +1,5 @@
 import { errorMessage, type Logger, type SafeText, type Subnet, safe, safeInteger, subnetOf } from '@flotilla/base';
+import { wireguard } from '@flotilla/system';
 import { CommandError, type RunCommand, script } from '../command.js';
 import type { Config } from '../config.js';
 
@@ -8,6 +9,9 @@ type Rules = Readonly<Record<Hook, readonly SafeText[]>>;
 
 /** Matches an unconditional DROP or REJECT, or ufw's chain that logs blocked packets. */
 const catchAll = /^-A \w+ (?:-m comment --comment (?:"[^"]*"|\S+) )?-j (?:DROP|REJECT|ufw6?-after-logging-\w+)(?: |$)/;
+
+/** Connections to the gateway's node ports, and to load balancer ports that are redirected to a node port. */
+const gatewayRelay = [safe`-p tcp -m tcp --dport 30081:30082`, safe`-m conntrack --ctstate DNAT --ctreplsrcport 30000:32767`];
 
 const chainOf = (hook: Hook) => safe`FLOTILLA-${hook}`;
 const jumpOf = (hook: Hook) => safe`-m comment --comment "flotilla proxy" -j ${chainOf(hook)}`;
@@ -23,23 +27,31 @@ export class AcceptRules {
   readonly #warned = new Set<string>();
 
   constructor(
-    { podRange, podRange6, serviceRange }: Pick<Config, 'podRange' | 'podRange6' | 'serviceRange'>,
+    {
+      podRange,
+      podRange6,
+      serviceRange,
+      serviceRange6,
+    }: Pick<Config, 'podRange' | 'podRange6' | 'serviceRange' | 'serviceRange6'>,
     run: RunCommand,
     log: Logger,
   ) {
     if (podRange !== undefined) this.#rules.set('iptables', rulesFor(subnetOf(podRange.text), subnetOf(serviceRange.text)));
-    if (podRange6 !== undefined) this.#rules.set('ip6tables', rulesFor(subnetOf(podRange6), undefined));
+    if (podRange6 !== undefined) this.#rules.set('ip6tables', rulesFor(subnetOf(podRange6), serviceRange6));
     this.#run = run;
     this.#log = log;
   }
 
   /**
    * Changes only what differs.
+   * @param hasGatewayIpv6 whether the proxy listens for the gateway's IPv6 clients
    * @returns false if it should be retried
    */
-  async sync(): Promise<boolean> {
+  async sync(hasGatewayIpv6 = false): Promise<boolean> {
     let isComplete = true;
-    for (const [program, rules] of this.#rules) {
+    if (hasGatewayIpv6 && !this.#rules.has('ip6tables')) this.#rules.set('ip6tables', { INPUT: [], FORWARD: [] });
+    for (const [program, fixed] of this.#rules) {
+      const rules = hasGatewayIpv6 && program === 'ip6tables' ? { ...fixed, INPUT: [...fixed.INPUT, ...gatewayRelay] } : fixed;
       try {
         const present = await list(program, this.#run);
         await restore(
@@ -81,9 +93,10 @@ function rulesFor(pods: Subnet, services: Subnet | undefined): Rules {
   const gateways = (['10080', '10443', '13616:16383'] as const).map(
     (ports) => safe`-m conntrack --ctstate DNAT --ctreplsrcport ${ports}`,
   );
+  const relayed = safe`-i ${wireguard.device} -o ${wireguard.device}`;
   return {
     INPUT: [...clusterIps, nodePorts, ...gateways],
-    FORWARD: [safe`-s ${pods}`, safe`-d ${pods}`, nodePorts, ...gateways],
+    FORWARD: [safe`-s ${pods}`, safe`-d ${pods}`, nodePorts, ...gateways, relayed],
   };
 }
 
@@ -91,7 +104,7 @@ function repairs(hook: Hook, matches: readonly SafeText[], present: readonly str
   const chain = chainOf(hook);
   const wanted = matches.map((match) => safe`-A ${chain} ${match} -j ACCEPT`);
   const isFilled = present.filter((line) => line.startsWith(`-A ${chain} `)).join() === wanted.join();
-  const fill = isFilled ? [] : [safe`:${chain} - [0:0]`, ...wanted];
+  const fill = isFilled && present.includes(`-N ${chain}`) ? [] : [safe`:${chain} - [0:0]`, ...wanted];
   // Put the jump to the proxy's accept chain after the administrator's rules, so that they take precedence,
   // but before any unconditional DROP or REJECT.
   const jump = safe`-A ${hook} ${jumpOf(hook)}`;

@@ -68,3 +68,15 @@ test('in userspace mode, a hostPort does not capture Services on the same port',
   await hostRules(config, true, { run, clock: systemClock, log: silentLogger })();
   assert.deepEqual([await podB.ask('10.96.0.5', 80), await podB.ask(addresses.host, 80)], ['service', 'hostPort']);
 });
+
+test('an IPv4 cluster opens "ip6tables -P INPUT DROP" only while it serves the gateway over IPv6', {
+  skip: namespacesMissing || requires(program('ip6tables')).skip,
+}, async (t) => {
+  const { run } = await makeTestHosts(t);
+  await run('ip6tables', ['-P', 'INPUT', 'DROP']);
+  const rules = new AcceptRules(config, run, silentLogger);
+  for (const isServing of [true, false]) {
+    assert.equal(await rules.sync(isServing), true);
+    assert.equal((await run('ip6tables', ['-S'])).includes('--dport 30081:30082 -j ACCEPT'), isServing);
+  }
+});

@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { familyOf, isIpv4 } from '@flotilla/base';
 import type { RuleFailure } from '../dataplane/data-plane.js';
 import type { Rule } from '../plan/rule.js';
 
@@ -11,11 +12,12 @@ import type { Rule } from '../plan/rule.js';
 export async function occupiedPorts(rules: readonly Rule[]): Promise<readonly RuleFailure[]> {
   const candidates = rules.filter(({ isNodeAddress }) => isNodeAddress);
   const portOf = ({ port, protocol }: Rule) => `${port}/${protocol}`;
-  // A port in use on one node address counts as occupied on all, because an address behind NAT cannot be tested.
+  const keyOf = (rule: Rule) => `${familyOf(rule.address)} ${portOf(rule)}`;
+  // A port in use on one node address counts as occupied on all of its family, because an address behind NAT cannot be tested.
   const occupied = new Set<string>();
-  for (const rule of candidates) if (await isInUse(rule)) occupied.add(portOf(rule));
+  for (const rule of candidates) if (await isInUse(rule)) occupied.add(keyOf(rule));
   return candidates
-    .filter((rule) => occupied.has(portOf(rule)))
+    .filter((rule) => occupied.has(keyOf(rule)))
     .map((rule) => ({
       rule,
       error: new Error(`port ${portOf(rule)} is not served, because a program on this node listens on it`),
@@ -28,7 +30,7 @@ async function isInUse({ protocol, address, port }: Rule): Promise<boolean> {
   const probe =
     protocol === 'TCP'
       ? createServer((socket) => socket.destroy()).listen(port, address)
-      : createSocket('udp4').bind(port, address);
+      : createSocket(isIpv4(address) ? 'udp4' : 'udp6').bind(port, address);
   try {
     await once(probe, 'listening');
     return false;

@@ -1,6 +1,6 @@
 import { errorMessage, type SafeText } from '@flotilla/base';
 import { CommandError, InterruptedCommandError, type RunCommand, script } from '../command.js';
-import { type Contents, nothing, renderChanges, renderReset } from './contents.js';
+import { emptyContents, renderChanges, renderReset, type TableContents } from './contents.js';
 import { missingOptions } from './kernel-options.js';
 
 export interface SampleTable {
@@ -10,7 +10,7 @@ export interface SampleTable {
   readonly name: SafeText;
   readonly empty: SafeText;
   /** Sample elements, chains and sets that cover every kind of rule that the table can hold. */
-  readonly contents: readonly Contents[];
+  readonly contents: readonly TableContents[];
 }
 
 /**
@@ -37,13 +37,16 @@ export async function checkTable({ subject, ...table }: SampleTable, run: RunCom
 }
 
 /**
- * Finds the groups of nftables objects (`Contents`) that make the kernel reject a table, by bisecting with
+ * Finds the groups of nftables objects (`TableContents`) that make the kernel reject a table, by bisecting with
  * `nft --check`. Only groups with a `fallback` are candidates.
  * @returns the error of each; empty if the table is also rejected without them
  * @throws CommandError if nft fails for a reason other than a rule
  */
-export async function findRejected(table: Omit<SampleTable, 'subject'>, run: RunCommand): Promise<ReadonlyMap<Contents, Error>> {
-  const errorWith = async (tested: ReadonlySet<Contents>): Promise<Error | undefined> => {
+export async function findRejected(
+  table: Omit<SampleTable, 'subject'>,
+  run: RunCommand,
+): Promise<ReadonlyMap<TableContents, Error>> {
+  const errorWith = async (tested: ReadonlySet<TableContents>): Promise<Error | undefined> => {
     const contents = table.contents.map((one) => (tested.has(one) ? one : (one.fallback ?? one)));
     try {
       await dryRun({ ...table, contents }, run);
@@ -54,8 +57,8 @@ export async function findRejected(table: Omit<SampleTable, 'subject'>, run: Run
       return new CommandError(`nftables rejected the rules: ${cause}`);
     }
   };
-  const rejected = new Map<Contents, Error>();
-  const search = async (suspects: readonly Contents[]): Promise<void> => {
+  const rejected = new Map<TableContents, Error>();
+  const search = async (suspects: readonly TableContents[]): Promise<void> => {
     const [first] = suspects;
     const error = first && (await errorWith(new Set(suspects)));
     if (first === undefined || error === undefined) return;
@@ -75,6 +78,6 @@ async function dryRun(table: Omit<SampleTable, 'subject'>, run: RunCommand): Pro
 }
 
 function scriptOf({ name, empty, contents }: Omit<SampleTable, 'subject'>): SafeText {
-  const changes = contents.map((after) => ({ before: nothing, after }));
+  const changes = contents.map((after) => ({ before: emptyContents, after }));
   return script([...renderReset(name, empty), ...renderChanges(name, changes)]);
 }

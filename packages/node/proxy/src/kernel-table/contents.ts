@@ -15,25 +15,25 @@ export interface Chain {
 }
 
 /** An nftables set that belongs to one Service port or policy. It keeps its elements when that owner is updated. */
-export interface OwnSet {
+export interface OwnedSet {
   readonly name: SafeText;
   readonly declaration: SafeText;
 }
 
 /** The table objects that belong to one owner, such as a Service port or a policy. */
-export interface Contents {
+export interface TableContents {
   readonly elements: readonly Element[];
   readonly chains: readonly Chain[];
-  readonly sets: readonly OwnSet[];
+  readonly sets: readonly OwnedSet[];
   /** What to write instead if the kernel rejects these contents. Without it, the whole table fails. */
-  readonly fallback?: Contents;
+  readonly fallback?: TableContents;
 }
 
-export const nothing: Contents = { elements: [], chains: [], sets: [] };
+export const emptyContents: TableContents = { elements: [], chains: [], sets: [] };
 
-export interface Change {
-  readonly before: Contents;
-  readonly after: Contents;
+export interface ContentsChange {
+  readonly before: TableContents;
+  readonly after: TableContents;
 }
 
 /** Batch size. nft takes a third longer for 50,000 elements in one command than in many. */
@@ -44,7 +44,7 @@ const elementsPerCommand = 500;
  * a partial update.
  * @param table with its family: `ip flotilla-services`
  */
-export function renderChanges(table: SafeText, changes: readonly Change[]): readonly SafeText[] {
+export function renderChanges(table: SafeText, changes: readonly ContentsChange[]): readonly SafeText[] {
   const added = new Map<SafeText, SafeText[]>();
   const deleted = new Map<SafeText, SafeText[]>();
   const declared: SafeText[] = [];
@@ -62,7 +62,7 @@ export function renderChanges(table: SafeText, changes: readonly Change[]): read
       declared.push(safe`add chain ${table} ${name}`);
       filled.push(safe`flush chain ${table} ${name}`, ...rules.map((rule) => safe`add rule ${table} ${name} ${rule}`));
     }
-    for (const { name } of goneChains(before, after)) filled.push(safe`flush chain ${table} ${name}`);
+    for (const { name } of removedChains(before, after)) filled.push(safe`flush chain ${table} ${name}`);
   }
   const elements = (verb: 'add' | 'delete', sets: ReadonlyMap<SafeText, SafeText[]>) =>
     [...sets].flatMap(([set, entries]) =>
@@ -80,11 +80,11 @@ export function renderReset(table: SafeText, empty: SafeText): readonly SafeText
 }
 
 /** The unshared chains that a change removes. They are flushed first and deleted later. */
-export function goneChains(before: Contents, after: Contents): readonly Chain[] {
+export function removedChains(before: TableContents, after: TableContents): readonly Chain[] {
   return without(before.chains, after.chains).filter(({ shared }) => shared !== true);
 }
 
-function changedChains(before: Contents, after: Contents): readonly Chain[] {
+function changedChains(before: TableContents, after: TableContents): readonly Chain[] {
   const rules = new Map(before.chains.map((chain) => [chain.name, chain.rules.join('\n')]));
   return after.chains.filter((chain) => rules.get(chain.name) !== chain.rules.join('\n'));
 }
@@ -95,8 +95,8 @@ function without<T extends { readonly name: string }>(these: readonly T[], those
 }
 
 function diffElements(
-  before: Contents,
-  after: Contents,
+  before: TableContents,
+  after: TableContents,
   added: Map<SafeText, SafeText[]>,
   deleted: Map<SafeText, SafeText[]>,
 ): void {

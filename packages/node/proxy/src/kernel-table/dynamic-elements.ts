@@ -14,7 +14,7 @@ interface ListedSet {
  * as session affinity entries.
  * @param sets names of the sets that will exist in the new table
  */
-export async function rememberedElements(
+export async function dynamicElementCommands(
   table: SafeText,
   sets: ReadonlySet<string>,
   run: RunCommand,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ipOf, ManualClock, safe, safeName, silentLogger } from '@flotilla/base';
 import { chainReleaseMs, rejectedRetryMs, tableCheckMs } from '../limits.js';
 import { makeTestHosts, namespacesMissing } from '../testing/test-hosts.js';
-import { type Contents, nothing } from './contents.js';
+import { emptyContents, type TableContents } from './contents.js';
 import { KernelTable } from './kernel-table.js';
 
 function setUp() {
@@ -34,7 +34,7 @@ function setUp() {
 }
 
 const whole = ['add table ip t', 'delete table ip t', 'table ip t { map m { type ipv4_addr : verdict; }; }'];
-const contents = (key: string, chain?: string): Contents => ({
+const contents = (key: string, chain?: string): TableContents => ({
   elements: [{ set: safe`m`, key: ipOf(key), value: chain === undefined ? safe`drop` : safe`goto ${safeName(chain)}` }],
   chains: chain === undefined ? [] : [{ name: safeName(chain), rules: [safe`accept`] }],
   sets: [],
@@ -103,7 +103,7 @@ test('nftables rules that the kernel rejects are replaced by their fallback rule
       return hosts.run(program, args, input);
     },
   });
-  const wanted = new Map(['1.1.1.1', '2.2.2.2', '3.3.3.3'].map((ip) => [ip, { ...contents(ip), fallback: nothing }]));
+  const wanted = new Map(['1.1.1.1', '2.2.2.2', '3.3.3.3'].map((ip) => [ip, { ...contents(ip), fallback: emptyContents }]));
   wanted.set('bad', { ...contents('4.4.4.4', 'missing'), chains: [], fallback: contents('5.5.5.5') });
   assert.deepEqual([...(await table.apply(wanted)).keys()], ['bad']);
   const listed = await hosts.run('nft', ['list', 'ruleset']);
@@ -117,7 +117,7 @@ test('nftables rules that the kernel rejects are replaced by their fallback rule
 
 test('writes the table although the session affinity entries cannot be listed', async () => {
   const { table, commands } = setUp(); // the fake nft prints no JSON, so listing fails
-  const sticky: Contents = { ...nothing, sets: [{ name: safe`clients`, declaration: safe`type ipv4_addr;` }] };
+  const sticky: TableContents = { ...emptyContents, sets: [{ name: safe`clients`, declaration: safe`type ipv4_addr;` }] };
   await table.apply(new Map([['a', sticky]]));
   assert.deepEqual(commands(), [...whole, 'add set ip t clients { type ipv4_addr; }']);
 });

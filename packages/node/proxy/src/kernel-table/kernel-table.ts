@@ -3,8 +3,8 @@ import { hasCanary } from '@flotilla/system';
 import { type RunCommand, script } from '../command.js';
 import { chainReleaseMs, rejectedRetryMs, tableCheckMs } from '../limits.js';
 import { findRejected } from './check-table.js';
-import { type Change, type Contents, goneChains, nothing, renderChanges, renderReset } from './contents.js';
-import { rememberedElements } from './dynamic-elements.js';
+import { type ContentsChange, emptyContents, removedChains, renderChanges, renderReset, type TableContents } from './contents.js';
+import { dynamicElementCommands } from './dynamic-elements.js';
 
 export interface KernelTableDeps {
   readonly run: RunCommand;
@@ -34,16 +34,16 @@ export class KernelTable {
    * The nftables objects last written for each Service port or policy. Undefined before the first write and
    * after a failure.
    */
-  #present: Map<string, Contents> | undefined;
+  #present: Map<string, TableContents> | undefined;
   /** The map that the table equals in every owner. Undefined during a write and after a failure. */
-  #applied: ReadonlyMap<string, Contents> | undefined;
+  #applied: ReadonlyMap<string, TableContents> | undefined;
   /**
    * When each unused chain was flushed. It is deleted later, because kernels before 6.2 briefly report it as
    * still in use.
    */
   readonly #unused = new Map<SafeText, number>();
   /** The groups of nftables objects that the kernel rejected, with the error and its time. */
-  readonly #rejected = new Map<Contents, { readonly error: Error; readonly atMs: number }>();
+  readonly #rejected = new Map<TableContents, { readonly error: Error; readonly atMs: number }>();
   #checkedMs = 0;
   #flushes = 0;
 
@@ -58,7 +58,7 @@ export class KernelTable {
    *   fallbacks instead
    * @throws CommandError if the transaction failed, leaving the table unchanged
    */
-  async apply(wanted: ReadonlyMap<string, Contents>, changed?: Iterable<string>): Promise<ReadonlyMap<string, Error>> {
+  async apply(wanted: ReadonlyMap<string, TableContents>, changed?: Iterable<string>): Promise<ReadonlyMap<string, Error>> {
     const { name, empty, run, clock } = this.#options;
     for (const [contents, { atMs }] of this.#rejected)
       if (clock.monotonicMs() - atMs >= rejectedRetryMs) this.#rejected.delete(contents);
@@ -79,20 +79,20 @@ export class KernelTable {
     return errors;
   }
 
-  #withFallbacks(wanted: ReadonlyMap<string, Contents>): ReadonlyMap<string, Contents> {
+  #withFallbacks(wanted: ReadonlyMap<string, TableContents>): ReadonlyMap<string, TableContents> {
     if (this.#rejected.size === 0) return wanted;
     return new Map(Array.from(wanted, ([owner, one]) => [owner, this.#rejected.has(one) ? (one.fallback ?? one) : one]));
   }
 
-  async #write(wanted: ReadonlyMap<string, Contents>, changed?: Iterable<string>): Promise<void> {
+  async #write(wanted: ReadonlyMap<string, TableContents>, changed?: Iterable<string>): Promise<void> {
     const isSameMap = this.#applied === wanted;
     this.#applied = undefined;
     await this.#check();
-    const present = this.#present ?? new Map<string, Contents>();
-    const changes: (Change & { readonly owner: string })[] = [];
+    const present = this.#present ?? new Map<string, TableContents>();
+    const changes: (ContentsChange & { readonly owner: string })[] = [];
     const compare = (owner: string) => {
       const [before, after] = [present.get(owner), wanted.get(owner)];
-      if (before !== after) changes.push({ owner, before: before ?? nothing, after: after ?? nothing });
+      if (before !== after) changes.push({ owner, before: before ?? emptyContents, after: after ?? emptyContents });
     };
     if (changed !== undefined && isSameMap && this.#present !== undefined) for (const owner of changed) compare(owner);
     else {
@@ -106,13 +106,15 @@ export class KernelTable {
       const sets = new Set(
         whole.length === 0 ? [] : [...wanted.values()].flatMap((contents) => contents.sets.map((set) => set.name)),
       );
-      const remembered = await rememberedElements(name, sets, this.#options.run).catch((error: unknown): readonly SafeText[] => {
-        this.#options.log.warn(
-          { err: error, table: name },
-          'failed to list nftables sets; clients may lose their session affinity',
-        );
-        return [];
-      });
+      const remembered = await dynamicElementCommands(name, sets, this.#options.run).catch(
+        (error: unknown): readonly SafeText[] => {
+          this.#options.log.warn(
+            { err: error, table: name },
+            'failed to list nftables sets; clients may lose their session affinity',
+          );
+          return [];
+        },
+      );
       this.#present = undefined; // Forget the table's known state, so that a failed transaction leads to a full rewrite.
       await this.#nft([...whole, ...commands, ...remembered]);
     }
@@ -125,7 +127,8 @@ export class KernelTable {
     if (whole.length > 0) this.#unused.clear();
     const nowMs = this.#options.clock.monotonicMs();
     for (const { after } of changes) for (const chain of after.chains) this.#unused.delete(chain.name);
-    for (const { before, after } of changes) for (const chain of goneChains(before, after)) this.#unused.set(chain.name, nowMs);
+    for (const { before, after } of changes)
+      for (const chain of removedChains(before, after)) this.#unused.set(chain.name, nowMs);
     await this.#release(nowMs);
   }
 

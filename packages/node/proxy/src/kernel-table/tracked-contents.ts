@@ -1,18 +1,18 @@
 import { equalJson } from '@flotilla/api';
-import type { Contents } from './contents.js';
+import type { TableContents } from './contents.js';
 
 /** A table's contents by owner. It records which owners change, so that `KernelTable.apply` compares only those. */
 export class TrackedContents {
-  readonly #byOwner = new Map<string, Contents>();
+  readonly #byOwner = new Map<string, TableContents>();
   #changed = new Set<string>();
 
   /** Always the same map. */
-  get byOwner(): ReadonlyMap<string, Contents> {
+  get byOwner(): ReadonlyMap<string, TableContents> {
     return this.#byOwner;
   }
 
   /** Replaces or removes an owner's contents. Equal contents keep their object identity. */
-  set(owner: string, contents: Contents | undefined): void {
+  set(owner: string, contents: TableContents | undefined): void {
     if (equalJson(this.#byOwner.get(owner), contents)) return;
     if (contents === undefined) this.#byOwner.delete(owner);
     else this.#byOwner.set(owner, contents);

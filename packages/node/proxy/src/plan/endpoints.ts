@@ -21,7 +21,7 @@ export interface PortEndpoint extends Target {
 export const zoneLabel = 'topology.kubernetes.io/zone';
 
 /** The node and zone of this proxy. */
-export interface Place {
+export interface NodeTopology {
   readonly nodeName: string;
   readonly zone: string | undefined;
 }
@@ -109,12 +109,12 @@ export function sliceWarnings(slice: EndpointSlice): readonly Warning[] {
 }
 
 /** The endpoints for new connections under traffic policy Cluster, honoring topology hints. */
-export function clusterTargets(endpoints: readonly PortEndpoint[], place: Place): readonly Target[] {
+export function clusterTargets(endpoints: readonly PortEndpoint[], place: NodeTopology): readonly Target[] {
   return usable(endpoints, isMeantFor(endpoints, place));
 }
 
 /** The endpoints for new connections under traffic policy Local. */
-export function localTargets(endpoints: readonly PortEndpoint[], { nodeName }: Place): readonly Target[] {
+export function localTargets(endpoints: readonly PortEndpoint[], { nodeName }: NodeTopology): readonly Target[] {
   return usable(endpoints.filter((endpoint) => endpoint.nodeName === nodeName));
 }
 
@@ -132,7 +132,10 @@ function usable(endpoints: readonly PortEndpoint[], isNear: (endpoint: PortEndpo
  * Returns a filter for topology hints. They apply only if every ready endpoint has one and at least
  * one names this node or zone (KEP-4444, KEP-3015).
  */
-function isMeantFor(endpoints: readonly PortEndpoint[], { nodeName, zone = '' }: Place): (endpoint: PortEndpoint) => boolean {
+function isMeantFor(
+  endpoints: readonly PortEndpoint[],
+  { nodeName, zone = '' }: NodeTopology,
+): (endpoint: PortEndpoint) => boolean {
   const ready = endpoints.filter((endpoint) => endpoint.ready);
   const decides = (hints: (endpoint: PortEndpoint) => readonly string[], here: string) =>
     ready.every((endpoint) => hints(endpoint).length > 0) && ready.some((endpoint) => hints(endpoint).includes(here));

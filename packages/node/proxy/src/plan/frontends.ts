@@ -1,5 +1,5 @@
 import type { Service, ServicePort } from '@flotilla/api';
-import { type Ip, type Port, parseIp, parsePort, parseSubnet, type Subnet, subnetOf } from '@flotilla/base';
+import { hostCidr, type Ip, type Port, parseIp, parsePort, parseSubnet, type Subnet } from '@flotilla/base';
 import { portKey, portsHeldOnNodes } from '@flotilla/client';
 import { familyOf, isInCidr, isUnspecified } from './ip-address.js';
 import type { RuleKind } from './rule.js';
@@ -58,7 +58,7 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): Serv
   // that IP connects to it from the same IP.
   const fromNode = loadBalancerIP
     .filter((ip) => nodeIps.some((own) => familyOf(own) === familyOf(ip) && allowed?.some((range) => isInCidr(own, range))))
-    .map((ip) => subnetOf(`${ip}/${familyOf(ip) === 'IPv4' ? 32 : 128}`));
+    .map(hostCidr);
   const sourceRanges = allowed && [...allowed, ...fromNode];
   return { clusterIP, externalIP: externalIps.filter(hasFamily), loadBalancerIP, forPods, sourceRanges, problems };
 }

@@ -5,6 +5,7 @@ import {
   cidrContains,
   cidrText,
   type Ip,
+  type IpFamily,
   type Ipv4Range,
   ipOf,
   isIpv4,
@@ -14,17 +15,13 @@ import {
   subnetOf,
 } from '@flotilla/base';
 
-export type IpFamily = 'IPv4' | 'IPv6';
+export { familyOf, type IpFamily, isInCidr } from '@flotilla/base';
 
 /** nft keywords and the multicast CIDR of each IP family. */
-export const familyWords = {
+export const nftFamilyKeywords = {
   IPv4: { table: 'ip', address: 'ipv4_addr', multicast: '224.0.0.0/4' },
   IPv6: { table: 'ip6', address: 'ipv6_addr', multicast: 'ff00::/8' },
 } as const;
-
-export function familyOf(address: Ip | Subnet): IpFamily {
-  return address.includes(':') ? 'IPv6' : 'IPv4';
-}
 
 /** @returns undefined if the text is not an IP address */
 export function ipFamily(address: string): IpFamily | undefined {
@@ -55,12 +52,6 @@ export function firstAddress(range: Ipv4Range): Ip {
 /** All of 127.0.0.0/8 is local to every Linux host, without root. */
 export function isLoopback(address: string): boolean {
   return isIpv4(address) ? address.startsWith('127.') : address === '::1';
-}
-
-export function isInCidr(address: string, cidr: string): boolean {
-  const range = parseCidr(cidr);
-  const host = parseCidr(`${address}/${isIpv4(address) ? 32 : 128}`);
-  return range !== undefined && host !== undefined && cidrContains(range, host);
 }
 
 /** Whether binding the address would listen on all addresses of the host. */

@@ -7,7 +7,7 @@ import { nodeIps } from './plan-routes.js';
  * Returns the addresses on which this node serves node ports. The default is the node's IPs plus
  * 127.0.0.1. A node with a loopback IP does not get 127.0.0.1, which it shares with the other nodes
  * on its host.
- * @param ranges `--nodeport-addresses`: CIDRs or single addresses that select among the host's
+ * @param ranges `--nodeport-addresses`: CIDRs or single addresses that select among the host's, or `primary` for the node's IPs
  * @param hostAddresses the addresses of the host's network interfaces
  */
 export function nodePortAddresses(
@@ -22,6 +22,8 @@ export function nodePortAddresses(
   }
   // Exclude link-local IPv6 addresses, which cannot be bound without naming their interface.
   const candidates = [...own, ...hostAddresses.flatMap((text) => parseIp(text) ?? [])].filter((ip) => !isInCidr(ip, 'fe80::/10'));
-  const chosen = new Set(ranges.flatMap((range) => parseIp(range) ?? candidates.filter((ip) => isInCidr(ip, range))));
+  const chosen = new Set(
+    ranges.flatMap((range) => (range === 'primary' ? own : (parseIp(range) ?? candidates.filter((ip) => isInCidr(ip, range))))),
+  );
   return [...chosen].sort();
 }

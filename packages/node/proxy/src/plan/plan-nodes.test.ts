@@ -82,3 +82,15 @@ test("plans no route for a pod CIDR that overlaps another node's or extends beyo
     nodes.slice(2),
   );
 });
+
+test("an IPv6 pod CIDR is routed to its node's IPv4 address unless both nodes have IPv6, and never in an IPv4 cluster", () => {
+  const nodes = [
+    node('a', 'fd00:0:0:1::/64', '192.0.2.1', '2001:db8::1'),
+    node('b', 'fd00:0:0:2::/64', '192.0.2.2', '2001:db8::2'),
+    node('c', 'fd00:0:0:3::/64', '192.0.2.3'),
+  ];
+  const hops = (from: string, cluster: string) => planRoutes(nodes, from, [subnetOf(cluster)]).routes.map(({ via }) => via);
+  assert.deepEqual(hops('a', 'fd00::/56'), ['2001:db8::2', '192.0.2.3']);
+  assert.deepEqual(hops('c', 'fd00::/56'), ['192.0.2.1', '192.0.2.2']);
+  assert.deepEqual(hops('a', '10.244.0.0/16'), []);
+});

@@ -1,11 +1,12 @@
 import type { Node } from '@flotilla/api';
 import {
+  cidrAddress,
+  cidrOf,
   compareText,
   type Ip,
-  type Ipv4Range,
+  type IpFamily,
   parseCidr,
   parseIp,
-  parseIpv4Range,
   parseSubnet,
   type Subnet,
 } from '@flotilla/base';
@@ -17,6 +18,8 @@ import { familyOf, isInCidr } from './ip-address.js';
 export interface PodRoute {
   readonly destination: Subnet;
   readonly via: Ip;
+  /** For an IPv6 destination: the node's IPv4 address, at which its tunnel ends. */
+  readonly underlay?: Ip;
   /** Whether the route uses the VXLAN tunnel, because the node is on another subnet. */
   readonly tunnel?: boolean;
 }
@@ -40,7 +43,7 @@ interface Span {
 const notRoutable = ['0.0.0.0/8', '127.0.0.0/8', '224.0.0.0/4', '255.255.255.255/32', '::/127', 'fe80::/10', 'ff00::/8'];
 
 /**
- * Routes to the pods of every other node that has a pod CIDR and an internal IP of the same family. A node writes its own addresses, so a CIDR
+ * Routes to the pods of every other node that has a pod CIDR and an internal IP. A node writes its own addresses, so a CIDR
  * is routed only if it is inside the cluster CIDR and overlaps neither this node's nor an older node's.
  * @param clusterCidrs at most one per family
  */
@@ -48,27 +51,33 @@ export function planRoutes(nodes: readonly Node[], nodeName: string, clusterCidr
   const routes: PodRoute[] = [];
   const owners = new Map<Subnet, Node>();
   const warnings: Warning[] = [];
-  const taken = podCidrs(nodes.find(({ metadata }) => metadata.name === nodeName)).map(spanOf);
+  const own = nodes.find(({ metadata }) => metadata.name === nodeName);
+  const taken = podCidrs(own).map(spanOf);
   const age = ({ metadata }: Node) => `${metadata.creationTimestamp ?? ''} ${metadata.name}`;
   for (const node of nodes.toSorted((a, b) => compareText(age(a), age(b)))) {
     if (node.metadata.name === nodeName) continue;
     for (const destination of podCidrs(node)) {
       const span = spanOf(destination);
       const cluster = clusterCidrs.find((range) => familyOf(range) === familyOf(destination));
-      const via = internalIps(node).find((ip) => familyOf(ip) === familyOf(destination) && isRoutable(ip));
+      const family = familyOf(destination);
+      const underlay = family === 'IPv6' ? routableIp(node, 'IPv4') : undefined;
+      // Both nodes must choose the tunnel if either has no IPv6 address.
+      const via =
+        underlay !== undefined && routableIp(own, family) === undefined ? underlay : (routableIp(node, family) ?? underlay);
       const warn = (cause: string) =>
         warnings.push({
           object: node,
           reason: 'FailedToCreateRoute',
           message: `pod CIDR ${destination} is not routed: ${cause}`,
         });
-      if (cluster !== undefined && !contains(spanOf(cluster), span)) warn(`it is outside the cluster CIDR ${cluster}`);
+      if (cluster === undefined && clusterCidrs.length > 0) warn(`--cluster-cidr has no ${family} CIDR`);
+      else if (cluster !== undefined && !contains(spanOf(cluster), span)) warn(`it is outside the cluster CIDR ${cluster}`);
       else if (taken.some((other) => contains(other, span) || contains(span, other))) warn('it overlaps that of another node');
       else if (via !== undefined) {
         taken.push(span);
         owners.set(destination, node);
-        routes.push({ destination, via });
-      } else if (node.status?.addresses?.length) warn(`the node has no usable ${familyOf(destination)} InternalIP`);
+        routes.push({ destination, via, ...(underlay !== undefined && { underlay }) });
+      } else if (node.status?.addresses?.length) warn(`the node has no usable ${family} InternalIP`);
     }
   }
   const nameOf = ({ destination }: PodRoute) => owners.get(destination)?.metadata.name ?? '';
@@ -93,9 +102,9 @@ export function loadBalancerIps(node: Node | undefined): readonly Ip[] {
   return node !== undefined && servesLoadBalancers(node) ? [...internalIps(node), ...addressesOf(node, 'ExternalIP')] : [];
 }
 
-/** A node's IPv4 pod CIDRs. */
-export function ownRanges(node: Node | undefined): readonly Ipv4Range[] {
-  return podCidrs(node).flatMap((range) => parseIpv4Range(range) ?? []);
+/** A node's own addresses in a tunnel: the network address of each of its pod CIDRs. */
+export function tunnelIps(node: Node | undefined): readonly Ip[] {
+  return podCidrs(node).map((cidr) => cidrAddress(cidrOf(cidr), 0));
 }
 
 /** The CIDRs from which a node's pods get their IPs. */
@@ -109,8 +118,8 @@ function addressesOf(node: Node | undefined, wanted: string): readonly Ip[] {
   return (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted ? (parseIp(address) ?? []) : []));
 }
 
-function isRoutable(ip: Ip): boolean {
-  return !notRoutable.some((range) => isInCidr(ip, range));
+function routableIp(node: Node | undefined, family: IpFamily): Ip | undefined {
+  return internalIps(node).find((ip) => familyOf(ip) === family && !notRoutable.some((range) => isInCidr(ip, range)));
 }
 
 function spanOf(subnet: Subnet): Span {

@@ -1,20 +1,23 @@
 import type { EndpointSlice, Service, ServicePort } from '@flotilla/api';
 import { type Ip, parsePort } from '@flotilla/base';
+import { isGatewayService } from '@flotilla/client';
 import { affinityEntryCost, serviceEntriesMax } from '../limits.js';
 import type { Warning } from '../warnings.js';
-import { clusterTargets, localTargets, type Place, type PortEndpoint, portEndpoints, sliceWarnings } from './endpoints.js';
+import { clusterTargets, localTargets, type NodeTopology, type PortEndpoint, portEndpoints, sliceWarnings } from './endpoints.js';
 import { type Frontend, frontendsOf, nodeFrontendsOf, type ServiceAddresses, serviceAddresses } from './frontends.js';
+import { type GatewayIpv6, gatewayIpv6Rules } from './gateway-ipv6.js';
 import { familyOf } from './ip-address.js';
 import { type Protocol, parseProtocol, type Rule, type Target } from './rule.js';
 
 /** The node properties that rules depend on. */
-export interface NodeContext extends Place {
+export interface NodeContext extends NodeTopology {
   /** The addresses on which this node serves node ports. */
   readonly nodePortAddresses: readonly Ip[];
   /** The addresses in this node's status. */
   readonly nodeIps?: readonly Ip[];
   /** The addresses of this node on which it serves LoadBalancer Services. */
   readonly loadBalancerIps?: readonly Ip[];
+  readonly gatewayIpv6?: GatewayIpv6 | undefined;
 }
 
 export interface PlannedService {
@@ -60,7 +63,11 @@ export function planService(service: Service, slices: readonly EndpointSlice[], 
         (addresses.loadBalancerIP.length + addresses.forPods.length + onNode.length) * (addresses.sourceRanges?.length ?? 0);
       if (entries > serviceEntriesMax) return { rules: [], warnings: [...warnings, tooLarge(service)] };
       const planned = { port, protocol, clusterAddress: { ip, port: number }, frontends, endpoints };
-      for (const rule of planPort(service, addresses, planned, surroundings)) rules.push(rule);
+      const own = planPort(service, addresses, planned, surroundings);
+      for (const rule of own) rules.push(rule);
+      // These come first, so that they win over the rules of an IPv6 cluster IP, which has no endpoints.
+      if (surroundings.gatewayIpv6 !== undefined && familyOf(ip) === 'IPv4' && isGatewayService(service))
+        rules.unshift(...gatewayIpv6Rules(own, surroundings.gatewayIpv6));
     }
   }
   return { rules, warnings };
@@ -87,7 +94,7 @@ function planPort(
   service: Service,
   { sourceRanges }: ServiceAddresses,
   { port, protocol, clusterAddress, frontends, endpoints }: PlannedPort,
-  place: Place,
+  place: NodeTopology,
 ): readonly Rule[] {
   const { spec } = service;
   const anywhere = clusterTargets(endpoints, place);

@@ -1,9 +1,9 @@
-import type { Ip, Port, Subnet } from '@flotilla/base';
+import { type Ip, joinHostPort, type Port, type Subnet } from '@flotilla/base';
 
 /** The nft keyword of each protocol. */
-export const protocolWords = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
+export const nftProtocolKeywords = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
 
-export type Protocol = keyof typeof protocolWords;
+export type Protocol = keyof typeof nftProtocolKeywords;
 
 /** @returns undefined for an unknown protocol */
 export function parseProtocol(text = 'TCP'): Protocol | undefined {
@@ -39,6 +39,8 @@ export interface Rule {
   readonly isNodeAddress?: true;
   /** Set for a load balancer IP on the loopback interface of a local cluster's machine, which pods route to their node. */
   readonly isForPods?: true;
+  /** Set for an IPv6 address with IPv4 endpoints, which the kernel cannot translate. */
+  readonly isRelayed?: true;
   readonly port: Port;
   /** The cluster IP and port of this Service port. All addresses of the Service port use it as their session affinity key. */
   readonly clusterAddress: Target;
@@ -69,13 +71,9 @@ export interface Rule {
 
 /** A key that is unique within a plan, such as `tcp/10.96.0.17:80`. */
 export function ruleKey(rule: Pick<Rule, 'protocol' | 'address' | 'port'>): string {
-  return `${rule.protocol.toLowerCase()}/${hostPort(rule.address, rule.port)}`;
+  return `${rule.protocol.toLowerCase()}/${joinHostPort(rule.address, rule.port)}`;
 }
 
 export function targetKey(target: Target): string {
-  return hostPort(target.ip, target.port);
-}
-
-function hostPort(ip: string, port: number): string {
-  return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
+  return joinHostPort(target.ip, target.port);
 }

@@ -17,12 +17,12 @@ import {
   selects,
   subjectSelector,
 } from './pod-selectors.js';
-import { type Direction, decides, peersOf } from './policy-chain.js';
+import { type Direction, hasPolicyType, peersOf } from './policy-chain.js';
 import { namedPortNumbers } from './ports.js';
 import { allowedListeners, type SystemPeer } from './system-peers.js';
 
 /** What `allowsFlow` looks up. */
-export interface FlowFacts {
+export interface FlowLookups {
   /** The pods that report this address. */
   podsAt(ip: string): readonly Pod[];
   policiesIn(namespace: string): readonly NetworkPolicy[];
@@ -36,7 +36,7 @@ export interface FlowFacts {
  * Evaluates NetworkPolicies, of which there is at least one, for a connection that the userspace data plane relays. The kernel's rules
  * cannot: they see one connection to the node and another from it, and both are always allowed.
  */
-export function allowsFlow({ client, target, protocol }: Flow, facts: FlowFacts): boolean {
+export function allowsFlow({ client, target, protocol }: Flow, facts: FlowLookups): boolean {
   if (client === target.ip) return true;
   const podsAt = (address: string) => facts.podsAt(address).filter(isNetworkPod);
   const isAt = (address: string, selector: PodSelector) =>
@@ -61,7 +61,7 @@ export function allowsFlow({ client, target, protocol }: Flow, facts: FlowFacts)
   const allows = (direction: Direction, subject: string, peer: string): boolean => {
     const isolating = podsAt(subject)
       .flatMap(({ metadata }) => facts.policiesIn(metadata.namespace ?? ''))
-      .filter((policy) => decides(policy, direction) && isAt(subject, subjectSelector(policy)));
+      .filter((policy) => hasPolicyType(policy, direction) && isAt(subject, subjectSelector(policy)));
     return noneOrSome(isolating, ({ metadata: { namespace = '' }, spec }) => {
       try {
         labelSelectorRequirements(spec.podSelector ?? {});

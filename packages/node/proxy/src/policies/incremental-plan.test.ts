@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { KubernetesObject, LabelSelector, Namespace, NetworkPolicy, NetworkPolicyPeer, Pod } from '@flotilla/api';
 import { ipOf, pick, portOf, type Random, randomInt, seededRandom } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
-import type { Contents } from '../kernel-table/contents.js';
+import type { TableContents } from '../kernel-table/contents.js';
 import { namespace, pod, policy } from '../testing/policy-objects.js';
 import { PolicyPlanner } from './plan-policies.js';
 import { isNetworkPod, peerSelector, podIps, selects } from './pod-selectors.js';
@@ -73,7 +73,7 @@ for (let seed = 1; seed <= 20; seed++) {
     const make = generators(random);
     const [pods, policies, namespaces] = [new Map<string, Pod>(), new Map<string, NetworkPolicy>(), new Map<string, Namespace>()];
     const planner = new PolicyPlanner('IPv4');
-    const reported = new Map<string, Contents>();
+    const reported = new Map<string, TableContents>();
     let node = { nodeName: 'node-1', nodeRanges: ['10.244.1.0/24'], system: [dns('192.0.2.1')] };
     for (let step = 0; step < 150; step++) {
       if (randomInt(random, 0, 15) === 0) node = { ...node, nodeRanges: pick(random, [[], ['10.244.1.0/24']]) };

@@ -1,3 +1,4 @@
+import { safe } from '@flotilla/base';
 import type { Config } from '../config.js';
 import { firstAddress, isLoopback } from '../plan/ip-address.js';
 import type { Flow } from '../plan/rule.js';
@@ -38,7 +39,10 @@ export async function openPodFirewall(
   // default TTL. That is safe, because a rootless node has its own network namespace.
   if (cause !== undefined)
     await deps
-      .run('sh', ['-c', 'echo 255 >/proc/sys/net/ipv4/ip_default_ttl'])
+      .run('sh', [
+        '-c',
+        safe`echo 255 >/proc/sys/net/ipv4/ip_default_ttl${podRange6 ? ' && echo 255 | tee /proc/sys/net/ipv6/conf/*/hop_limit' : ''}`,
+      ])
       .catch((err: unknown) =>
         deps.log.warn(
           { cause, err },

@@ -1,11 +1,11 @@
 import { type SafeText, SetMap } from '@flotilla/base';
-import { nothing, type OwnSet } from '../kernel-table/contents.js';
+import { emptyContents, type OwnedSet } from '../kernel-table/contents.js';
 import type { TrackedContents } from '../kernel-table/tracked-contents.js';
 import type { NetworkPod, PodIndex, Selection } from './pod-index.js';
 import type { PodSelector } from './pod-selectors.js';
 
 /** An nftables set whose elements come from the selected pods. Its name identifies it. */
-export interface PeerSet extends OwnSet {
+export interface PeerSet extends OwnedSet {
   readonly selector: PodSelector;
   keysOf(pod: NetworkPod): readonly SafeText[];
 }
@@ -43,7 +43,7 @@ export class PeerSets {
   }
 
   #fill({ name, declaration, selector, keysOf }: PeerSet): Selection {
-    this.#contents.set(name, { ...nothing, sets: [{ name, declaration }] });
+    this.#contents.set(name, { ...emptyContents, sets: [{ name, declaration }] });
     /** How many pods have each element: several may report one IP. */
     const counts = new Map<SafeText, number>();
     return this.#pods.select(selector, (pod, isMember) => {
@@ -51,7 +51,7 @@ export class PeerSets {
         const count = (counts.get(key) ?? 0) + (isMember ? 1 : -1);
         if (count === 0) counts.delete(key);
         else counts.set(key, count);
-        this.#contents.set(`${name} ${key}`, count === 0 ? undefined : { ...nothing, elements: [{ set: name, key }] });
+        this.#contents.set(`${name} ${key}`, count === 0 ? undefined : { ...emptyContents, elements: [{ set: name, key }] });
       }
     });
   }

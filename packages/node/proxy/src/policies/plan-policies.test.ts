@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NetworkPolicy, NetworkPolicySpec, Pod } from '@flotilla/api';
 import { safe } from '@flotilla/base';
-import { nothing, renderChanges } from '../kernel-table/contents.js';
+import { emptyContents, renderChanges } from '../kernel-table/contents.js';
 import { policyRulesMax } from '../limits.js';
 import { namespace, pod, policy } from '../testing/policy-objects.js';
 import { type PolicyInputs, PolicyPlanner } from './plan-policies.js';
@@ -32,7 +32,7 @@ function plan(policies: readonly NetworkPolicy[], pods: readonly Pod[] = [web, d
   });
   const commands = renderChanges(
     safe`T`,
-    [...contents.values()].map((after) => ({ before: nothing, after })),
+    [...contents.values()].map((after) => ({ before: emptyContents, after })),
   );
   return commands
     .filter((line) => /^add (rule|element)/.test(line))

@@ -1,7 +1,7 @@
 import { equalJson, labelSelectorRequirements, type Namespace, type NetworkPolicy, type Pod } from '@flotilla/api';
 import { errorMessage, type Ip, type SafeText, SetMap } from '@flotilla/base';
 import { changesIn, type Update } from '@flotilla/client';
-import { type Contents, nothing } from '../kernel-table/contents.js';
+import { emptyContents, type TableContents } from '../kernel-table/contents.js';
 import { TrackedContents } from '../kernel-table/tracked-contents.js';
 import { familyOf, type IpFamily } from '../plan/ip-address.js';
 import type { Warning } from '../warnings.js';
@@ -9,7 +9,7 @@ import { PeerSets } from './peer-sets.js';
 import { commonPolicies, type Isolation, podContents, unknownContents, unknownOwner } from './pod-chains.js';
 import { type NetworkPod, PodIndex, type Selection } from './pod-index.js';
 import { isNetworkPod, type NamespaceLabels, podIps, reportedIps, subjectSelector } from './pod-selectors.js';
-import { type Direction, decides, directions, listsSubjects, policyChainName, policyRules } from './policy-chain.js';
+import { type Direction, directions, hasPolicyType, listsSubjects, policyChainName, policyRules } from './policy-chain.js';
 import { type SystemPeer, systemNamespace } from './system-peers.js';
 
 export interface PolicyInputs {
@@ -85,7 +85,7 @@ export class PolicyPlanner {
   }
 
   /** Brings `contents` up to date, and returns them. */
-  plan(): ReadonlyMap<string, Contents> {
+  plan(): ReadonlyMap<string, TableContents> {
     for (const [key, policy] of this.#stalePolicies) {
       for (const direction of directions) this.#planPolicy(policy, this.#policies.get(key)?.subjects, direction);
     }
@@ -151,19 +151,19 @@ export class PolicyPlanner {
 
   #planPolicy(policy: NetworkPolicy, subjects: Selection | undefined, direction: Direction): void {
     const name = policyChainName(policy, direction);
-    if (!this.#isEnforcing || subjects === undefined || subjects.members.size === 0 || !decides(policy, direction)) {
+    if (!this.#isEnforcing || subjects === undefined || subjects.members.size === 0 || !hasPolicyType(policy, direction)) {
       this.#sets.use(name, []);
       this.#set(name, undefined);
       return;
     }
-    const closed = { ...nothing, chains: [{ name, rules: [] }] };
+    const closed = { ...emptyContents, chains: [{ name, rules: [] }] };
     try {
       // Throws for an invalid `podSelector`, so that the policy fails closed with a warning.
       labelSelectorRequirements(policy.spec.podSelector ?? {});
       const context = { family: this.#family, subjects: subjects.members, system: this.#node.system, labelsOf: this.#labelsOf };
       const { rules, sets } = policyRules(policy, direction, context);
       this.#sets.use(name, sets);
-      this.#set(name, { ...nothing, chains: [{ name, rules }], fallback: closed });
+      this.#set(name, { ...emptyContents, chains: [{ name, rules }], fallback: closed });
     } catch (error) {
       this.#sets.use(name, []);
       this.#set(name, closed, [closedPolicy(policy, direction, error)]);
@@ -181,11 +181,11 @@ export class PolicyPlanner {
   #isolationOf(pod: NetworkPod, direction: Direction): Isolation {
     const chains: SafeText[] = [];
     for (const policy of this.#policiesOfPod.get(pod))
-      if (decides(policy, direction)) chains.push(policyChainName(policy, direction));
+      if (hasPolicyType(policy, direction)) chains.push(policyChainName(policy, direction));
     return chains.length === 0 ? undefined : chains.sort();
   }
 
-  #set(owner: string, contents: Contents | undefined, warnings: readonly Warning[] = []): void {
+  #set(owner: string, contents: TableContents | undefined, warnings: readonly Warning[] = []): void {
     this.contents.set(owner, contents);
     if (warnings.length === 0) this.#warnings.delete(owner);
     else this.#warnings.set(owner, warnings);

@@ -1,6 +1,6 @@
 import { type Ip, joinSafe, type SafeText, type Subnet, safe, safeName } from '@flotilla/base';
-import type { Chain, Contents, Element } from '../kernel-table/contents.js';
-import { familyWords, type IpFamily, widestRanges } from '../plan/ip-address.js';
+import type { Chain, Element, TableContents } from '../kernel-table/contents.js';
+import { type IpFamily, nftFamilyKeywords, widestRanges } from '../plan/ip-address.js';
 import { type Direction, directions } from './policy-chain.js';
 
 /** The chains of the policies that isolate a pod in one direction; undefined if none does. */
@@ -9,10 +9,12 @@ export type Isolation = readonly SafeText[] | undefined;
 /** The owner of the chains of `unknownContents`. */
 export const unknownOwner = 'unknown';
 
-export const everythingOpen: ReadonlyMap<string, Contents> = new Map([[unknownOwner, unknownContents('IPv4', [], () => [])]]);
+export const allowAllContents: ReadonlyMap<string, TableContents> = new Map([
+  [unknownOwner, unknownContents('IPv4', [], () => [])],
+]);
 
 /** Drops all traffic to and from the pod CIDR. Used until the policies have synced. */
-export function everythingClosed(family: IpFamily, podRange: string): ReadonlyMap<string, Contents> {
+export function denyAllContents(family: IpFamily, podRange: string): ReadonlyMap<string, TableContents> {
   return new Map([[unknownOwner, unknownContents(family, [podRange], () => [])]]);
 }
 
@@ -25,7 +27,7 @@ export function unknownContents(
   family: IpFamily,
   ranges: readonly string[],
   coming: (direction: Direction) => readonly Isolation[],
-): Contents {
+): TableContents {
   const chains = directions.map((direction) => ({
     name: safe`${direction}-unknown`,
     rules: unknownRules(direction, family, widestRanges(ranges, family), coming(direction)),
@@ -33,7 +35,7 @@ export function unknownContents(
   return { elements: [], chains, sets: [] };
 }
 
-export function podContents(ip: Ip, family: IpFamily, policiesOf: (direction: Direction) => Isolation): Contents {
+export function podContents(ip: Ip, family: IpFamily, policiesOf: (direction: Direction) => Isolation): TableContents {
   const elements: Element[] = [{ set: safe`known`, key: ip }];
   const chains: Chain[] = [];
   for (const direction of directions) {
@@ -41,7 +43,7 @@ export function podContents(ip: Ip, family: IpFamily, policiesOf: (direction: Di
     if (allowing === undefined) continue;
     const name = safeName(`${direction}/${ip}`);
     // A pod may always reach itself, which it can do through a Service.
-    const itself = safe`${familyWords[family].table} ${direction === 'egress' ? 'daddr' : 'saddr'} ${ip} accept`;
+    const itself = safe`${nftFamilyKeywords[family].table} ${direction === 'egress' ? 'daddr' : 'saddr'} ${ip} accept`;
     elements.push({ set: safe`${direction}`, key: ip, value: safe`goto ${name}` });
     chains.push({ name, rules: [itself, ...allowing.map((chain) => safe`jump ${chain}`), safe`drop`] });
   }
@@ -60,7 +62,7 @@ function unknownRules(
 ): readonly SafeText[] {
   const common = coming.length === 0 ? [] : commonPolicies(coming);
   if (ranges.length === 0 || common === undefined) return [];
-  const address = safe`${familyWords[family].table} ${direction === 'egress' ? 'saddr' : 'daddr'}`;
+  const address = safe`${nftFamilyKeywords[family].table} ${direction === 'egress' ? 'saddr' : 'daddr'}`;
   return [
     safe`${address} != { ${joinSafe(ranges, ', ')} } return`,
     safe`${address} @known return`,

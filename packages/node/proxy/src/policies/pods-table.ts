@@ -1,6 +1,6 @@
 import { type SafeText, type Subnet, safe } from '@flotilla/base';
 import { canaryChain } from '@flotilla/system';
-import { familyWords, type IpFamily } from '../plan/ip-address.js';
+import { type IpFamily, nftFamilyKeywords } from '../plan/ip-address.js';
 
 export const podsTable = 'flotilla-pods';
 
@@ -10,7 +10,7 @@ const ttl = { IPv4: 'ip ttl', IPv6: 'ip6 hoplimit' } as const;
  * Matches connections that another node itself opens to a pod IP, as opposed to those it masquerades, which have the same source address.
  * A node sends its own with TTL 255, which no forwarded packet can have (RFC 5082); this host has subtracted one.
  */
-export function openedByNode(family: IpFamily): SafeText {
+export function nodeOriginMatch(family: IpFamily): SafeText {
   return safe`${ttl[family]} 254`;
 }
 
@@ -19,10 +19,10 @@ export function openedByNode(family: IpFamily): SafeText {
  * source's egress policies apply, then the destination's ingress policies. Traffic from the host to
  * its pods, such as probes, is not forwarded and so is always allowed.
  * @param podRange the cluster CIDR; without it, traffic leaving the cluster is not masqueraded
- * @param setsTtl whether this node marks its own connections for `openedByNode`
+ * @param setsTtl whether this node marks its own connections for `nodeOriginMatch`
  */
 export function renderPodsTable(family: IpFamily, podRange: Subnet | undefined, setsTtl: boolean): SafeText {
-  const { table: ip, address, multicast } = familyWords[family];
+  const { table: ip, address, multicast } = nftFamilyKeywords[family];
   const leaving =
     podRange === undefined
       ? ''

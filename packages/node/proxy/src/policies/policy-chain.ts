@@ -10,12 +10,12 @@ import {
 } from '@flotilla/api';
 import { joinSafe, type SafeText, type Subnet, safe, safeName, safeQuoted, subnetOf } from '@flotilla/base';
 import { policyRulesMax } from '../limits.js';
-import { familyOf, familyWords, type IpFamily, widestRanges } from '../plan/ip-address.js';
-import { protocolWords } from '../plan/rule.js';
+import { familyOf, type IpFamily, nftFamilyKeywords, widestRanges } from '../plan/ip-address.js';
+import { nftProtocolKeywords } from '../plan/rule.js';
 import type { PeerSet } from './peer-sets.js';
 import type { NetworkPod } from './pod-index.js';
 import { type NamespaceLabels, peerSelector, selectSystem } from './pod-selectors.js';
-import { openedByNode } from './pods-table.js';
+import { nodeOriginMatch } from './pods-table.js';
 import { namedPortNumbers, type PortMatches, portMatches } from './ports.js';
 import { allowedListeners, type SystemPeer } from './system-peers.js';
 
@@ -40,7 +40,7 @@ export function policyChainName({ metadata: { namespace, name } }: NetworkPolicy
  * Whether a policy's `policyTypes`, after defaulting, include this direction.
  * @see https://kubernetes.io/docs/concepts/services-networking/network-policies/
  */
-export function decides({ spec }: NetworkPolicy, direction: Direction): boolean {
+export function hasPolicyType({ spec }: NetworkPolicy, direction: Direction): boolean {
   const types = spec.policyTypes ?? ['Ingress', ...((spec.egress ?? []).length > 0 ? ['Egress'] : [])];
   return types.includes(direction === 'ingress' ? 'Ingress' : 'Egress');
 }
@@ -68,7 +68,7 @@ export function policyRules(
   context: RuleContext,
 ): { readonly rules: readonly SafeText[]; readonly sets: readonly PeerSet[] } {
   const { family } = context;
-  const { table: ip } = familyWords[family];
+  const { table: ip } = nftFamilyKeywords[family];
   const far = safe`${ip} ${direction === 'ingress' ? 'saddr' : 'daddr'}`;
   const sets: PeerSet[] = [];
   const reference = (set: PeerSet): SafeText => {
@@ -117,15 +117,17 @@ export function peersOf(rule: NetworkPolicyIngressRule & NetworkPolicyEgressRule
 
 function fromSystem(peers: readonly SystemPeer[], family: IpFamily): readonly SafeText[] {
   const ips = new Set(peers.flatMap(({ sources }) => sources).filter((ip) => familyOf(ip) === family));
-  return ips.size === 0 ? [] : [safe`${familyWords[family].table} saddr { ${joinSafe(ips, ', ')} } ${openedByNode(family)}`];
+  return ips.size === 0
+    ? []
+    : [safe`${nftFamilyKeywords[family].table} saddr { ${joinSafe(ips, ', ')} } ${nodeOriginMatch(family)}`];
 }
 
 function toSystem(peers: readonly SystemPeer[], ports: readonly NetworkPolicyPort[], family: IpFamily): readonly SafeText[] {
   const listeners = allowedListeners(peers, ports).filter(({ ip }) => familyOf(ip) === family);
-  const keys = new Set(listeners.map(({ ip, protocol, port }) => safe`${ip} . ${protocolWords[protocol]} . ${port}`));
+  const keys = new Set(listeners.map(({ ip, protocol, port }) => safe`${ip} . ${nftProtocolKeywords[protocol]} . ${port}`));
   return keys.size === 0
     ? []
-    : [safe`${familyWords[family].table} daddr . meta l4proto . th dport { ${joinSafe(keys, ', ')} } accept`];
+    : [safe`${nftFamilyKeywords[family].table} daddr . meta l4proto . th dport { ${joinSafe(keys, ', ')} } accept`];
 }
 
 /**
@@ -160,7 +162,7 @@ function portTexts(
 function namedPorts({ pod, ip }: NetworkPod, names: PortMatches['names']): readonly SafeText[] {
   if (ip === undefined) return [];
   return names.flatMap((wanted) =>
-    namedPortNumbers(pod, wanted).map((port) => safe`${ip} . ${protocolWords[wanted.protocol]} . ${port}`),
+    namedPortNumbers(pod, wanted).map((port) => safe`${ip} . ${nftProtocolKeywords[wanted.protocol]} . ${port}`),
   );
 }
 
@@ -172,7 +174,7 @@ function addressSet(peer: NetworkPolicyPeer, namespace: string | undefined, fami
   const comment = commentOf(`${namespaces}: pods ${labelSelectorText(podSelector) || 'all'}`);
   return {
     name: safeName(`pods/${shortHash(JSON.stringify(selector))}`),
-    declaration: safe`type ${familyWords[family].address}; ${comment}`,
+    declaration: safe`type ${nftFamilyKeywords[family].address}; ${comment}`,
     selector,
     keysOf: ({ ip }) => (ip === undefined ? [] : [ip]),
   };
@@ -183,7 +185,7 @@ function namedPortSet(names: PortMatches['names'], family: IpFamily): PeerSet {
   const comment = commentOf(names.map(({ protocol, name }) => `${protocol} ${name}`).join(', '));
   return {
     name: safeName(`ports/${shortHash(JSON.stringify(names))}`),
-    declaration: safe`type ${familyWords[family].address} . inet_proto . inet_service; ${comment}`,
+    declaration: safe`type ${nftFamilyKeywords[family].address} . inet_proto . inet_service; ${comment}`,
     selector: peerSelector({ namespaceSelector: {} }),
     keysOf: (pod) => namedPorts(pod, names),
   };

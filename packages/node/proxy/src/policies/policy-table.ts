@@ -1,10 +1,10 @@
 import { safe, subnetOf } from '@flotilla/base';
-import type { Contents } from '../kernel-table/contents.js';
+import type { TableContents } from '../kernel-table/contents.js';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
-import { familyWords, type IpFamily } from '../plan/ip-address.js';
+import { type IpFamily, nftFamilyKeywords } from '../plan/ip-address.js';
 import type { Warning } from '../warnings.js';
 import { closedPolicy, type PolicyInputs, PolicyPlanner } from './plan-policies.js';
-import { everythingClosed, everythingOpen } from './pod-chains.js';
+import { allowAllContents, denyAllContents } from './pod-chains.js';
 import { podsTable, renderPodsTable } from './pods-table.js';
 import { directions, policyChainName } from './policy-chain.js';
 
@@ -25,7 +25,7 @@ export class PolicyTable {
     this.#podRange = podRange;
     this.#planner = new PolicyPlanner(family);
     const empty = renderPodsTable(family, podRange === undefined ? undefined : subnetOf(podRange), setsTtl);
-    this.#table = new KernelTable({ ...deps, name: safe`${familyWords[family].table} ${podsTable}`, empty });
+    this.#table = new KernelTable({ ...deps, name: safe`${nftFamilyKeywords[family].table} ${podsTable}`, empty });
   }
 
   /** Records changed inputs for the next `apply`. */
@@ -54,7 +54,7 @@ export class PolicyTable {
    * @throws CommandError
    */
   async open(): Promise<void> {
-    await this.#write(everythingOpen);
+    await this.#write(allowAllContents);
   }
 
   /**
@@ -64,11 +64,11 @@ export class PolicyTable {
    */
   async close(): Promise<boolean> {
     if (this.#podRange === undefined || (await this.#table.existsInKernel())) return false;
-    await this.#write(everythingClosed(this.#family, this.#podRange));
+    await this.#write(denyAllContents(this.#family, this.#podRange));
     return true;
   }
 
-  async #write(contents: ReadonlyMap<string, Contents>, changed?: Iterable<string>): Promise<ReadonlyMap<string, Error>> {
+  async #write(contents: ReadonlyMap<string, TableContents>, changed?: Iterable<string>): Promise<ReadonlyMap<string, Error>> {
     this.#isUsed ??= this.#podRange !== undefined || (await this.#table.existsInKernel());
     this.#isUsed ||= [...contents.values()].some(({ chains }) => chains.some(({ rules }) => rules.length > 0));
     return this.#isUsed ? this.#table.apply(contents, changed) : new Map();

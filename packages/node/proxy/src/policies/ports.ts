@@ -1,6 +1,6 @@
 import type { NetworkPolicyPort, Pod } from '@flotilla/api';
 import { compareText, joinSafe, type Port, parsePort, portOf, type SafeText, safe, safeInteger } from '@flotilla/base';
-import { type Protocol, parseProtocol, protocolWords } from '../plan/rule.js';
+import { nftProtocolKeywords, type Protocol, parseProtocol } from '../plan/rule.js';
 
 /** Ports of a policy's rule. */
 export interface PortMatches {
@@ -42,7 +42,7 @@ export function portMatches(ports: readonly NetworkPolicyPort[]): PortMatches {
       const texts = own.map(({ first, last }) =>
         first === last ? safeInteger(first) : safe`${safeInteger(first)}-${safeInteger(last)}`,
       );
-      return safe`${protocolWords[protocol]} dport { ${joinSafe(texts, ', ')} }`;
+      return safe`${nftProtocolKeywords[protocol]} dport { ${joinSafe(texts, ', ')} }`;
     }),
     names: ports.flatMap(({ protocol, port }) =>
       typeof port === 'string' ? [{ protocol: protocolOf(protocol), name: port }] : [],

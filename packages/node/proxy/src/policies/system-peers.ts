@@ -1,7 +1,6 @@
 import type { EndpointSlice, NetworkPolicyPort, Node } from '@flotilla/api';
-import { type Ip, type Port, parseIp, parsePort } from '@flotilla/base';
-import { firstAddress } from '../plan/ip-address.js';
-import { internalIps, ownRanges } from '../plan/plan-routes.js';
+import { familyOf, type Ip, type Port, parseIp, parsePort } from '@flotilla/base';
+import { internalIps, tunnelIps } from '../plan/plan-routes.js';
 import { type Protocol, parseProtocol } from '../plan/rule.js';
 
 export const systemNamespace = 'kube-system';
@@ -50,8 +49,9 @@ export function systemPeers(sliceOf: (key: string) => EndpointSlice | undefined,
       }),
     );
     const hosts = nodes.filter((node) => internalIps(node).some((ip) => ips.includes(ip)));
-    const tunnelAddresses = hosts.flatMap(ownRanges).map(firstAddress);
-    return { labels, listeners, sources: connectsToPods ? [...ips, ...tunnelAddresses] : [] };
+    const tunnelAddresses = hosts.flatMap(tunnelIps);
+    const ipv6 = hosts.flatMap(internalIps).filter((ip) => familyOf(ip) === 'IPv6');
+    return { labels, listeners, sources: connectsToPods ? [...ips, ...ipv6, ...tunnelAddresses] : [] };
   });
 }
 

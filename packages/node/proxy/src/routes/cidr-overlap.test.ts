@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseIpv4Range } from '@flotilla/base';
+import { cidrOf } from '@flotilla/base';
 import { podClash, refuseServiceClash, serviceClash } from './cidr-overlap.js';
 
-const services = parseIpv4Range('10.96.0.0/16')!;
-const pods = parseIpv4Range('10.244.0.0/16')!;
-const ownPods = [parseIpv4Range('10.244.1.0/24')!];
+const services = cidrOf('10.96.0.0/16');
+const pods = cidrOf('10.244.0.0/16');
+const ownPods = [cidrOf('10.244.1.0/24')];
 
 const kernel = { protocol: 'kernel' };
 const behind = { gateway: '192.0.2.9', dev: 'tun0', protocol: 'static' };
@@ -43,4 +43,9 @@ test('the overlap error names the conflicting route', async () => {
     message:
       '--service-cluster-ip-range: 10.96.0.0/16 overlaps a network of this host: 10.96.3.0/24 dev eth1; choose another CIDR',
   });
+});
+
+test('an IPv6 pod CIDR conflicts with a subnet that a router advertises', () => {
+  const route = { dst: 'fd00:0:0:7::/64', dev: 'eth0', protocol: 'ra' };
+  assert.equal(podClash([route], cidrOf('fd00::/56'), []), route);
 });

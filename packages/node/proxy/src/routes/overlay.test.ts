@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
-import { ipOf, parseIpv4Range, silentLogger, subnetOf } from '@flotilla/base';
+import { ipOf, silentLogger, subnetOf } from '@flotilla/base';
 import { type RunUnchecked, runUnchecked } from '../command.js';
 import { remoteSockets } from '../testing/remote-sockets.js';
 import { namespacesMissing } from '../testing/test-hosts.js';
@@ -21,7 +21,7 @@ test('creates no tunnel for nodes on the same subnet', async () => {
     return '[{"dst":"192.0.2.0/24","dev":"eth0","protocol":"kernel"}]';
   });
   const routes = [{ destination: subnetOf('10.244.2.0/24'), via: ipOf('192.0.2.2') }];
-  assert.deepEqual(await overlay.route(routes, [parseIpv4Range('10.244.1.0/24')!], assert.ifError), routes);
+  assert.deepEqual(await overlay.route(routes, [ipOf('10.244.1.0')], assert.ifError), routes);
   assert.deepEqual(ran, ['ip -j -4 route show proto kernel']);
 });
 
@@ -54,8 +54,11 @@ test('pods and nodes reach pods on another subnet through VXLAN', {
   const sync = async (index: number) => {
     const { run } = nodes[index]!;
     const other = 2 - index;
-    const routes = [{ destination: subnetOf(`10.244.${other}.0/24`), via: ipOf(`10.${other}.0.2`) }];
-    const own = [parseIpv4Range(`10.244.${index + 1}.0/24`)!];
+    const routes = [`10.244.${other}.0/24`, `fd00:${other}::/64`].map((cidr) => ({
+      destination: subnetOf(cidr),
+      via: ipOf(`10.${other}.0.2`),
+    }));
+    const own = [ipOf(`10.244.${index + 1}.0`), ipOf(`fd00:${index + 1}::`)];
     const overlay = new Overlay(run);
     const table = new RouteTable(run, silentLogger);
     await table.sync(await overlay.route(routes, own, assert.ifError));
@@ -72,6 +75,8 @@ test('pods and nodes reach pods on another subnet through VXLAN', {
   const { port } = await server.serve('10.244.2.7', `CLIENT ${long}`);
   assert.equal(await client.ask('10.244.2.7', port, '10.244.1.7'), `10.244.1.7 ${long}`);
   assert.equal(await client.ask('10.244.2.7', port), `10.244.1.0 ${long}`, 'the node itself, by its address in the tunnel');
+  const ipv6 = await server.serve('fd00:2::', `CLIENT ${long}`);
+  assert.equal(await client.ask('fd00:2::', ipv6.port), `fd00:1:: ${long}`, 'IPv6 through an IPv4 network');
   assert.match(await first!.run('ip', ['link', 'show', 'flotilla.vxlan']), / mtu 1450 /);
   await table.removeAll();
   await overlay.remove();

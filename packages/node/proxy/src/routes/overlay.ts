@@ -1,11 +1,14 @@
 import {
+  familyOf,
+  hostCidr,
   type Ip,
-  type Ipv4Range,
-  inRange,
+  type IpFamily,
+  ipFamilies,
+  ipOf,
   ipv4Number,
+  isInCidr,
   isIpv4,
   parseIp,
-  parseIpv4Range,
   portOf,
   type SafeText,
   safe,
@@ -14,7 +17,6 @@ import {
 } from '@flotilla/base';
 import { CommandError, type RunCommand, script } from '../command.js';
 import { overlayPort, overlayTunnel } from '../limits.js';
-import { firstAddress } from '../plan/ip-address.js';
 import type { PodRoute } from '../plan/plan-routes.js';
 
 /** A row of `ip -j route`. */
@@ -28,12 +30,13 @@ interface RouteRow {
 
 /**
  * A VXLAN overlay to nodes on other subnets, whose routers do not know the pod CIDRs. It needs no
- * coordination, because each node's tunnel MAC address is derived from its IP.
+ * coordination, because each node's tunnel MAC address is derived from its IP. It runs over IPv4,
+ * and also carries IPv6 between nodes that share no IPv6 subnet.
  */
 export class Overlay {
   readonly #run: RunCommand;
-  /** The peers whose neighbor and FDB entries are installed. */
-  readonly #peers = new Set<Ip>();
+  /** The tunnel's own addresses, and the next hops whose neighbor and FDB entries are installed. */
+  readonly #installed = new Set<Ip>();
 
   constructor(run: RunCommand) {
     this.#run = run;
@@ -41,48 +44,67 @@ export class Overlay {
 
   /**
    * Marks the routes that need the tunnel, and creates the tunnel if there are any.
-   * @param own this node's pod CIDRs; the network address of the first is the node's tunnel IP
+   * @param own this node's addresses in the tunnel
    * @param onFailure called if the tunnel cannot be set up; only routes to other subnets then fail
    * @throws CommandError
    */
   async route(
     routes: readonly PodRoute[],
-    own: readonly Ipv4Range[],
+    own: readonly Ip[],
     onFailure: (error: unknown) => void,
   ): Promise<readonly PodRoute[]> {
-    const [range] = own;
-    const remote = routes.filter(({ via }) => isIpv4(via));
-    if (range === undefined || remote.length === 0) return routes;
-    const networks = await this.#neighbourhood();
-    const far = new Set(remote.filter(({ via }) => !networks.some((network) => inRange(network, via))).map(({ via }) => via));
-    if (far.size === 0) return routes;
-    await this.#open([...far], range).catch(onFailure);
-    return routes.map((route) => (far.has(route.via) ? { ...route, tunnel: true } : route));
+    if (own.length === 0 || routes.length === 0) return routes;
+    const families = [...new Set(['IPv4' as const, ...routes.map(({ via }) => familyOf(via))])];
+    const networks = (await Promise.all(families.map((family) => this.#neighbourhood(family)))).flat();
+    const isNear = (ip: Ip) => networks.some((network) => isInCidr(ip, network));
+    const peers = new Map<Ip, Ip>();
+    const planned = routes.map(({ destination, via, underlay = via }) => {
+      const isDirect = familyOf(via) === familyOf(destination) && isNear(via) && isNear(underlay);
+      if (isDirect || !isIpv4(underlay)) return { destination, via };
+      // An IPv6 route needs an IPv6 next hop, which only selects the peer's MAC address.
+      const hop = familyOf(destination) === 'IPv4' ? underlay : ipOf(`fe80::${underlay}`);
+      peers.set(hop, underlay);
+      return { destination, via: hop, tunnel: true };
+    });
+    if (peers.size > 0) await this.#open(peers, own).catch(onFailure);
+    return planned;
   }
 
-  /** The host's directly connected subnets. */
-  async #neighbourhood(): Promise<readonly Ipv4Range[]> {
-    const ways = parseRouteRows(await this.#run('ip', ['-j', '-4', 'route', 'show', 'proto', 'kernel']));
-    return ways.flatMap(({ dst = '', gateway }) => (gateway === undefined ? (parseIpv4Range(dst) ?? []) : []));
+  /** The host's directly connected subnets. In IPv6 a network manager may add them instead of the kernel. */
+  async #neighbourhood(family: IpFamily): Promise<readonly string[]> {
+    const listed = await (family === 'IPv4'
+      ? this.#run('ip', ['-j', '-4', 'route', 'show', 'proto', 'kernel'])
+      : this.#run('ip', ['-j', '-6', 'route', 'show', 'type', 'unicast']));
+    return parseRouteRows(listed).flatMap(({ dst = '', gateway }) => (gateway === undefined && dst.includes('/') ? dst : []));
   }
 
-  async #open(peers: readonly Ip[], range: Ipv4Range): Promise<void> {
+  /** @param peers the IPv4 address of the node behind each next hop */
+  async #open(peers: ReadonlyMap<Ip, Ip>, own: readonly Ip[]): Promise<void> {
     if (!(await this.#exists())) {
-      this.#peers.clear();
+      this.#installed.clear();
       // The tunnel's MTU is that of the uplink interface minus the VXLAN headers.
-      const { dev, prefsrc } = await this.#uplink(peers);
+      const { dev, prefsrc } = await this.#uplink([...new Set(peers.values())]);
       await this.#ip([
         safe`link add ${overlayTunnel} address ${tunnelMac(prefsrc)} type vxlan id ${safeInteger(tunnelId)} local ${prefsrc} dev ${dev} dstport ${portOf(overlayPort)} nolearning`,
-        safe`addr add ${firstAddress(range)}/32 dev ${overlayTunnel}`,
         safe`link set ${overlayTunnel} up`,
       ]);
     }
-    const added = peers.filter((peer) => !this.#peers.has(peer));
-    if (added.length === 0) return;
-    await this.#ip(added.map((peer) => safe`neigh replace ${peer} lladdr ${tunnelMac(peer)} dev ${overlayTunnel} nud permanent`));
-    const entries = added.map((peer) => safe`fdb replace ${tunnelMac(peer)} dev ${overlayTunnel} dst ${peer} self permanent`);
-    await this.#run('bridge', ['-batch', '-'], script(entries));
-    for (const peer of added) this.#peers.add(peer);
+    // One family at a time, so that IPv4 works on a host where IPv6 fails.
+    for (const family of ipFamilies) {
+      const isNew = (ip: Ip) => familyOf(ip) === family && !this.#installed.has(ip);
+      const addresses = own.filter(isNew);
+      const added = [...peers].filter(([hop]) => isNew(hop));
+      if (addresses.length + added.length === 0) continue;
+      await this.#ip([
+        ...addresses.map((ip) => safe`addr replace ${hostCidr(ip)} dev ${overlayTunnel}${family === 'IPv6' ? ' nodad' : ''}`),
+        ...added.map(([hop, peer]) => safe`neigh replace ${hop} lladdr ${tunnelMac(peer)} dev ${overlayTunnel} nud permanent`),
+      ]);
+      const entries = added.map(
+        ([, peer]) => safe`fdb replace ${tunnelMac(peer)} dev ${overlayTunnel} dst ${peer} self permanent`,
+      );
+      await this.#run('bridge', ['-batch', '-'], script(entries));
+      for (const ip of [...addresses, ...added.map(([hop]) => hop)]) this.#installed.add(ip);
+    }
   }
 
   /** Deletes the tunnel, for `--cleanup`. */

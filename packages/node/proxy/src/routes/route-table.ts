@@ -1,5 +1,6 @@
 import {
-  type Ipv4Range,
+  cidrAddress,
+  cidrOf,
   type Logger,
   parseIp,
   parseSubnet,
@@ -7,11 +8,12 @@ import {
   type Subnet,
   safe,
   safeInteger,
+  safeName,
   subnetOf,
 } from '@flotilla/base';
 import type { RunCommand } from '../command.js';
 import { overlayTunnel, routeProtocol } from '../limits.js';
-import { familyOf, firstAddress } from '../plan/ip-address.js';
+import { familyOf } from '../plan/ip-address.js';
 import type { PodRoute } from '../plan/plan-routes.js';
 
 const tag = ['proto', safeInteger(routeProtocol)] as const;
@@ -64,6 +66,8 @@ export class RouteTable {
 
   /** Makes every address of a range local to this host, so that a process may listen on it. Idempotent. */
   async makeLocal(range: Subnet): Promise<void> {
+    // Unlike in IPv4, a local route is not enough to bind an address.
+    if (familyOf(range) === 'IPv6') await this.#run('sh', ['-c', 'echo 1 >/proc/sys/net/ipv6/ip_nonlocal_bind']);
     await this.#run('ip', [family(range), 'route', 'replace', 'local', range, 'dev', 'lo', ...tag]);
   }
 
@@ -71,17 +75,26 @@ export class RouteTable {
    * Prepares a CIDR for DNAT. Undoes `makeLocal`, and adds a route if none matches: the host's own
    * packets need a route, even a default one, to reach the NAT hook. Idempotent.
    */
-  async makeTranslatable(range: Ipv4Range): Promise<void> {
+  async makeTranslatable(range: { readonly text: string }): Promise<void> {
     const subnet = subnetOf(range.text);
+    const version = family(subnet);
     const local = ['local', subnet, 'dev', 'lo', ...tag] as const;
-    const listed = await this.#run('ip', ['-j', '-4', 'route', 'show', 'table', 'local', ...tag]);
-    if (listed.includes(range.text)) await this.#run('ip', ['-4', 'route', 'del', ...local]);
+    const listed = await this.#run('ip', ['-j', version, 'route', 'show', 'table', 'local', ...tag]);
+    if (listed.includes(subnet)) await this.#run('ip', [version, 'route', 'del', ...local]);
     try {
-      await this.#run('ip', ['-4', 'route', 'get', firstAddress(range)]);
+      await this.#run('ip', [version, 'route', 'get', cidrAddress(cidrOf(subnet), 0)]);
     } catch {
       // Assume that the lookup failed for lack of a route, and add one. Any other problem also fails this command.
-      await this.#run('ip', ['-4', 'route', 'replace', subnet, 'dev', 'lo', ...tag]);
+      const device = version === '-4' ? 'lo' : await this.#uplink();
+      await this.#run('ip', [version, 'route', 'replace', subnet, 'dev', device, ...tag]);
     }
+  }
+
+  /** An interface for an IPv6 route that no packet follows. One through `lo` would reject packets before they are translated. */
+  async #uplink(): Promise<SafeText> {
+    // The cast is safe, because this is the JSON format of `ip -j route show`.
+    const rows = JSON.parse(await this.#run('ip', ['-j', '-4', 'route', 'show'])) as readonly { dev?: string }[];
+    return safeName(rows.find(({ dev = 'lo' }) => dev !== 'lo')?.dev ?? 'lo');
   }
 
   /** Removes all the proxy's routes, for `--cleanup`. */

@@ -1,6 +1,6 @@
 import type { Node } from '@flotilla/api';
 import { errorMessage, type Subnet } from '@flotilla/base';
-import { ownRanges, planRoutes } from '../plan/plan-routes.js';
+import { planRoutes, tunnelIps } from '../plan/plan-routes.js';
 import type { WarningReporter } from '../warnings.js';
 import type { Overlay } from './overlay.js';
 import type { RouteTable } from './route-table.js';
@@ -21,7 +21,7 @@ export interface RouteSyncDeps {
 export async function syncRoutes(nodes: readonly Node[], deps: RouteSyncDeps): Promise<boolean> {
   const { nodeName, clusterCidrs, table, overlay } = deps;
   const plan = planRoutes(nodes, nodeName, clusterCidrs);
-  const own = ownRanges(nodes.find(({ metadata }) => metadata.name === nodeName));
+  const own = tunnelIps(nodes.find(({ metadata }) => metadata.name === nodeName));
   let tunnelError: unknown;
   const routes = await overlay.route(plan.routes, own, (error) => {
     tunnelError = error;

@@ -18,7 +18,7 @@ export function isStuck({ lagMs }: ProxyState): boolean {
 
 /**
  * Load balancers probe `/healthz` to choose nodes, so it also fails while the node is being removed. `/livez` does not. Both fail with 503, as
- * in kube-proxy.
+ * in kube-proxy. Unlike there, `/healthz` succeeds before the node has registered, when no load balancer knows it yet.
  */
 export function proxyHealth(state: ProxyState): Required<Pick<HealthOptions, 'checks' | 'pages'>> {
   const stuck = () => (isStuck(state) ? `rule changes have been pending for ${Math.round(state.lagMs() / 1_000)} s` : undefined);

@@ -1,5 +1,5 @@
 import type { Namespace, NetworkPolicy, NetworkPolicySpec, Pod } from '@flotilla/api';
-import type { FlowFacts } from '../policies/allows-flow.js';
+import type { FlowLookups } from '../policies/allows-flow.js';
 import { podIps } from '../policies/pod-selectors.js';
 
 /**
@@ -28,13 +28,13 @@ export function namespace(name: string, labels: Record<string, string> = {}): Na
   return { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels }, spec: {} };
 }
 
-interface Objects extends Pick<FlowFacts, 'nodeRanges'>, Partial<Pick<FlowFacts, 'system'>> {
+interface Objects extends Pick<FlowLookups, 'nodeRanges'>, Partial<Pick<FlowLookups, 'system'>> {
   readonly policies: readonly NetworkPolicy[];
   readonly pods: readonly Pod[];
   readonly namespaces: readonly Namespace[];
 }
 
-export function flowFacts({ policies, pods, namespaces, system = [], nodeRanges }: Objects): FlowFacts {
+export function flowFacts({ policies, pods, namespaces, system = [], nodeRanges }: Objects): FlowLookups {
   return {
     podsAt: (address) => pods.filter((one) => podIps(one).some((ip) => ip === address)),
     policiesIn: (name) => policies.filter(({ metadata }) => metadata.namespace === name),

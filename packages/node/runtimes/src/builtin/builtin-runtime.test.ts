@@ -11,6 +11,7 @@ import { StopDeadline } from '../runtime.js';
 import { stopAllContainers } from '../stop-all.js';
 import { logTexts, pod, run, shell, untilLog, untilState } from '../testing/runtime-contract.js';
 import { kernelAtLeast } from './oci/host.js';
+import { deviceSuite } from './testing/device-suite.js';
 import { fullDiskSuite } from './testing/full-disk-suite.js';
 import { mountSuite } from './testing/mount-suite.js';
 import { ociSuite } from './testing/oci-suite.js';
@@ -20,7 +21,7 @@ import { userNamespaceSuite } from './testing/user-namespace-suite.js';
 
 const test = testEngine('runc', program('runc'));
 fullDiskSuite((name, body, ...more) => test(name, body, longRun, ...more));
-for (const suite of [processSuite, mountSuite, ociSuite, userNamespaceSuite]) suite(test);
+for (const suite of [processSuite, mountSuite, deviceSuite, ociSuite, userNamespaceSuite]) suite(test);
 
 test('a hostPort forwards to its pod until the sandbox is stopped', async (subject) => {
   const serve = 'mkdir /www; hostname >/www/index.html; exec busybox httpd -f -p 80 -h /www';

@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { errorMessage, ignoreCodes, type Subnet } from '@flotilla/base';
+import { errorMessage, ignoreCodes, ipFamilies, ofFamily, type Subnet } from '@flotilla/base';
 import {
   type CollectionPolicy,
   describeLoaded,
-  ensureOwnImages,
+  diskPressurePolicy,
+  ensureBuiltinImages,
   ImageStore,
   type RegistrySettings,
   type StoredImage,
-  urgent,
 } from '@flotilla/images';
 import { flotillaVersion } from '@flotilla/process';
 import type { ContainerRecord, OciRuntime } from '../local/container-files.js';
@@ -24,7 +24,7 @@ import {
   type LocalRuntimeOptions,
   toSandbox,
 } from '../local/local-runtime.js';
-import type { SandboxRecord } from '../local/sandbox-store.js';
+import { ipsOf, type SandboxRecord } from '../local/sandbox-store.js';
 import { pauseImage } from '../pause.js';
 import { applyPodCgroup, limitPodsCgroup, podCgroupPath, removePodCgroup, workingSetBytes } from '../pod-cgroups.js';
 import {
@@ -43,8 +43,8 @@ import {
 } from '../runtime.js';
 import { detachMounts, detachUnrecorded, engineOf, prepareParent, releaseBundle } from './engines.js';
 import { HostPorts } from './host-ports.js';
-import { ImageUse } from './image-use.js';
-import { KeeperProcess } from './keeper-process.js';
+import { ImageUse } from './image-gc.js';
+import { LogKeeperProcess } from './keeper-process.js';
 import { connectLocalhost } from './localhost.js';
 import { fallbackWarning, type NodeSetup, setUpNode } from './node-setup.js';
 import { specResources } from './oci/resources.js';
@@ -65,7 +65,7 @@ import {
 import { createBundle, sharesPids } from './prepare/create-bundle.js';
 import { stopSignalOf } from './prepare/stop-signal.js';
 import { programEnvironment } from './run-program.js';
-import { startHolder } from './sandbox-holder.js';
+import { startNamespaceHolder } from './sandbox-holder.js';
 import { statsOf } from './stats.js';
 
 export interface BuiltinRuntimeOptions extends LocalRuntimeOptions {
@@ -95,9 +95,9 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly #seccompDir: string;
   readonly #routedLoopback: Subnet | undefined;
   readonly #node: NodeSetup;
-  readonly #keeper: KeeperProcess;
+  readonly #keeper: LogKeeperProcess;
   readonly #use: ImageUse;
-  readonly #hostPorts: HostPorts;
+  readonly #hostPorts: readonly HostPorts[];
   readonly #dialers = new Map<string, PodDialer>();
   /**
    * The image IDs of containers and sandboxes that are still being created, by their ID. Garbage collection
@@ -113,17 +113,17 @@ export class BuiltinRuntime extends LocalRuntime {
     this.#seccompDir = options.seccompDir;
     this.#routedLoopback = options.routedLoopback;
     this.#node = node;
-    this.#keeper = new KeeperProcess(options.dir, containersDir(options.dir), options.clock, options.log);
+    this.#keeper = new LogKeeperProcess(options.dir, containersDir(options.dir), options.clock, options.log);
     this.#keeper.start();
     this.#use = new ImageUse(images, options.dir, options);
-    this.#hostPorts = new HostPorts(options.dir, options.log);
+    this.#hostPorts = ipFamilies.map((family) => new HostPorts(options.dir, options.log, family));
   }
 
   /** @throws RuntimeError naming what this machine lacks */
   static async open(options: BuiltinRuntimeOptions): Promise<BuiltinRuntime> {
     const { clock, log, imageDir, registries } = options;
     const images = await ImageStore.open({ dir: imageDir, clock, log, registries });
-    await ensureOwnImages(images);
+    await ensureBuiltinImages(images);
     const node = await setUpNode(options.dir, { imageDir, choice: options.ociRuntime }, log);
     await detachUnrecorded(containersDir(options.dir));
     const runtime = new BuiltinRuntime(options, images, node);
@@ -147,14 +147,20 @@ export class BuiltinRuntime extends LocalRuntime {
       );
     const record = this.sandboxes.create(config, this.options.clock.wallMs());
     try {
-      if (host.cgroups !== undefined) applyPodCgroup(host.cgroups, config, config.resources);
+      const { cgroups } = host;
+      if (cgroups !== undefined)
+        await this.containers.timings.measure('create', () => applyPodCgroup(cgroups, config, config.resources));
       await createSandboxFiles(this.#sandboxDir(record.id), record);
-      const holder = await startHolder(config, {
+      const holder = await startNamespaceHolder(config, {
         idCount: host.idCount,
         holdsPids: config.shareProcesses && engine === 'fallback',
       });
       this.sandboxes.update(record.id, { holder });
-      if (config.hostAddress === undefined) await connectPod(record.id, holder.pid, record.ip, this.#routedLoopback);
+      if (config.hostAddress === undefined)
+        await connectPod(record.id, holder.pid, ipsOf(record), {
+          routedLoopback: this.#routedLoopback,
+          podCidr: this.sandboxes.podCidr,
+        });
       if (config.shareProcesses && engine !== 'fallback') await this.#startPause({ ...record, holder }, engine);
       await this.#applyHostPorts();
       return toSandbox(record);
@@ -185,7 +191,8 @@ export class BuiltinRuntime extends LocalRuntime {
     await releaseSandbox(this.#sandboxDir(sandboxId), sandbox);
     const { cgroups } = this.#node.host;
     const isReplaced = this.sandboxes.list().some(({ podUid, state }) => podUid === sandbox.podUid && state === 'SANDBOX_READY');
-    if (cgroups !== undefined && !isReplaced) removePodCgroup(cgroups, sandbox);
+    if (cgroups !== undefined && !isReplaced)
+      await this.containers.timings.measure('destroy', () => removePodCgroup(cgroups, sandbox));
     await this.#applyHostPorts();
   }
 
@@ -213,7 +220,8 @@ export class BuiltinRuntime extends LocalRuntime {
   async updatePodResources(sandboxId: string, resources: PodResources): Promise<void> {
     const sandbox = this.sandboxes.get(sandboxId);
     const { cgroups } = this.#node.host;
-    if (sandbox?.state === 'SANDBOX_READY' && cgroups !== undefined) applyPodCgroup(cgroups, sandbox, resources);
+    if (sandbox?.state === 'SANDBOX_READY' && cgroups !== undefined)
+      await this.containers.timings.measure('update', () => applyPodCgroup(cgroups, sandbox, resources));
   }
 
   async limitAllPods(limits: AllPodsLimits): Promise<void> {
@@ -240,7 +248,7 @@ export class BuiltinRuntime extends LocalRuntime {
   async removeUnusedImages(): Promise<void> {
     // Update the list of images in use first, because an earlier update may have failed on a full disk.
     await this.#use.record(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT'));
-    await this.#use.collect(urgent(this.#collection));
+    await this.#use.collect(diskPressurePolicy(this.#collection));
   }
 
   onCollectionWarning(listener: (reason: string, message: string) => void): void {
@@ -249,6 +257,10 @@ export class BuiltinRuntime extends LocalRuntime {
 
   async imageFolder(): Promise<string> {
     return this.#imageDir;
+  }
+
+  async layerDirectory(): Promise<string> {
+    return this.containers.dir;
   }
 
   async imageStatus({ image }: ImageSpec): Promise<Image | undefined> {
@@ -279,7 +291,7 @@ export class BuiltinRuntime extends LocalRuntime {
   override async close(): Promise<void> {
     this.#keeper.close();
     this.#use.close();
-    this.#hostPorts.close();
+    for (const ports of this.#hostPorts) ports.close();
     for (const dialer of this.#dialers.values()) dialer.close();
     await super.close();
   }
@@ -300,7 +312,7 @@ export class BuiltinRuntime extends LocalRuntime {
     const volumeImageIds = [...volumeImages.values()].map((one) => one.id);
     return this.#withImages(identity, [image.id, ...volumeImageIds], async () => {
       if (engine === 'fallback') config.warn?.(fallbackWarning);
-      const portProblem = this.#hostPorts.problemOf(sandbox);
+      const portProblem = this.#hostPorts.map((ports) => ports.problemOf(sandbox)).find(Boolean);
       if (portProblem !== undefined) config.warn?.(portProblem);
       const namespaces = [...podNamespaces(sandbox), ...pidNamespace(sandbox, targetId, this.containers.get(targetId ?? ''))];
       const mounts = withSandboxMounts(this.#sandboxDir(sandbox.id), sandbox, config);
@@ -338,7 +350,7 @@ export class BuiltinRuntime extends LocalRuntime {
 
   async #startPause(sandbox: SandboxRecord, engine: OciRuntime): Promise<void> {
     const identity = { id: sandbox.id, dir: pauseDir(this.#sandboxDir(sandbox.id)), sandbox };
-    await ensureOwnImages(this.#images); // a built-in image may have been garbage collected
+    await ensureBuiltinImages(this.#images); // a built-in image may have been garbage collected
     const image = await this.#requireImage(pauseImage);
     await this.#withImages(identity, [image.id], async () => {
       const namespaces = [...podNamespaces(sandbox), { type: 'pid' } as const];
@@ -383,8 +395,12 @@ export class BuiltinRuntime extends LocalRuntime {
     return groups;
   }
 
-  #applyHostPorts(): Promise<void> {
-    return this.#hostPorts.apply(this.sandboxes.list().filter(isRunning));
+  async #applyHostPorts(): Promise<void> {
+    const all = this.sandboxes.list();
+    const running = all.filter(isRunning);
+    // An IPv4 node never touches IPv6 tables, which its kernel may lack.
+    const used = this.#hostPorts.filter(({ family }) => family === 'IPv4' || ofFamily(all.flatMap(ipsOf), family) !== undefined);
+    await Promise.all(used.map((ports) => ports.apply(running)));
   }
 
   #imagesInUse(): readonly string[] {

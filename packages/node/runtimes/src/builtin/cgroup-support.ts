@@ -1,8 +1,8 @@
-import { enforcesLimits, openCgroupHome, removeCgroupHome } from './cgroups.js';
+import { enforcesLimits, openKubepodsCgroup, removeKubepodsCgroup } from './cgroups.js';
 
 /** Whether this process can create the cgroups that enforce limits: creates one, and removes it again. */
 export function canLimitResources(): boolean {
-  const home = openCgroupHome(`flotilla-trial-${process.pid}`);
-  removeCgroupHome(home);
+  const home = openKubepodsCgroup(`flotilla-trial-${process.pid}`);
+  removeKubepodsCgroup(home);
   return enforcesLimits(home);
 }

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { openCgroupHome, ranOutOfMemory } from './cgroups.js';
+import { openKubepodsCgroup, ranOutOfMemory } from './cgroups.js';
 import { cgroupUsage } from './stats.js';
 
 /** Creates a temporary directory tree from a map of paths to contents. */
@@ -26,7 +26,7 @@ test('in a delegated v2 cgroup, the kubelet moves to a child cgroup and creates 
     [`sys/fs/cgroup/${scope}/cgroup.controllers`]: 'cpu memory pids\n',
     [`sys/fs/cgroup/${scope}/pods/cgroup.controllers`]: 'cpu memory pids\n',
   });
-  const home = openCgroupHome('pods', { root });
+  const home = openKubepodsCgroup('pods', { root });
   const base = join(root, 'sys/fs/cgroup', scope);
   assert.deepEqual([home?.version, home?.folders, home?.path], [2, [join(base, 'pods/kubepods')], `/${scope}/pods/kubepods`]);
   assert.equal(await readFile(join(base, 'control/cgroup.procs'), 'utf8'), String(process.pid));
@@ -43,7 +43,7 @@ test("kubepods is created under the root cgroup when the kubelet's cgroup has ot
     [`sys/fs/cgroup/${session}/cgroup.controllers`]: 'cpu memory pids\n',
     [`sys/fs/cgroup/${session}/cgroup.subtree_control/refused`]: 'the kernel says EBUSY; a folder cannot be written either',
   });
-  assert.deepEqual(openCgroupHome('pods', { root })?.folders, [join(root, 'sys/fs/cgroup/pods/kubepods')]);
+  assert.deepEqual(openKubepodsCgroup('pods', { root })?.folders, [join(root, 'sys/fs/cgroup/pods/kubepods')]);
 });
 
 test('a kubelet that starts in the "control" cgroup creates kubepods under its parent', async (t) => {
@@ -52,7 +52,7 @@ test('a kubelet that starts in the "control" cgroup creates kubepods under its p
     'sys/fs/cgroup/cgroup.controllers': 'memory\n',
     [`sys/fs/cgroup/${scope}/cgroup.controllers`]: 'memory\n',
   });
-  assert.deepEqual(openCgroupHome('pods', { root })?.folders, [join(root, 'sys/fs/cgroup', scope, 'pods/kubepods')]);
+  assert.deepEqual(openKubepodsCgroup('pods', { root })?.folders, [join(root, 'sys/fs/cgroup', scope, 'pods/kubepods')]);
 });
 
 test('cgroup v1 gets one directory per hierarchy, and none without hierarchies', async (t) => {
@@ -61,13 +61,13 @@ test('cgroup v1 gets one directory per hierarchy, and none without hierarchies',
     'sys/fs/cgroup/memory/a/tasks': '',
     'sys/fs/cgroup/cpu/b/tasks': '',
   });
-  assert.deepEqual(openCgroupHome('pods', { root }), {
+  assert.deepEqual(openKubepodsCgroup('pods', { root }), {
     version: 1,
     folders: [join(root, 'sys/fs/cgroup/memory/a/pods/kubepods'), join(root, 'sys/fs/cgroup/cpu/b/pods/kubepods')],
     path: 'pods/kubepods',
     controllers: ['memory', 'cpu', 'cpuacct'],
   });
-  assert.equal(openCgroupHome('pods', { root: await tree(t, { 'proc/self/cgroup': '' }) }), undefined);
+  assert.equal(openKubepodsCgroup('pods', { root: await tree(t, { 'proc/self/cgroup': '' }) }), undefined);
 });
 
 test('usage is CPU time and the working set, on cgroup v1 and v2', async (t) => {

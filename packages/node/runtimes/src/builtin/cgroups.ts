@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { accessSync, constants, existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { leaveRoomForGroups } from '@flotilla/system';
+import { prepareParentCgroup } from '@flotilla/system';
 import { readText } from '../local/container-files.js';
 import { createCgroup, enableControllers, type PodsCgroup } from '../pod-cgroups.js';
 
 /** A node's `kubepods` cgroup. */
-export interface CgroupHome extends PodsCgroup {
+export interface KubepodsCgroup extends PodsCgroup {
   /** The cgroup's path in the format of the OCI spec's `linux.cgroupsPath`. */
   readonly path: string;
   /** The usable controllers, plus `swap` if the kernel accounts for it. */
@@ -29,11 +29,11 @@ export function cgroupNameOf(runtimeDir: string): string {
  * Creates `<name>/kubepods` below this process's cgroup.
  * @returns undefined if that is not permitted: containers then have no limits
  */
-export function openCgroupHome(name: string, { fromRoot = false, root = '/' }: HomeOptions = {}): CgroupHome | undefined {
+export function openKubepodsCgroup(name: string, { fromRoot = false, root = '/' }: HomeOptions = {}): KubepodsCgroup | undefined {
   const mounted = join(root, 'sys/fs/cgroup');
   const path = join(name, 'kubepods');
   try {
-    const own = leaveRoomForGroups(root);
+    const own = prepareParentCgroup(root);
     if (own === undefined) return openV1(mounted, readText(join(root, 'proc/self/cgroup')), path, fromRoot);
     try {
       return openV2(mounted, own, path);
@@ -47,7 +47,7 @@ export function openCgroupHome(name: string, { fromRoot = false, root = '/' }: H
   }
 }
 
-function openV1(mounted: string, membership: string, path: string, fromRoot: boolean): CgroupHome | undefined {
+function openV1(mounted: string, membership: string, path: string, fromRoot: boolean): KubepodsCgroup | undefined {
   const hierarchies = [...membership.matchAll(/^\d+:(?:name=)?([^:\n]*):(.*)$/gm)].flatMap(([, names = '', own = '']) => {
     const controllers = names.split(',');
     const top = join(mounted, controllers[0] || 'unified');
@@ -63,7 +63,7 @@ function openV1(mounted: string, membership: string, path: string, fromRoot: boo
   return { version: 1, folders, path, controllers: [...hierarchies.flatMap(({ controllers }) => controllers), ...swap] };
 }
 
-function openV2(mounted: string, base: string, path: string): CgroupHome {
+function openV2(mounted: string, base: string, path: string): KubepodsCgroup {
   const folder = join(base, path);
   for (const level of [base, dirname(folder), folder]) {
     createCgroup(level);
@@ -75,13 +75,13 @@ function openV2(mounted: string, base: string, path: string): CgroupHome {
   return { version: 2, folders: [folder], path: `/${relative(mounted, folder)}`, controllers };
 }
 
-export function enforcesLimits(home: CgroupHome | undefined): boolean {
+export function enforcesLimits(home: KubepodsCgroup | undefined): boolean {
   return ['cpu', 'memory'].every((name) => home?.controllers.includes(name));
 }
 
-/** Removes what `openCgroupHome` created. */
-export function removeCgroupHome(home: PodsCgroup | undefined): void {
-  removeGroups(home?.folders.map(dirname) ?? []);
+/** Removes what `openKubepodsCgroup` created. */
+export function removeKubepodsCgroup(home: PodsCgroup | undefined): void {
+  removeCgroups(home?.folders.map(dirname) ?? []);
 }
 
 /** The files that count a cgroup's OOM kills, in v2 and v1. */
@@ -93,11 +93,11 @@ export function ranOutOfMemory(groups: readonly string[]): boolean {
 }
 
 /** Removes cgroups recursively. One that still has processes stays. */
-export function removeGroups(folders: readonly string[]): void {
+export function removeCgroups(folders: readonly string[]): void {
   for (const folder of folders) {
     try {
       const below = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-      removeGroups(below.map(({ name }) => join(folder, name)));
+      removeCgroups(below.map(({ name }) => join(folder, name)));
       rmdirSync(folder);
     } catch {
       // missing, or its last process is still exiting: the next cleanup removes it

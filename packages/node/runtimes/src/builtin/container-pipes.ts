@@ -1,7 +1,7 @@
 import { closeSync, constants, type FSWatcher, openSync, statSync, watch } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
-import { written } from '@flotilla/http/streams';
+import { writeAndFlush } from '@flotilla/http/streams';
 import { AttachServer } from '../local/attach-server.js';
 import {
   type ContainerRecord,
@@ -145,7 +145,7 @@ export class ContainerPipes {
 
   async #write(data: Buffer): Promise<void> {
     this.#input ??= openPipe(join(this.#dir, 'in'), constants.O_WRONLY);
-    await written(this.#input, data);
+    await writeAndFlush(this.#input, data);
   }
 
   /**

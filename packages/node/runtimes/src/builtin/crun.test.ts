@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { longRun, program } from '@flotilla/testing';
+import { deviceSuite } from './testing/device-suite.js';
 import { mountSuite } from './testing/mount-suite.js';
 import { ociSuite } from './testing/oci-suite.js';
 import { processSuite } from './testing/process-suite.js';
@@ -18,4 +19,4 @@ writeFileSync(join(dir, 'crun'), wrapper, { mode: 0o755 });
 after(() => rmSync(dir, { recursive: true }));
 
 const test = testEngine(join(dir, 'crun'), longRun, program('crun'));
-for (const suite of [processSuite, mountSuite, ociSuite]) suite(test);
+for (const suite of [processSuite, mountSuite, deviceSuite, ociSuite]) suite(test);

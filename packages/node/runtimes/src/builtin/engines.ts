@@ -1,11 +1,11 @@
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, shellWords } from '@flotilla/base';
 import { unlessDiskFull } from '../disk-full.js';
 import { type ContainerRecord, readJson, specFile } from '../local/container-files.js';
 import { mountsBelow, readMounts } from '../mount-table.js';
 import { removeTree } from '../pinned/walk-tree.js';
-import { oomFiles, removeGroups } from './cgroups.js';
+import { oomFiles, removeCgroups } from './cgroups.js';
 import type { Bundle, Engine } from './engine.js';
 import { fallbackEngine } from './fallback/fallback-engine.js';
 import { launchFile } from './launch-scripts.js';
@@ -13,7 +13,6 @@ import { OciEngine } from './oci/oci-engine.js';
 import { rootfsName, stagedName } from './oci/spec.js';
 import { imageMountPoints } from './prepare/image-mounts.js';
 import { programEnvironment, runProgram } from './run-program.js';
-import { quote } from './shell-quote.js';
 
 type EngineChoice = ContainerRecord['engine'];
 
@@ -58,11 +57,11 @@ export async function prepareParent(choice: EngineChoice, bundle: Bundle): Promi
   );
   const commands = [
     `pipes='${spec.process.terminal ? '' : `out err done${stdin ? ' in' : ''}`}'`,
-    `oom_counter=${quote(oomCounter)}`,
+    `oom_counter=${shellWords(oomCounter)}`,
     // Reset signal handling with `env --default-signal`: the shell ignores SIGINT and SIGQUIT in a background
     // command, and the container would inherit that.
-    `run() { exec env --default-signal /bin/sh -c 'exec "$@"' sh ${quote(...(await engine.prepare(bundle)))}; }`,
-    `delete() { ${quote(...engine.deleteCommand(id, dir))}; }`,
+    `run() { exec env --default-signal /bin/sh -c 'exec "$@"' sh ${shellWords(...(await engine.prepare(bundle)))}; }`,
+    `delete() { ${shellWords(...engine.deleteCommand(id, dir))}; }`,
   ];
   writeFileSync(join(dir, 'commands'), `${commands.join('\n')}\n`, { mode: 0o600 });
   return ['/bin/sh', launchFile('container.sh'), dir];
@@ -90,7 +89,7 @@ export async function releaseBundle(
   if (existsSync(join(dir, stagedName))) await detachMounts(join(dir, stagedName));
   // Remove the overlayfs work directory: it contains a directory of mode 000, which a non-root user could not copy.
   await removeTree(join(dir, 'work'));
-  removeGroups(groups);
+  removeCgroups(groups);
 }
 
 /**

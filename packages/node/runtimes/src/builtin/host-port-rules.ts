@@ -1,6 +1,18 @@
-import { type Ip, ipOf, isIpv4, isIpv6, joinSafe, type Port, parsePort, type SafeText, safe } from '@flotilla/base';
+import {
+  familyOf,
+  type Ip,
+  type IpFamily,
+  ipOf,
+  joinSafe,
+  ofFamily,
+  type Port,
+  parseIp,
+  parsePort,
+  type SafeText,
+  safe,
+} from '@flotilla/base';
 import { canaryChain } from '@flotilla/system';
-import type { SandboxRecord } from '../local/sandbox-store.js';
+import { ipsOf, type SandboxRecord } from '../local/sandbox-store.js';
 import type { PortMapping } from '../runtime.js';
 import { podLinks } from './pod-network.js';
 
@@ -28,12 +40,23 @@ interface CheckedPod {
 
 const protocols = ['tcp', 'udp', 'sctp'] as const;
 
-/** Validates the mappings of a pod. The API accepts any text as a `hostIP`. */
-export function checkPod({ id, ip, portMappings = [] }: Pick<SandboxRecord, 'id' | 'ip'> & Partial<SandboxRecord>): CheckedPod {
-  const results = portMappings.map(checkMapping); // older sandbox records lack portMappings
+/** The nft keyword and the loopback addresses of each family. */
+export const families = {
+  IPv4: { word: 'ip', loopback: '127.0.0.0/8' },
+  IPv6: { word: 'ip6', loopback: '::1' },
+} as const;
+
+/** Validates the mappings of a pod in one family. The API accepts any text as a `hostIP`. */
+export function checkPod(pod: Pick<SandboxRecord, 'id' | 'ip'> & Partial<SandboxRecord>, family: IpFamily): CheckedPod {
+  const { id, portMappings = [] } = pod; // older sandbox records lack portMappings
+  const ip = parseIp(ofFamily(ipsOf(pod), family) ?? '');
+  const own = portMappings.filter(({ hostIp }) => (hostIp === '' ? ip !== undefined : familyOf(hostIp) === family));
+  const results = own.map((mapping) =>
+    ip === undefined ? `hostPort ${mapping.hostPort} is not mapped: the pod has no ${family} address` : checkMapping(mapping),
+  );
   const mappings = results.filter((result) => typeof result !== 'string');
   return {
-    ports: mappings.length > 0 && isIpv4(ip) ? { id, ip: ipOf(ip), mappings } : undefined,
+    ports: mappings.length > 0 && ip !== undefined ? { id, ip, mappings } : undefined,
     problem: results.find((result) => typeof result === 'string'),
   };
 }
@@ -44,12 +67,12 @@ export function checkPod({ id, ip, portMappings = [] }: Pick<SandboxRecord, 'id'
  */
 function checkMapping(given: PortMapping): CheckedMapping | string {
   const skipped = (cause: string) => `hostPort ${given.hostPort} is not mapped: ${cause}`;
-  const isAny = given.hostIp === '' || given.hostIp === '0.0.0.0';
-  if (isIpv6(given.hostIp)) return 'a hostPort with an IPv6 hostIP is not mapped: the pod has no IPv6 address';
+  const isAny = ['', '0.0.0.0', '::'].includes(given.hostIp);
+  if (given.hostIp === '::1') return skipped('Linux cannot forward from ::1; use the hostIP 127.0.0.1');
   // Require the canonical form of `hostIP`: the scheduler compares it as text, so another spelling could take
   // the port of another pod.
-  if (!isAny && !isIpv4(given.hostIp))
-    return skipped(`hostIP ${JSON.stringify(given.hostIp.slice(0, 100))} must be an IPv4 address without leading zeros`);
+  if (!isAny && parseIp(given.hostIp) !== given.hostIp)
+    return skipped(`hostIP ${JSON.stringify(given.hostIp.slice(0, 100))} must be an IP address in canonical form`);
   const protocol = protocols.find((one) => one === given.protocol.toLowerCase());
   const hostPort = parsePort(given.hostPort);
   const containerPort = parsePort(given.containerPort);
@@ -59,44 +82,54 @@ function checkMapping(given: PortMapping): CheckedMapping | string {
 }
 
 /** A table that the kernel accepts only if it has the `fib` expression. */
-export const fibProbe = safe`table ip flotilla-probe { chain probe { fib daddr type local; }; }\n`;
+export function fibProbe(family: IpFamily): SafeText {
+  return safe`table ${families[family].word} flotilla-probe { chain probe { fib daddr type local; }; }\n`;
+}
 
 /**
  * The nftables script that replaces the table, or deletes it if there are no pods.
  * @param ownAddresses the host's addresses, for a kernel without `fib`
  */
-export function renderHostPorts(table: SafeText, pods: readonly PodPorts[], ownAddresses?: readonly Ip[]): SafeText {
-  const deletion = safe`add table ip ${table}\ndelete table ip ${table}\n`;
+export function renderHostPorts(
+  family: IpFamily,
+  table: SafeText,
+  pods: readonly PodPorts[],
+  ownAddresses?: readonly Ip[],
+): SafeText {
+  const { word, loopback } = families[family];
+  const deletion = safe`add table ${word} ${table}\ndelete table ${word} ${table}\n`;
   if (pods.length === 0) return deletion;
   const translations = pods.flatMap(({ ip, mappings }) =>
     mappings.map(({ protocol, hostIp, hostPort, containerPort }) => {
-      const address = hostIp === undefined ? '' : safe`ip daddr ${hostIp} `;
-      return safe`${address}${protocol} dport ${hostPort} dnat to ${ip}:${containerPort}`;
+      const address = hostIp === undefined ? '' : safe`${word} daddr ${hostIp} `;
+      return safe`${address}${protocol} dport ${hostPort} dnat to ${family === 'IPv4' ? ip : safe`[${ip}]`}:${containerPort}`;
     }),
   );
-  const hairpins = pods.map(({ ip }) => safe`ip saddr ${ip} ip daddr ${ip} masquerade`);
+  const hairpins = pods.map(({ ip }) => safe`${word} saddr ${ip} ${word} daddr ${ip} masquerade`);
   const toHost =
     ownAddresses === undefined
       ? safe`fib daddr type local`
-      : safe`ip daddr { ${joinSafe([safe`127.0.0.0/8`, ...ownAddresses], ', ')} }`;
+      : safe`${word} daddr { ${joinSafe([safe`${loopback}`, ...ownAddresses], ', ')} }`;
+  const fromOutside = safe`${word} daddr != ${loopback} ${toHost}`;
   // A pod's packet to a loopback address is dropped only after DNAT, because it may be for a local cluster's load balancer.
-  return safe`${deletion}table ip ${table} {
+  // A connection to ::1 would hang if it were translated; once it is refused, a client of `localhost` tries IPv4.
+  return safe`${deletion}table ${word} ${table} {
 comment "hostPort mappings, managed by flotilla kubelet"
 ${canaryChain}
 chain translate {
 ${joinSafe(translations, '\n')}
 }
-chain prerouting { type nat hook prerouting priority -101; ip daddr != 127.0.0.0/8 ${toHost} jump translate; }
-chain output { type nat hook output priority -101; ${toHost} jump translate; }
+chain prerouting { type nat hook prerouting priority -101; ${fromOutside} jump translate; }
+chain output { type nat hook output priority -101; ${family === 'IPv4' ? toHost : fromOutside} jump translate; }
 chain postrouting {
 type nat hook postrouting priority 99;
-ip saddr 127.0.0.0/8 oifname "${podLinks}" masquerade
+${word} saddr ${loopback} oifname "${podLinks}" masquerade
 ${joinSafe(hairpins, '\n')}
 }
 chain loopback {
 type filter hook prerouting priority -99;
 ct direction reply ct status snat accept
-iifname "${podLinks}" ip daddr 127.0.0.0/8 drop
+iifname "${podLinks}" ${word} daddr ${loopback} drop
 }
 }
 `;

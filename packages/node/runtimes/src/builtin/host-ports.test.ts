@@ -28,7 +28,7 @@ async function startPod(id: string, ip: string) {
     process.stdin.resume().on('end', process.exit)`;
   const child = spawn('unshare', ['--net', process.execPath, '-e', server]);
   await once(child.stdout, 'data');
-  await connectPod(id, child.pid!, ip);
+  await connectPod(id, child.pid!, [ip]);
   return { id, ip, pid: child.pid!, portMappings: [{ protocol: 'UDP', hostIp: '', hostPort: 5353, containerPort: 53 } as const] };
 }
 
@@ -71,7 +71,11 @@ async function scenario(): Promise<void> {
     const odd = { ...second, portMappings: second.portMappings.map((mapping) => ({ ...mapping, hostIp })) };
     const withoutLink = { ...unrelated, id: 'stopping', ip: '10.244.0.4' };
     await ports.apply([odd, withoutLink, first]);
-    assert.match(ports.problemOf(odd) ?? '', /is not mapped/, hostIp);
+    assert.match(
+      ports.problemOf(odd) ?? new HostPorts('/test', silentLogger, 'IPv6').problemOf(odd) ?? '',
+      /is not mapped/,
+      hostIp,
+    );
     assert.equal(ports.problemOf(first), undefined, hostIp);
     assert.doesNotMatch((await run('nft', ['list', 'ruleset'])).stdout, /10\.244\.0\.3|dport 22/, hostIp);
   }

@@ -3,14 +3,24 @@ import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
-import { errorMessage, type Ip, ipOf, type Logger, type Port, type SafeText, safe, safeName } from '@flotilla/base';
+import {
+  errorMessage,
+  type Ip,
+  type IpFamily,
+  ipOf,
+  type Logger,
+  type Port,
+  type SafeText,
+  safe,
+  safeName,
+} from '@flotilla/base';
 import { hasCanary, watchRuleDeletions } from '@flotilla/system';
 import type { SandboxRecord } from '../local/sandbox-store.js';
-import { checkPod, fibProbe, type PodPorts, renderHostPorts } from './host-port-rules.js';
+import { checkPod, families, fibProbe, type PodPorts, renderHostPorts } from './host-port-rules.js';
 import { linkName } from './pod-network.js';
 import { runProgram } from './run-program.js';
 
-type MappedPod = Pick<SandboxRecord, 'id' | 'ip' | 'portMappings'>;
+type MappedPod = Pick<SandboxRecord, 'id' | 'ip' | 'secondaryIp' | 'portMappings'>;
 
 interface UdpMapping {
   readonly port: Port;
@@ -22,8 +32,9 @@ const run = promisify(execFile);
 /** How often a kernel without `fib` has the host's addresses checked for changes. */
 const addressPollMs = 2_000;
 
-/** hostPort mappings, as the CNI portmap plugin makes them: one nftables table, rewritten whenever they change or it is flushed. */
+/** The hostPort mappings of one IP family, as the CNI portmap plugin makes them: one nftables table, rewritten whenever they change or it is flushed. */
 export class HostPorts {
+  readonly family: IpFamily;
   readonly #log: Logger;
   readonly #table: SafeText;
   /** The nftables script that was last applied; undefined if the kernel's state is unknown. */
@@ -40,7 +51,8 @@ export class HostPorts {
   #last: Promise<void> = Promise.resolve();
 
   /** @param dir the runtime's directory; it names the table, since kubelets may share a network */
-  constructor(dir: string, log: Logger) {
+  constructor(dir: string, log: Logger, family: IpFamily = 'IPv4') {
+    this.family = family;
     this.#log = log;
     this.#table = safeName(`flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`);
   }
@@ -50,7 +62,7 @@ export class HostPorts {
    * @param pods the running pods
    */
   async apply(pods: readonly MappedPod[]): Promise<void> {
-    this.#mapped = pods.flatMap((pod) => checkPod(pod).ports ?? []);
+    this.#mapped = pods.flatMap((pod) => checkPod(pod, this.family).ports ?? []);
     for (const id of this.#rejected.keys()) if (!pods.some((pod) => pod.id === id)) this.#rejected.delete(id);
     this.#last = this.#last.then(() => this.#write());
     await this.#last;
@@ -58,7 +70,7 @@ export class HostPorts {
 
   /** Why some hostPorts of a pod do not work. */
   problemOf(pod: MappedPod): string | undefined {
-    const { ports, problem } = checkPod(pod);
+    const { ports, problem } = checkPod(pod, this.family);
     return problem ?? this.#rejected.get(pod.id) ?? (ports === undefined ? undefined : this.#problem);
   }
 
@@ -81,7 +93,7 @@ export class HostPorts {
       else this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
       await this.#deleteStaleFlows(mapped);
       // Enable route_localnet only after the table blocks pod traffic to the host's 127.0.0.0/8.
-      for (const { id } of mapped)
+      for (const { id } of this.family === 'IPv4' ? mapped : [])
         await writeFile(`/proc/sys/net/ipv4/conf/${linkName(id)}/route_localnet`, '1').catch((error: NodeJS.ErrnoException) => {
           if (error.code !== 'ENOENT') throw error; // the link is missing while a sandbox starts or stops
         });
@@ -96,21 +108,21 @@ export class HostPorts {
   }
 
   #render(pods: readonly PodPorts[]): SafeText {
-    return renderHostPorts(this.#table, pods, this.#hasFib ? undefined : ownAddresses());
+    return renderHostPorts(this.family, this.#table, pods, this.#hasFib ? undefined : ownAddresses(this.family));
   }
 
   /** Probes for `fib`. Without it the rules list the host's addresses, so they are rewritten when those change. */
   async #followAddresses(): Promise<void> {
     if (this.#hasFib || this.#addressPoll !== undefined) return;
-    this.#hasFib = await runProgram(['nft', '--check', '-f', '-'], { input: fibProbe }).then(
+    this.#hasFib = await runProgram(['nft', '--check', '-f', '-'], { input: fibProbe(this.family) }).then(
       () => true,
       () => false,
     );
     if (this.#hasFib) return;
-    let known = ownAddresses().join();
+    let known = ownAddresses(this.family).join();
     this.#addressPoll = setInterval(() => {
       const before = known;
-      known = ownAddresses().join();
+      known = ownAddresses(this.family).join();
       if (known !== before) this.#last = this.#last.then(() => this.#write());
     }, addressPollMs).unref();
   }
@@ -134,7 +146,8 @@ export class HostPorts {
 
   #restore(): void {
     this.#last = this.#last.then(async () => {
-      if (await hasCanary(`ip ${this.#table}`, async (args) => (await run('nft', args)).stdout)) return;
+      if (await hasCanary(`${families[this.family].word} ${this.#table}`, async (args) => (await run('nft', args)).stdout))
+        return;
       this.#present = undefined;
       this.#udp = new Map();
       await this.#write();
@@ -154,7 +167,16 @@ export class HostPorts {
     for (const [key, { port, ip }] of [...before, ...this.#udp]) {
       if (before.has(key) === this.#udp.has(key)) continue;
       const onlyToPod = before.has(key) ? ['--reply-src', ip] : [];
-      await run('conntrack', ['-D', '-p', 'udp', '--orig-port-dst', safe`${port}`, ...onlyToPod]).catch((error: unknown) => {
+      await run('conntrack', [
+        '-D',
+        '-f',
+        this.family.toLowerCase(),
+        '-p',
+        'udp',
+        '--orig-port-dst',
+        safe`${port}`,
+        ...onlyToPod,
+      ]).catch((error: unknown) => {
         const reason = errorMessage(error);
         if (!reason.includes('0 flow entries')) this.#log.warn({ port, reason }, 'failed to delete stale UDP conntrack entries');
       });
@@ -162,8 +184,8 @@ export class HostPorts {
   }
 }
 
-function ownAddresses(): readonly Ip[] {
+function ownAddresses(wanted: IpFamily): readonly Ip[] {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  const own = all.filter(({ family, address }) => family === 'IPv4' && !address.startsWith('127.'));
+  const own = all.filter(({ family, address }) => family === wanted && !/^(?:127\.|::1$|fe80:)/.test(address));
   return [...new Set(own.map(({ address }) => ipOf(address)))].sort();
 }

@@ -17,7 +17,7 @@ const pollIntervalMs = 1_000;
  * Starts and supervises the log keeper: the one process per node that writes container logs and serves
  * attach. Like containers, it outlives the kubelet.
  */
-export class KeeperProcess {
+export class LogKeeperProcess {
   readonly #dir: string;
   readonly #containersDir: string;
   readonly #clock: Clock;

@@ -1,13 +1,13 @@
 import { errorMessage, type Logger } from '@flotilla/base';
+import { hasSeLinux } from '../host-security.js';
 import type { OciRuntime } from '../local/container-files.js';
 import type { RuntimeFeatures } from '../runtime.js';
 import { versionAtLeast } from '../version-at-least.js';
-import { cgroupNameOf, enforcesLimits, openCgroupHome } from './cgroups.js';
+import { cgroupNameOf, enforcesLimits, openKubepodsCgroup } from './cgroups.js';
 import { copyTools } from './fallback/tools.js';
 import { findOciRuntime, type OciSearch } from './oci/find-runtime.js';
 import { type Host, kernelAtLeast, readHost } from './oci/host.js';
 import { enableAppArmor } from './prepare/apparmor.js';
-import { isSeLinuxEnabled } from './prepare/selinux.js';
 import { supportsUserNamespaces } from './user-namespace.js';
 
 /** How this node runs new containers. */
@@ -27,7 +27,7 @@ export const fallbackWarning =
 export async function setUpNode(dir: string, search: OciSearch, log: Logger): Promise<NodeSetup> {
   const cgroupName = cgroupNameOf(dir);
   const { found, failures } = await findOciRuntime({ ...search, cgroupName });
-  const host = found?.host ?? readHost(openCgroupHome(cgroupName), false);
+  const host = found?.host ?? readHost(openKubepodsCgroup(cgroupName), false);
   const runtime = found?.runtime;
   if (runtime === undefined) {
     log.warn({ failures }, fallbackWarning);
@@ -50,7 +50,7 @@ export async function setUpNode(dir: string, search: OciSearch, log: Logger): Pr
     userNamespaces: isRecent && supportsUserNamespaces(host),
     supplementalGroupsPolicy: true,
     appArmor: runtime !== undefined && !host.rootless && (await tryAppArmor()),
-    seLinux: runtime !== undefined && isSeLinuxEnabled(),
+    seLinux: runtime !== undefined && hasSeLinux(),
     seccomp: host.seccomp,
     resourceLimits: enforcesLimits(host.cgroups),
     imageVolumes: true,

@@ -13,7 +13,7 @@ export interface DialRequest {
 }
 
 /** The helper's reply. It carries the connected socket unless `refused` is set. */
-export interface DialAnswer {
+export interface DialResponse {
   readonly id: number;
   readonly refused?: string;
 }
@@ -78,7 +78,7 @@ export class PodDialer {
       cwd: '/',
       env: { PATH: process.env['PATH'] ?? '' },
     });
-    child.on('message', ({ id, refused }: DialAnswer, socket) => {
+    child.on('message', ({ id, refused }: DialResponse, socket) => {
       const waiting = this.#waiting.get(id);
       if (socket instanceof Socket) {
         if (waiting === undefined) socket.destroy();

@@ -1,35 +1,72 @@
-import { ipOf, type SafeText, type Subnet, safe, safeInteger, safeName } from '@flotilla/base';
+import {
+  cidrAddress,
+  cidrOf,
+  familyOf,
+  hostCidr,
+  type Ip,
+  ipOf,
+  isIpv4,
+  ofFamily,
+  type SafeText,
+  type Subnet,
+  safe,
+  safeInteger,
+  safeName,
+} from '@flotilla/base';
+import { readWireguardMtu } from '@flotilla/system';
 import { ipBatch } from './ip.js';
 import { runProgram } from './run-program.js';
 
 /** The address of the host end of every veth pair. It is link-local, so all pods can share it. */
-const gateway = '169.254.1.1';
+const gateways = { IPv4: ipOf('169.254.1.1'), IPv6: ipOf('fe80::1') };
 /** The nft(8) pattern that matches the host-side interfaces of all pods. */
 export const podLinks = 'pod*';
+
+interface NodeNetwork {
+  /** Loopback addresses that lead to the node instead of the pod itself. */
+  readonly routedLoopback?: Subnet | undefined;
+  /** The node's pod CIDRs, separated by a comma. */
+  readonly podCidr?: string | undefined;
+}
 
 /**
  * Connects a pod with a veth pair. It is routed, not bridged, so that all pod-to-pod traffic passes
  * through the host's network stack.
  * @param holder the PID of a process in the pod's network namespace
- * @param routedLoopback loopback addresses that lead to the node instead of the pod itself
  */
-export async function connectPod(sandboxId: string, holder: number, address: string, routedLoopback?: Subnet): Promise<void> {
-  const ip = ipOf(address);
+export async function connectPod(
+  sandboxId: string,
+  holder: number,
+  addresses: readonly string[],
+  { routedLoopback, podCidr = '' }: NodeNetwork = {},
+): Promise<void> {
+  const ips = addresses.map(ipOf);
   const link = linkName(sandboxId);
+  const gatewayOf = (ip: Ip) => gateways[familyOf(ip)];
+  // No other host is on the link, and duplicate address detection would delay the pod by a second.
+  const assign = (ip: Ip, device: SafeText) => safe`addr add ${hostCidr(ip)} dev ${device}${isIpv4(ip) ? '' : ' nodad'}`;
+  // The host may have no other IPv6 address from which to reach pods and Services.
+  const range = ofFamily(podCidr.split(','), 'IPv6');
+  const nodeIps = range === undefined ? [] : [cidrAddress(cidrOf(range), 1)];
+  const mtu = safeInteger((await readWireguardMtu()) ?? 1_500);
   await ipBatch([
-    safe`link add ${link} type veth peer name eth0 netns ${safeInteger(holder)}`,
-    safe`addr add ${gateway}/32 dev ${link}`,
+    safe`link add ${link} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${safeInteger(holder)}`,
+    ...[...ips.map(gatewayOf), ...nodeIps].map((ip) => assign(ip, link)),
     safe`link set ${link} up`,
-    safe`route replace ${ip}/32 dev ${link}`,
+    ...ips.map((ip) => safe`route replace ${hostCidr(ip)} dev ${link}`),
   ]);
   const commands = [
     safe`link set lo up`,
-    safe`addr add ${ip}/32 dev eth0`,
     safe`link set eth0 up`,
-    safe`route add ${gateway} dev eth0 scope link`,
-    safe`route add default via ${gateway}`,
-    // The local table has the route for 127.0.0.0/8, and is consulted first.
-    ...(routedLoopback === undefined ? [] : [safe`route add ${routedLoopback} via ${gateway} dev eth0 src ${ip} table local`]),
+    ...ips.flatMap((ip) => [
+      assign(ip, safe`eth0`),
+      safe`route add ${gatewayOf(ip)} dev eth0 scope link`,
+      safe`route add default via ${gatewayOf(ip)} dev eth0`,
+      // The local table has the route for 127.0.0.0/8, and is consulted first.
+      ...(routedLoopback !== undefined && isIpv4(ip)
+        ? [safe`route add ${routedLoopback} via ${gatewayOf(ip)} dev eth0 src ${ip} table local`]
+        : []),
+    ]),
   ];
   const inPod = ['nsenter', '--target', String(holder), '--net', '--'];
   await ipBatch(commands, inPod);

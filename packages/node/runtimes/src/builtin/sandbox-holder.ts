@@ -18,7 +18,10 @@ interface HolderOptions {
  * Starts the process that creates a pod's Linux namespaces and keeps them alive.
  * @throws RuntimeError with the process's error output
  */
-export async function startHolder(config: PodSandboxConfig, { holdsPids, idCount }: HolderOptions): Promise<ProcessIdentity> {
+export async function startNamespaceHolder(
+  config: PodSandboxConfig,
+  { holdsPids, idCount }: HolderOptions,
+): Promise<ProcessIdentity> {
   const { hostAddress, hostIpc, hostname, userNamespace } = config;
   const flags = [
     '--uts',

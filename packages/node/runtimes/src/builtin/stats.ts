@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { readText } from '../local/container-files.js';
 import type { ContainerProcess } from '../local/container-process.js';
 import { listPids } from '../local/proc.js';
-import { sumOf } from '../local/process-usage.js';
+import { totalUsageOf } from '../local/process-usage.js';
 import type { ContainerStats } from '../runtime.js';
 import { writableName } from './prepare/rootfs.js';
 
@@ -51,7 +51,7 @@ export function cgroupUsage(groups: readonly string[]): Usage | undefined {
 
 /** Sums PSS, so that shared pages count once. */
 function processUsage(pids: readonly number[]): Usage {
-  const sums = sumOf(pids);
+  const sums = totalUsageOf(pids);
   const pssKiB = pids.reduce(
     (sum, pid) => sum + Number(/^Pss: +(\d+)/m.exec(readText(`/proc/${pid}/smaps_rollup`))?.[1] ?? 0),
     0,

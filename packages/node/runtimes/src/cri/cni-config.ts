@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ignoreCodes, type Logger } from '@flotilla/base';
-import { writeFileAtomic } from '@flotilla/system';
+import { familyOf, ignoreCodes, type Logger, splitCidrs } from '@flotilla/base';
+import { enableIpv6Forwarding, writeFileAtomic } from '@flotilla/system';
 
 /**
  * The name of Flotilla's CNI configuration. Runtimes use the first file in sort order, so it sorts after
@@ -46,6 +46,8 @@ export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log
     log.warn({ missing, binDirs }, 'pods have no network: the CNI plugins are missing; install them on this node');
     return;
   }
+  // The ptp plugin would enable it too, but at the cost of the host's default route.
+  if (podCidr.includes(':')) enableIpv6Forwarding();
   const hasPortMap = binDirs.some((dir) => existsSync(join(dir, 'portmap')));
   const text = `${JSON.stringify(conflist(podCidr, leasesDir, hasPortMap), null, 2)}\n`;
   const path = join(confDir, fileName);
@@ -73,8 +75,9 @@ async function configsIn(confDir: string): Promise<readonly string[]> {
 }
 
 function conflist(podCidr: string, dataDir: string, hasPortMap: boolean): object {
-  const everywhere = podCidr.includes(':') ? '::/0' : '0.0.0.0/0';
-  const ipam = { type: 'host-local', dataDir, ranges: [[{ subnet: podCidr }]], routes: [{ dst: everywhere }] };
+  const cidrs = splitCidrs(podCidr);
+  const routes = cidrs.map((cidr) => ({ dst: familyOf(cidr) === 'IPv6' ? '::/0' : '0.0.0.0/0' }));
+  const ipam = { type: 'host-local', dataDir, ranges: cidrs.map((subnet) => [{ subnet }]), routes };
   return {
     cniVersion: '0.4.0',
     name: 'flotilla',

@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
 import type { Encodable } from '@flotilla/protobuf/grpc';
-import { cpuPeriodMicros, cpuQuotaMicros, cpuShares } from '../pod-cgroups.js';
+import { cpuBandwidth, cpuShares } from '../pod-cgroups.js';
 import type { ContainerConfig, ContainerResources, Mount, SecurityProfile } from '../runtime.js';
 import { annotations, labels } from './labels.js';
 import { cgroupSupport } from './pod-cgroups.js';
@@ -52,7 +52,9 @@ export function criContainerConfig(
       .map((mount) => ({ ...criMount(mount, volumeImageIds), ...idMappings })),
     devices: config.mounts
       .filter(({ isDevice }) => isDevice === true)
-      .map(({ hostPath, containerPath, readOnly }) => ({ hostPath, containerPath, permissions: readOnly ? 'r' : 'mrw' })),
+      .map(({ hostPath, containerPath, readOnly }) => ({ hostPath, containerPath, permissions: readOnly ? 'r' : 'mrw' }))
+      .concat(config.devices?.nodes ?? []),
+    cdiDevices: config.devices?.cdiNames.map((device) => ({ name: device })),
     labels: {
       ...Object.fromEntries(
         [labels.podName, labels.podNamespace, labels.podUid, labels.node].map((label) => [label, podLabels[label] ?? '']),
@@ -60,6 +62,7 @@ export function criContainerConfig(
       [labels.containerName]: name,
     },
     annotations: {
+      ...config.devices?.annotations,
       [annotations.hash]: config.specHash,
       [annotations.restartCount]: String(attempt),
       [annotations.sandboxId]: sandboxId,
@@ -93,23 +96,25 @@ export function criContainerConfig(
   };
 }
 
-/**
- * Converts a container's requests and limits to CRI resources. Containers get no swap, as with Kubernetes'
- * default `NoSwap`.
- */
+/** Converts a container's requests and limits to CRI resources. */
 export function criResources(
   resources: ContainerResources,
   { version, swap } = cgroupSupport(),
 ): Encodable<typeof linuxResources> {
-  const { memoryBytes, cpuMillis, cpuRequestMillis, oomScoreAdj, singleProcessOomKill = false } = resources;
+  const { memoryBytes, cpuRequestMillis, oomScoreAdj, singleProcessOomKill = false } = resources;
+  const { period, quota } = cpuBandwidth(resources);
+  const swapBytes = version === 2 ? (resources.swapBytes ?? 0) : 0;
   return {
     cpuShares: cpuShares(cpuRequestMillis),
-    ...(cpuMillis !== undefined && { cpuPeriod: cpuPeriodMicros, cpuQuota: cpuQuotaMicros(cpuMillis) }),
+    ...(quota !== undefined && { cpuPeriod: period, cpuQuota: quota }),
     memoryLimitInBytes: memoryBytes,
-    // This limit covers memory plus swap, so setting it to the memory limit disables swap.
-    ...(swap && { memorySwapLimitInBytes: memoryBytes }),
+    // This limit covers memory plus swap.
+    ...(swap && { memorySwapLimitInBytes: memoryBytes && memoryBytes + swapBytes }),
     ...(version === 2 && {
-      unified: { ...(swap && { 'memory.swap.max': '0' }), ...(!singleProcessOomKill && { 'memory.oom.group': '1' }) },
+      unified: {
+        ...(swap && { 'memory.swap.max': String(swapBytes) }),
+        ...(!singleProcessOomKill && { 'memory.oom.group': '1' }),
+      },
     }),
     oomScoreAdj,
   };

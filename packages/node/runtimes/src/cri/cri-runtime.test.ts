@@ -16,7 +16,7 @@ import { pod, type RuntimeUnderTest, run, runtimeContract, shell, untilLog, unti
 import type { CriRuntime } from './cri-runtime.js';
 import { LogRotation } from './log-rotation.js';
 import { CriNodeImages } from './node-images.js';
-import { rememberPods } from './stop-without-kubelet.js';
+import { recordRuntime } from './stop-without-kubelet.js';
 
 const missing = requires(longRun).skip || whyNoContainerd();
 const options = { skip: missing ?? false, timeout: 60_000 };
@@ -358,7 +358,7 @@ test('a sandbox image that containerd reports as missing is imported', options, 
 test("the image commands reach the containerd of a kubelet's root directory", options, async (t) => {
   const { dir } = await open(t);
   assert.equal(CriNodeImages.of(dir, systemClock), undefined);
-  rememberPods(dir, { socketPath: host.containerd.socketPath, nodeName: 'n' });
+  recordRuntime(dir, { socketPath: host.containerd.socketPath, nodeName: 'n' });
   const images = CriNodeImages.of(dir, systemClock)!;
   t.after(() => images.close());
   const name = 'localhost/loaded:1';

@@ -23,12 +23,14 @@ import type {
   RuntimeStatus,
   StopDeadline,
   StreamOptions,
+  TimingListener,
 } from '../runtime.js';
+import { Timings } from '../timings.js';
 import { isOwnCniConfig, writeCniConfig } from './cni-config.js';
 import { criResources } from './container-config.js';
 import { Containers } from './containers.js';
 import type { CriClient } from './cri-client.js';
-import { ImageCollector } from './image-collector.js';
+import { ImageCollector } from './image-gc.js';
 import { Images } from './images.js';
 import { loadArchive } from './import-image.js';
 import { LogRotation } from './log-rotation.js';
@@ -36,7 +38,7 @@ import { allPodsCgroup, limitAllPods } from './pod-cgroups.js';
 import { imageService } from './protocol/image-service.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import { Relist } from './relist.js';
-import { type CriRuntimeInfo, imageVolumeSupport, readRuntimeInfo } from './runtime-info.js';
+import { type CriRuntimeInfo, imageVolumeSupport, readRuntimeInfo, requireCdi } from './runtime-info.js';
 import { ensureSandboxImage } from './sandbox-image.js';
 import { Sandboxes } from './sandboxes.js';
 import { connectCommand, connectPort } from './streaming.js';
@@ -63,7 +65,7 @@ export interface CriRuntimeOptions {
  */
 export class CriRuntime implements ContainerRuntime {
   readonly name: string;
-  readonly version: string;
+  version: string;
   readonly ownRoot = true;
   readonly #client: CriClient;
   readonly #sandboxes: Sandboxes;
@@ -74,10 +76,12 @@ export class CriRuntime implements ContainerRuntime {
   readonly #collector: ImageCollector;
   readonly #options: CriRuntimeOptions;
   #sandboxImage: Promise<void> | undefined;
+  readonly #timings = new Timings();
+  #mayHaveRestarted = false;
   #knowsPodCidr = false;
-  /** The CRI runtime's configuration. It is read once, so a change needs a kubelet restart. */
-  readonly #runtimeInfo = once(() => readRuntimeInfo(this.#client));
-  readonly #prepared = once(() => this.#prepare());
+  /** The CRI runtime's configuration. It is read again after the runtime may have restarted. */
+  #runtimeInfo = once(() => readRuntimeInfo(this.#client));
+  #prepared = once(() => this.#prepare());
 
   /** @param version the runtime's response to `Version` */
   constructor(options: CriRuntimeOptions, version: { readonly runtimeName: string; readonly runtimeVersion: string }) {
@@ -86,11 +90,22 @@ export class CriRuntime implements ContainerRuntime {
     this.version = version.runtimeVersion;
     this.#options = options;
     this.#client = client;
-    this.#sandboxes = new Sandboxes({ client, clock, nodeName, hostIp, cgroupRoot, prepare: this.#prepared });
+    this.#sandboxes = new Sandboxes({
+      client,
+      clock,
+      nodeName,
+      hostIp,
+      cgroupRoot,
+      timings: this.#timings,
+      prepare: () => this.#prepared(),
+    });
     this.#images = new Images(client, clock);
     const seccompDir = join(rootDir, 'seccomp');
     this.#containers = new Containers({ client, nodeName, seccompDir, clock, sandboxes: this.#sandboxes, images: this.#images });
-    this.#relist = new Relist({ client, nodeName, clock, log });
+    const onInterrupted = () => {
+      this.#mayHaveRestarted = true;
+    };
+    this.#relist = new Relist({ client, onInterrupted, timings: this.#timings, nodeName, clock, log });
     this.#collector = new ImageCollector({ client, clock, log, sandboxImage, policy: options.housekeeping.images });
     this.#logs = new LogRotation({
       ...options.housekeeping.logs,
@@ -103,6 +118,7 @@ export class CriRuntime implements ContainerRuntime {
 
   async status(): Promise<RuntimeStatus> {
     const { status } = await this.#client.call(runtimeService.status, {});
+    if (this.#mayHaveRestarted) await this.#readAgain();
     const condition = (type: string) => status?.conditions.find((one) => one.type === type);
     const runtime = condition('RuntimeReady');
     const network = condition('NetworkReady');
@@ -178,7 +194,9 @@ export class CriRuntime implements ContainerRuntime {
     return { sandboxes, containers };
   }
 
-  createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
+  async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
+    const [cdiDevice] = config.devices?.cdiNames ?? [];
+    if (cdiDevice !== undefined) requireCdi(cdiDevice, this.name, this.version, await readRuntimeInfo(this.#client));
     return this.#containers.create(sandboxId, config);
   }
 
@@ -268,6 +286,15 @@ export class CriRuntime implements ContainerRuntime {
     return imageFilesystems[0]?.fsId?.mountpoint;
   }
 
+  async layerDirectory(): Promise<string | undefined> {
+    const { containerFilesystems } = await this.#client.call(imageService.imageFsInfo, {});
+    return containerFilesystems[0]?.fsId?.mountpoint || undefined;
+  }
+
+  onTiming(listener: TimingListener): void {
+    this.#timings.listener = listener;
+  }
+
   onChange(listener: (podUid: string) => void): () => void {
     return this.#relist.onChange(listener);
   }
@@ -277,6 +304,13 @@ export class CriRuntime implements ContainerRuntime {
     this.#logs.close();
     this.#collector.close();
     this.#client.close();
+  }
+
+  async #readAgain(): Promise<void> {
+    this.version = (await this.#client.call(runtimeService.version, {})).runtimeVersion;
+    this.#mayHaveRestarted = false;
+    this.#runtimeInfo = once(() => readRuntimeInfo(this.#client));
+    this.#prepared = once(() => this.#prepare());
   }
 
   async #prepare(): Promise<CriRuntimeInfo> {

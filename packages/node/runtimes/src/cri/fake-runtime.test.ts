@@ -7,15 +7,16 @@ import { type Logger, ManualClock, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { GrpcError } from '@flotilla/protobuf/grpc';
 import { TestService } from '@flotilla/protobuf/grpc-testing';
-import { until } from '@flotilla/testing';
+import { eventually, until } from '@flotilla/testing';
 import { chooseRuntime } from '../choose-runtime.js';
 import { defaultHousekeeping } from '../housekeeping.js';
 import { runtimeConnectTimeoutMs, stopRetryDelaysMs } from '../limits.js';
 import { type RegistryCredentials, StopDeadline } from '../runtime.js';
+import { Timings } from '../timings.js';
 import { writeCniConfig } from './cni-config.js';
 import { CriClient } from './cri-client.js';
 import { CriRuntime } from './cri-runtime.js';
-import { ImageCollector } from './image-collector.js';
+import { ImageCollector } from './image-gc.js';
 import { Images } from './images.js';
 import { labels } from './labels.js';
 import { openCri } from './open-cri.js';
@@ -100,7 +101,7 @@ test('detects pod changes from container events and by relisting', async (t) => 
       yield { containerId: '1', podSandboxStatus: { labels: { [labels.podUid]: 'c' } } };
     });
   await service.listen(socketPath);
-  const relist = new Relist({ client, nodeName: 'n', clock: systemClock, log: silentLogger });
+  const relist = new Relist({ client, timings: new Timings(), nodeName: 'n', clock: systemClock, log: silentLogger });
   t.after(() => relist.close());
   const heard: string[] = [];
   relist.onChange((uid) => heard.push(uid));
@@ -256,6 +257,7 @@ test('reads the cgroup driver from RuntimeConfig, or else from the verbose statu
     sandboxImage: 'pause:1',
     handlers: [''],
     cniConfDir: '/etc/cni/net.d',
+    enableCdi: undefined,
     cniBinDirs: ['/opt/cni/bin', '/usr/lib/cni'],
   });
   info = runc(false);
@@ -263,4 +265,19 @@ test('reads the cgroup driver from RuntimeConfig, or else from the verbose statu
   info = { config: 'storage = "overlay"' };
   service.on(runtimeService.runtimeConfig, () => ({ linux: { cgroupDriver: 'SYSTEMD' as const } }));
   assert.equal((await readRuntimeInfo(client)).cgroupDriver, 'SYSTEMD');
+});
+
+test("a runtime's version and handlers are read again after its connection broke", async (t) => {
+  const { dir, socketPath, service, client } = await fakeRuntime(t);
+  let runtimeHandlers = [{ name: 'runc' }];
+  service.on(runtimeService.status, () => ({ runtimeHandlers })).on(runtimeService.version, () => ({ runtimeVersion: '2.0.0' }));
+  await service.listen(socketPath);
+  const node = { nodeName: 'n', hostIp: '', rootDir: dir, cgroupRoot: '', sandboxImage: '' };
+  const runtime = new CriRuntime({ ...node, client, housekeeping, clock: systemClock, log: silentLogger }, version);
+  t.after(() => runtime.close());
+  const read = () => runtime.status().then(async () => [runtime.version, ...(await runtime.handlers())].join());
+  assert.equal(await read(), '1.0.0,runc');
+  runtimeHandlers = [{ name: 'kata' }];
+  runtime.onChange(() => {}); // Its relist fails, because this server lists nothing.
+  await eventually('the upgrade is seen', async () => assert.equal(await read(), '2.0.0,kata'));
 });

@@ -1,5 +1,5 @@
 import { type Clock, errorMessage, sleep } from '@flotilla/base';
-import { findOwnImage, type LocalImage } from '@flotilla/images';
+import { findBuiltinImage, type LocalImage } from '@flotilla/images';
 import { imagePullTimeoutMs } from '../limits.js';
 import { checkNonRoot } from '../non-root.js';
 import { type ContainerConfig, type Image, type ImageSpec, type RegistryCredentials, RuntimeError } from '../runtime.js';
@@ -92,7 +92,7 @@ export class Images {
 
   /** Builds and imports a built-in image, which no registry has. Undefined for other images. */
   async #pullOwn(image: string): Promise<Image | undefined> {
-    const found = await findOwnImage(image);
+    const found = await findBuiltinImage(image);
     if (found === undefined) return undefined;
     const made = this.#own.get(image) ?? this.import(found);
     this.#own.set(image, made);

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import type { LogLimits } from '../housekeeping.js';
+import { compressRotatedLogs } from '../local/compress-logs.js';
 import { moveLog } from '../local/move-log.js';
 import { pinLogDirectory } from '../pinned/log-directory.js';
 import type { ContainerStatus } from '../runtime.js';
@@ -57,6 +58,7 @@ export class LogRotation {
       renameSync(moved, logPath); // Undo the rotation, because the runtime still writes to the old file.
       throw error;
     }
+    await compressRotatedLogs(logPath);
   }
 
   #later(): Cancel {

@@ -122,10 +122,11 @@ export async function releaseNodeCgroups(driver: CgroupDriver, root: string): Pr
  * Converts a pod's resources to systemd slice properties, because systemd would overwrite direct changes to
  * the cgroup's files. See systemd.resource-control(5).
  */
-function sliceProperties(version: 1 | 2, { cpuMillis, cpuRequestMillis, ...limits }: PodResources): string[] {
+function sliceProperties(version: 1 | 2, { cpuMillis, cpuRequestMillis, cpuPeriodMicros, ...limits }: PodResources): string[] {
   return [
     weightProperty(version, cpuWeight(version, cpuRequestMillis)),
     `CPUQuota=${cpuMillis === undefined ? '' : `${Math.ceil(cpuMillis / 10)}%`}`,
+    ...(cpuPeriodMicros === undefined ? [] : [`CPUQuotaPeriodSec=${cpuPeriodMicros}us`]),
     ...limitProperties(limits),
   ];
 }

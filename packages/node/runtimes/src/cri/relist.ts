@@ -1,5 +1,6 @@
 import { type Cancel, type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import { eventedRelistMs, runtimeRelistMs } from '../limits.js';
+import type { Timings } from '../timings.js';
 import { type CriClient, isCode } from './cri-client.js';
 import { labels } from './labels.js';
 import { runtimeService } from './protocol/runtime-service.js';
@@ -8,7 +9,10 @@ export interface RelistOptions {
   readonly client: CriClient;
   readonly nodeName: string;
   readonly clock: Clock;
+  readonly timings: Timings;
   readonly log: Logger;
+  /** Called when the connection breaks, as when the runtime restarts. */
+  onInterrupted?(): void;
 }
 
 /**
@@ -58,13 +62,15 @@ export class Relist {
     const { clock } = this.#options;
     try {
       const periodMs = this.#hasEvents ? eventedRelistMs : 0;
-      if (clock.monotonicMs() - this.#comparedAtMs >= periodMs) await this.#compare(signal);
+      if (clock.monotonicMs() - this.#comparedAtMs >= periodMs)
+        await this.#options.timings.measure('relist', () => this.#compare(signal));
       if (this.#isDown) this.#options.log.info({}, 'the container runtime is responding again');
       this.#isDown = false;
     } catch (error) {
       if (signal.aborted) return;
       if (!this.#isDown) this.#options.log.warn({ error: errorMessage(error) }, 'the container runtime is not responding');
       this.#isDown = true;
+      this.#options.onInterrupted?.();
     }
     if (signal.aborted) return;
     this.#cancel = clock.after(runtimeRelistMs, () => void this.#tick(signal));
@@ -103,6 +109,7 @@ export class Relist {
         }
       } catch (error) {
         if (isCode(error, 'Unimplemented')) return;
+        this.#options.onInterrupted?.();
       }
       this.#hasEvents = false;
       await sleepUnlessAborted(clock, runtimeRelistMs, signal);

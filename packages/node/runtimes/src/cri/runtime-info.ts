@@ -1,5 +1,5 @@
 import { hasAppArmor, hasSeLinux } from '../host-security.js';
-import type { RuntimeFeatures } from '../runtime.js';
+import { RuntimeConfigError, type RuntimeFeatures } from '../runtime.js';
 import { versionAtLeast } from '../version-at-least.js';
 import type { CriClient } from './cri-client.js';
 import { isCode } from './cri-client.js';
@@ -15,12 +15,15 @@ export interface CriRuntimeInfo {
   readonly cniConfDir: string;
   readonly cniBinDirs: readonly string[];
   readonly handlers: readonly string[];
+  /** containerd's `enable_cdi`; undefined if the runtime has no such setting. */
+  readonly enableCdi: boolean | undefined;
   features(handler: string): RuntimeFeatures;
 }
 
 /** containerd's configuration, from its verbose `Status` response. Any field may be missing. */
 interface ContainerdConfig {
   readonly sandboxImage?: string;
+  readonly enableCDI?: boolean;
   readonly enableSelinux?: boolean;
   readonly disableApparmor?: boolean;
   readonly containerd?: {
@@ -36,12 +39,19 @@ interface CniConfig {
 
 export async function readRuntimeInfo(client: CriClient): Promise<CriRuntimeInfo> {
   const { info, runtimeHandlers, features } = await client.call(runtimeService.status, { verbose: true });
-  const { containerd, sandboxImage, enableSelinux = true, disableApparmor = false } = parse<ContainerdConfig>(info['config']);
+  const {
+    containerd,
+    sandboxImage,
+    enableCDI,
+    enableSelinux = true,
+    disableApparmor = false,
+  } = parse<ContainerdConfig>(info['config']);
   const { PluginDirs, PluginConfDir } = parse<CniConfig>(info['cniconfig']);
   const options = containerd?.runtimes?.[containerd.defaultRuntimeName ?? '']?.options;
   return {
     cgroupDriver: (await queryCgroupDriver(client)) ?? (options?.SystemdCgroup === true ? 'SYSTEMD' : 'CGROUPFS'),
     sandboxImage,
+    enableCdi: enableCDI,
     cniConfDir: PluginConfDir ?? '/etc/cni/net.d',
     cniBinDirs: PluginDirs ?? ['/opt/cni/bin', '/usr/lib/cni'],
     handlers: runtimeHandlers.map(({ name }) => name),
@@ -90,4 +100,13 @@ export function imageVolumeSupport(name: string, version: string): Pick<RuntimeF
   const [volumes, subPaths] = imageVolumeVersions[name] ?? ['0', '0'];
   const number = version.replace(/^v/, '');
   return { imageVolumes: versionAtLeast(number, volumes), imageVolumeSubPaths: versionAtLeast(number, subPaths) };
+}
+
+/** @throws RuntimeConfigError if the runtime would ignore a CDI device, and start the container without it */
+export function requireCdi(device: string, name: string, version: string, { enableCdi }: CriRuntimeInfo): void {
+  const isTooOld = /^v?1\.([0-6]|7\.[01])\b/.test(version);
+  if (name !== 'containerd' || (enableCdi !== false && !isTooOld)) return;
+  throw new RuntimeConfigError(
+    `the CDI device ${device} needs containerd 1.7.2 or later with enable_cdi, or the built-in runtime`,
+  );
 }

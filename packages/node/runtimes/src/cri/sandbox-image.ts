@@ -1,5 +1,5 @@
 import { errorMessage, type Logger } from '@flotilla/base';
-import { findOwnImage } from '@flotilla/images';
+import { findBuiltinImage } from '@flotilla/images';
 import { sandboxImagePullTimeoutMs } from '../limits.js';
 import { pauseCommand, pauseImage, pauseUser } from '../pause.js';
 import type { Images } from './images.js';
@@ -18,7 +18,7 @@ export async function ensureSandboxImage(image: string, images: Images, log: Log
     log.info({ image, error: errorMessage(error) }, 'failed to pull the sandbox image; importing a locally built one');
   }
   try {
-    const files = (await findOwnImage(pauseImage))?.files ?? [];
+    const files = (await findBuiltinImage(pauseImage))?.files ?? [];
     await images.import({ name: image, files, config: { Entrypoint: pauseCommand, User: `${pauseUser}:${pauseUser}` } });
   } catch (error) {
     log.warn({ image, error: errorMessage(error) }, 'failed to import the sandbox image');

@@ -3,6 +3,7 @@ import { type Clock, errorMessage } from '@flotilla/base';
 import type { Decoded } from '@flotilla/protobuf/grpc';
 import { runtimeRequestTimeoutMs } from '../limits.js';
 import { type PodResources, type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
+import type { Timings } from '../timings.js';
 import type { CriClient } from './cri-client.js';
 import { labels } from './labels.js';
 import { cgroupParent, configureCgroup, releaseCgroup } from './pod-cgroups.js';
@@ -15,6 +16,7 @@ import { type CriSandboxConfig, criSandboxConfig, readSandboxConfig } from './sa
 export interface SandboxesOptions {
   readonly client: CriClient;
   readonly clock: Clock;
+  readonly timings: Timings;
   readonly nodeName: string;
   /** The IP address of hostNetwork pods. */
   readonly hostIp: string;
@@ -47,7 +49,8 @@ export class Sandboxes {
     // Stop the pod's dead sandboxes, because each holds its IP address until it is stopped.
     for (const { id, state } of before) if (state === 'SANDBOX_NOTREADY') await this.stop(id);
     const parent = cgroupParent((await prepare()).cgroupDriver, cgroupRoot, config);
-    if (config.resources !== undefined) await configureCgroup(parent, config.resources);
+    const { resources } = config;
+    if (resources !== undefined) await this.#options.timings.measure('create', () => configureCgroup(parent, resources));
     await mkdir(config.logDirectory, { recursive: true, mode: 0o755 });
     const { podSandboxId } = await client
       .call(
@@ -70,7 +73,8 @@ export class Sandboxes {
   }
 
   async updateResources(id: string, resources: PodResources): Promise<void> {
-    await configureCgroup((await this.configOf(id)).linux?.cgroupParent ?? '', resources);
+    const { linux } = await this.configOf(id);
+    await this.#options.timings.measure('update', () => configureCgroup(linux?.cgroupParent ?? '', resources));
   }
 
   async stop(id: string): Promise<void> {
@@ -92,7 +96,7 @@ export class Sandboxes {
    */
   async #releaseCgroup(podUid: string, parent: string, stoppedId?: string): Promise<void> {
     if ((await this.#items(podUid)).every(({ id, state }) => id === stoppedId || state !== 'SANDBOX_READY'))
-      await releaseCgroup(parent);
+      await this.#options.timings.measure('destroy', () => releaseCgroup(parent));
   }
 
   /**

@@ -19,7 +19,7 @@ interface Record {
 const fileName = 'cri.json';
 
 /** Records the kubelet's runtime and node name, so that its pods can be stopped without it. */
-export function rememberPods(rootDir: string, record: Record): void {
+export function recordRuntime(rootDir: string, record: Record): void {
   // Skip the write if nothing changed, so that the kubelet can restart on a full disk.
   if (JSON.stringify(readRecord(rootDir)) === JSON.stringify(record)) return;
   writeFileAtomic(join(rootDir, fileName), `${JSON.stringify(record)}\n`);
@@ -28,7 +28,7 @@ export function rememberPods(rootDir: string, record: Record): void {
 /** @returns undefined unless the kubelet with this root directory uses a CRI runtime */
 export function readRecord(rootDir: string): Record | undefined {
   try {
-    // The cast is safe, because only `rememberPods` writes this file.
+    // The cast is safe, because only `recordRuntime` writes this file.
     return JSON.parse(readFileSync(join(rootDir, fileName), 'utf8')) as Record;
   } catch {
     return undefined;
@@ -41,7 +41,7 @@ export function readRecord(rootDir: string): Record | undefined {
  * @returns how many containers were running
  * @throws RuntimeError
  */
-export async function stopLeftPods(rootDir: string, graceMs: number, clock: Clock, remove: boolean): Promise<number> {
+export async function stopOrphanedPods(rootDir: string, graceMs: number, clock: Clock, remove: boolean): Promise<number> {
   const record = readRecord(rootDir);
   if (record === undefined) return 0;
   const { socketPath, nodeName } = record;

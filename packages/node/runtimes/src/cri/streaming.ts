@@ -5,7 +5,7 @@ import { Duplex, Readable, Writable } from 'node:stream';
 import type { SpdyStream } from '@flotilla/http/spdy';
 import { SpdyConnection } from '@flotilla/http/spdy';
 import { streamCreationTimeoutMs } from '../limits.js';
-import { type AttachedProcess, type CommandEnd, RuntimeError, type StreamOptions } from '../runtime.js';
+import { type AttachedProcess, type CommandExit, RuntimeError, type StreamOptions } from '../runtime.js';
 
 const commandProtocol = 'v4.channel.k8s.io';
 const forwardProtocol = 'portforward.k8s.io';
@@ -97,7 +97,7 @@ async function openSpdy(address: string, protocol: string): Promise<SpdyConnecti
  * Reads the exit code from the Status on the error stream (protocol v4 and later).
  * @throws RuntimeError if the command could not be run
  */
-async function commandEnd(stream: SpdyStream): Promise<CommandEnd> {
+async function commandEnd(stream: SpdyStream): Promise<CommandExit> {
   const text = await readText(stream);
   if (text === '') throw new RuntimeError('the container runtime closed the stream without an exit status');
   const { status, message, reason, details } = JSON.parse(text) as {

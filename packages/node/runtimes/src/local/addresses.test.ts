@@ -22,3 +22,8 @@ test('allocates pod IPs round-robin, from .2 to the address before the broadcast
     new RuntimeError('no IP addresses available in the pod CIDR 127.10.1.0/29'),
   );
 });
+
+test('allocates IPv6 pod IPs round-robin from the start of the CIDR', () => {
+  assert.equal(nextAddress('fd00:0:0:1::/64', new Set(['fd00:0:0:1::a']), 'fd00:0:0:1::9'), 'fd00:0:0:1::b');
+  assert.equal(nextAddress('fd00::/64', new Set(), 'fd00::fffe'), 'fd00::2');
+});

@@ -8,7 +8,7 @@ import { finished } from 'node:stream/promises';
 import { type TestContext, test } from 'node:test';
 import { attachToContainer } from './attach.js';
 import { AttachServer } from './attach-server.js';
-import { listenInFolder } from './attach-socket.js';
+import { listenInDirectory } from './attach-socket.js';
 import type { ContainerProcess } from './container-process.js';
 
 const all = { stdin: true, stdout: true, stderr: true };
@@ -61,7 +61,7 @@ test('attach waits for the socket to appear, unless the container has exited', a
 
 test('attach reports that the container is not running if the socket closes without a frame', async (context) => {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-attach-'));
-  const ending = await listenInFolder(dir, (socket) => void socket.end());
+  const ending = await listenInDirectory(dir, (socket) => void socket.end());
   context.after(() => {
     ending.close();
     rmSync(dir, { recursive: true });

@@ -2,7 +2,7 @@ import type { Server, Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import type { TerminalSize } from '../runtime.js';
 import { type AttachFrame, AttachFrameReader, attachKinds, encodeAttachFrame } from './attach-frames.js';
-import { listenInFolder } from './attach-socket.js';
+import { listenInDirectory } from './attach-socket.js';
 import { reportProblem } from './report-problem.js';
 
 /** The container's output is paused while a client has more than this unread. */
@@ -62,7 +62,7 @@ export class AttachServer {
     if (stdinOnce) this.#early = [];
     setTimeout(() => this.#forgetEarly(), earlyMsMax).unref();
     // The container still runs if listening fails, as on a file system without socket support.
-    this.#listening = listenInFolder(dir, (socket) => void this.#serve(socket)).catch((error: unknown) => {
+    this.#listening = listenInDirectory(dir, (socket) => void this.#serve(socket)).catch((error: unknown) => {
       reportProblem(`attach is unavailable for ${dir}`, error);
       return undefined;
     });

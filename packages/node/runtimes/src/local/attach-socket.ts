@@ -11,7 +11,7 @@ const socketFile = 'attach.sock';
  * directory path is longer, so the socket is addressed through a descriptor of the directory.
  * @returns once the server is listening
  */
-export function listenInFolder(dir: string, onConnection: (socket: Socket) => void): Promise<Server> {
+export function listenInDirectory(dir: string, onConnection: (socket: Socket) => void): Promise<Server> {
   rmSync(join(dir, socketFile), { force: true }); // Remove a socket file that a killed listener left behind.
   const folder = openSync(dir, 'r');
   const server = createServer({ allowHalfOpen: true }, onConnection);
@@ -22,7 +22,7 @@ export function listenInFolder(dir: string, onConnection: (socket: Socket) => vo
 }
 
 /** @throws if no server is listening */
-export function connectInFolder(dir: string): Promise<Socket> {
+export function connectInDirectory(dir: string): Promise<Socket> {
   const folder = openSync(dir, 'r');
   return new Promise<Socket>((resolve, reject) => {
     const socket = connect({ path: `/proc/self/fd/${folder}/${socketFile}`, allowHalfOpen: true });

@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import { PassThrough, Writable } from 'node:stream';
-import { written } from '@flotilla/http/streams';
+import { writeAndFlush } from '@flotilla/http/streams';
 import { type AttachedProcess, RuntimeError, type StreamOptions } from '../runtime.js';
 import { AttachFrameReader, attachKinds, encodeAttachFrame } from './attach-frames.js';
-import { connectInFolder } from './attach-socket.js';
+import { connectInDirectory } from './attach-socket.js';
 import type { ContainerProcess } from './container-process.js';
 
 /**
@@ -42,7 +42,7 @@ export async function attachToContainer(
         for (const { kind, data } of reader.push(chunk)) {
           isHeard = true;
           if (kind === attachKinds.dropped) isDropped = true;
-          else if (data.length > 0) await written(kind === attachKinds.stderr ? outputs.stderr : outputs.stdout, data);
+          else if (data.length > 0) await writeAndFlush(kind === attachKinds.stderr ? outputs.stderr : outputs.stdout, data);
         }
       }
     } catch {
@@ -74,7 +74,7 @@ async function connectWhileRunning(container: ContainerProcess): Promise<Socket>
   const deadlineMs = performance.now() + socketMsMax;
   for (;;) {
     try {
-      return await connectInFolder(container.dir);
+      return await connectInDirectory(container.dir);
     } catch (error) {
       if (container.exit !== undefined || performance.now() > deadlineMs)
         throw new RuntimeError(`failed to attach to container ${container.record.id}`, { cause: error });

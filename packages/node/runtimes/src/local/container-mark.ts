@@ -9,9 +9,9 @@ const prlimit = '/usr/bin/prlimit';
  * A number that marks every process of a container. It is stored as the RLIMIT_RTTIME soft limit,
  * which is otherwise unused and affects only real-time processes. Children inherit it, and unlike
  * an environment variable it survives daemonizing: nginx overwrites its environment to set its
- * process title.
+ * process title. containerd leaves the limit unset, but this value is typically years of CPU time.
  */
-export function markOf(containerId: string): number {
+export function containerMarkOf(containerId: string): number {
   return createHash('sha256').update(containerId).digest().readUIntBE(0, 6);
 }
 
@@ -19,8 +19,8 @@ export function markOf(containerId: string): number {
  * A command prefix that tags a process and its children with a container-specific RLIMIT_RTTIME value, so
  * that they can be found and killed later. Empty if prlimit is not installed.
  */
-export function marked(containerId: string): readonly string[] {
-  return existsSync(prlimit) ? [prlimit, `--rttime=${markOf(containerId)}:`, '--'] : [];
+export function containerMarkCommand(containerId: string): readonly string[] {
+  return existsSync(prlimit) ? [prlimit, `--rttime=${containerMarkOf(containerId)}:`, '--'] : [];
 }
 
 /**
@@ -28,7 +28,7 @@ export function marked(containerId: string): readonly string[] {
  * supervising process `parent` and the OCI runtime in its session, which may have the tag too.
  */
 export function pidsOfContainer(containerId: string, parent: number | undefined): readonly number[] {
-  const line = new RegExp(`^Max realtime timeout +${markOf(containerId)} `, 'm');
+  const line = new RegExp(`^Max realtime timeout +${containerMarkOf(containerId)} `, 'm');
   const carriesMark = (pid: number) => {
     try {
       return line.test(readFileSync(`/proc/${pid}/limits`, 'latin1'));

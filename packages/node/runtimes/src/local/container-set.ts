@@ -5,6 +5,7 @@ import { type Cancel, type Clock, type Logger, sleepUnlessAborted } from '@floti
 import { killTimeoutMs, relistMs } from '../limits.js';
 import { removeTree } from '../pinned/walk-tree.js';
 import type { StopDeadline } from '../runtime.js';
+import { Timings } from '../timings.js';
 import { type ContainerRecord, type ExitRecord, makeDir, readRecord } from './container-files.js';
 import { ContainerProcess, type Launcher } from './container-process.js';
 
@@ -18,6 +19,7 @@ interface Watched {
 /** The containers in one directory. File events and periodic relists keep their state current. */
 export class ContainerSet {
   readonly dir: string;
+  readonly timings = new Timings();
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #launcher: Launcher;
@@ -209,10 +211,12 @@ export class ContainerSet {
 
   /** Polls for changes that cause no file event: a shim killed with SIGKILL writes no file. */
   #relist(): void {
+    const end = this.timings.start('relist');
     for (const watched of this.#watched.values()) {
       const { container, watcher } = watched;
       if (container.exit === undefined && (watcher === undefined || !container.isSteady())) this.#refresh(watched);
     }
+    end();
     this.#cancelRelist = this.#clock.after(relistMs, () => this.#relist());
   }
 }

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import { Writable } from 'node:stream';
-import { type AttachedProcess, type CommandEnd, type ExecResult, RuntimeError, type StreamOptions } from '../runtime.js';
+import { type AttachedProcess, type CommandExit, type ExecResult, RuntimeError, type StreamOptions } from '../runtime.js';
 import { signalQuietly } from './proc.js';
 import { describeSpawnError } from './spawn-error.js';
 import { spawnTerminal, type TerminalCommand } from './terminal.js';
@@ -100,7 +100,7 @@ async function onTerminal(command: Command, streams: StreamOptions): Promise<Att
     },
   });
   let gone = false;
-  const ended: Promise<CommandEnd> = terminal.ended.finally(() => {
+  const ended: Promise<CommandExit> = terminal.ended.finally(() => {
     gone = true;
     command.finish?.();
   });

@@ -24,6 +24,7 @@ import {
   type RuntimeStatus,
   type StopDeadline,
   type StreamOptions,
+  type TimingListener,
 } from '../runtime.js';
 import { attachToContainer } from './attach.js';
 import { type ContainerRecord, type ExitRecord, makeDir, specFile, writeJson } from './container-files.js';
@@ -31,7 +32,7 @@ import type { ContainerProcess, Launcher } from './container-process.js';
 import { ContainerSet } from './container-set.js';
 import { type Command, runCommand, startCommand } from './exec.js';
 import { removeLogs } from './remove-logs.js';
-import { type SandboxRecord, SandboxStore } from './sandbox-store.js';
+import { ipsOf, type SandboxRecord, SandboxStore } from './sandbox-store.js';
 
 export interface LocalRuntimeOptions {
   /** The directory of sandbox records and container directories. It persists across restarts. */
@@ -211,6 +212,10 @@ export abstract class LocalRuntime implements ContainerRuntime {
     return connectTcp({ host: sandbox.ip, port }, portForwardConnectTimeoutMs, this.options.clock);
   }
 
+  onTiming(listener: TimingListener): void {
+    this.containers.timings.listener = listener;
+  }
+
   onChange(listener: (podUid: string) => void): () => void {
     return this.containers.onChange(listener);
   }
@@ -278,7 +283,7 @@ export function commonRecord(
 
 export function toSandbox(record: SandboxRecord): PodSandbox {
   const { id, podUid, namespace, name, ip, createdAtMs, state } = record;
-  return { id, podUid, namespace, name, ip, ips: [ip], createdAtMs, state };
+  return { id, podUid, namespace, name, ip, ips: ipsOf(record), createdAtMs, state };
 }
 
 /** The exit record for a start timeout, with the end of the parent's stderr, if any. */

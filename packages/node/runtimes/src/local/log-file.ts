@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync, lstatSync, type Stats, writeSync } from 'node:fs';
 import { ignoreReplacedLog, openLogForAppend } from '../pinned/log-directory.js';
+import { compressRotatedLogs } from './compress-logs.js';
 import { moveLog } from './move-log.js';
 import { reportProblem } from './report-problem.js';
 
@@ -91,6 +92,7 @@ export class LogFile {
   #rotate(): void {
     try {
       moveLog(this.#path, this.#limits.filesMax, this.#rotations++);
+      compressRotatedLogs(this.#path).catch((error: unknown) => reportProblem(`failed to compress ${this.#path}`, error));
     } catch (error) {
       ignoreReplacedLog(error);
     }

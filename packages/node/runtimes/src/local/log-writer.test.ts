@@ -3,8 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
 import { ManualClock, silentLogger } from '@flotilla/base';
-import { privileged, requires } from '@flotilla/testing';
+import { privileged, requires, until } from '@flotilla/testing';
 import { LogRotation } from '../cri/log-rotation.js';
 import { mountTmpfs, unmountBelow } from '../mount-table.js';
 import type { ContainerStatus } from '../runtime.js';
@@ -16,9 +17,9 @@ function temporary(t: TestContext): string {
   return dir;
 }
 
-function openLog(dir: string, bytesMax = 1e6) {
+function openLog(dir: string, bytesMax = 1e6, filesMax = 2) {
   const path = join(dir, 'pod', 'main', '0.log');
-  const writer = new LogWriter(path, { bytesMax, filesMax: 2 });
+  const writer = new LogWriter(path, { bytesMax, filesMax });
   const out = writer.stream('stdout');
   return {
     path,
@@ -94,4 +95,14 @@ test('log rotation asks the CRI runtime to reopen every deleted log, even if one
   });
   await rotation.rotate();
   assert.deepEqual(reopened, ['a', 'b']);
+});
+
+test('rotated logs are compressed, except the newest', async (t) => {
+  const log = openLog(temporary(t), 10, 3);
+  writeFileSync(`${log.path}.1-0.gz`, 'expired');
+  writeFileSync(`${log.path}.2-0`, 'old');
+  log.print('new');
+  log.close();
+  await until(() => /^0\.log,0\.log\.2-0\.gz,0\.log\.\d+-0+$/.test(readdirSync(dirname(log.path)).sort().join()));
+  assert.equal(gunzipSync(readFileSync(`${log.path}.2-0.gz`)).toString(), 'old');
 });

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import { written } from '@flotilla/http/streams';
+import { writeAndFlush } from '@flotilla/http/streams';
 import { RuntimeError } from '../runtime.js';
 import type { AttachTarget } from './attach-server.js';
 import type { ContainerRecord } from './container-files.js';
@@ -48,7 +48,7 @@ async function onPipes({ argv, cwd, env, stdin }: ContainerRecord): Promise<Main
     stdout,
     stderr,
     exited,
-    write: input === null ? undefined : (data) => written(input, data),
+    write: input === null ? undefined : (data) => writeAndFlush(input, data),
     endInput: () => input?.end(),
     resize: () => {},
   };

@@ -6,7 +6,7 @@ const pageBytes = 4_096;
 const nanosPerTick = 10_000_000;
 
 /** Sums the CPU time and RSS of the processes. */
-export function sumOf(pids: readonly number[]): Omit<ContainerStats, 'written'> {
+export function totalUsageOf(pids: readonly number[]): Omit<ContainerStats, 'written'> {
   const stats = pids.flatMap((pid) => readStat(pid) ?? []);
   return {
     cpuNanos: stats.reduce((sum, { cpuTicks }) => sum + cpuTicks, 0) * nanosPerTick,

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { splitCidrs } from '@flotilla/base';
 import { unlessDiskFull } from '../disk-full.js';
 import { type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
 import { nextAddress } from './addresses.js';
@@ -10,12 +11,18 @@ import type { ProcessIdentity } from './proc.js';
 export interface SandboxRecord extends PodSandboxConfig {
   readonly id: string;
   readonly ip: string;
+  /** The address of the other IP family, on a dual-stack node. */
+  readonly secondaryIp?: string;
   readonly createdAtMs: number;
   readonly state: PodSandbox['state'];
   /** The process that keeps the pod's Linux namespaces alive, in runtimes that have one. */
   readonly holder?: ProcessIdentity;
   /** The container that is PID 1 of a pod with a shared PID namespace. */
   readonly pause?: { readonly process: ProcessIdentity; readonly engine: OciRuntime; readonly imageId: string };
+}
+
+export function ipsOf({ ip, secondaryIp }: Pick<SandboxRecord, 'ip' | 'secondaryIp'>): readonly string[] {
+  return secondaryIp === undefined ? [ip] : [ip, secondaryIp];
 }
 
 /**
@@ -26,7 +33,7 @@ export class SandboxStore {
   readonly #dir: string;
   readonly #records = new Map<string, SandboxRecord>();
   #podCidr: string | undefined;
-  #lastAddress: string | undefined;
+  #lastAddresses: readonly string[];
 
   constructor(dir: string) {
     this.#dir = dir;
@@ -38,7 +45,7 @@ export class SandboxStore {
     const newest = [...this.#records.values()]
       .filter((record) => record.hostAddress === undefined)
       .sort((a, b) => b.createdAtMs - a.createdAtMs)[0];
-    this.#lastAddress = newest?.ip;
+    this.#lastAddresses = newest === undefined ? [] : ipsOf(newest);
   }
 
   get podCidr(): string | undefined {
@@ -59,10 +66,12 @@ export class SandboxStore {
 
   /** @throws RuntimeError if no address is free or the node has no pod CIDR yet */
   create(config: PodSandboxConfig, createdAtMs: number): SandboxRecord {
+    const [ip = '', secondaryIp] = config.hostAddress === undefined ? this.#allocate() : [config.hostAddress];
     const record: SandboxRecord = {
       ...config,
       id: randomBytes(32).toString('hex'),
-      ip: config.hostAddress ?? this.#allocate(),
+      ip,
+      ...(secondaryIp !== undefined && { secondaryIp }),
       createdAtMs,
       state: 'SANDBOX_READY',
     };
@@ -93,11 +102,11 @@ export class SandboxStore {
     this.#records.delete(id);
   }
 
-  #allocate(): string {
+  #allocate(): readonly string[] {
     if (this.#podCidr === undefined) throw new RuntimeError('the node has no podCIDR yet');
     // A stopped sandbox keeps its record, for its logs, but releases its address.
-    const used = new Set(this.list().flatMap((record) => (record.state === 'SANDBOX_READY' ? [record.ip] : [])));
-    this.#lastAddress = nextAddress(this.#podCidr, used, this.#lastAddress);
-    return this.#lastAddress;
+    const used = new Set(this.list().flatMap((record) => (record.state === 'SANDBOX_READY' ? ipsOf(record) : [])));
+    this.#lastAddresses = splitCidrs(this.#podCidr).map((cidr, index) => nextAddress(cidr, used, this.#lastAddresses[index]));
+    return this.#lastAddresses;
   }
 }

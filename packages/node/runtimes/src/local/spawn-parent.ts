@@ -4,14 +4,18 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { allocatorSettings } from './allocator-settings.js';
 import type { ContainerRecord } from './container-files.js';
-import { marked } from './container-mark.js';
+import { containerMarkCommand } from './container-mark.js';
 
 const shimProgram = fileURLToPath(new URL('./shim.js', import.meta.url));
 
 /** Makes a small Node.js process the container's parent: see `shim.ts`. */
 export function spawnShim(dir: string, record: ContainerRecord): void {
   const flags = ['--max-old-space-size=64', '--max-semi-space-size=1'];
-  spawnParent(dir, [...marked(record.id), process.execPath, ...flags, shimProgram, dir, labelOf(record)], allocatorSettings());
+  spawnParent(
+    dir,
+    [...containerMarkCommand(record.id), process.execPath, ...flags, shimProgram, dir, labelOf(record)],
+    allocatorSettings(),
+  );
 }
 
 /**

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { defined } from '@flotilla/base';
 import { loadKoffi } from '@flotilla/process/load-koffi';
-import { type CommandEnd, RuntimeError, type TerminalSize } from '../runtime.js';
+import { type CommandExit, RuntimeError, type TerminalSize } from '../runtime.js';
 import { PtyMaster } from './pty-master.js';
 import { describeSpawnError, findSpawnError } from './spawn-error.js';
 
@@ -23,7 +23,7 @@ export interface Terminal {
   readonly pid: number;
   /** Ends when the program has ended. */
   readonly output: Readable;
-  readonly ended: Promise<CommandEnd & { readonly signal: number | undefined }>;
+  readonly ended: Promise<CommandExit & { readonly signal: number | undefined }>;
   /** Resolves when the terminal has accepted all the data, or is closed. */
   write(data: Buffer): Promise<void>;
   resize(size: TerminalSize): void;

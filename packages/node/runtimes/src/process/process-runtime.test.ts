@@ -147,7 +147,7 @@ test('a log is rotated at the size limit, and at most logFilesMax files are kept
   const subject = await open(t);
   const config = shell(subject, 'for i in $(seq 1 200); do echo line $i; done');
   await untilState(subject, await run(subject, config), 'CONTAINER_EXITED');
-  const files = await readdir(join(subject.dir, 'logs', 'main'));
+  const files = (await readdir(join(subject.dir, 'logs', 'main'))).filter((name) => name.startsWith('0.log'));
   assert.ok(files.length <= 3 && files.includes('0.log'), files.join(' '));
 });
 

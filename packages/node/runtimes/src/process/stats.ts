@@ -1,5 +1,5 @@
 import { listPids, readStat } from '../local/proc.js';
-import { sumOf } from '../local/process-usage.js';
+import { totalUsageOf } from '../local/process-usage.js';
 import type { ContainerStats } from '../runtime.js';
 
 /** Sums /proc usage over the session of each container's main process, in one pass on demand. */
@@ -11,5 +11,7 @@ export function statsOf(
     const stat = readStat(pid);
     if (stat !== undefined) bySession.set(stat.sessionId, [...(bySession.get(stat.sessionId) ?? []), pid]);
   }
-  return new Map(containers.map(({ id, sessionId, dir }) => [id, { ...sumOf(bySession.get(sessionId) ?? []), written: dir }]));
+  return new Map(
+    containers.map(({ id, sessionId, dir }) => [id, { ...totalUsageOf(bySession.get(sessionId) ?? []), written: dir }]),
+  );
 }

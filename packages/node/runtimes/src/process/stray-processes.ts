@@ -17,7 +17,7 @@ interface Stray {
  * @param dir the parent of the per-container directories
  * @returns how many were found
  */
-export async function stopStrays(dir: string, graceMs: number, clock: Clock): Promise<number> {
+export async function stopOrphanedContainers(dir: string, graceMs: number, clock: Clock): Promise<number> {
   const strays = listPids().flatMap((pid) => strayOf(pid, dir));
   for (const { shim } of strays) signalQuietly(shim.pid, 'SIGTERM'); // the shim forwards the signal
   const deadlineMs = clock.monotonicMs() + graceMs;

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
-import { removeGroups } from '../builtin/cgroups.js';
+import { removeCgroups } from '../builtin/cgroups.js';
 import type { CriRuntime } from '../cri/cri-runtime.js';
 import { importImage } from '../cri/import-image.js';
 import { openCri } from '../cri/open-cri.js';
@@ -70,7 +70,7 @@ export class ContainerdHost {
     for (const folder of this.#shared) execFileSync('umount', [folder]);
     const mounts = (await readMounts()).filter(({ path }) => path.startsWith(this.rootDir));
     assert.deepEqual(mounts, []);
-    removeGroups(readdirSync('/sys/fs/cgroup').map((name) => join('/sys/fs/cgroup', name, this.cgroupRoot)));
+    removeCgroups(readdirSync('/sys/fs/cgroup').map((name) => join('/sys/fs/cgroup', name, this.cgroupRoot)));
     await rm(this.rootDir, { recursive: true });
   }
 }

@@ -1,7 +1,7 @@
-import { flushed, StreamCopy, written } from '@flotilla/http/streams';
+import { endAndFlush, StreamCopy, writeAndFlush } from '@flotilla/http/streams';
 import type { AttachedProcess } from '@flotilla/runtimes';
 import { lastInputMs } from '../../limits.js';
-import { endText, failureText } from './command-status.js';
+import { exitStatusText, failureText } from './command-status.js';
 import type { RemoteStreams } from './remote-streams.js';
 import { terminalSizes } from './terminal-size.js';
 
@@ -20,8 +20,8 @@ export async function runSession(remote: RemoteStreams, what: string, start: () 
     remote.stdin?.resume();
     remote.resize?.resume();
   }
-  if (status !== '') await written(remote.error, status);
-  await flushed(remote.error);
+  if (status !== '') await writeAndFlush(remote.error, status);
+  await endAndFlush(remote.error);
   remote.close();
 }
 
@@ -42,7 +42,7 @@ async function connect(remote: RemoteStreams, process: AttachedProcess): Promise
   const finished = Promise.allSettled([process.ended, ...outputs.map(({ done }) => done)]);
   try {
     const isFinished = await Promise.race([finished.then(() => true), remote.closed.then(() => false)]);
-    if (isFinished) return endText(remote.protocol, await process.ended);
+    if (isFinished) return exitStatusText(remote.protocol, await process.ended);
     // Deliver the remaining input after a disconnect: before protocol v5, closing the connection is a
     // WebSocket client's only way to end stdin.
     await Promise.race([input?.done, finished]);

@@ -1,5 +1,5 @@
 import { errorMessage } from '@flotilla/base';
-import type { CommandEnd } from '@flotilla/runtimes';
+import type { CommandExit } from '@flotilla/runtimes';
 
 /**
  * Protocols that report a command's result as a Status object. Older ones send plain text on
@@ -8,7 +8,7 @@ import type { CommandEnd } from '@flotilla/runtimes';
 const statusProtocols: ReadonlySet<string> = new Set(['v4.channel.k8s.io', 'v4.base64.channel.k8s.io', 'v5.channel.k8s.io']);
 
 /** The error stream's payload when a command exits. kubectl derives its exit code from it. */
-export function endText(protocol: string, end: CommandEnd): string {
+export function exitStatusText(protocol: string, end: CommandExit): string {
   const message = `command terminated with non-zero exit code: exit status ${end.exitCode}`;
   if (!statusProtocols.has(protocol)) return end.exitCode === 0 ? '' : message;
   if (end.exitCode === 0) return JSON.stringify({ metadata: {}, status: 'Success' });

@@ -7,7 +7,7 @@ import { Duplex, PassThrough, type Readable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { SpdyConnection } from '@flotilla/http/spdy';
-import type { CommandEnd } from '@flotilla/runtimes';
+import type { CommandExit } from '@flotilla/runtimes';
 import { WebSocket } from 'ws';
 import { runSession } from './command-session.js';
 import { forwardPorts } from './port-forward.js';
@@ -45,8 +45,8 @@ async function serve(t: TestContext, handle: (upgrade: UpgradeRequest) => Promis
 async function serveCommand(t: TestContext) {
   const stdin = new PassThrough();
   const stdout = new PassThrough();
-  let exit = (_end: CommandEnd | Promise<CommandEnd>) => {};
-  const ended = new Promise<CommandEnd>((resolve) => {
+  let exit = (_end: CommandExit | Promise<CommandExit>) => {};
+  const ended = new Promise<CommandExit>((resolve) => {
     exit = resolve;
   });
   const detach = () => [stdin, stdout].map((stream) => stream.destroy());

@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import { errorMessage } from '@flotilla/base';
 import type { SpdyStream } from '@flotilla/http/spdy';
 import { SpdyConnection } from '@flotilla/http/spdy';
-import { StreamCopy, written } from '@flotilla/http/streams';
+import { StreamCopy, writeAndFlush } from '@flotilla/http/streams';
 import { RuntimeError } from '@flotilla/runtimes';
 import { forwardedLeaveMs, forwardedLingerMs, forwardedStreamsMax, forwardPairTimeoutMs } from '../../limits.js';
 import { HttpError } from '../http-error.js';
@@ -100,7 +100,7 @@ async function forwardOne(data: Duplex, error: Duplex, port: number, target: For
     await relay(data, await target.connect(port));
   } catch (problem) {
     data.resume(); // Discard the input, because unread data would block every other forwarded connection.
-    await written(error, `error forwarding port ${port} ${target.description}: ${errorMessage(problem)}`);
+    await writeAndFlush(error, `error forwarding port ${port} ${target.description}: ${errorMessage(problem)}`);
   }
   error.end();
   if (data.writable) data.end();

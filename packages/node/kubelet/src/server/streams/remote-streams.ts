@@ -6,7 +6,7 @@ import { acceptSpdy, acceptWebSocket, negotiate, type UpgradeRequest, upgradeKin
 import { type ChannelSocket, codecOf } from './websocket/channels.js';
 
 /** The streams that the client requested. */
-export interface WantedStreams {
+export interface RequestedStreams {
   readonly stdin: boolean;
   readonly stdout: boolean;
   readonly stderr: boolean;
@@ -51,14 +51,14 @@ const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4 } as cons
  * Upgrades the connection and waits for the client to open its streams.
  * @throws HttpError only before the upgrade
  */
-export async function acceptStreams(upgrade: UpgradeRequest, wanted: WantedStreams): Promise<RemoteStreams | undefined> {
+export async function acceptStreams(upgrade: UpgradeRequest, wanted: RequestedStreams): Promise<RemoteStreams | undefined> {
   const kind = upgradeKind(upgrade.request);
   const protocol = negotiate(kind, upgrade.request, kind === 'spdy' ? spdyProtocols : webSocketProtocols);
   if (kind === 'spdy') return spdyStreams(acceptSpdy(upgrade, protocol), protocol, wanted);
   return webSocketStreams(await acceptWebSocket(upgrade, protocol, codecOf(protocol)), protocol, wanted);
 }
 
-function webSocketStreams(socket: ChannelSocket, protocol: string, wanted: WantedStreams): RemoteStreams {
+function webSocketStreams(socket: ChannelSocket, protocol: string, wanted: RequestedStreams): RemoteStreams {
   const open = (name: keyof typeof channels, when: boolean) => (when ? socket.channel(channels[name]) : undefined);
   const streams = {
     protocol,
@@ -79,7 +79,7 @@ function webSocketStreams(socket: ChannelSocket, protocol: string, wanted: Wante
 }
 
 /** @returns undefined if the client disconnects, or does not open all its streams in time */
-async function spdyStreams(socket: Duplex, protocol: string, wanted: WantedStreams): Promise<RemoteStreams | undefined> {
+async function spdyStreams(socket: Duplex, protocol: string, wanted: RequestedStreams): Promise<RemoteStreams | undefined> {
   const expected = (['stdin', 'stdout', 'stderr'] as const).filter((name) => wanted[name]);
   const all = ['error', ...expected, ...(wanted.tty && resizable.has(protocol) ? ['resize'] : [])];
   const streams = new Map<string, SpdyStream>();

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { accessOf } from '../access/attributes.js';
 import { HttpError } from '../http-error.js';
-import { endText, failureText } from './command-status.js';
+import { exitStatusText, failureText } from './command-status.js';
 import { terminalSizes } from './terminal-size.js';
 import { negotiate } from './upgrade.js';
 import { base64Channels, binaryChannels } from './websocket/channels.js';
@@ -25,15 +25,15 @@ test('encodes and decodes binary and base64 channel messages', () => {
 
 test('reports the exit status as a Status object from v4 on, and as text in older protocols', () => {
   const message = 'command terminated with non-zero exit code: exit status 7';
-  assert.deepEqual(JSON.parse(endText('v4.channel.k8s.io', { exitCode: 0 })), { metadata: {}, status: 'Success' });
-  assert.deepEqual(JSON.parse(endText('v5.channel.k8s.io', { exitCode: 7 })), {
+  assert.deepEqual(JSON.parse(exitStatusText('v4.channel.k8s.io', { exitCode: 0 })), { metadata: {}, status: 'Success' });
+  assert.deepEqual(JSON.parse(exitStatusText('v5.channel.k8s.io', { exitCode: 7 })), {
     metadata: {},
     status: 'Failure',
     message,
     reason: 'NonZeroExitCode',
     details: { causes: [{ reason: 'ExitCode', message: '7' }] },
   });
-  assert.deepEqual([endText('', { exitCode: 0 }), endText('v3.channel.k8s.io', { exitCode: 7 })], ['', message]);
+  assert.deepEqual([exitStatusText('', { exitCode: 0 }), exitStatusText('v3.channel.k8s.io', { exitCode: 7 })], ['', message]);
   assert.equal(failureText('channel.k8s.io', 'error', new Error('why')), 'error: why');
   const failure = JSON.parse(failureText('v4.channel.k8s.io', 'error', new Error('why')));
   assert.deepEqual([failure.reason, failure.message], ['InternalError', 'Internal error occurred: error: why']);

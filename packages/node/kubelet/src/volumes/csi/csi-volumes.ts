@@ -11,7 +11,9 @@ import { podUid } from '../../pod-model/pod-state.js';
 import type { SourcedVolume } from '../claims.js';
 import { applyFsGroup } from '../ownership.js';
 import { type PayloadContext, VolumeError } from '../payload.js';
+import { StepError } from '../set-up-failure.js';
 import type { Attachments } from './attachments.js';
+import { checkNotMountedElsewhere, HeldDevices } from './device-users.js';
 import { type DriverPaths, driverPaths, stagingPathOf } from './driver-paths.js';
 import type { CsiDriver, CsiDrivers } from './drivers.js';
 import type { Expansion } from './expansion.js';
@@ -19,18 +21,19 @@ import { isFinalError } from './final-error.js';
 import { podAttributes, podTokens } from './pod-attributes.js';
 import { node } from './protocol.js';
 import { capabilityOf, secretOf } from './request-parts.js';
+import { seLinuxMountLabel } from './selinux-mount.js';
 import { type RecordNodeEvent, UnstageRetries } from './unstage-retries.js';
 import {
-  publishedIn,
   publishedOnNode,
+  publishedVolumesOfPod,
   removeDeviceFile,
-  removeVolumeFolder,
+  removeVolumeDirectory,
   targetPathOf,
   uniqueNameOf,
   type VolumeData,
   writeVolumeData,
 } from './volume-data.js';
-import { type CsiVolumeInfo, factsOf, hasOneWriter } from './volume-info.js';
+import { type CsiVolumeInfo, csiVolumeInfoOf, hasOneWriter } from './volume-info.js';
 import { readVolumeStats, type VolumeStats } from './volume-stats.js';
 
 export interface CsiVolumesOptions {
@@ -44,6 +47,7 @@ export interface CsiVolumesOptions {
   readonly expansion: Expansion;
   /** Whether this process may change the group of files. */
   readonly canOwn: boolean;
+  hasSeLinux(): Promise<boolean>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly recordNodeEvent: RecordNodeEvent;
@@ -70,6 +74,7 @@ interface Published {
 export class CsiVolumes {
   readonly #options: CsiVolumesOptions;
   readonly #lock = new KeyedLock();
+  readonly #devices = new HeldDevices();
   readonly #retries: UnstageRetries;
   /**
    * The published volumes, by target path. Kept only in memory: after a kubelet restart they are published
@@ -94,6 +99,7 @@ export class CsiVolumes {
 
   close(): void {
     this.#retries.close();
+    this.#devices.close();
   }
 
   /**
@@ -102,7 +108,7 @@ export class CsiVolumes {
    */
   async setUp(volume: SourcedVolume, podDir: string, context: PayloadContext): Promise<string> {
     const { pod } = context;
-    const facts = factsOf(pod, volume);
+    const facts = csiVolumeInfoOf(pod, volume);
     if (facts === undefined) throw new VolumeError('the CSI volume names no driver');
     const path = targetPathOf(podDir, facts.specName);
     return this.#lock.run(attachedVolumeName(facts), async () => {
@@ -113,8 +119,9 @@ export class CsiVolumes {
         );
         return known.paths.target;
       }
-      const begun = await this.#begin(facts, podDir, context);
-      this.#published.set(path, { podUid: podUid(pod), volumeName: volume.name, facts, ...begun });
+      const begun = await this.#begin(facts, volume.name, podDir, context);
+      if (facts.isBlock) await this.#devices.hold(begun.paths.target, this.#options.log);
+      this.#published.set(path, { podUid: podUid(pod), volumeName: volume.name, ...begun });
       return begun.paths.target;
     });
   }
@@ -127,9 +134,10 @@ export class CsiVolumes {
   async tearDown(podDir: string): Promise<void> {
     const { attachments, pluginsDir } = this.#options;
     // Tear down each volume independently, so that a driver that is down does not keep other drivers' volumes mounted.
-    const removals = (await publishedIn(podDir)).map(({ data, targetPath }) =>
+    const removals = (await publishedVolumesOfPod(podDir)).map(({ data, targetPath }) =>
       this.#lock.run(uniqueNameOf(data), async () => {
         const paths = driverPaths(pluginsDir, podDir, data);
+        this.#devices.release(paths.target);
         await this.#unpublish(data, paths.target);
         this.#published.delete(targetPath);
         if (data.volumeMode === 'Block') await removeDeviceFile(paths.target);
@@ -138,7 +146,7 @@ export class CsiVolumes {
             () => this.#retries.remove(data),
             (error: unknown) => this.#retries.add(data, error),
           );
-        await removeVolumeFolder(targetPath);
+        await removeVolumeDirectory(targetPath);
         await attachments.release(targetPath);
       }),
     );
@@ -168,14 +176,20 @@ export class CsiVolumes {
   }
 
   async #begin(
-    facts: CsiVolumeInfo,
+    given: CsiVolumeInfo,
+    volumeName: string,
     podDir: string,
     context: PayloadContext,
-  ): Promise<Pick<Published, 'paths' | 'publishContext' | 'again'>> {
+  ): Promise<Omit<Published, 'podUid' | 'volumeName'>> {
     const { nodeName, attachments, drivers, expansion, pluginsDir } = this.#options;
-    const path = targetPathOf(podDir, facts.specName);
-    const driver = drivers.get(facts.driver);
-    const told = await this.#told(facts.driver);
+    const path = targetPathOf(podDir, given.specName);
+    const driver = drivers.get(given.driver);
+    const told = await this.#told(given.driver);
+    const earlier = (await publishedVolumesOfPod(podDir)).find(({ targetPath }) => targetPath === path);
+    const inherited = earlier?.data ?? (await this.#stagingOf(given, volumeName, context.pod, told));
+    const { stagedAs, seLinuxMountContext } = inherited;
+    const labelOptions = seLinuxMountContext === undefined ? [] : [`context="${seLinuxMountContext}"`];
+    const facts = { ...given, mountOptions: [...given.mountOptions, ...labelOptions] };
     checkLifecycle(facts, told);
     const isAttached = facts.lifecycle === 'Persistent' && told?.spec.attachRequired !== false;
     if (isAttached && told?.spec.nodeAllocatableUpdatePeriodSeconds !== undefined && (await attachments.isExhausted(facts))) {
@@ -189,11 +203,12 @@ export class CsiVolumes {
       specVolID: facts.specName,
       nodeName,
       ...(facts.isBlock && { volumeMode: 'Block' }),
+      stagedAs,
+      seLinuxMountContext,
       volumeLifecycleMode: facts.lifecycle,
       ...(isAttached && { attachmentID: attachmentName(facts, nodeName) }),
     };
     const paths = driverPaths(pluginsDir, podDir, data);
-    const earlier = (await publishedIn(podDir)).find(({ targetPath }) => targetPath === path);
     const mayBeStaged = earlier !== undefined;
     const mayBePublished = earlier !== undefined && earlier.data.neverPublished !== true;
     // Enforce ReadWriteOncePod here too, because a pod created with `nodeName` bypasses the scheduler's check.
@@ -211,11 +226,11 @@ export class CsiVolumes {
       // and a driver that rejects the volume might also reject its teardown, which would block the pod's
       // deletion.
       if (isFinalError(error) && !mayBeStaged) {
-        await removeVolumeFolder(path);
+        await removeVolumeDirectory(path);
         if (!(await this.#hasOtherUsers(data, path)))
           await removeStagingPath(data, paths.staging).catch(ignoreCodes('ENOTEMPTY', 'EBUSY'));
       } else if (!mayBePublished) await writeVolumeData(path, { ...data, neverPublished: true });
-      throw error;
+      throw new StepError('stage', error);
     }
     try {
       await this.#publish(facts, paths, driver, context, told, publishContext);
@@ -226,7 +241,20 @@ export class CsiVolumes {
     }
     if (!facts.isBlock) await this.#giveToGroup(facts, path, driver, context.pod, told);
     await expansion.expand(facts, paths, driver, context);
-    return { paths, publishContext, again: told?.spec.requiresRepublish === true };
+    return { facts, paths, publishContext, again: told?.spec.requiresRepublish === true };
+  }
+
+  /** Decides how a pod's volume is staged. That must not change while it is mounted. */
+  async #stagingOf(
+    facts: CsiVolumeInfo,
+    name: string,
+    pod: Pod,
+    told: CSIDriver | undefined,
+  ): Promise<Pick<VolumeData, 'stagedAs' | 'seLinuxMountContext'>> {
+    const { hasSeLinux, podsDir } = this.#options;
+    if (!facts.isBlock) return (await hasSeLinux()) ? { seLinuxMountContext: seLinuxMountLabel(pod, name, facts, told) } : {};
+    const user = (await publishedOnNode(podsDir)).find(({ data }) => uniqueNameOf(data) === attachedVolumeName(facts));
+    return { stagedAs: user?.data.stagedAs ?? user?.data.specVolID };
   }
 
   async #stage(
@@ -303,6 +331,7 @@ export class CsiVolumes {
     const driver = this.#options.drivers.get(data.driverName);
     const staging = stagingPathOf(this.#options.pluginsDir, data);
     if (!(await driver.can('STAGE_UNSTAGE_VOLUME'))) return;
+    await checkNotMountedElsewhere(staging);
     await driver.call(node.unstageVolume, {
       volumeId: data.volumeHandle,
       stagingTargetPath: driver.seen(staging),
@@ -339,7 +368,7 @@ export class CsiVolumes {
 async function removeStagingPath({ volumeMode }: VolumeData, staging: string): Promise<void> {
   // A block volume's staging directory holds only the driver's own files, so remove it only if it is empty.
   if (volumeMode === 'Block') await rmdir(staging).catch(ignoreCodes('ENOENT', 'ENOTEMPTY'));
-  else await removeVolumeFolder(staging);
+  else await removeVolumeDirectory(staging);
 }
 
 function checkLifecycle({ lifecycle, driver }: CsiVolumeInfo, told: CSIDriver | undefined): void {

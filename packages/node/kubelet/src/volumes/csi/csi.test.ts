@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -9,9 +9,10 @@ import { FakeCluster } from '@flotilla/client/testing';
 import { attachmentName } from '@flotilla/controller-kit';
 import { systemClock } from '@flotilla/process';
 import { GrpcError } from '@flotilla/protobuf/grpc';
-import { eventually } from '@flotilla/testing';
-import { FolderDriver, type FolderDriverOptions } from '../../testing/folder-driver.js';
+import { eventually, privileged, requires } from '@flotilla/testing';
+import { FolderDriver, type FolderDriverOptions, runHere } from '../../testing/folder-driver.js';
 import { ClaimedVolumes } from '../claims.js';
+import { containerMounts } from '../container-mounts.js';
 import { type PayloadContext, VolumePending } from '../payload.js';
 import { CsiDriver } from './drivers.js';
 import { type Csi, openCsi } from './open-csi.js';
@@ -60,11 +61,14 @@ class Storage {
   /** Starts the CSI components, as a kubelet does on startup. */
   async kubelet(clock: Clock = systemClock): Promise<Csi> {
     const client = this.cluster.client();
+    const record = ({ kind }: { kind: string }, reason: string) => this.events.push(`${reason}: ${kind}`);
     const csi: Csi = openCsi({
       client,
       nodeName,
       rootDir: this.rootDir,
       canOwn: false,
+      hasSeLinux: async () => true,
+      recorder: { normal: record, warning: record },
       clock,
       log: silentLogger,
       recordNodeEvent: (_type, reason, message) => this.events.push(`${reason}: ${message}`),
@@ -301,6 +305,7 @@ test("expands the file system after the PV grows, and updates the PVC's status",
   await claims.patchStatus('data', { status: { conditions } }, { namespace: 'default' });
   await storage.setUp(csi, pod);
   assert.deepEqual(storage.methods, ['publish', 'expand']);
+  assert.deepEqual(storage.events, ['FileSystemResizeSuccessful: Pod', 'FileSystemResizeSuccessful: PersistentVolumeClaim']);
   const { status } = await claims.get('data', { namespace: 'default' });
   assert.equal(status?.capacity?.['storage'], '2Gi');
   assert.deepEqual(status?.conditions ?? [], []);
@@ -406,7 +411,7 @@ test('after NodeStageVolume fails, teardown unstages the volume only if one of t
   const callsAfter = async (...codes: GrpcError['code'][]) => {
     for (const code of codes) {
       storage.driver.failures.set('stage', new GrpcError(code, 'no disk'));
-      await assert.rejects(storage.setUp(csi, pod), /no disk/);
+      await assert.rejects(storage.setUp(csi, pod), { message: /no disk/, step: 'stage' });
     }
     storage.driver.calls.length = 0;
     await csi.volumes.tearDown(storage.podDir(pod));
@@ -550,4 +555,59 @@ test('expands a ReadWriteMany volume once after another node has, unless the dri
   for (const size of ['1Gi', '2Gi', '2Gi']) await refreshAt(size);
   await refreshAt('3Gi', { 'volume.kubernetes.io/node-expansion-not-required': 'true' });
   assert.deepEqual(storage.methods, ['publish', 'expand']);
+});
+
+test('a block device is staged once for all PVs with its handle, and held open while it is published', async (t) => {
+  const storage = await Storage.start(t);
+  const csi = await storage.kubelet();
+  const isOpen = async () => {
+    const links = (await readdir('/proc/self/fd')).map((fd) => readlink(`/proc/self/fd/${fd}`).catch(() => 'closed'));
+    return (await Promise.all(links)).includes(join(storage.rootDir, 'data/disk'));
+  };
+  const pods: Pod[] = [];
+  for (const uid of ['a', 'b']) pods.push(podWith(await storage.claim(uid, { volumeHandle: 'disk' }, 'Block'), uid));
+  for (const pod of pods) await storage.setUp(csi, pod);
+  assert.equal(await isOpen(), true);
+  for (const pod of pods) await csi.volumes.tearDown(storage.podDir(pod));
+  assert.equal(await isOpen(), false);
+  assert.deepEqual(storage.methods, ['stage', 'publish', 'publish', 'unpublish', 'unpublish', 'unstage']);
+  assert.equal(new Set(storage.driver.calls.flatMap(({ request }) => request['stagingTargetPath'] ?? [])).size, 1);
+});
+
+test('a volume stays staged while it is also mounted outside its pods', requires(privileged), async (t) => {
+  const storage = await Storage.start(t, { run: runHere });
+  const csi = await storage.kubelet();
+  const pod = podWith(await storage.claim('data'));
+  const elsewhere = await mkdtemp(join(storage.rootDir, 'rescue-'));
+  await runHere(['mount', '--bind', await storage.setUp(csi, pod), elsewhere]);
+  await csi.volumes.tearDown(storage.podDir(pod));
+  assert.deepEqual(storage.methods, ['stage', 'publish', 'unpublish']);
+  assert.match(storage.events.join(), /also mounted at .*rescue-/);
+  await runHere(['umount', elsewhere]);
+  await eventually('it is unstaged', () => storage.events.join().includes('UnmountResolved'));
+});
+
+test('with seLinuxMount, a ReadWriteOncePod volume is mounted with its label instead of being relabelled', async (t) => {
+  const storage = await Storage.start(t, {}, { attachRequired: false, seLinuxMount: true });
+  const csi = await storage.kubelet();
+  const volume = await storage.claim('data');
+  const container = { name: 'main', volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+  const labelling = async (level: string, more = {}) => {
+    const pod = podWith(volume, 'a', { containers: [container], securityContext: { seLinuxOptions: { level }, ...more } });
+    const path = await storage.setUp(csi, pod);
+    const source = { ...volume, persistent: { name: 'pv-data', spec: {}, namespace: 'default', claimName: 'data' } };
+    const [mount] = await containerMounts(container, () => ({ path, source }), [], { seLinux: true }, undefined);
+    await csi.volumes.tearDown(storage.podDir(pod));
+    const capability = storage.driver.calls.splice(0)[0]?.request['volumeCapability'] as { mount: { mountFlags: string[] } };
+    return [...capability.mount.mountFlags, ...(mount?.selinuxRelabel ? ['relabel'] : [])];
+  };
+  assert.deepEqual(await labelling('s0:c1,c2'), ['relabel']);
+  await storage.cluster
+    .client()
+    .resource(kinds.persistentVolumes)
+    .patch('pv-data', { spec: { accessModes: ['ReadWriteOncePod'] } });
+  assert.deepEqual(await labelling('s0:c1,c2'), ['context="system_u:object_r:container_file_t:s0:c1,c2"']);
+  assert.deepEqual(await labelling('s0:c1,c2', { seLinuxChangePolicy: 'Recursive' }), ['relabel']);
+  assert.deepEqual(await labelling(''), ['relabel']);
+  await assert.rejects(labelling('s0"'), /invalid SELinux label/);
 });

@@ -18,8 +18,11 @@ export function driverPaths(pluginsDir: string, podDir: string, data: VolumeData
   return { staging: stagingPathOf(pluginsDir, data), target };
 }
 
-export function stagingPathOf(pluginsDir: string, { driverName, volumeHandle, volumeMode, specVolID = '' }: VolumeData): string {
+export function stagingPathOf(
+  pluginsDir: string,
+  { driverName, volumeHandle, volumeMode, specVolID = '', stagedAs = specVolID }: VolumeData,
+): string {
   const root = join(pluginsDir, 'kubernetes.io', 'csi');
-  if (volumeMode === 'Block') return join(root, 'volumeDevices', 'staging', specVolID);
+  if (volumeMode === 'Block') return join(root, 'volumeDevices', 'staging', stagedAs);
   return join(root, driverName, sha256(volumeHandle), 'globalmount');
 }

@@ -1,6 +1,14 @@
-import { type PersistentVolume, type PersistentVolumeClaim, quantityValue, timeText } from '@flotilla/api';
+import {
+  type Persisted,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  quantityValue,
+  timeText,
+} from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
+import type { EventRecorder } from '@flotilla/controller-kit';
 import type { GrpcError, StatusCode } from '@flotilla/protobuf/grpc';
 import type { PayloadContext } from '../payload.js';
 import type { DriverPaths } from './driver-paths.js';
@@ -15,6 +23,7 @@ export interface ExpansionOptions {
   readonly volumes: Pick<ResourceClient<PersistentVolume>, 'get'>;
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly log: Logger;
+  readonly recorder: Pick<EventRecorder, 'normal' | 'warning'>;
 }
 
 const resizeConditions = ['FileSystemResizePending', 'Resizing', 'ControllerResizeError', 'NodeResizeError'];
@@ -36,7 +45,7 @@ export class Expansion {
    * usable at its old size, and the next volume refresh retries.
    */
   async expand(facts: CsiVolumeInfo, paths: DriverPaths, driver: CsiDriver, context: PayloadContext): Promise<void> {
-    const { claims, volumes, log } = this.#options;
+    const { claims, volumes, log, recorder } = this.#options;
     try {
       if (facts.claim === undefined || facts.readOnly || !(await driver.can('EXPAND_VOLUME'))) return;
       const volume = await volumes.get(facts.claim.name);
@@ -53,9 +62,16 @@ export class Expansion {
         volumeCapability: await capabilityOf(facts, driver, context.pod),
         secrets: await secretOf(facts.expandSecret, context),
       };
-      const expand = () => driver.call(node.expandVolume, request);
+      const pod = context.pod as Persisted<Pod>; // The cast is safe, because only pods from the API have claims.
+      const outcome = (verb: string) => `MountVolume.NodeExpandVolume ${verb} for volume "${facts.specName}"`;
+      const expand = () =>
+        driver.call(node.expandVolume, request).catch((error: unknown) => {
+          recorder.warning(pod, 'VolumeResizeFailed', `${outcome('failed')} : ${errorMessage(error)}`);
+          throw error;
+        });
       await (pending === undefined ? expand() : this.#reportProgress(claim, size, expand));
       this.#sizes.set(facts, size);
+      for (const object of [pod, claim]) recorder.normal(object, 'FileSystemResizeSuccessful', outcome('succeeded'));
     } catch (error) {
       log.warn({ volume: facts.specName, error: errorMessage(error) }, 'failed to expand the file system');
     }

@@ -6,16 +6,18 @@ import { AllocatableUpdater } from './allocatable-updater.js';
 import { Attachments } from './attachments.js';
 import { CsiVolumes } from './csi-volumes.js';
 import { CsiDrivers } from './drivers.js';
-import { Expansion } from './expansion.js';
+import { Expansion, type ExpansionOptions } from './expansion.js';
 import { NodeDrivers } from './node-drivers.js';
-import { Registrar } from './registrar.js';
+import { Registrar, type RegistrarOptions } from './registrar.js';
 import type { RecordNodeEvent } from './unstage-retries.js';
 
-export interface CsiOptions {
+export interface CsiOptions extends Pick<RegistrarOptions, 'devicePlugins'> {
   readonly client: ApiClient;
   readonly nodeName: string;
   readonly rootDir: string;
   readonly canOwn: boolean;
+  hasSeLinux(): Promise<boolean>;
+  readonly recorder: ExpansionOptions['recorder'];
   readonly clock: Clock;
   readonly log: Logger;
   readonly recordNodeEvent: RecordNodeEvent;
@@ -35,13 +37,14 @@ export interface Csi {
 }
 
 /** Creates and connects the kubelet's CSI components. */
-export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report, rejectPod, recordNodeEvent }: CsiOptions): Csi {
+export function openCsi(options: CsiOptions): Csi {
+  const { client, nodeName, rootDir, canOwn, clock, log, report, rejectPod, recordNodeEvent, devicePlugins } = options;
   const drivers = new CsiDrivers();
   const nodes = client.resource(resourceTypes.nodes);
   const nodeDrivers = new NodeDrivers(nodeName, nodes, client.resource(resourceTypes.csiNodes));
   const csiDrivers = client.resource(resourceTypes.csiDrivers);
   const updater = new AllocatableUpdater({ drivers, nodeDrivers, csiDrivers, clock, log });
-  const registrar = new Registrar({ rootDir, drivers, nodeDrivers, updater, clock, log });
+  const registrar = new Registrar({ rootDir, drivers, nodeDrivers, updater, devicePlugins, clock, log });
   const attachments = new Attachments({
     nodeName,
     nodes,
@@ -50,6 +53,7 @@ export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report,
     attachments: client.resource(resourceTypes.volumeAttachments),
   });
   const expansion = new Expansion({
+    recorder: options.recorder,
     claims: client.resource(resourceTypes.persistentVolumeClaims),
     volumes: client.resource(resourceTypes.persistentVolumes),
     clock,
@@ -64,6 +68,7 @@ export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report,
     attachments,
     expansion,
     canOwn,
+    hasSeLinux: options.hasSeLinux,
     clock,
     log,
     recordNodeEvent,

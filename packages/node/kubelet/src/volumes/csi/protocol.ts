@@ -1,20 +1,4 @@
-import {
-  choice,
-  type Fields,
-  flag,
-  integer,
-  Message,
-  type Method,
-  many,
-  one,
-  text,
-  textMap,
-  texts,
-} from '@flotilla/protobuf/grpc';
-
-function method<Q extends Fields, A extends Fields>(path: string, request: Message<Q>, response: Message<A>): Method<Q, A> {
-  return { path, request, response };
-}
+import { choice, flag, integer, Message, many, method, one, text, textMap, texts } from '@flotilla/protobuf/grpc';
 
 const nothing = new Message({});
 

@@ -15,19 +15,24 @@ export interface RegistrarOptions {
   readonly drivers: CsiDrivers;
   readonly nodeDrivers: Pick<NodeDrivers, 'add' | 'remove'>;
   readonly updater: Pick<AllocatableUpdater, 'follow'>;
+  /** `connect` returns a function that disconnects the plugin. */
+  readonly devicePlugins?:
+    | { connect(resource: string, endpoint: string, versions: readonly string[]): Promise<Cancel> }
+    | undefined;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
 interface Registered {
-  readonly driver: CsiDriver;
+  /** Undefined for a device plugin. */
+  readonly driver?: CsiDriver;
   /** The socket's inode and ctime. They change when a plugin restarts on the same path. */
   readonly socket: string;
   readonly stopUpdates: Cancel;
 }
 
 /**
- * Watches the plugin registry directory. Registers a CSI driver when its socket appears, notifies
+ * Watches the plugin registry directory. Registers a CSI driver or device plugin when its socket appears, notifies
  * it of the result, and unregisters it when the socket disappears.
  */
 export class Registrar {
@@ -88,21 +93,29 @@ export class Registrar {
   }
 
   async #register(path: string, socket: string): Promise<void> {
-    const { rootDir, drivers, nodeDrivers, updater, log } = this.#options;
+    const { rootDir, drivers, nodeDrivers, updater, devicePlugins, log } = this.#options;
     const plugin = new GrpcClient({ socketPath: path });
     const call = { timeoutMs: csiTimeoutMs };
     let driver: CsiDriver | undefined;
     try {
       const info = await plugin.call(registration.getInfo, {}, call);
-      if (info.type !== 'CSIPlugin') throw new Error(`plugins of type ${info.type} are not supported`);
-      if (!info.supportedVersions.some((version) => /^v?1\./.test(version)))
-        throw new Error(`the driver supports CSI ${info.supportedVersions.join(', ')}, but 1.x is required`);
-      driver = new CsiDriver({ name: info.name, endpoint: info.endpoint === '' ? path : info.endpoint, rootDir });
-      await nodeDrivers.add(info.name, await driver.call(node.getInfo, {}));
-      drivers.set(driver);
-      this.#registered.set(path, { driver, socket, stopUpdates: this.#closed ? () => {} : updater.follow(info.name) });
+      const endpoint = info.endpoint === '' ? path : info.endpoint;
+      if (info.type === 'DevicePlugin' && devicePlugins !== undefined) {
+        this.#registered.set(path, {
+          socket,
+          stopUpdates: await devicePlugins.connect(info.name, endpoint, info.supportedVersions),
+        });
+      } else {
+        if (info.type !== 'CSIPlugin') throw new Error(`plugins of type ${info.type} are not supported`);
+        if (!info.supportedVersions.some((version) => /^v?1\./.test(version)))
+          throw new Error(`the driver supports CSI ${info.supportedVersions.join(', ')}, but 1.x is required`);
+        driver = new CsiDriver({ name: info.name, endpoint, rootDir });
+        await nodeDrivers.add(info.name, await driver.call(node.getInfo, {}));
+        drivers.set(driver);
+        this.#registered.set(path, { driver, socket, stopUpdates: this.#closed ? () => {} : updater.follow(info.name) });
+        log.info({ driver: info.name, endpoint: info.endpoint }, 'CSI driver registered');
+      }
       this.#refused.delete(path);
-      log.info({ driver: info.name, endpoint: info.endpoint }, 'CSI driver registered');
       await plugin.call(registration.notifyRegistrationStatus, { pluginRegistered: true }, call);
     } catch (error) {
       const message = errorMessage(error);
@@ -124,6 +137,7 @@ export class Registrar {
     const { drivers, nodeDrivers, log } = this.#options;
     this.#registered.delete(path);
     stopUpdates();
+    if (driver === undefined) return;
     drivers.delete(driver);
     log.info({ driver: driver.name }, 'CSI driver unregistered');
     // As in Kubernetes, remove the driver from the CSINode even if it is only restarting. It then registers

@@ -5,9 +5,9 @@ import { unstageRetry } from '../../limits.js';
 import type { Attachments } from './attachments.js';
 import { stagingPathOf } from './driver-paths.js';
 import {
-  publishedIn,
   publishedOnNode,
-  removeVolumeFolder,
+  publishedVolumesOfPod,
+  removeVolumeDirectory,
   targetPathOf,
   uniqueNameOf,
   type VolumeData,
@@ -50,7 +50,7 @@ export class UnstageRetries {
   }
 
   async recover(): Promise<void> {
-    for (const { data } of await publishedIn(this.#directory)) this.#track(data);
+    for (const { data } of await publishedVolumesOfPod(this.#directory)) this.#track(data);
   }
 
   async add(data: VolumeData, error: unknown): Promise<void> {
@@ -63,7 +63,7 @@ export class UnstageRetries {
   async remove(data: VolumeData): Promise<void> {
     const path = this.#pathOf(data);
     if (!this.#timers.has(path)) return;
-    await removeVolumeFolder(path);
+    await removeVolumeDirectory(path);
     this.#timers.get(path)?.();
     this.#timers.delete(path);
     this.#options.recordNodeEvent('normal', 'UnmountResolved', `Volume "${data.specVolID}" no longer needs to be unstaged`);

@@ -18,6 +18,10 @@ export interface VolumeData {
   readonly volumeMode?: 'Block';
   /** The name of the VolumeAttachment. Set only for attached volumes. */
   readonly attachmentID?: string;
+  /** For a block volume: the PersistentVolume under whose name it is staged, if several have this handle. */
+  readonly stagedAs?: string | undefined;
+  /** The label of `mount -o context`. The files of such a volume cannot be relabelled. */
+  readonly seLinuxMountContext?: string | undefined;
   /** Set if every attempt to publish the volume has definitely failed. It may still be staged. */
   readonly neverPublished?: true;
 }
@@ -48,7 +52,7 @@ export async function writeVolumeData(path: string, data: VolumeData): Promise<v
  * Removes a volume's mount point and `vol_data.json`.
  * @throws Error if the mount point is not empty, since it may still hold the volume's data
  */
-export async function removeVolumeFolder(path: string): Promise<void> {
+export async function removeVolumeDirectory(path: string): Promise<void> {
   await rmdir(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return; // The driver has already removed the mount point, as CSI requires.
     throw error;
@@ -68,7 +72,7 @@ export async function removeDeviceFile(path: string): Promise<void> {
 }
 
 /** The volumes of one pod for which publishing was attempted. */
-export async function publishedIn(podDir: string): Promise<readonly PublishedVolume[]> {
+export async function publishedVolumesOfPod(podDir: string): Promise<readonly PublishedVolume[]> {
   const folder = join(podDir, 'volumes', 'kubernetes.io~csi');
   const found = (await readNames(folder)).map(async (name) => {
     const data = await readVolumeData(join(folder, name));
@@ -77,12 +81,12 @@ export async function publishedIn(podDir: string): Promise<readonly PublishedVol
   return (await Promise.all(found)).flat();
 }
 
-/** Like `publishedIn`, for all pods on the node. */
+/** Like `publishedVolumesOfPod`, for all pods on the node. */
 export async function publishedOnNode(podsDir: string): Promise<readonly PublishedVolume[]> {
-  return (await Promise.all((await readNames(podsDir)).map((uid) => publishedIn(join(podsDir, uid))))).flat();
+  return (await Promise.all((await readNames(podsDir)).map((uid) => publishedVolumesOfPod(join(podsDir, uid))))).flat();
 }
 
-async function readVolumeData(folder: string): Promise<VolumeData | undefined> {
+export async function readVolumeData(folder: string): Promise<VolumeData | undefined> {
   try {
     return JSON.parse(await readFile(join(folder, fileName), 'utf8')) as VolumeData;
   } catch (error) {

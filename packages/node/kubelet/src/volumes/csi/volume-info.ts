@@ -28,7 +28,10 @@ export interface CsiVolumeInfo {
   readonly claim: PersistentSource | undefined;
 }
 
-export function factsOf(pod: Pod, { name, csi, persistent, persistentVolumeClaim }: SourcedVolume): CsiVolumeInfo | undefined {
+export function csiVolumeInfoOf(
+  pod: Pod,
+  { name, csi, persistent, persistentVolumeClaim }: SourcedVolume,
+): CsiVolumeInfo | undefined {
   const secret = (ref: { readonly name?: string; readonly namespace?: string } | undefined): SecretRef | undefined =>
     ref?.name === undefined ? undefined : { namespace: ref.namespace ?? pod.metadata.namespace ?? '', name: ref.name };
   const source = persistent?.spec.csi;

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { chmod, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { isHugePagesMedium, mountPodHugePages } from '../hugetlbfs.js';
 import { applyFsGroup } from '../ownership.js';
 import { VolumeError } from '../payload.js';
 import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';
@@ -14,14 +15,16 @@ export const emptyDir: VolumePlugin = {
   ownedByPod: false, // This plugin's `setUp` applies `fsGroup`, so the volume manager must not.
   handles: (volume) => volume.emptyDir !== undefined,
   async setUp({ emptyDir: { medium = '', sizeLimit } = {} }, dir, context, isNew) {
-    if (medium !== '' && medium !== 'Memory')
-      throw new VolumeError(`emptyDir medium "${medium}" is not supported; use Memory or omit it`);
+    const isHuge = isHugePagesMedium(medium);
+    if (isHuge && !context.canMount) throw new VolumeError('an emptyDir in huge pages needs a kubelet that runs as root');
+    if (medium !== '' && medium !== 'Memory' && !isHuge)
+      throw new VolumeError(`emptyDir medium "${medium}" is not supported; use Memory or HugePages, or omit it`);
     // This file marks a completed setup. It cannot collide with another volume, because volume names have no
     // dots.
     const marker = `${dir}.ready`;
-    if (medium === 'Memory' && context.canMount && !(await hasTmpfs(dir))) {
+    if (medium !== '' && context.canMount && !(await hasTmpfs(dir))) {
       await rm(marker, { force: true });
-      await mountPodTmpfs(dir, context, sizeLimit);
+      await (isHuge ? mountPodHugePages(dir, context.pod, medium) : mountPodTmpfs(dir, context, sizeLimit));
     }
     if (!isNew && existsSync(marker)) return dir;
     // Keep the mode and group of a non-empty directory: it is already in use, set up by a release that wrote no `.ready` file.

@@ -225,3 +225,28 @@ test('removes the rules of the last IPv6 Service if it was deleted while the pro
   await openPlane().apply([]);
   assert.doesNotMatch(await run('nft', ['list', 'ruleset']), /fd00::2/);
 });
+
+test('traffic to an unallocated address of an additional ServiceCIDR does not leave the node', { skip }, async (t) => {
+  const { plane, podA, neighbour } = await start(t);
+  const { port } = await neighbour.serve(addresses.outside, 'outside');
+  for (const prefix of [32, 31]) {
+    plane.useServiceCidrs([`${addresses.outside}/${prefix}`, `${addresses.outside}/32`]);
+    await plane.apply([]);
+    await assert.rejects(podA.ask(addresses.outside, port), { code: 'ECONNREFUSED' });
+  }
+  plane.useServiceCidrs([]);
+  await plane.apply([]);
+  assert.equal(await podA.ask(addresses.outside, port), 'outside');
+});
+
+test('a hostPort gets the traffic to the external IP and port of a Service without endpoints', { skip }, async (t) => {
+  const { plane, host, podA, podB, run } = await start(t);
+  await host.serve(addresses.host, 'host', 80);
+  await podA.serve(addresses.podA, 'pod', 80);
+  await plane.apply([testRule(addresses.host, 80, [], { kind: 'externalIP' })]);
+  for (const client of [host, podB]) await assert.rejects(client.ask(addresses.host, 80), { code: 'ECONNREFUSED' });
+  await run('nft', [
+    `table ip t { chain c { type nat hook prerouting priority -100; tcp dport 80 dnat to ${addresses.podA}; }; }`,
+  ]);
+  assert.equal(await podB.ask(addresses.host, 80), 'pod');
+});

@@ -1,9 +1,9 @@
 import { SetMap, type Subnet, safe } from '@flotilla/base';
-import type { Contents } from '../../kernel-table/contents.js';
+import { emptyContents, type TableContents } from '../../kernel-table/contents.js';
 import type { Expressions } from '../../kernel-table/kernel-options.js';
 import { KernelTable, type KernelTableDeps } from '../../kernel-table/kernel-table.js';
 import { TrackedContents } from '../../kernel-table/tracked-contents.js';
-import { familyOf, familyWords, type IpFamily, isLoopback } from '../../plan/ip-address.js';
+import { familyOf, type IpFamily, isLoopback, nftFamilyKeywords, widestRanges } from '../../plan/ip-address.js';
 import { listChanges } from '../../plan/list-changes.js';
 import { type Rule, ruleKey } from '../../plan/rule.js';
 import type { DataPlane, RuleFailure } from '../data-plane.js';
@@ -13,12 +13,13 @@ import { renderServicesTable, type ServicesTableOptions, servicesTable } from '.
 import { StaleFlows } from './stale-flows.js';
 
 export interface NftablesDeps extends KernelTableDeps {
-  /** Serves loopback addresses, which the kernel cannot DNAT to a pod. */
+  /** Serves what the kernel cannot DNAT: loopback addresses, and endpoints of another family. */
   readonly loopback: DataPlane;
 }
 
 export interface NftablesOptions extends ServicesTableOptions {
   readonly podRange6?: Subnet | undefined;
+  readonly serviceRange6?: Subnet | undefined;
   /** Default: all. */
   readonly expressions?: Readonly<Record<IpFamily, Expressions>>;
 }
@@ -27,8 +28,8 @@ export interface NftablesOptions extends ServicesTableOptions {
 interface Place {
   readonly family: IpFamily;
   readonly key: string;
-  /** The rule's nftables elements, chains and sets. Undefined for a loopback address, which is served in userspace. */
-  readonly contents: Contents | undefined;
+  /** The rule's nftables elements, chains and sets. Undefined for a rule that is served in userspace. */
+  readonly contents: TableContents | undefined;
   readonly shared: ReturnType<typeof sharedContents>;
 }
 
@@ -53,6 +54,7 @@ export class NftablesDataPlane implements DataPlane {
   readonly #staleFlows: StaleFlows;
   /** Whether an earlier process left an IPv6 table, which must be reconciled even without IPv6 Services. */
   #inheritsIpv6: boolean | undefined;
+  #serviceCidrs: readonly string[] = [];
   #timeoutsSet: Promise<void> | undefined;
 
   constructor(options: NftablesOptions, deps: NftablesDeps) {
@@ -60,6 +62,7 @@ export class NftablesDataPlane implements DataPlane {
     this.#deps = deps;
     this.#staleFlows = new StaleFlows(deps);
     this.#table('IPv4');
+    if (options.serviceRange6 !== undefined) this.#table('IPv6');
   }
 
   async apply(rules: readonly Rule[]): Promise<readonly RuleFailure[]> {
@@ -70,6 +73,8 @@ export class NftablesDataPlane implements DataPlane {
     const failures: RuleFailure[] = [];
     for (const [family, table] of this.#tables) {
       const wanted = this.#wanted[family];
+      const elements = widestRanges(this.#serviceCidrs, family).map((key) => ({ set: safe`service-cidrs`, key }));
+      wanted.set('ServiceCIDRs', elements.length === 0 ? undefined : { ...emptyContents, elements, fallback: emptyContents });
       const errors = await table.apply(wanted.byOwner, wanted.takeChanged()).catch((error: unknown) => {
         // Report a failure of the IPv6 table per rule instead of throwing, so that a kernel without IPv6 still serves IPv4.
         if (family === 'IPv4' || !(error instanceof Error)) throw error;
@@ -85,6 +90,10 @@ export class NftablesDataPlane implements DataPlane {
     await this.#staleFlows.end(served, this.#deps.flushes?.());
     const loopback = Array.from(this.#relayed, (rule) => ({ ...rule, targets: rule.insideTargets }));
     return [...failures, ...(await this.#deps.loopback.apply(loopback))];
+  }
+
+  useServiceCidrs(cidrs: readonly string[]): void {
+    this.#serviceCidrs = cidrs;
   }
 
   close(): Promise<void> {
@@ -123,23 +132,23 @@ export class NftablesDataPlane implements DataPlane {
     let place = this.#places.get(rule);
     if (place === undefined) {
       const family = familyOf(rule.address);
-      const isRelayed = isLoopback(rule.address) && !rule.isForPods;
+      const isRelayed = rule.isRelayed ?? (isLoopback(rule.address) && !rule.isForPods);
       const contents = isRelayed ? undefined : ruleContents(rule, this.#options.expressions?.[family]);
-      place = { family, key: ruleKey(rule), contents, shared: sharedContents(rule, this.#options.serviceRange) };
+      place = { family, key: ruleKey(rule), contents, shared: sharedContents(rule, this.#ranges(family).serviceRange) };
       this.#places.set(rule, place);
     }
     return place;
   }
 
+  #ranges(family: IpFamily): ServicesTableOptions {
+    return family === 'IPv4' ? this.#options : { podRange: this.#options.podRange6, serviceRange: this.#options.serviceRange6 };
+  }
+
   #table(family: IpFamily): KernelTable {
     let table = this.#tables.get(family);
     if (table === undefined) {
-      const name = safe`${familyWords[family].table} ${servicesTable}`;
-      const empty = renderServicesTable(
-        family,
-        family === 'IPv4' ? this.#options : { podRange: this.#options.podRange6, serviceRange: undefined },
-        this.#options.expressions?.[family],
-      );
+      const name = safe`${nftFamilyKeywords[family].table} ${servicesTable}`;
+      const empty = renderServicesTable(family, this.#ranges(family), this.#options.expressions?.[family]);
       table = new KernelTable({ ...this.#deps, name, empty });
       this.#tables.set(family, table);
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { safe, subnetOf } from '@flotilla/base';
-import { nothing, renderChanges } from '../../kernel-table/contents.js';
+import { emptyContents, renderChanges } from '../../kernel-table/contents.js';
 import type { Rule } from '../../plan/rule.js';
 import { testRule } from '../../testing/data-plane-contract.js';
 import { target } from '../../testing/sockets.js';
@@ -82,7 +82,7 @@ const lines = (text: string) => text.trim().split(/\n\s*/);
 
 for (const [title, { rule: given, commands }] of Object.entries(golden)) {
   test(`renders nft commands: ${title}`, () => {
-    assert.deepEqual(renderChanges(safe`T`, [{ before: nothing, after: contents(given) }]), lines(commands));
+    assert.deepEqual(renderChanges(safe`T`, [{ before: emptyContents, after: contents(given) }]), lines(commands));
   });
 }
 
@@ -95,12 +95,12 @@ test('changing one endpoint replaces one map element', () => {
 });
 
 test('removing a rule deletes its elements and sets and flushes its chains, except shared chains', () => {
-  const plain = { before: contents(rule([a])), after: nothing };
+  const plain = { before: contents(rule([a])), after: emptyContents };
   assert.deepEqual(renderChanges(safe`T`, [plain]), [
     'delete element T services { 10.96.0.10 . tcp . 80 }',
     'delete element T endpoints-tcp { 10.96.0.10 . 80 . 0 }',
   ]);
-  const sticky = { before: contents(rule([a], { affinityMs: 1_000 })), after: nothing };
+  const sticky = { before: contents(rule([a], { affinityMs: 1_000 })), after: emptyContents };
   assert.deepEqual(renderChanges(safe`T`, [sticky]), [
     'flush chain T sticky/1/tcp/10.96.0.10/80',
     'flush chain T sticky/1/tcp/10.96.0.10/80/10.244.1.2/8080',

@@ -1,14 +1,14 @@
 import { type SafeText, type Subnet, safe, safeInteger } from '@flotilla/base';
-import { type Contents, type Element, nothing } from '../../kernel-table/contents.js';
+import { type Element, emptyContents, type TableContents } from '../../kernel-table/contents.js';
 import { allExpressions, type Expressions } from '../../kernel-table/kernel-options.js';
-import { familyOf, familyWords, isInCidr, widestRanges } from '../../plan/ip-address.js';
-import { protocolWords, type Rule, type Target } from '../../plan/rule.js';
-import { draw } from './expressions.js';
-import { insideSlot } from './services-table.js';
+import { familyOf, isInCidr, nftFamilyKeywords, widestRanges } from '../../plan/ip-address.js';
+import { nftProtocolKeywords, type Rule, type Target } from '../../plan/rule.js';
+import { endpointIndexExpression } from './expressions.js';
+import { internalEndpointOffset } from './services-table.js';
 import { affinitySets, stickyContents } from './session-affinity.js';
 
 /** Renders a rule as elements and chains of the Services table. The test has examples. */
-export function ruleContents(rule: Rule, expressions = allExpressions): Contents {
+export function ruleContents(rule: Rule, expressions = allExpressions): TableContents {
   const key = frontendKey(rule);
   const inside = rule.insideTargets === rule.targets || sameTargets(rule.insideTargets, rule.targets) ? [] : rule.insideTargets;
   const answered =
@@ -21,13 +21,16 @@ export function ruleContents(rule: Rule, expressions = allExpressions): Contents
   if (rule.masquerade === 'host') elements.push({ set: safe`masqueraded`, key, value: safe`goto masquerade-host` });
   if (rule.sourceRanges !== undefined) elements.push({ set: safe`guarded`, key });
   for (const range of widestRanges(rule.sourceRanges ?? [], familyOf(rule.address)))
-    elements.push({ set: safe`admitted-${protocolWords[rule.protocol]}`, key: safe`${rule.address} . ${rule.port} . ${range}` });
+    elements.push({
+      set: safe`admitted-${nftProtocolKeywords[rule.protocol]}`,
+      key: safe`${rule.address} . ${rule.port} . ${range}`,
+    });
   for (const pod of rule.ownPods) elements.push({ set: safe`hairpins`, key: safe`${key} . ${pod} . ${pod}` });
   return {
     elements: [...answered.flatMap((part) => part.elements), ...elements],
     chains: answered.flatMap((part) => part.chains),
     sets: [],
-    fallback: nothing,
+    fallback: emptyContents,
   };
 }
 
@@ -37,15 +40,18 @@ export function ruleContents(rule: Rule, expressions = allExpressions): Contents
  * @param serviceRange the table treats its addresses as cluster IPs; those of additional ServiceCIDRs are
  * listed individually
  */
-export function sharedContents(rule: Rule, serviceRange: Subnet | undefined): readonly (readonly [string, Contents])[] {
-  const sets = affinitySets(rule).map((set) => [set.name, { ...nothing, sets: [set] }] as const);
+export function sharedContents(rule: Rule, serviceRange: Subnet | undefined): readonly (readonly [string, TableContents])[] {
+  const sets = affinitySets(rule).map((set) => [set.name, { ...emptyContents, sets: [set] }] as const);
   if (rule.kind !== 'clusterIP' || (serviceRange !== undefined && isInCidr(rule.address, serviceRange))) return sets;
-  return [...sets, [`cluster IP ${rule.address}`, { ...nothing, elements: [{ set: safe`cluster-ips`, key: rule.address }] }]];
+  return [
+    ...sets,
+    [`cluster IP ${rule.address}`, { ...emptyContents, elements: [{ set: safe`cluster-ips`, key: rule.address }] }],
+  ];
 }
 
 /** The nftables map key for a Service address, protocol and port, such as `10.96.0.17 . tcp . 80`. */
 function frontendKey({ address, protocol, port }: Rule): SafeText {
-  return safe`${address} . ${protocolWords[protocol]} . ${port}`;
+  return safe`${address} . ${nftProtocolKeywords[protocol]} . ${port}`;
 }
 
 function refusal({ refusal: verdict }: Rule, inside: readonly Target[]): SafeText {
@@ -57,14 +63,19 @@ function refusal({ refusal: verdict }: Rule, inside: readonly Target[]): SafeTex
  * Assigns each endpoint a numbered slot. Rules with the same protocol and endpoint count share a
  * chain that picks a slot at random.
  */
-function pick(rule: Rule, map: 'services' | 'services-inside', targets: readonly Target[], expressions: Expressions): Contents {
-  if (targets.length === 0) return nothing;
-  const ip = familyWords[familyOf(rule.address)].table;
-  const protocol = protocolWords[rule.protocol];
-  const first = map === 'services' ? 0 : insideSlot;
+function pick(
+  rule: Rule,
+  map: 'services' | 'services-inside',
+  targets: readonly Target[],
+  expressions: Expressions,
+): TableContents {
+  if (targets.length === 0) return emptyContents;
+  const ip = nftFamilyKeywords[familyOf(rule.address)].table;
+  const protocol = nftProtocolKeywords[rule.protocol];
+  const first = map === 'services' ? 0 : internalEndpointOffset;
   const count = safeInteger(targets.length);
   const name = safe`pick-${protocol}${first === 0 ? '' : '-inside'}-${count}`;
-  const slot = safe`${draw(rule, targets.length, expressions)}${first === 0 ? '' : safe` offset ${safeInteger(first)}`}`;
+  const slot = safe`${endpointIndexExpression(rule, targets.length, expressions)}${first === 0 ? '' : safe` offset ${safeInteger(first)}`}`;
   const set = safe`endpoints-${protocol}`;
   const slots = targets.map(({ ip: address, port }, i) => ({
     set,

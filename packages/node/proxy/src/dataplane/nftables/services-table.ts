@@ -1,8 +1,8 @@
 import { joinSafe, type SafeText, type Subnet, safe } from '@flotilla/base';
 import { canaryChain } from '@flotilla/system';
 import { allExpressions } from '../../kernel-table/kernel-options.js';
-import { familyWords, type IpFamily } from '../../plan/ip-address.js';
-import { fromHost } from './expressions.js';
+import { type IpFamily, nftFamilyKeywords } from '../../plan/ip-address.js';
+import { localSourceMatch } from './expressions.js';
 
 /** Matches the host-side veth interfaces that the kubelet creates for pods. */
 const podLinks = 'pod*';
@@ -15,7 +15,7 @@ export const servicesTable = 'flotilla-services';
  * Endpoints are numbered in the nftables endpoint maps. Those for in-cluster clients start at this index,
  * above all those for external clients.
  */
-export const insideSlot = 65_536;
+export const internalEndpointOffset = 65_536;
 
 export interface ServicesTableOptions {
   /** The cluster CIDR, which identifies pods as in-cluster clients. If undefined, only the host itself counts as one. */
@@ -35,7 +35,7 @@ export function renderServicesTable(
   { podRange, serviceRange }: ServicesTableOptions,
   expressions = allExpressions,
 ): SafeText {
-  const { table: ip, address } = familyWords[family];
+  const { table: ip, address } = nftFamilyKeywords[family];
   const frontend = safe`${address} . inet_proto . inet_service`;
   const destination = safe`${ip} daddr . meta l4proto . th dport`;
   // Match the protocol first, because nft cannot otherwise infer the data type of `ct original proto-dst`.
@@ -63,12 +63,12 @@ export function renderServicesTable(
       (protocol) => safe`set admitted-${protocol} { type ${address} . inet_service . ${address}; flags interval; }`,
     ),
     safe`set cluster-ips { type ${address}; }`,
+    safe`set service-cidrs { type ${address}; flags interval; }`,
     safe`set hairpins { type ${frontend} . ${address} . ${address}; }`,
 
-    // Rejects and drops run before DNAT, while the destination is still the Service address.
     safe`chain refuse { reject; }`,
     safe`chain drop-outsiders {`,
-    safe`${fromHost(expressions)} return`,
+    safe`${localSourceMatch(expressions)} return`,
     ...ifRange(podRange, (pods) => safe`${ip} saddr ${pods} return`),
     safe`drop`,
     safe`}`,
@@ -76,9 +76,9 @@ export function renderServicesTable(
     ...protocols.map((protocol) => safe`${ip} daddr . ${protocol} dport . ${ip} saddr @admitted-${protocol} return`),
     safe`drop`,
     safe`}`,
+    // Source ranges are checked before DNAT, while the destination is still the Service address.
     safe`chain admission {`,
     safe`${destination} @guarded jump source-ranges`,
-    safe`${destination} vmap @refused`,
     safe`}`,
     safe`chain admission-prerouting { type filter hook prerouting priority -110; ct state new jump admission; }`,
     safe`chain admission-output { type filter hook output priority -110; ct state new jump admission; }`,
@@ -97,10 +97,15 @@ export function renderServicesTable(
     safe`${destination} vmap @services`,
     safe`}`,
 
+    // These NAT chains see only the connections that no earlier one translated, so a hostPort wins over a Service without endpoints.
+    safe`chain refused-prerouting { type nat hook prerouting priority -99; ${destination} vmap @refused; }`,
+    safe`chain refused-output { type nat hook output priority -99; ${destination} vmap @refused; }`,
+
     // Traffic to a cluster IP that was not translated is for an unknown port or Service.
     // Untracked packets are exempt: a node-local DNS cache receives its queries that way.
     safe`chain unknown {`,
     safe`${ip} daddr @cluster-ips reject`,
+    safe`${ip} daddr @service-cidrs reject`,
     ...ifRange(serviceRange, (services) => safe`${ip} daddr ${services} reject`),
     safe`}`,
     safe`chain unknown-forward { type filter hook forward priority 0; ct state new jump unknown; }`,
@@ -109,7 +114,7 @@ export function renderServicesTable(
     // Masquerading forces replies back through this host when the endpoint could otherwise reach
     // the client directly.
     safe`chain masquerade-all { masquerade fully-random; }`,
-    safe`chain masquerade-host { ${fromHost(expressions)} masquerade fully-random; }`,
+    safe`chain masquerade-host { ${localSourceMatch(expressions)} masquerade fully-random; }`,
     // Without a cluster CIDR, masquerade only the host. Any other client may be a pod, whose source address a
     // CNI plugin needs for NetworkPolicies.
     podRange === undefined

@@ -1,17 +1,17 @@
 import { joinSafe, type SafeText, safe, safeInteger, safeName } from '@flotilla/base';
-import type { Chain, Contents, Element, OwnSet } from '../../kernel-table/contents.js';
+import type { Chain, Element, OwnedSet, TableContents } from '../../kernel-table/contents.js';
 import type { Expressions } from '../../kernel-table/kernel-options.js';
-import { familyOf, familyWords } from '../../plan/ip-address.js';
-import { protocolWords, type Rule, type Target, targetKey } from '../../plan/rule.js';
-import { draw } from './expressions.js';
+import { familyOf, nftFamilyKeywords } from '../../plan/ip-address.js';
+import { nftProtocolKeywords, type Rule, type Target, targetKey } from '../../plan/rule.js';
+import { endpointIndexExpression } from './expressions.js';
 
 /**
  * Returns one set of client IPs per endpoint, which the kernel fills and expires. All addresses of
  * a Service port share the set, and it lives as long as its endpoint.
  */
-export function affinitySets(rule: Rule): readonly OwnSet[] {
+export function affinitySets(rule: Rule): readonly OwnedSet[] {
   if (rule.affinityMs === undefined) return [];
-  const { address } = familyWords[familyOf(rule.address)];
+  const { address } = nftFamilyKeywords[familyOf(rule.address)];
   const declaration = safe`type ${address}; flags dynamic,timeout; timeout ${secondsOf(rule)}s; size 65536;`;
   return allTargets(rule).map((target) => ({ name: setName(rule, target), declaration }));
 }
@@ -20,8 +20,8 @@ export function affinitySets(rule: Rule): readonly OwnSet[] {
  * The chains that consult and update the `affinitySets`.
  * @param inside targets for clients inside the cluster, if they differ
  */
-export function stickyContents(rule: Rule, key: SafeText, inside: readonly Target[], expressions: Expressions): Contents {
-  const ip = familyWords[familyOf(rule.address)].table;
+export function stickyContents(rule: Rule, key: SafeText, inside: readonly Target[], expressions: Expressions): TableContents {
+  const ip = nftFamilyKeywords[familyOf(rule.address)].table;
   const name = prefixOf(rule, { ip: rule.address, port: rule.port });
   const chainOf = (target: Target) => safe`${name}/${safeName(target.ip)}/${target.port}`;
   const elements: Element[] = [];
@@ -37,7 +37,7 @@ export function stickyContents(rule: Rule, key: SafeText, inside: readonly Targe
       name: chain,
       rules: [
         ...list.map((target) => safe`${ip} saddr @${setName(rule, target)} goto ${chainOf(target)}`),
-        safe`${draw(rule, list.length, expressions)} vmap { ${joinSafe(choices, ', ')} }`,
+        safe`${endpointIndexExpression(rule, list.length, expressions)} vmap { ${joinSafe(choices, ', ')} }`,
       ],
     });
   }
@@ -47,7 +47,7 @@ export function stickyContents(rule: Rule, key: SafeText, inside: readonly Targe
       name: chainOf(target),
       rules: [
         safe`update @${setName(rule, target)} { ${ip} saddr }`,
-        safe`meta l4proto ${protocolWords[rule.protocol]} dnat to ${to}`,
+        safe`meta l4proto ${nftProtocolKeywords[rule.protocol]} dnat to ${to}`,
       ],
     });
   }
@@ -67,7 +67,7 @@ function setName(rule: Rule, target: Target): SafeText {
  * timeout cannot be changed.
  */
 function prefixOf(rule: Rule, { ip, port }: Target): SafeText {
-  return safe`sticky/${secondsOf(rule)}/${protocolWords[rule.protocol]}/${safeName(ip)}/${port}`;
+  return safe`sticky/${secondsOf(rule)}/${nftProtocolKeywords[rule.protocol]}/${safeName(ip)}/${port}`;
 }
 
 function secondsOf({ affinityMs = 0 }: Rule): SafeText {

@@ -7,7 +7,7 @@ import { type ClaimDeps, RangeClaim } from './range-claim.js';
 import type { PortDeps } from './rule-port.js';
 import { UserspaceDataPlane } from './userspace.js';
 
-export interface UserspaceDeps extends ClaimDeps, Pick<PortDeps, 'allows'> {
+export interface UserspaceDeps extends ClaimDeps, Pick<PortDeps, 'allows' | 'onRelayed'> {
   readonly routes: Pick<RouteTable, 'makeLocal'>;
   /** Called when this process acquires the Service CIDR, so that the rules are applied again. */
   readonly onChanged: () => void;

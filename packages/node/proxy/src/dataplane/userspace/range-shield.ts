@@ -1,5 +1,6 @@
-import { joinSafe, type SafeText, type Subnet, safe } from '@flotilla/base';
+import { familyOf, joinSafe, type SafeText, type Subnet, safe } from '@flotilla/base';
 import { canaryChain } from '@flotilla/system';
+import { nftFamilyKeywords } from '../../plan/ip-address.js';
 
 export const shieldTable = 'flotilla-relay';
 
@@ -8,8 +9,9 @@ export const shieldTable = 'flotilla-relay';
  * Only the first NAT decision for a connection counts: this table makes an earlier one that changes nothing.
  */
 export function renderShieldTable(serviceRange: Subnet): SafeText {
+  const ip = nftFamilyKeywords[familyOf(serviceRange)].table;
   const chains = (['prerouting', 'output'] as const).map(
-    (hook) => safe`chain ${hook} { type nat hook ${hook} priority -105; ip daddr ${serviceRange} dnat to ip daddr; }`,
+    (hook) => safe`chain ${hook} { type nat hook ${hook} priority -105; ${ip} daddr ${serviceRange} dnat to ${ip} daddr; }`,
   );
-  return joinSafe([safe`table ip ${shieldTable} {\n${canaryChain}`, ...chains, safe`}`], '\n');
+  return joinSafe([safe`table ${ip} ${shieldTable} {\n${canaryChain}`, ...chains, safe`}`], '\n');
 }

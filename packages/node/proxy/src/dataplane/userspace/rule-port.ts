@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { Flow, Rule } from '../../plan/rule.js';
 
@@ -20,4 +21,6 @@ export interface PortDeps {
   readonly log: Logger;
   /** Whether NetworkPolicies allow a connection. Absent: all are allowed. */
   readonly allows?: (flow: Flow) => boolean;
+  /** Called with each new connection to an endpoint of another IP family than its client's. */
+  readonly onRelayed?: (upstream: Socket, client: string) => void;
 }

@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { errorMessage } from '@flotilla/base';
-import { abortSocket, connectTcp, type Relayed, relaySockets } from '@flotilla/system';
+import { abortSocket, connectTcp, relaySockets, type SocketRelay } from '@flotilla/system';
 import { connectionsPerRuleMax, connectTimeoutMs, keepAliveDelayMs, lastConnectTimeoutMs } from '../../limits.js';
 import { type Rule, type Target, targetKey } from '../../plan/rule.js';
 import { TargetPicker } from './endpoint-picker.js';
@@ -11,7 +11,7 @@ import { isAdmitted } from './source-ranges.js';
 export class TcpPort implements RulePort {
   readonly #deps: PortDeps;
   readonly #picker: TargetPicker;
-  readonly #connections = new Map<Relayed, string>();
+  readonly #connections = new Map<SocketRelay, string>();
   readonly #connecting = new Set<Socket>();
   #server: Server | undefined;
   #rule: Rule;
@@ -95,6 +95,7 @@ export class TcpPort implements RulePort {
         if (client.destroyed) return;
         continue;
       }
+      if (this.#rule.isRelayed) this.#deps.onRelayed?.(upstream, from);
       if (client.destroyed) upstream.destroy();
       else this.#join(client, upstream, target);
       return;

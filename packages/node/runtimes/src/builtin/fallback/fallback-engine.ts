@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { shellWords } from '@flotilla/base';
 import { readText } from '../../local/container-files.js';
 import { describeSpawnError } from '../../local/spawn-error.js';
 import { mountOf, readMounts } from '../../mount-table.js';
@@ -9,7 +10,6 @@ import { launchFile } from '../launch-scripts.js';
 import { rootfsName, type Spec, type SpecProcess } from '../oci/spec.js';
 import { entryAt, resolveInRoot } from '../prepare/rootfs.js';
 import { programEnvironment } from '../run-program.js';
-import { quote } from '../shell-quote.js';
 import { writeLimits } from './limits.js';
 import { planMounts } from './mount-commands.js';
 import { toolsDir, toolsMountPoint } from './tools.js';
@@ -24,17 +24,17 @@ export const fallbackEngine: Engine = {
     const { commands, onNode } = planMounts(spec, rootfs, toolsDir(join(dir, '..', '..')));
     const problem = programProblem(spec.process, onNode);
     const script = [
-      `tools=${quote(tools)} nsenter=`,
-      `bundle_mount=${quote(mountOf(await readMounts(), dir)?.path ?? '/')}`,
-      shellFunction('join', [`exec ${quote(...joinCommand(spec))} "$@"`]),
+      `tools=${shellWords(tools)} nsenter=`,
+      `bundle_mount=${shellWords(mountOf(await readMounts(), dir)?.path ?? '/')}`,
+      shellFunction('join', [`exec ${shellWords(...joinCommand(spec))} "$@"`]),
       shellFunction('limit', [
-        ...writeLimits(groups, spec.linux.resources ?? {}).map((group) => `echo 0 >${quote(join(group, 'cgroup.procs'))}`),
+        ...writeLimits(groups, spec.linux.resources ?? {}).map((group) => `echo 0 >${shellWords(join(group, 'cgroup.procs'))}`),
         ...spec.process.rlimits.map(({ soft }) => `prlimit --pid $$ --rttime=${soft}`),
         `echo ${spec.process.oomScoreAdj} >/proc/self/oom_score_adj`,
       ]),
-      shellFunction('mounts', problem === undefined ? commands : [`printf %s ${quote(problem)} >&2`, 'exit 128']),
+      shellFunction('mounts', problem === undefined ? commands : [`printf %s ${shellWords(problem)} >&2`, 'exit 128']),
       shellFunction('enter', enterCommands(spec.process)),
-      shellFunction('main', [`enter ${quote(...spec.process.args)}`]),
+      shellFunction('main', [`enter ${shellWords(...spec.process.args)}`]),
     ];
     mkdirSync(join(dir, 'jail'));
     writeFileSync(join(dir, 'fallback'), script.join('\n'), { mode: 0o600 });
@@ -98,14 +98,14 @@ function enterCommands({ user, capabilities, noNewPrivileges, cwd, env }: SpecPr
   const chain = [
     'setpriv --inh-caps=-all,+sys_chroot --',
     `setpriv ${identity} --bounding-set=${bounding.join(',')} --ambient-caps=+sys_chroot ${noNewPrivileges ? '--no-new-privs' : ''} --`,
-    `unshare --root=/${rootfsName} --wd=${quote(cwd)} --`,
+    `unshare --root=/${rootfsName} --wd=${shellWords(cwd)} --`,
     'setpriv --inh-caps=-all --ambient-caps=-all --',
     // The container's variables are passed as ENTRY<n> up to this point, so that they neither
     // affect the tools nor appear in a command line.
     `env -S '--default-signal -i -- ${env.map((_entry, index) => `\${ENTRY${index}}`).join(' ')}' $term "$@"`,
   ];
   return [
-    ...env.map((entry, index) => `export ENTRY${index}=${quote(entry)}`),
+    ...env.map((entry, index) => `export ENTRY${index}=${shellWords(entry)}`),
     `exec $nsenter ${chain.map((command) => `$tools/${command}`).join(' ')}`,
   ];
 }

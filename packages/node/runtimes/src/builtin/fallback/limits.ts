@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setV1Period } from '../../pod-cgroups.js';
 import type { SpecResources } from '../oci/spec.js';
 
 /**
@@ -21,6 +22,7 @@ export function writeLimits(groups: readonly string[], { memory, cpu, pids, unif
   const joined = groups.filter((group) => !existsSync(join(dirname(group), 'cpuset.cpu_exclusive')));
   for (const group of joined) {
     mkdirSync(group, { recursive: true });
+    if (cpu !== undefined) setV1Period(group, cpu.period);
     for (const [file, value] of Object.entries(files))
       if (existsSync(join(group, file))) writeFileSync(join(group, file), String(value));
   }

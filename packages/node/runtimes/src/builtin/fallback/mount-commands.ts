@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { shellWords } from '@flotilla/base';
 import type { Spec, SpecMount } from '../oci/spec.js';
 import { resolveInRoot } from '../prepare/rootfs.js';
-import { quote } from '../shell-quote.js';
 import { toolsMountPoint } from './tools.js';
 
 const standardDevices = ['null', 'zero', 'full', 'random', 'urandom', 'tty'].map((name) => `/dev/${name}`);
@@ -30,19 +30,19 @@ export function planMounts({ mounts, linux, process, root }: Spec, rootfs: strin
   };
   const isInVolume = (path: string) =>
     mounted.some(({ type, destination }) => type === 'bind' && path.startsWith(`${destination}/`));
-  const enter = (dir: string) => quote('enter_directory', rootfs, ...dir.split('/').filter((name) => name !== ''));
+  const enter = (dir: string) => shellWords('enter_directory', rootfs, ...dir.split('/').filter((name) => name !== ''));
   const add = ({ type, source, options, ...mount }: SpecMount) => {
     const destination = resolveInRoot(mount.destination, onNode);
     // Another container can replace a path in a volume with a symlink, so such a mount is set up elsewhere and then moved.
     const isStaged = isInVolume(destination);
     const target = join(rootfs, isStaged ? `.${randomUUID()}` : destination);
     const isFile = type === 'bind' && !statSync(source).isDirectory();
-    const dir = quote(isFile ? dirname(target) : target);
+    const dir = shellWords(isFile ? dirname(target) : target);
     commands.push(`[ -d ${dir} ] || mkdir -p ${dir}`);
-    if (isFile) commands.push(`[ -e ${quote(target)} ] || : >${quote(target)}`);
-    commands.push(quote('mount', '-n', '-t', type === 'bind' ? 'none' : type, '-o', options.join(','), source, target));
+    if (isFile) commands.push(`[ -e ${shellWords(target)} ] || : >${shellWords(target)}`);
+    commands.push(shellWords('mount', '-n', '-t', type === 'bind' ? 'none' : type, '-o', options.join(','), source, target));
     if (isStaged) {
-      const move = isFile ? quote('move_to_file', target, basename(destination)) : quote('move_here', target);
+      const move = isFile ? shellWords('move_to_file', target, basename(destination)) : shellWords('move_here', target);
       commands.push(`(${enter(isFile ? dirname(destination) : destination)}; ${move})`);
     }
     mounted.unshift({ destination, type, source, options });
@@ -50,7 +50,7 @@ export function planMounts({ mounts, linux, process, root }: Spec, rootfs: strin
   const bind = (source: string, destination: string) => add({ destination, type: 'bind', source, options: ['bind', 'private'] });
   const inRoot = (path: string) => join(rootfs, resolveInRoot(path, onNode));
   // Pass mount(8) only the target path, so that it keeps the mount's other flags, some of which a user namespace cannot clear.
-  const makeReadOnly = (path: string) => commands.push(quote('mount', '-n', '-o', 'remount,bind,ro', inRoot(path)));
+  const makeReadOnly = (path: string) => commands.push(shellWords('mount', '-n', '-o', 'remount,bind,ro', inRoot(path)));
 
   bind(tools, toolsMountPoint);
   makeReadOnly(toolsMountPoint);
@@ -58,17 +58,17 @@ export function planMounts({ mounts, linux, process, root }: Spec, rootfs: strin
     add(mount);
     if (mount.destination !== '/dev' || mount.type === 'bind') continue;
     const others = linux.devices.map(({ path }) => relative('/dev', path));
-    if (others.length > 0) commands.push(`(cd /dev && ${quote('cp', '-a', '--parents', ...others, inRoot('/dev'))})`);
+    if (others.length > 0) commands.push(`(cd /dev && ${shellWords('cp', '-a', '--parents', ...others, inRoot('/dev'))})`);
     for (const device of standardDevices) bind(device, device);
-    for (const [name, target] of Object.entries(devLinks)) commands.push(quote('ln', '-s', target, inRoot(`/dev/${name}`)));
+    for (const [name, target] of Object.entries(devLinks)) commands.push(shellWords('ln', '-s', target, inRoot(`/dev/${name}`)));
   }
   for (const path of linux.maskedPaths.filter(existsSync))
     if (statSync(path).isDirectory()) add({ destination: path, type: 'tmpfs', source: 'tmpfs', options: ['ro'] });
     else bind('/dev/null', path);
   for (const path of linux.readonlyPaths.filter(existsSync))
-    commands.push(quote('mount', '-n', '-o', 'bind,ro,nosuid,nodev,noexec', inRoot(path), inRoot(path)));
+    commands.push(shellWords('mount', '-n', '-o', 'bind,ro,nosuid,nodev,noexec', inRoot(path), inRoot(path)));
   const cwd = resolveInRoot(process.cwd, onNode);
-  commands.push(isInVolume(cwd) ? `(${enter(cwd)})` : quote('mkdir', '-p', join(rootfs, cwd)));
+  commands.push(isInVolume(cwd) ? `(${enter(cwd)})` : shellWords('mkdir', '-p', join(rootfs, cwd)));
   if (root.readonly) makeReadOnly('/');
   return { commands, onNode };
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { type OciRuntime, writeJson } from '../../local/container-files.js';
 import { RuntimeError } from '../../runtime.js';
-import { openCgroupHome, removeCgroupHome } from '../cgroups.js';
+import { openKubepodsCgroup, removeKubepodsCgroup } from '../cgroups.js';
 import { readFailure } from '../parent-files.js';
 import { findPrograms, runProgram } from '../run-program.js';
 import { containerSpec } from './container-spec.js';
@@ -55,11 +55,11 @@ export async function findOciRuntime(search: OciSearch): Promise<OciSearchResult
       let cgroups: Host['cgroups'];
       try {
         const runtime = await describe(path);
-        cgroups = name === undefined ? undefined : openCgroupHome(name, { fromRoot: runtime.name === 'crun' });
+        cgroups = name === undefined ? undefined : openKubepodsCgroup(name, { fromRoot: runtime.name === 'crun' });
         const host = readHost(cgroups, true);
         return { found: { runtime: await verified({ ...runtime, usesCgroups: cgroups !== undefined }, host), host }, failures };
       } catch (error) {
-        removeCgroupHome(cgroups);
+        removeKubepodsCgroup(cgroups);
         failures.push(`${path}: ${errorMessage(error)}`);
       }
     }

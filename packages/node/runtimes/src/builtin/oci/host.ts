@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { versionAtLeast } from '../../version-at-least.js';
-import type { CgroupHome } from '../cgroups.js';
+import type { KubepodsCgroup } from '../cgroups.js';
 import { allCapabilities } from './capabilities.js';
 
 /** The properties of a node that a container's spec depends on. */
@@ -16,14 +16,14 @@ export interface Host {
   readonly capabilities: readonly string[];
   readonly oomScoreAdjMin: number;
   /** Undefined if the runtime cannot create cgroups. */
-  readonly cgroups: CgroupHome | undefined;
+  readonly cgroups: KubepodsCgroup | undefined;
   /** True if a device filter or a user namespace keeps containers from opening device nodes that they create. */
   readonly restrictsDevices: boolean;
   readonly seccomp: boolean;
 }
 
 /** @param hasOciRuntime false for the fallback, which installs neither device nor seccomp filters */
-export function readHost(cgroups: CgroupHome | undefined, hasOciRuntime: boolean): Host {
+export function readHost(cgroups: KubepodsCgroup | undefined, hasOciRuntime: boolean): Host {
   const read = (file: string) => readFileSync(`/proc/self/${file}`, 'utf8').trim();
   const count = (map: string) => map.split('\n').reduce((sum, line) => sum + Number(line.trim().split(/\s+/)[2]), 0);
   const idCount = Math.min(count(read('uid_map')), count(read('gid_map')));

@@ -1,3 +1,5 @@
+import type { OciHook } from '../../container-devices.js';
+
 /** The part of the OCI runtime specification's `config.json` that the builtin runtime uses. */
 export interface Spec {
   readonly ociVersion: string;
@@ -5,6 +7,7 @@ export interface Spec {
   /** `path` is relative to the bundle, or below `stagedPath`. */
   readonly root: { readonly path: string; readonly readonly: boolean };
   readonly mounts: readonly SpecMount[];
+  readonly hooks?: Readonly<Record<string, readonly OciHook[]>>;
   readonly linux: {
     readonly namespaces: readonly Namespace[];
     readonly uidMappings?: readonly IdMapping[];

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { StoredImage } from '@flotilla/images';
 import { writeJson } from '../../local/container-files.js';
-import { markOf } from '../../local/container-mark.js';
+import { containerMarkOf } from '../../local/container-mark.js';
 import type { ContainerIdentity } from '../../local/local-runtime.js';
 import { checkNonRoot } from '../../non-root.js';
 import { podCgroupPath } from '../../pod-cgroups.js';
@@ -16,13 +16,14 @@ import { hostDevices } from './devices.js';
 import { MountStage } from './id-mapped-mounts.js';
 import { mountImageVolumes } from './image-mounts.js';
 import { findUser } from './image-user.js';
+import { withPluginDevices } from './plugin-devices.js';
 import { mountRootfs, readAccountFile } from './rootfs.js';
 import { readSeccompProfile } from './seccomp-profile.js';
 import { relabel, seLinuxLabels } from './selinux.js';
 import { copyDeclaredVolumes, resolveMounts } from './volumes.js';
 
 export interface BundleRequest extends ContainerIdentity {
-  readonly config: SpecConfig & Pick<ContainerConfig, 'mounts' | 'warn'>;
+  readonly config: SpecConfig & Pick<ContainerConfig, 'mounts' | 'devices' | 'warn'>;
   readonly image: StoredImage;
   /** The images of the container's image volumes, by reference. */
   readonly volumeImages?: ReadonlyMap<string, StoredImage>;
@@ -33,7 +34,8 @@ export interface BundleRequest extends ContainerIdentity {
 }
 
 /** Turns a container's directory into an OCI bundle: a mounted root file system and `config.json`. After a failure the caller unmounts. */
-export async function createBundle(request: BundleRequest, { host, features }: NodeSetup): Promise<Spec> {
+export async function createBundle(request: BundleRequest, node: NodeSetup): Promise<Spec> {
+  const { host, features } = node;
   const { id, dir, sandbox, config, image, namespaces } = request;
   const { security, warn = () => {} } = config;
   const seLinux = features.seLinux ? seLinuxLabels(security, sandbox.podUid) : undefined;
@@ -64,7 +66,7 @@ export async function createBundle(request: BundleRequest, { host, features }: N
           capabilitiesOf(security, host).granted,
         )
       : undefined;
-  const { spec, warnings } = containerSpec(
+  const { spec: plain, warnings } = containerSpec(
     {
       config,
       user,
@@ -78,11 +80,12 @@ export async function createBundle(request: BundleRequest, { host, features }: N
       cgroup: join(podCgroupPath(sandbox), id),
       devices: security.privileged && !host.rootless && idRange === undefined ? hostDevices() : [],
       appArmorProfile: appArmorProfile(security, features.appArmor),
-      mark: sharesPids(namespaces) ? markOf(id) : undefined,
+      mark: sharesPids(namespaces) ? containerMarkOf(id) : undefined,
     },
     host,
   );
   for (const warning of warnings) warn(warning);
+  const spec = config.devices === undefined ? plain : await withPluginDevices(plain, config.devices, node);
   writeJson(dir, configFile, spec);
   return spec;
 }

@@ -1,12 +1,7 @@
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { type ContainerSecurity, type Mount, RuntimeError } from '../../runtime.js';
 import type { SpecInput } from '../oci/container-spec.js';
 import { runProgram } from '../run-program.js';
-
-export function isSeLinuxEnabled(): boolean {
-  return existsSync('/sys/fs/selinux/enforce');
-}
 
 /**
  * The labels of a container that sets `seLinuxOptions`, with the types of the container-selinux policy as defaults. Other containers

@@ -60,6 +60,7 @@ export const containerConfig = new Message({
   stdinOnce: flag(13),
   tty: flag(14),
   linux: one(15, new Message({ resources: one(1, linuxResources), securityContext: one(2, security) })),
+  cdiDevices: many(17, new Message({ name: text(1) })),
 });
 
 const containerState = (number: number) =>

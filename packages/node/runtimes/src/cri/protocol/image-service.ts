@@ -1,5 +1,5 @@
 import { type Fields, flag, integer, Message, type Method, many, one, text, texts } from '@flotilla/protobuf/grpc';
-import { imageSpec, nothing, number64 } from './shared-messages.js';
+import { emptyMessage, imageSpec, number64 } from './shared-messages.js';
 
 function method<Q extends Fields, A extends Fields>(name: string, request: Message<Q>, response: Message<A>): Method<Q, A> {
   return { path: `/runtime.v1.ImageService/${name}`, request, response };
@@ -26,13 +26,17 @@ const fileSystem = new Message({ fsId: one(2, new Message({ mountpoint: text(1) 
 
 /** The methods of CRI's `ImageService` that the kubelet uses. */
 export const imageService = {
-  listImages: method('ListImages', nothing, new Message({ images: many(1, image) })),
+  listImages: method('ListImages', emptyMessage, new Message({ images: many(1, image) })),
   imageStatus: method('ImageStatus', new Message({ image: one(1, imageSpec) }), new Message({ image: one(1, image) })),
   pullImage: method(
     'PullImage',
     new Message({ image: one(1, imageSpec), auth: one(2, credentials) }),
     new Message({ imageRef: text(1) }),
   ),
-  removeImage: method('RemoveImage', new Message({ image: one(1, imageSpec) }), nothing),
-  imageFsInfo: method('ImageFsInfo', nothing, new Message({ imageFilesystems: many(1, fileSystem) })),
+  removeImage: method('RemoveImage', new Message({ image: one(1, imageSpec) }), emptyMessage),
+  imageFsInfo: method(
+    'ImageFsInfo',
+    emptyMessage,
+    new Message({ imageFilesystems: many(1, fileSystem), containerFilesystems: many(2, fileSystem) }),
+  ),
 };

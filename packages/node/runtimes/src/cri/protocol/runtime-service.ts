@@ -15,7 +15,7 @@ import {
 } from '@flotilla/protobuf/grpc';
 import { containerConfig, containerFilter, containerItem, containerStats, containerStatus } from './container-messages.js';
 import { sandboxConfig, sandboxFilter, sandboxItem, sandboxStatus } from './sandbox-messages.js';
-import { linuxResources, nothing } from './shared-messages.js';
+import { emptyMessage, linuxResources } from './shared-messages.js';
 
 function method<Q extends Fields, A extends Fields>(name: string, request: Message<Q>, response: Message<A>): Method<Q, A> {
   return { path: `/runtime.v1.RuntimeService/${name}`, request, response };
@@ -49,17 +49,17 @@ export const runtimeService = {
   ),
   runtimeConfig: method(
     'RuntimeConfig',
-    nothing,
+    emptyMessage,
     new Message({ linux: one(1, new Message({ cgroupDriver: choice(1, ['SYSTEMD', 'CGROUPFS']) })) }),
   ),
   updateRuntimeConfig: method(
     'UpdateRuntimeConfig',
     new Message({ runtimeConfig: one(1, new Message({ networkConfig: one(1, new Message({ podCidr: text(1) })) })) }),
-    nothing,
+    emptyMessage,
   ),
   runPodSandbox: method('RunPodSandbox', new Message({ config: one(1, sandboxConfig), runtimeHandler: text(2) }), sandboxId),
-  stopPodSandbox: method('StopPodSandbox', sandboxId, nothing),
-  removePodSandbox: method('RemovePodSandbox', sandboxId, nothing),
+  stopPodSandbox: method('StopPodSandbox', sandboxId, emptyMessage),
+  removePodSandbox: method('RemovePodSandbox', sandboxId, emptyMessage),
   podSandboxStatus: method('PodSandboxStatus', sandboxId, new Message({ status: one(1, sandboxStatus) })),
   listPodSandbox: method(
     'ListPodSandbox',
@@ -71,9 +71,9 @@ export const runtimeService = {
     new Message({ podSandboxId: text(1), config: one(2, containerConfig), sandboxConfig: one(3, sandboxConfig) }),
     containerId,
   ),
-  startContainer: method('StartContainer', containerId, nothing),
-  stopContainer: method('StopContainer', new Message({ containerId: text(1), timeout: integer(2) }), nothing),
-  removeContainer: method('RemoveContainer', containerId, nothing),
+  startContainer: method('StartContainer', containerId, emptyMessage),
+  stopContainer: method('StopContainer', new Message({ containerId: text(1), timeout: integer(2) }), emptyMessage),
+  removeContainer: method('RemoveContainer', containerId, emptyMessage),
   listContainers: method(
     'ListContainers',
     new Message({ filter: one(1, containerFilter) }),
@@ -83,9 +83,9 @@ export const runtimeService = {
   updateContainerResources: method(
     'UpdateContainerResources',
     new Message({ containerId: text(1), linux: one(2, linuxResources) }),
-    nothing,
+    emptyMessage,
   ),
-  reopenContainerLog: method('ReopenContainerLog', containerId, nothing),
+  reopenContainerLog: method('ReopenContainerLog', containerId, emptyMessage),
   execSync: method(
     'ExecSync',
     new Message({ containerId: text(1), cmd: texts(2), timeout: integer(3) }),
@@ -109,7 +109,7 @@ export const runtimeService = {
   ),
   getContainerEvents: method(
     'GetContainerEvents',
-    nothing,
+    emptyMessage,
     new Message({ containerId: text(1), podSandboxStatus: one(4, sandboxStatus) }),
   ),
 };

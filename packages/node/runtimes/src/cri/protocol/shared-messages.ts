@@ -2,7 +2,7 @@ import { choice, integer, Message, one, text, textMap, texts } from '@flotilla/p
 
 // Messages of CRI `runtime.v1` (k8s.io/cri-api, api.proto), with the fields that this kubelet uses.
 
-export const nothing = new Message({});
+export const emptyMessage = new Message({});
 export const number64 = new Message({ value: integer(1) });
 export const idMapping = new Message({ hostId: integer(1), containerId: integer(2), length: integer(3) });
 const userNamespace = new Message({ mode: namespaceMode(1), uids: one(2, idMapping), gids: one(3, idMapping) });

@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { Pod } from '@flotilla/api';
+import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
+import { eventually, longRun, requires, until } from '@flotilla/testing';
+import { FakeDevicePlugin, stick } from './testing/fake-device-plugin.js';
+import { isReady, statusOf } from './testing/node-objects.js';
+import { nodeName, type TestNode, testNode } from './testing/test-node.js';
+import { registration } from './volumes/csi/protocol.js';
+
+const healthOf = (pod: Pod) => statusOf(pod, 'main')?.allocatedResourcesStatus?.[0]?.resources?.[0]?.health;
+const waitsFor = (text: string) => (pod: Pod) => statusOf(pod, 'main')?.state?.waiting?.message?.includes(text) === true;
+
+function addPod(node: TestNode, name: string, script: string): void {
+  const resources = { limits: { [stick]: '1' }, requests: { [stick]: '1' } };
+  const command = ['/bin/sh', '-c', `${script}; exec sleep 600`];
+  node.addPod(name, {
+    containers: [{ name: 'main', image: 'test/busybox', imagePullPolicy: 'IfNotPresent', command, resources }],
+  });
+}
+
+function untilLog(node: TestNode, name: string, text: string) {
+  return eventually(`${name} logs`, async () =>
+    assert.equal((await node.get(`/containerLogs/default/${name}/main`, 'admin')).body, text),
+  );
+}
+
+test('pods keep their devices while the kubelet and the plugin restart, and a new pod waits', requires(longRun), async (t) => {
+  const node = await testNode(t);
+  const untilAllocatable = (count: string) => until(() => node.node()?.status?.allocatable?.[stick] === count);
+  const stop = await node.start();
+  await until(() => existsSync(join(node.rootDir, 'plugins_registry')));
+  node.assignRange('127.61.1.0/24');
+  await new FakeDevicePlugin(t, 'ab').register(node.rootDir);
+  await untilAllocatable('2');
+  addPod(node, 'first', 'echo $STICKS');
+  await node.untilPod('first', (pod) => isReady(pod) && healthOf(pod) === 'Healthy');
+  await untilLog(node, 'first', 'a\n');
+
+  await stop();
+  await node.start();
+  await untilAllocatable('0');
+  addPod(node, 'second', 'echo $STICKS');
+  await node.untilPod('second', waitsFor('its device plugin is not registered'));
+  // This instance registers in the other way, through the plugin registry.
+  const plugin = new FakeDevicePlugin(t, 'ab');
+  const endpoint = '/var/lib/kubelet/plugins_registry/stick.sock';
+  await plugin.service
+    .on(registration.getInfo, () => ({ type: 'DevicePlugin', name: stick, endpoint, supportedVersions: ['v1beta1'] }))
+    .on(registration.notifyRegistrationStatus, () => ({}))
+    .listen(join(node.rootDir, 'plugins_registry/stick.sock'));
+  await untilLog(node, 'second', 'b\n');
+  addPod(node, 'third', 'true');
+  await node.untilPod('third', ({ status }) => status?.reason === `OutOf${stick}`);
+
+  plugin.list('Ab');
+  await untilAllocatable('1');
+  const first = await node.untilPod('first', (pod) => healthOf(pod) === 'Unhealthy');
+  assert.deepEqual([isReady(first), statusOf(first, 'main')?.restartCount], [true, 0]);
+});
+
+const skip = requires(longRun).skip || whyNoContainerd() || false;
+
+test("containerd gets a plugin's devices and mounts, and never starts a container without its CDI device", {
+  skip,
+}, async (t) => {
+  const host = await ContainerdHost.start();
+  const node = await testNode(t, { runtime: 'cri', criSocket: host.containerd.socketPath, cgroupRoot: host.cgroupRoot });
+  t.after(() => host.clear(nodeName).finally(() => host.stop()));
+  await node.start();
+  await until(() => node.node() !== undefined);
+  node.assignRange('10.199.4.0/24');
+  await writeFile(join(node.rootDir, 'firmware'), 'v1\n');
+  const plugin = await new FakeDevicePlugin(t, 'ab').register(node.rootDir);
+  plugin.extras = {
+    devices: [{ hostPath: '/dev/zero', containerPath: '/dev/stick', permissions: 'rw' }],
+    mounts: [{ hostPath: '/var/lib/kubelet/firmware', containerPath: '/firmware', readOnly: true }],
+  };
+  addPod(node, 'plain', '[ -c /dev/stick ] && cat /firmware');
+  await node.untilPod('plain', isReady);
+  await untilLog(node, 'plain', 'v1\n');
+  plugin.extras = { cdiDevices: [{ name: `${stick}=undefined` }] };
+  addPod(node, 'cdi', 'true');
+  await node.untilPod('cdi', waitsFor('CDI device'));
+});

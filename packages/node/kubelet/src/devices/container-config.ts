@@ -1,0 +1,43 @@
+import type { ContainerConfig, ContainerRuntime } from '@flotilla/runtimes';
+import type { HostPaths } from '../volumes/host-paths.js';
+import type { Allocation } from './protocol.js';
+
+export type DeviceConfig = Pick<ContainerConfig, 'envs' | 'mounts' | 'devices'>;
+
+/** Merges the allocations of a container's device plugins. Of two with the same variable or path, the first wins. */
+export async function deviceConfig(
+  allocations: readonly Allocation[],
+  hostPaths: HostPaths,
+  runtime: Pick<ContainerRuntime, 'ownRoot'>,
+): Promise<DeviceConfig> {
+  const merged = (field: 'envs' | 'annotations') =>
+    Object.fromEntries(allocations.toReversed().flatMap((one) => Object.entries(one[field])));
+  const annotations = merged('annotations');
+  const cdiNames = [...new Set(allocations.flatMap(({ cdiDevices }) => cdiDevices.map(({ name }) => name)))];
+  const annotated = Object.entries(annotations).flatMap(([key, names]) =>
+    key.startsWith('cdi.k8s.io/') ? names.split(',') : [],
+  );
+  const allNames = [...cdiNames, ...annotated];
+  const nodes = firstByPath(allocations.flatMap(({ devices }) => devices));
+  if (!runtime.ownRoot && (allNames.length > 0 || nodes.some(({ hostPath, containerPath }) => hostPath !== containerPath)))
+    throw new Error('cannot add a device to a plain process; use the built-in runtime or containerd');
+  // A plugin names the paths that it sees through its hostPath volumes.
+  const locate = async <T extends { readonly hostPath: string }>(one: T) => ({
+    ...one,
+    hostPath: await hostPaths.locateHostPath(one.hostPath),
+  });
+  const resolveCdi = async () => {
+    if (allNames.length === 0) return [];
+    const { readCdiEdits } = await import('./cdi-specs.js'); // Lazy: most nodes need no YAML parser.
+    return readCdiEdits(allNames, [...new Set([await hostPaths.locate('/run/cdi'), '/run/cdi', '/etc/cdi'])]);
+  };
+  return {
+    envs: Object.entries(merged('envs')).map(([name, value]) => ({ name, value })),
+    mounts: await Promise.all(firstByPath(allocations.flatMap(({ mounts }) => mounts)).map(locate)),
+    devices: { nodes: await Promise.all(nodes.map(locate)), annotations, cdiNames, resolveCdi },
+  };
+}
+
+function firstByPath<T extends { readonly containerPath: string }>(items: readonly T[]): T[] {
+  return items.filter((item) => items.find(({ containerPath }) => containerPath === item.containerPath) === item);
+}

@@ -1,0 +1,51 @@
+import type { Pod } from '@flotilla/api';
+import type { Metrics } from '@flotilla/process';
+import { GrpcServer } from '@flotilla/protobuf/grpc';
+import { Counter } from 'prom-client';
+import { isSidecar, podUid } from '../pod-model/pod-state.js';
+import { type DevicePlugins, healthyIds } from './device-plugins.js';
+import type { DeviceState } from './device-state.js';
+import { podResourcesLister } from './protocol.js';
+
+interface Deps {
+  readonly state: DeviceState;
+  readonly plugins: DevicePlugins;
+  readonly metrics: Pick<Metrics, 'registry'>;
+  activePods(): readonly Pod[];
+}
+
+/** The pod resources API, from which monitoring agents and network plugins learn which container has which device. */
+export function podResourcesServer({ state, plugins, metrics, activePods }: Deps): GrpcServer {
+  const requests = new Counter({
+    name: 'kubelet_pod_resources_endpoint_requests_total',
+    help: 'Requests to the pod resources API.',
+    labelNames: ['server_api_version'],
+    registers: [metrics.registry],
+  });
+  const entries = (resource: string, ids: readonly string[]) =>
+    ids.map((id) => ({ resource, ids: [id], topology: plugins.get(resource)?.devices.get(id)?.topology }));
+  const describe = (pod: Pod) => ({
+    name: pod.metadata.name,
+    namespace: pod.metadata.namespace,
+    containers: [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers].map(({ name }) => ({
+      name,
+      devices: state.assignmentsOf(podUid(pod), name).flatMap(({ resource, ids }) => entries(resource, ids)),
+    })),
+  });
+  const list = (version: string) => {
+    requests.labels(version).inc();
+    return { pods: activePods().map(describe) };
+  };
+  return new GrpcServer()
+    .on(podResourcesLister.list, () => list('v1'))
+    .on(podResourcesLister.listAlpha, () => list('v1alpha1'))
+    .on(podResourcesLister.get, ({ name, namespace }) => {
+      const pod = list('v1').pods.find((one) => one.name === name && one.namespace === namespace);
+      if (pod === undefined) throw new Error(`pod ${name} in namespace ${namespace} not found`);
+      return { pod };
+    })
+    .on(podResourcesLister.getAllocatable, () => {
+      requests.labels('v1').inc();
+      return { devices: state.resources.flatMap((resource) => entries(resource, healthyIds(plugins.get(resource)))) };
+    });
+}

@@ -1,0 +1,32 @@
+// Needs its own process, because it mocks node:fs.
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { PodLogs } from '../logs/pod-logs.js';
+import { open, podWith } from '../testing/test-volumes.js';
+
+test('a hostPath of /var/log/ has the paths that Fluent Bit, Vector and Alloy derive from a pod', async (t) => {
+  const { dir, manager } = await open(t);
+  const pod = podWith([{ name: 'logs', hostPath: { path: '/var/log/' } }]);
+  const logs = new PodLogs(dir);
+  await mkdir(dirname(logs.fileOf(pod, 'c', 0)), { recursive: true });
+  await writeFile(logs.fileOf(pod, 'c', 0), 'line');
+  await logs.link(pod, 'c', 0, 'abc');
+  const mounted = (await manager.prepare(pod)).get('logs')!;
+  assert.deepEqual(await readdir(join(mounted, 'pods/default_web_u/c')), ['0.log']);
+  assert.equal(await readFile(join(mounted, 'containers/web_default_c-abc.log'), 'utf8'), 'line');
+});
+
+test('a node without /etc/machine-id provides a stable one', async (t) => {
+  const { dir, manager } = await open(t);
+  const { existsSync } = fs;
+  t.mock.method(fs, 'existsSync', (path: string) => path !== '/etc/machine-id' && existsSync(path));
+  syncBuiltinESMExports();
+  const pod = podWith([{ name: 'id', hostPath: { path: '/etc/machine-id', type: 'File' } }]);
+  const read = async () => readFile((await manager.prepare(pod)).get('id')!, 'utf8');
+  assert.match(await read(), /^[0-9a-f]{32}\n$/);
+  assert.equal(await readFile(join(dir, 'host/etc/machine-id'), 'utf8'), await read());
+});

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { statfs, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import type { PersistentVolumeSpec } from '@flotilla/api';
+import { feature, privileged, requires, until } from '@flotilla/testing';
+import { open, podWith } from '../testing/test-volumes.js';
+
+const claimed = podWith([{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }]);
+
+function openWith(t: TestContext, spec: PersistentVolumeSpec) {
+  return open(t, {
+    disk: { apiVersion: 'v1', kind: 'PersistentVolume', metadata: {}, spec: { claimRef: { uid: 'claim' }, ...spec } },
+    data: {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { uid: 'claim' },
+      spec: { volumeName: 'disk' },
+      status: { phase: 'Bound' },
+    },
+  });
+}
+
+test("a pod's volumes are mounted concurrently", async (t) => {
+  const { manager, csi } = await open(t);
+  let calls = 0;
+  csi.setUp = async () => {
+    calls++;
+    await until(() => calls === 2);
+    return '/mounted';
+  };
+  const paths = await manager.prepare(podWith(['a', 'b'].map((name) => ({ name, csi: { driver: 'slow' } }))));
+  assert.deepEqual([...paths.keys()], ['a', 'b']);
+});
+
+test('mount options of a hostPath PV cause a warning on an upgraded node, and a failure on a new one', async (t) => {
+  const { dir, manager, warnings } = await openWith(t, { hostPath: { path: '/' }, mountOptions: ['ro'] });
+  await manager.prepare(claimed);
+  assert.match(warnings.join(), /^PV disk: mount options are not supported/);
+  await writeFile(join(dir, 'check-mount-options'), '');
+  await assert.rejects(manager.prepare(claimed), /MountVolume.MountOptionSupport check failed for volume "disk"/);
+});
+
+test('the events of a block volume report its mapping', async (t) => {
+  const { manager, csi, warnings } = await openWith(t, { volumeMode: 'Block', csi: { driver: 'd', volumeHandle: 'h' } });
+  const containers = [{ name: 'c', volumeDevices: [{ name: 'v', devicePath: '/dev/v' }] }];
+  const pod = { ...claimed, spec: { ...claimed.spec, containers } };
+  await manager.prepare(pod);
+  assert.deepEqual(warnings, ['MapVolume.MapPodDevice succeeded for volume "disk"']);
+  csi.setUp = () => Promise.reject(new Error('no disk'));
+  await assert.rejects(manager.prepare(pod), {
+    reason: 'FailedMapVolume',
+    message: 'MapVolume.MapPodDevice failed for volume "disk" : no disk',
+  });
+});
+
+const hugePages = feature('2 MiB huge pages', existsSync('/sys/kernel/mm/hugepages/hugepages-2048kB'));
+
+test(
+  "an emptyDir in huge pages has the page size and the capacity of its pod's request",
+  requires(privileged, hugePages),
+  async (t) => {
+    const { manager } = await open(t, {}, true);
+    const prepare = (medium: string, requests: Record<string, string>) => {
+      const pod = podWith([{ name: 'v', emptyDir: { medium } }]);
+      const containers = pod.spec.containers.map((container) => ({ ...container, resources: { requests } }));
+      return manager.prepare({ ...pod, spec: { ...pod.spec, containers } });
+    };
+    const both = { 'hugepages-1Gi': '1Gi', 'hugepages-2Mi': '6Mi' };
+    await assert.rejects(prepare('HugePages', {}), /needs a request/);
+    await assert.rejects(prepare('HugePages', both), /several page sizes/);
+    const { bsize, blocks } = await statfs((await prepare('HugePages-2Mi', both)).get('v') ?? '');
+    assert.deepEqual([bsize, blocks], [2 ** 21, 3]);
+  },
+);

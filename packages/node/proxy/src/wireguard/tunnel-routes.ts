@@ -1,0 +1,107 @@
+import { parseIp, type SafeText, safe, safeInteger } from '@flotilla/base';
+import { wireguard } from '@flotilla/system';
+import { type RunCommand, script } from '../command.js';
+import { routeProtocol } from '../limits.js';
+import { familyOf } from '../plan/ip-address.js';
+import { directUdpPorts, marks, type TunnelScope } from './guard-table.js';
+import { tunnelAddress } from './plan-mesh.js';
+
+type FamilyFlag = '-4' | '-6';
+
+const { device } = wireguard;
+const protocol = safeInteger(routeProtocol);
+/** The routing table for the other nodes' addresses, whose ordinary routes WireGuard's own packets still need. */
+const table = protocol;
+
+/** Routes one IP family's pod and node addresses into the tunnel. */
+export class TunnelRoutes {
+  readonly #run: RunCommand;
+  /** The commands of the last change, and what the kernel listed after it. */
+  readonly #applied = new Map<string, string>();
+
+  constructor(run: RunCommand) {
+    this.#run = run;
+  }
+
+  /**
+   * Also restores what another program has removed, as systemd-networkd does when it restarts.
+   * @throws CommandError
+   */
+  async sync(scope: TunnelScope): Promise<void> {
+    const family = familyOf(scope.clusterCidr) === 'IPv4' ? '-4' : '-6';
+    const run = this.#run;
+    const listRoutes = () => run('ip', [family, 'route', 'show', 'table', 'all', 'protocol', protocol]);
+    await this.#reconcile('routes', routeCommands(scope), listRoutes, async (commands, listed) => {
+      await run('ip', [family, '-batch', '-'], commands);
+      const stale = listed.split('\n').flatMap((line) => {
+        const [, type = '', address = ''] = /^(unreachable )?([\da-f.:]+) (?:dev \S+ )?table /.exec(line) ?? [];
+        const ip = parseIp(address);
+        if (ip === undefined || scope.nodeIps.includes(ip)) return [];
+        return safe`route del ${type === '' ? safe`${ip} dev ${device}` : safe`unreachable ${ip} metric 4096`} table ${table}`;
+      });
+      if (stale.length > 0) await run('ip', [family, '-batch', '-'], script(stale));
+    });
+    const listRules = () => run('ip', [family, 'rule', 'show', 'protocol', protocol]);
+    await this.#reconcile('rules', ruleCommands(scope, family), listRules, async (commands) => {
+      await removeRules(family, run);
+      await run('ip', [family, '-batch', '-'], commands);
+    });
+  }
+
+  async #reconcile(
+    kind: string,
+    commands: readonly SafeText[],
+    list: () => Promise<string>,
+    apply: (commands: SafeText, listed: string) => Promise<void>,
+  ): Promise<void> {
+    const text = script(commands);
+    const listed = await list();
+    if (this.#applied.get(kind) === text + listed) return;
+    await apply(text, listed);
+    this.#applied.set(kind, text + (await list()));
+  }
+}
+
+/** Removes what does not disappear with the interface. */
+export async function removeTunnelRoutes(family: FamilyFlag, run: RunCommand): Promise<void> {
+  await removeRules(family, run);
+  await run('ip', [family, 'route', 'flush', 'table', 'all', 'type', 'unreachable', 'protocol', protocol]);
+}
+
+/** The lookups go first, so that no connection to a direct port enters the tunnel in between. */
+async function removeRules(family: FamilyFlag, run: RunCommand): Promise<void> {
+  await run('ip', [family, 'rule', 'flush', 'protocol', protocol, 'table', table]);
+  await run('ip', [family, 'rule', 'flush', 'protocol', protocol]);
+}
+
+/** Behind each route is an unreachable one, so that packets do not take the default route if the interface disappears. */
+function routeCommands({ clusterCidr, ownCidr, ownIp, nodeIps }: TunnelScope): readonly SafeText[] {
+  const source = ownIp === undefined ? '' : safe`src ${ownIp}`;
+  return [
+    ...(ownCidr === undefined ? [] : [safe`address replace ${tunnelAddress(ownCidr)} dev ${device}`]),
+    safe`route replace unreachable ${clusterCidr} metric 4096 protocol ${protocol}`,
+    safe`route replace ${clusterCidr} dev ${device} metric 2048 protocol ${protocol}`,
+    ...nodeIps.flatMap((ip) => [
+      safe`route replace unreachable ${ip} metric 4096 table ${table} protocol ${protocol}`,
+      safe`route replace ${ip} dev ${device} ${source} table ${table} protocol ${protocol}`,
+    ]),
+  ];
+}
+
+/** `iif lo` selects the host's own packets. Rules, unlike marks, keep working when nftables is flushed. */
+function ruleCommands({ directPorts }: TunnelScope, family: FamilyFlag): readonly SafeText[] {
+  const direct = [
+    safe`fwmark ${marks.direct}/${marks.direct}`,
+    ...directUdpPorts.map((port) => safe`iif lo ipproto 17 sport ${port}`),
+    ...directPorts.flatMap((port) => [safe`iif lo ipproto 6 sport ${port}`, safe`iif lo ipproto 6 dport ${port}`]),
+  ];
+  // TCP, UDP, SCTP and ICMP. A rule for all protocols would make a strict reverse path filter reject a neighbour's ARP requests.
+  const tunnelled = [6, 17, 132, family === '-4' ? 1 : 58].map((number) => safe`iif lo ipproto ${safeInteger(number)}`);
+  return [
+    safe`priority 74 nop`,
+    ...direct.map((selector) => safe`priority 71 ${selector} goto 74`),
+    safe`priority 70 fwmark ${marks.tunnel}/${marks.tunnel} lookup ${table}`,
+    ...tunnelled.map((selector) => safe`priority 72 ${selector} lookup ${table}`),
+    safe`priority 73 not iif lo lookup ${table}`,
+  ].map((rule) => safe`rule add ${rule} protocol ${protocol}`);
+}
