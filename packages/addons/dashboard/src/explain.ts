@@ -1,6 +1,6 @@
 import { type KubernetesObject, type Persisted, type ResourceNames, resourceTypes, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { type Told, why } from '@flotilla/why';
+import { type ReportOutput, why } from '@flotilla/why';
 
 const kinds: readonly ResourceNames[] = Object.values(resourceTypes);
 
@@ -14,7 +14,7 @@ export type ExplainPath = Readonly<Record<'plural' | 'namespace' | 'name', strin
  * Explains an object's state from what the user may read.
  * @throws StatusError
  */
-export async function explain({ plural, namespace, name }: ExplainPath, client: ApiClient): Promise<Told> {
+export async function explain({ plural, namespace, name }: ExplainPath, client: ApiClient): Promise<ReportOutput> {
   const type = kinds.find((one) => one.plural === plural);
   if (type === undefined || name === '') throw statusErrors.notFoundPath();
   const object: Persisted<KubernetesObject> = await client.resource(type).get(name, type.namespaced ? { namespace } : {});

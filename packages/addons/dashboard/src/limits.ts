@@ -12,7 +12,7 @@ export const podPageIdleMs = 15 * 60_000;
  * The maximum number of proxied pod web pages per user, and in total. At the per-user limit, a new page
  * closes that user's least recently used one.
  */
-export const podPagesOfPersonMax = 20;
+export const podPagesPerUserMax = 20;
 export const podPagesMax = 500;
 /** The maximum number of unredeemed single-use links to one proxied pod web page. Above it, the oldest is revoked. */
 export const podPageKeysMax = 20;

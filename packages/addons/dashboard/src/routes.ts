@@ -11,7 +11,7 @@ import { bodyBytesMax } from './limits.js';
 import { findPodPort, type PortTarget, portTargetSchema } from './pod-pages/find-pod-port.js';
 import type { PodPages } from './pod-pages/pod-pages.js';
 import { raftMembers } from './raft.js';
-import { redeem } from './sign-in.js';
+import { redeemSignInCode } from './sign-in.js';
 
 export interface RouteDeps {
   /** The dashboard's own client, used only to redeem sign-in links. */
@@ -45,7 +45,7 @@ export function jsonRoutes(app: FastifyInstance, deps: RouteDeps): void {
     },
   );
   app.post<{ Body: { code?: unknown } }>('/sign-in', { schema: { body: { type: 'object' } } }, async ({ body: { code } }) => {
-    const token = typeof code === 'string' ? await redeem(client, code, client.clock.wallMs()) : undefined;
+    const token = typeof code === 'string' ? await redeemSignInCode(client, code, client.clock.wallMs()) : undefined;
     if (token === undefined) throw statusErrors.unauthorized();
     return { token };
   });

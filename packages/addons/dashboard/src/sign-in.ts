@@ -7,7 +7,7 @@ import { signInNamespace, signInSecretName } from '@flotilla/client/sign-in-link
  * @param nowMs for the expiry check, since unused links are never deleted
  * @returns undefined if the code is unknown, used or expired
  */
-export async function redeem(client: ApiClient, code: string, nowMs: number): Promise<string | undefined> {
+export async function redeemSignInCode(client: ApiClient, code: string, nowMs: number): Promise<string | undefined> {
   const secrets = client.resource(resourceTypes.secrets);
   const names = { namespace: signInNamespace };
   const name = signInSecretName(code);

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { tunnel } from '@flotilla/http/streams';
 
 /** A server that has accepted an upgrade. */
-export interface Upgraded {
+export interface UpgradeResponse {
   readonly socket: Duplex;
   /** Bytes already received from the server. */
   readonly first: Buffer;
@@ -17,7 +17,7 @@ export interface Upgraded {
 export function joinUpgraded(
   client: Duplex,
   head: Buffer,
-  { socket: server, first }: Upgraded,
+  { socket: server, first }: UpgradeResponse,
   headers: readonly string[],
 ): void {
   client.write(`${['HTTP/1.1 101 Switching Protocols', ...headers].join('\r\n')}\r\n\r\n`);

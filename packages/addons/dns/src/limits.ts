@@ -13,11 +13,11 @@ export const connectionQueriesMax = 100;
 /** Concurrent upstream queries; more get REFUSED. Matches kubeadm's `max_concurrent`. */
 export const upstreamQueriesMax = 1_000;
 /** Timeouts for one upstream attempt and for all attempts. libc resolvers wait 5 s. */
-export const upstreamAnswerMs = 2_000;
+export const upstreamAttemptTimeoutMs = 2_000;
 export const upstreamTotalMs = 5_000;
-/** A server with this many consecutive failures is tried last for `upstreamRestMs`. */
+/** A server with this many consecutive failures is tried last for `upstreamCooldownMs`. */
 export const upstreamFailuresMax = 2;
-export const upstreamRestMs = 10_000;
+export const upstreamCooldownMs = 10_000;
 /** Cache entries per kind (success and denial). The oldest is evicted first. */
 export const cachedAnswersMax = 10_000;
 /** The minimum cache TTL, as in CoreDNS. Server failures are cached for this long. */
@@ -34,7 +34,7 @@ export const forwardServersMax = 15;
 /** How long readiness waits for `coredns-custom`. A server that may not read it must still become ready. */
 export const customConfigWaitMs = 10_000;
 
-assert(upstreamAnswerMs < upstreamTotalMs, 'the query timeout must leave time for a second upstream server');
+assert(upstreamAttemptTimeoutMs < upstreamTotalMs, 'the query timeout must leave time for a second upstream server');
 
 /**
  * The limit on an EndpointSlice's address count multiplied by its port count. A slice above it gets no SRV

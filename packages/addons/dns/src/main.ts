@@ -1,18 +1,16 @@
 import { isIPv6 } from 'node:net';
 import { resourceTypes } from '@flotilla/api';
-import { ApiClient, afterLeavingService, InformerFactory, loadKubeconfig } from '@flotilla/client';
+import { afterLeavingService, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
+import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
 import {
   addCheckpointFlags,
   booleanFlag,
-  checkpointOptions,
   type DaemonContext,
   defineDaemon,
   type HealthOptions,
   integerFlag,
   listFlag,
-  requiredFlag,
-  restClientMetrics,
   serveHealth,
 } from '@flotilla/process';
 import { addressOf, isUnspecified } from './cluster/addresses.js';
@@ -26,7 +24,7 @@ import { AnswerCache } from './forward/cache.js';
 import { CachingForwarder } from './forward/caching-forwarder.js';
 import { Forwarder } from './forward/forwarder.js';
 import { serverAddressText } from './forward/server-address.js';
-import { keepUpstreams } from './forward/upstreams.js';
+import { syncUpstreams } from './forward/upstreams.js';
 import { customConfigWaitMs } from './limits.js';
 import { type Listener, servedMetrics } from './served-metrics.js';
 import { allowedClients } from './server/allowed-clients.js';
@@ -65,7 +63,7 @@ export const daemon = defineDaemon<Options>({
 async function run(options: Options, context: DaemonContext): Promise<void> {
   const { clock, log, signal: stopping } = context;
   const config = readConfig(options);
-  const client = await connect(options, context);
+  const client = await connectWithCheckpoints('coredns', options, context);
   const signal = afterLeavingService(client, { service: 'kube-dns', addresses: options.bindAddress }, stopping);
   const factory = new InformerFactory(client);
   const { domain, podMode } = config;
@@ -102,7 +100,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     servers.push(udp, tcp, await serveHealth({ address, port: options.healthzPort, ...health }));
   }
   // Set the upstream servers only after listening, so that a probe for forwarding loops can arrive back here.
-  const stopUpstreams = keepUpstreams(forwarder, config.upstreams, options.resolvConf, log);
+  const stopUpstreams = syncUpstreams(forwarder, config.upstreams, options.resolvConf, log);
   log.info({ addresses: options.bindAddress, port: options.port }, 'answering');
   await Promise.all([factory.run(signal), custom.run(signal)]);
 
@@ -122,22 +120,6 @@ function upstreamOf({ cacheTtl }: Options, serverLabel: string, context: DaemonC
     return new CachingForwarder({ cache, forwarder: own, scope: servers.map(serverAddressText).join() });
   };
   return { upstream: new CachingForwarder({ cache, forwarder }), forwarder, openUpstream };
-}
-
-async function connect(options: Options, { clock, random, log, metrics }: DaemonContext): Promise<ApiClient> {
-  const connection = await loadKubeconfig(
-    requiredFlag('kubeconfig', options.kubeconfig),
-    options.master === undefined ? {} : { servers: [options.master] },
-  );
-  return new ApiClient({
-    connection,
-    clock,
-    random,
-    log,
-    userAgent: 'coredns',
-    onAttempt: restClientMetrics(metrics),
-    checkpoints: checkpointOptions(options),
-  });
 }
 
 /** Adds CoreDNS's `/health` and `/ready` to the usual endpoints. The server is ready from the sync of its informers until it is told to stop. */

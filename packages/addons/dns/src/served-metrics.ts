@@ -1,7 +1,7 @@
 import { Buckets, type Labels, type Metrics, readHistogram } from '@flotilla/process';
 import { Counter } from 'prom-client';
 import { durationBuckets, rcodeText } from './metric-labels.js';
-import type { Served } from './server/responder.js';
+import type { ServedQuery } from './server/responder.js';
 import { recordType } from './wire/message.js';
 import type { Transport } from './wire/query.js';
 
@@ -31,7 +31,7 @@ class Zone {
   readonly seconds = new Buckets(durationBuckets);
   readonly bytes = { udp: new Buckets(sizeBuckets), tcp: new Buckets(sizeBuckets) };
 
-  add({ proto, family }: Listener, { question, rcode, local, responseBytes, seconds }: Served): void {
+  add({ proto, family }: Listener, { question, rcode, local, responseBytes, seconds }: ServedQuery): void {
     const type = typeNames.has(question?.type ?? 0) ? (question?.type ?? 0) : 0;
     count(this.requests, type * 4 + (proto === 'udp' ? 0 : 2) + family - 1);
     count(this.responses, rcode * 2 + (local ? 0 : 1));
@@ -61,7 +61,7 @@ function count(counts: Map<number, number>, key: number): void {
  * Registers the request and response metrics under CoreDNS's names.
  * @param server the value of the `server` label, such as `dns://:53`
  */
-export function servedMetrics({ registry }: Metrics, server: string): (listener: Listener, served: Served) => void {
+export function servedMetrics({ registry }: Metrics, server: string): (listener: Listener, served: ServedQuery) => void {
   // As in CoreDNS, malformed queries are counted under the zone "dropped".
   const zones = { '.': new Zone(), dropped: new Zone() };
   const labelled = Object.entries(zones).map(([zone, counts]) => [{ server, zone, view: '' }, counts] as const);

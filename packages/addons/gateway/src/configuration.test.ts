@@ -7,7 +7,7 @@ import { Configuration } from './configuration.js';
 import { controllerName } from './gateway-api/plan.js';
 import { IngressReporter } from './ingress-reporter.js';
 import { Ownership } from './ownership/ownership.js';
-import { Asked } from './routing/request-match.js';
+import { MatchableRequest } from './routing/request-match.js';
 import { Certificates } from './tls/certificates.js';
 
 interface World {
@@ -83,7 +83,7 @@ function open(world: World) {
   const serving = (host: string, path: string) => {
     secretsRead.length = 0;
     configuration.certificateFor('https', host);
-    const rules = ['http', 'https'].map((id) => configuration.table(id).find(new Asked(host, path, { headers: {} })));
+    const rules = ['http', 'https'].map((id) => configuration.table(id).find(new MatchableRequest(host, path, { headers: {} })));
     return [rules.map((rule) => `${rule?.owner.name} ${rule?.action.choose()?.backend.service?.name}`), [...secretsRead]];
   };
   return { apply, serving, reporter, warnings, checked };

@@ -1,4 +1,4 @@
-import { equalJson, type Ingress, type IngressClass, type Persisted, type Secret } from '@flotilla/api';
+import { equalJson, type Ingress, type IngressClass, ingressClassOf, type Persisted, type Secret } from '@flotilla/api';
 import { type Logger, SetMap } from '@flotilla/base';
 import { changesIn, joinKey, keyOf, type Update } from '@flotilla/client';
 import { ingressHostClaims } from '@flotilla/controller-kit';
@@ -12,10 +12,10 @@ import { planGateways } from './gateway-api/plan-gateways.js';
 import { hasPatterns } from './gateway-api/route-matches.js';
 import { mayUseRegex } from './ingress/annotations.js';
 import { type CompiledIngress, compileIngress, type Patterns } from './ingress/ingress-rules.js';
-import type { Declared, Ownership } from './ownership/ownership.js';
+import type { Ownership, RoutingDeclarations } from './ownership/ownership.js';
 import { planClaims } from './ownership/plan-claims.js';
 import type { CompilePattern } from './routing/patterns.js';
-import type { Asked } from './routing/request-match.js';
+import type { MatchableRequest } from './routing/request-match.js';
 import { isSharedEntry, type Rule, sharedEntries } from './routing/rule.js';
 import { RoutingTable } from './routing/table.js';
 import { type CertificateClaim, Certificates, ingressCertificates, type ServerCertificate } from './tls/certificates.js';
@@ -64,7 +64,7 @@ export class Configuration {
   #isPlanStale = true;
   #hasIngresses = false;
   #updating = Promise.resolve();
-  /** The routing table of each listening port, keyed by `Entry.id`, as `#certificates` is. */
+  /** The routing table of each listening port, keyed by `EntryPoint.id`, as `#certificates` is. */
   readonly #tables = new Map<string, RoutingTable>();
   readonly #certificates: Map<string, Certificates>;
 
@@ -75,12 +75,12 @@ export class Configuration {
 
   readonly table = (entryId: string): RoutingTable => this.#tables.get(entryId) ?? noRules;
 
-  match(entryId: string, asked: Asked): Rule | undefined {
+  match(entryId: string, asked: MatchableRequest): Rule | undefined {
     return this.table(entryId).find(asked, this.#ownershipOf(entryId));
   }
 
   /** Like `match`, among the Ingresses of one namespace that may use the host. */
-  matchIn(namespace: string, entryId: string, asked: Asked): Rule | undefined {
+  matchIn(namespace: string, entryId: string, asked: MatchableRequest): Rule | undefined {
     return this.table(entryId).find(asked, { permits: ({ owner }) => owner.kind === 'Ingress' && owner.namespace === namespace });
   }
 
@@ -144,7 +144,7 @@ export class Configuration {
     if (!equalJson(controllers, this.#controllers))
       for (const [key, { ingress }] of this.#ingresses) if (!changes.has(key)) changes.set(key, ingress);
     this.#controllers = controllers;
-    const isOurs = (ingress: Ingress) => controllers[classOf(ingress)] === controllerName;
+    const isOurs = (ingress: Ingress) => controllers[ingressClassOf(ingress)] === controllerName;
     const needsPatterns = [...changes.values()].some((ingress) => ingress && isOurs(ingress) && mayUseRegex(ingress));
     const compile = needsPatterns ? await import('./routing/patterns.js') : noPatterns;
     const before = [...changes.keys()].flatMap((key) => this.#ingresses.get(key) ?? []);
@@ -153,7 +153,7 @@ export class Configuration {
       else {
         const compiled = isOurs(ingress) ? compileIngress(ingress, compile) : undefined;
         const claims = compiled === undefined ? [] : ingressCertificates(ingress);
-        this.#ingresses.set(key, { ingress, hasClass: Object.hasOwn(controllers, classOf(ingress)), compiled, claims });
+        this.#ingresses.set(key, { ingress, hasClass: Object.hasOwn(controllers, ingressClassOf(ingress)), compiled, claims });
       }
       onIngressChanged(key);
     }
@@ -192,7 +192,7 @@ export class Configuration {
     }
   }
 
-  #declare(changes: ReadonlyMap<string, Declared | undefined>, isFirst: boolean): void {
+  #declare(changes: ReadonlyMap<string, RoutingDeclarations | undefined>, isFirst: boolean): void {
     const { removed, added, affected } = this.#deps.ownership.update(changes, isFirst);
     for (const key of affected) if (key !== planKey) this.#deps.onIngressChanged(key);
     const [before, after] = [byEntry(removed), byEntry(added)];
@@ -222,7 +222,7 @@ export class Configuration {
   }
 }
 
-function declaredBy(known: KnownIngress | undefined): Declared | undefined {
+function declaredBy(known: KnownIngress | undefined): RoutingDeclarations | undefined {
   if (known === undefined) return undefined;
   const { ingress, compiled } = known;
   const clientAuth = compiled?.annotations.access.clientAuth;
@@ -236,8 +236,4 @@ function byEntry(rules: readonly Rule[]): SetMap<string, Rule> {
   const entries = new SetMap<string, Rule>();
   for (const rule of rules) for (const id of rule.server === undefined ? shared : [rule.server]) entries.add(id, rule);
   return entries;
-}
-
-export function classOf({ metadata, spec }: Ingress): string {
-  return spec.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? '';
 }

@@ -7,18 +7,18 @@ import { AuthClient, type ExternalAuth } from './access/external-auth.js';
 import { RateLimits } from './access/rate-limits.js';
 import { AccessRecord } from './access-log.js';
 import type { AcmeChallenges } from './acme-challenges.js';
-import { OuterProxies } from './connections/outer-proxies.js';
-import { type Change, changeHeaders, type HeaderStep, joinChanges, queryOf } from './forward/change.js';
+import { TrustedProxies } from './connections/outer-proxies.js';
+import { changeHeaders, type HeaderStep, type HttpRewrite, joinRewrites, queryOf } from './forward/change.js';
 import { type ClientLookup, clientAddress } from './forward/client-address.js';
 import { corsSteps, isPreflight } from './forward/cors.js';
-import { closeAfter, cutOff, type Exchange, ForwardError, type Transfer } from './forward/exchange.js';
+import { abortResponse, closeAfter, type Exchange, ForwardError, type Transfer } from './forward/exchange.js';
 import { Forwarder } from './forward/forwarder.js';
 import { publicHostOf, schemeOf } from './forward/headers.js';
 import { LocalReply, StaleConnection } from './forward/local-reply.js';
 import { Mirrors } from './forward/mirror.js';
 import { locationOf, type Redirect } from './forward/redirect.js';
-import type { Found, Router } from './router.js';
-import type { Entry, Owner } from './routing/rule.js';
+import type { MatchedRule, Router } from './router.js';
+import type { EntryPoint, Owner } from './routing/rule.js';
 import type { SettingValues } from './settings.js';
 
 export interface GatewayDeps extends AccessDeps {
@@ -42,13 +42,13 @@ export class Gateway {
   readonly #mirrors = new Mirrors();
   readonly #authClient = new AuthClient();
   readonly #rateLimits: RateLimits;
-  readonly #proxies: OuterProxies;
+  readonly #proxies: TrustedProxies;
 
   constructor(deps: GatewayDeps) {
     this.#deps = deps;
     this.#forwarder = new Forwarder(deps.clock);
     this.#rateLimits = new RateLimits(deps.clock);
-    this.#proxies = new OuterProxies(deps);
+    this.#proxies = new TrustedProxies(deps);
   }
 
   /** Prepares a new connection, before anything else reads from it. Never rejects. */
@@ -57,11 +57,11 @@ export class Gateway {
   }
 
   /** Routes one request and sends its response. Never rejects. */
-  async serve(exchange: Exchange, entry: Entry): Promise<void> {
+  async serve(exchange: Exchange, entry: EntryPoint): Promise<void> {
     const { request, response } = exchange;
     const { router, clients, settings, clock, log } = this.#deps;
     let record: AccessRecord | undefined;
-    let found: Found | undefined;
+    let found: MatchedRule | undefined;
     let cors: readonly HeaderStep[] | undefined;
     let release: (() => void) | undefined;
     let failure: string | undefined;
@@ -83,7 +83,7 @@ export class Gateway {
       if (cors !== undefined && isPreflight(request)) response.writeHead(204, changeHeaders([], cors)).end();
       else {
         const granted = identity && (await this.#authenticate(request, found, identity));
-        const change = joinChanges(granted, cors && { request: [], response: cors });
+        const change = joinRewrites(granted, cors && { request: [], response: cors });
         const redirect = redirectOf(request, found);
         if (redirect === undefined) await this.#forward(exchange, found, change, record);
         else response.writeHead(redirect.code, changeHeaders(['location', redirect.location], change?.response)).end();
@@ -105,8 +105,12 @@ export class Gateway {
   }
 
   /** @throws LocalReply */
-  async #authenticate(request: IncomingMessage, found: Found, identity: readonly HeaderStep[]): Promise<Change | undefined> {
-    const verifyExternally = async (auth: ExternalAuth): Promise<Change> => {
+  async #authenticate(
+    request: IncomingMessage,
+    found: MatchedRule,
+    identity: readonly HeaderStep[],
+  ): Promise<HttpRewrite | undefined> {
+    const verifyExternally = async (auth: ExternalAuth): Promise<HttpRewrite> => {
       const target = this.#deps.router.authTarget(auth, found, request);
       const access = target.rule?.action.access;
       if (access !== undefined) {
@@ -116,25 +120,25 @@ export class Gateway {
       return this.#authClient.verify(auth, target, request, identity);
     };
     const granted = await checkClient(found.rule.action.access ?? {}, request, this.#deps, verifyExternally);
-    return identity.length === 0 ? granted : joinChanges({ request: identity, response: [] }, granted);
+    return identity.length === 0 ? granted : joinRewrites({ request: identity, response: [] }, granted);
   }
 
   async #forward(
     { request, response, isUpgrade = false }: Exchange,
-    found: Found,
-    added?: Change,
+    found: MatchedRule,
+    added?: HttpRewrite,
     transfer?: Transfer,
   ): Promise<void> {
     const { mirrors, timeoutMs, affinity, proxy: options } = found.rule.action;
     const { backend, url, change: own } = this.#deps.router.next(found, request);
     if (mirrors !== undefined && !isUpgrade) this.#copy(request, found);
-    const change = joinChanges(own, added);
+    const change = joinRewrites(own, added);
     const exchange = { request, response, isUpgrade, url, change, options, affinity, transfer, isTimed: timeoutMs !== undefined };
     const forwarded = this.#forwarder.forward(exchange, backend);
     await (timeoutMs === undefined || timeoutMs === 0 ? forwarded : this.#inTime(forwarded, timeoutMs));
   }
 
-  #copy(request: IncomingMessage, { rule, path }: Found): void {
+  #copy(request: IncomingMessage, { rule, path }: MatchedRule): void {
     const { mirrors = [], missingCode } = rule.action;
     for (const { destination, isDue } of mirrors) {
       if (!isDue()) continue;
@@ -164,7 +168,7 @@ export class Gateway {
     const { request, response } = exchange;
     const { code, message } = this.#failureOf(request, error);
     if (response.headersSent) {
-      cutOff(exchange);
+      abortResponse(exchange);
       return message;
     }
     // Remove any headers that a failed attempt to proxy the request has set.
@@ -186,14 +190,17 @@ export class Gateway {
   }
 }
 
-function redirectOf(request: IncomingMessage, found: Found): { readonly code: number; readonly location: string } | undefined {
+function redirectOf(
+  request: IncomingMessage,
+  found: MatchedRule,
+): { readonly code: number; readonly location: string } | undefined {
   const { redirect, redirectFor } = found.rule.action;
   return redirect === undefined
     ? redirectFor?.(request)
     : { code: redirect.code, location: locationFor(request, found, redirect) };
 }
 
-function locationFor(request: IncomingMessage, { path, entry: { port } }: Found, redirect: Redirect): string {
+function locationFor(request: IncomingMessage, { path, entry: { port } }: MatchedRule, redirect: Redirect): string {
   // A redirect that names only another host keeps the listener's port.
   const keepsPort = redirect.host !== undefined && redirect.scheme === undefined;
   return locationOf(keepsPort ? { port, ...redirect } : redirect, {

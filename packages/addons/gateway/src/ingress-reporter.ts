@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
-import { equalJson, hasReason, type Ingress, type IngressBackend, type Persisted } from '@flotilla/api';
+import { equalJson, hasReason, type Ingress, type IngressBackend, ingressClassOf, type Persisted } from '@flotilla/api';
 import { type Logger, SetMap } from '@flotilla/base';
 import { joinKey, keyOf, type ResourceClient } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import { type Access, secretsOf } from './access/access.js';
-import { type Configuration, classOf, type KnownIngress } from './configuration.js';
+import type { Configuration, KnownIngress } from './configuration.js';
 import type { CompiledIngress } from './ingress/ingress-rules.js';
 import { eventMessageMax } from './limits.js';
 import type { Backends } from './routing/backends.js';
@@ -103,7 +103,8 @@ export class IngressReporter {
 
   #warningsOf({ ingress, hasClass, compiled }: KnownIngress): Reported['warnings'] {
     if (!hasClass) {
-      const cause = classOf(ingress) === '' ? 'it has no class' : `IngressClass "${classOf(ingress)}" does not exist`;
+      const cause =
+        ingressClassOf(ingress) === '' ? 'it has no class' : `IngressClass "${ingressClassOf(ingress)}" does not exist`;
       const advice = 'set spec.ingressClassName to a class from "kubectl get ingressclasses"';
       return { UnknownIngressClass: `the gateway does not serve this Ingress because ${cause}; ${advice}` };
     }

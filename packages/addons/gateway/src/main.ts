@@ -1,18 +1,16 @@
 import { hostname } from 'node:os';
 import { type EndpointSlice, type Persisted, resourceTypes } from '@flotilla/api';
-import { ApiClient, afterLeavingService, InformerFactory, keyOf, loadKubeconfig, PendingChanges } from '@flotilla/client';
+import { afterLeavingService, InformerFactory, keyOf, PendingChanges } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
+import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
 import {
   addCheckpointFlags,
   booleanFlag,
   type CheckpointFlags,
-  checkpointOptions,
   defineDaemon,
   integerFlag,
   listFlag,
   reloadingTls,
-  requiredFlag,
-  restClientMetrics,
   serveHealth,
 } from '@flotilla/process';
 import { Counter } from 'prom-client';
@@ -25,7 +23,7 @@ import { Debouncer } from './debouncer.js';
 import { ClientLookup } from './forward/client-address.js';
 import { Gateway } from './gateway.js';
 import { GatewayKinds } from './gateway-api/gateway-kinds.js';
-import { OwnAddresses } from './gateway-api/own-addresses.js';
+import { DedicatedAddresses } from './gateway-api/own-addresses.js';
 import { isExclusive, serviceKeyOf } from './gateway-api/own-service.js';
 import { controllerName } from './gateway-api/plan.js';
 import { StatusReporter } from './gateway-api/status-reporter.js';
@@ -37,7 +35,7 @@ import { Ownership } from './ownership/ownership.js';
 import { StoredAges } from './ownership/stored-ages.js';
 import { Router } from './router.js';
 import { BackendAddresses } from './routing/backend-addresses.js';
-import { Backends, isDoubtful, serviceOf } from './routing/backends.js';
+import { Backends, mayHaveRejectedEndpoints, serviceOf } from './routing/backends.js';
 import { isSharedEntry, type Owner, sharedEntries } from './routing/rule.js';
 import { defaultCertificate, type StopServer, startServer } from './servers.js';
 import { Settings } from './settings.js';
@@ -83,20 +81,9 @@ export const daemon = defineDaemon<Options>({
     integerFlag(command, 'healthz-port', 'port of the health and metrics server', 10_252, { min: 0, max: 65_535 });
     listFlag(command, 'publish-addresses', 'addresses to publish in the status of Ingresses and Gateways');
   },
-  async run(options, { clock, random, log, metrics, signal: stopping }) {
-    const connection = await loadKubeconfig(
-      requiredFlag('kubeconfig', options.kubeconfig),
-      options.master === undefined ? {} : { servers: [options.master] },
-    );
-    const client = new ApiClient({
-      connection,
-      clock,
-      random,
-      log,
-      userAgent: 'flotilla-gateway',
-      onAttempt: restClientMetrics(metrics),
-      checkpoints: checkpointOptions(options),
-    });
+  async run(options, context) {
+    const { clock, random, log, metrics, signal: stopping } = context;
+    const client = await connectWithCheckpoints('flotilla-gateway', options, context);
     const signal = afterLeavingService(client, { service: 'gateway', addresses: [options.bindAddress] }, stopping);
     const factory = new InformerFactory(client);
     const optional = new InformerFactory(client);
@@ -186,7 +173,7 @@ export const daemon = defineDaemon<Options>({
         ...own,
       });
     };
-    const ownAddresses = new OwnAddresses({
+    const ownAddresses = new DedicatedAddresses({
       client,
       services,
       slices,
@@ -245,7 +232,7 @@ export const daemon = defineDaemon<Options>({
     secrets.addHandler(onAnyChange(replan));
     secrets.addHandler(onAnyChange((secret) => referenceChanged('Secret', keyOf(secret))));
     services.addHandler(onAnyChange((service) => referenceChanged('Service', keyOf(service))));
-    const onSlice = (slice: EndpointSlice) => isDoubtful(slice) && referenceChanged('Service', serviceOf(slice));
+    const onSlice = (slice: EndpointSlice) => mayHaveRejectedEndpoints(slice) && referenceChanged('Service', serviceOf(slice));
     slices.addHandler({ added: onSlice, updated: (before, slice) => [before, slice].forEach(onSlice), deleted: onSlice });
 
     const requests = new Counter({

@@ -2,23 +2,23 @@ import { errorMessage } from '@flotilla/base';
 import { type ListenerEntry, transportOf } from './gateway-api/protocols.js';
 import type { StopServer } from './servers.js';
 
-export interface WantedServer {
+export interface DesiredServer {
   readonly entry: ListenerEntry;
   /** The port to bind. */
   readonly port: number;
 }
 
-const socketOf = ({ entry, port }: WantedServer): string => `${transportOf(entry)} ${port}`;
+const socketOf = ({ entry, port }: DesiredServer): string => `${transportOf(entry)} ${port}`;
 
 /** Starts and stops the servers of Gateways that have a dedicated address, as their listeners change. */
-export class OwnServers {
-  readonly #start: (wanted: WantedServer) => Promise<StopServer>;
+export class DedicatedServers {
+  readonly #start: (wanted: DesiredServer) => Promise<StopServer>;
   readonly #running = new Map<string, { readonly id: string; readonly stop: StopServer }>();
   readonly #draining = new Set<Promise<void>>();
   #problems: ReadonlyMap<string, string> = new Map();
   #isClosed = false;
 
-  constructor(start: (wanted: WantedServer) => Promise<StopServer>) {
+  constructor(start: (wanted: DesiredServer) => Promise<StopServer>) {
     this.#start = start;
   }
 
@@ -26,7 +26,7 @@ export class OwnServers {
     return this.#running.size === 0;
   }
 
-  /** Why the server for this `Entry.id` failed to start; undefined if it did not fail. */
+  /** Why the server for this `EntryPoint.id` failed to start; undefined if it did not fail. */
   problemOf(id: string): string | undefined {
     return this.#problems.get(id);
   }
@@ -35,7 +35,7 @@ export class OwnServers {
    * Starts and stops servers to match `wanted`. Never rejects. Calls must not overlap.
    * @returns false if a port could not be bound
    */
-  async update(wanted: readonly WantedServer[]): Promise<boolean> {
+  async update(wanted: readonly DesiredServer[]): Promise<boolean> {
     const ids = new Map(wanted.map((one) => [socketOf(one), one.entry.id]));
     for (const [port, { id }] of this.#running) if (ids.get(port) !== id) this.#stop(port);
     const problems = new Map<string, string>();

@@ -4,7 +4,7 @@ import type { ClientAuth } from './access/client-certificates.js';
 import type { AuthTarget, ExternalAuth } from './access/external-auth.js';
 import type { Configuration } from './configuration.js';
 import { type Backend, tlsOf } from './forward/backend.js';
-import { type Change, changedPath, queryOf } from './forward/change.js';
+import { changedPath, type HttpRewrite, queryOf } from './forward/change.js';
 import { hopsOf, hostOf } from './forward/headers.js';
 import { LocalReply } from './forward/local-reply.js';
 import { decodePath, literalPrefix } from './forward/paths.js';
@@ -12,17 +12,17 @@ import { checkListenerConnection } from './gateway-api/connection-checks.js';
 import { hopsMax, hostnameMax } from './limits.js';
 import type { Backends } from './routing/backends.js';
 import { withCanary } from './routing/canary.js';
-import { Asked } from './routing/request-match.js';
+import { MatchableRequest } from './routing/request-match.js';
 import { resolveBackend } from './routing/resolve-backend.js';
-import type { Destination, Entry, Rule } from './routing/rule.js';
+import type { Destination, EntryPoint, Rule } from './routing/rule.js';
 
 /** The matched rule, with the request's normalized and decoded paths. */
-export interface Found {
+export interface MatchedRule {
   readonly rule: Rule;
   readonly path: string;
   readonly decodedPath: string;
   readonly host: string;
-  readonly entry: Entry;
+  readonly entry: EntryPoint;
   /** What the owner of the host requires on all its paths. */
   readonly clientAuth: ClientAuth | undefined;
 }
@@ -32,13 +32,13 @@ export interface ForwardTarget {
   readonly backend: Backend;
   /** The rewritten path and query; undefined to keep the client's. */
   readonly url: string | undefined;
-  readonly change: Change | undefined;
+  readonly change: HttpRewrite | undefined;
 }
 
 /** Fast path: matches paths without dot segments, escapes or repeated slashes. */
 const plainPath = /^(?:\/[\w~-][\w.~-]*)*\/?(?=\?|$)/;
 
-function pathsOf(request: IncomingMessage): Pick<Found, 'path' | 'decodedPath'> {
+function pathsOf(request: IncomingMessage): Pick<MatchedRule, 'path' | 'decodedPath'> {
   const { url = '/' } = request;
   const [plain = ''] = plainPath.exec(url) ?? [];
   if (plain !== '') return { path: plain, decodedPath: plain };
@@ -74,7 +74,7 @@ export class Router {
   }
 
   /** @throws LocalReply */
-  find(request: IncomingMessage, entry: Entry): Found {
+  find(request: IncomingMessage, entry: EntryPoint): MatchedRule {
     if (hopsOf(request) >= hopsMax)
       throw new LocalReply(508, 'routing loop detected: the request has passed through the gateway too many times');
     if (request.url?.startsWith('/') !== true) toOriginForm(request);
@@ -84,7 +84,7 @@ export class Router {
     if (host.length > hostnameMax) throw new LocalReply(400, `the host is longer than ${hostnameMax} characters`);
     if (entry.scheme === 'https') checkListenerConnection(this.#rules.plan.ports, entry.id, host, request);
     const { path, decodedPath } = pathsOf(request);
-    const rule = this.#rules.match(entry.id, new Asked(host, path, request, decodedPath));
+    const rule = this.#rules.match(entry.id, new MatchableRequest(host, path, request, decodedPath));
     if (rule === undefined) throw new LocalReply(404, 'no Ingress or HTTPRoute matches this host and path');
     return { rule, path, decodedPath, host, entry, clientAuth: this.#rules.hostClientAuth(entry.id, host) };
   }
@@ -94,7 +94,7 @@ export class Router {
    * @returns also the rule of such a service, whose restrictions the caller must check
    * @throws LocalReply
    */
-  authTarget(auth: ExternalAuth, found: Found, request: IncomingMessage): AuthTarget & { readonly rule?: Rule } {
+  authTarget(auth: ExternalAuth, found: MatchedRule, request: IncomingMessage): AuthTarget & { readonly rule?: Rule } {
     const url = auth.path(request);
     const { origin } = auth;
     if (origin !== undefined && origin.host !== found.host) {
@@ -103,7 +103,12 @@ export class Router {
       return { ...backend, host: origin.host, path: url };
     }
     const path = url.replace(/\?.*/s, '');
-    const asked = new Asked(found.host, path, { method: auth.method, url, headers: request.headers }, decodePath(path));
+    const asked = new MatchableRequest(
+      found.host,
+      path,
+      { method: auth.method, url, headers: request.headers },
+      decodePath(path),
+    );
     // The namespace's own route comes first, or another could replace the service by adding a longer path.
     const { id } = found.entry;
     const rule = [this.#rules.matchIn(found.rule.owner.namespace, id, asked), this.#rules.match(id, asked)].find(mayAuthenticate);
@@ -124,7 +129,7 @@ export class Router {
    * Picks and resolves the rule's next backend by weight.
    * @throws LocalReply
    */
-  next({ rule, path, decodedPath }: Found, request: IncomingMessage): ForwardTarget {
+  next({ rule, path, decodedPath }: MatchedRule, request: IncomingMessage): ForwardTarget {
     const { action } = rule;
     const destination = action.choose();
     if (destination === undefined) throw new LocalReply(action.missingCode, 'the rule for this request has no backends');

@@ -10,7 +10,7 @@ import { peek } from './connections/peek.js';
 import { StalledReaders } from './connections/stalled-readers.js';
 import type { Gateway } from './gateway.js';
 import { drainMs, idleTimeoutMs } from './limits.js';
-import type { Entry } from './routing/rule.js';
+import type { EntryPoint } from './routing/rule.js';
 import type { ServerCertificate } from './tls/certificates.js';
 import { serverNameOf } from './tls/client-hello.js';
 import { Handshakes } from './tls/handshakes.js';
@@ -33,7 +33,7 @@ export function defaultCertificate(tls: ReloadingTls): DefaultCertificate {
 export interface ServerOptions {
   readonly address: string;
   readonly port: number;
-  readonly entry: Entry;
+  readonly entry: EntryPoint;
   readonly fallback: DefaultCertificate | undefined;
   certificateFor(host: string): ServerCertificate | undefined;
   /** Returns undefined if the host does not request client certificates. */

@@ -85,3 +85,23 @@ test("client IP lookups resume when the node's service proxy is reachable again"
     async () => (await gateway.get('open', '/', { localAddress: nodeWithoutProxy })).text === client,
   );
 });
+
+test("a dual-stack backend is reached only in its Service's primary family", async () => {
+  const port = await gateway.startPod((_request, response) => response.end());
+  const { storage } = gateway.cluster;
+  for (const [name, ipFamilies, code] of [
+    ['four', ['IPv4', 'IPv6'], 200],
+    ['six', ['IPv6', 'IPv4'], 503],
+  ] as const) {
+    const spec = { selector: { app: name }, ipFamilyPolicy: 'RequireDualStack', ipFamilies, ports: [{ name: 'http', port: 80 }] };
+    storage.create(kinds.services, 'default', { metadata: { name }, spec });
+    storage.create(kinds.endpointSlices, 'default', {
+      metadata: { name, labels: { 'kubernetes.io/service-name': name } },
+      addressType: 'IPv4',
+      ports: [{ name: 'http', port }],
+      endpoints: [{ addresses: ['127.0.0.1'] }],
+    });
+    await gateway.ingress(name, name);
+    await eventually(name, async () => (await gateway.get(name, '/')).code === code);
+  }
+});

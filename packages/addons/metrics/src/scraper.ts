@@ -4,7 +4,7 @@ import { Agent, requestWith } from '@flotilla/http';
 import type { ReloadingTls, TlsMaterial } from '@flotilla/process';
 import { History, type Point } from './history.js';
 import { parseMetrics } from './parse-metrics.js';
-import { cpuBetween, type NodeReadings, type Reading, readingsOf, type Usage, usageBetween } from './usage.js';
+import { cpuBetween, type NodeReadings, readingsOf, type Usage, type UsageSample, usageBetween } from './usage.js';
 
 const timeoutMs = 10_000;
 const answerBytesMax = 64 * 1024 * 1024;
@@ -114,7 +114,7 @@ export class Scraper {
   }
 
   /** Adds a history point at this machine's time, because the node's clock may differ. */
-  #remember(key: string, before: Reading | undefined, now: Reading | undefined): void {
+  #remember(key: string, before: UsageSample | undefined, now: UsageSample | undefined): void {
     const cpu = cpuBetween(before, now);
     if (now !== undefined && cpu !== undefined) this.#history.add(key, this.#options.clock.wallMs(), cpu, now.memoryBytes);
   }

@@ -1,7 +1,7 @@
 import type { Sample } from './parse-metrics.js';
 
 /** The cumulative CPU time and current working set of a node or container at one time. */
-export interface Reading {
+export interface UsageSample {
   readonly atMs: number;
   readonly cpuSeconds: number;
   readonly memoryBytes: number;
@@ -18,8 +18,8 @@ export interface Usage {
 
 /** All readings of one node: its own, and each container's by `namespace/pod/container`. */
 export interface NodeReadings {
-  readonly node: Reading | undefined;
-  readonly containers: ReadonlyMap<string, Reading>;
+  readonly node: UsageSample | undefined;
+  readonly containers: ReadonlyMap<string, UsageSample>;
 }
 
 /**
@@ -51,7 +51,7 @@ export function readingsOf(samples: readonly Sample[], nowMs: number): NodeReadi
  * The mean CPU usage between two readings, in cores. Undefined until there are two, or if the counter was
  * reset between them.
  */
-export function cpuBetween(before: Reading | undefined, now: Reading | undefined): number | undefined {
+export function cpuBetween(before: UsageSample | undefined, now: UsageSample | undefined): number | undefined {
   if (before === undefined || now === undefined || now.atMs <= before.atMs || now.cpuSeconds < before.cpuSeconds)
     return undefined;
   return ((now.cpuSeconds - before.cpuSeconds) * 1_000) / (now.atMs - before.atMs);
@@ -61,7 +61,7 @@ export function cpuBetween(before: Reading | undefined, now: Reading | undefined
  * The CPU and memory usage for two consecutive readings. Undefined if one is missing, no time has passed, or
  * the CPU counter was reset.
  */
-export function usageBetween(before: Reading | undefined, now: Reading | undefined): Usage | undefined {
+export function usageBetween(before: UsageSample | undefined, now: UsageSample | undefined): Usage | undefined {
   const cpu = cpuBetween(before, now);
   if (before === undefined || now === undefined || cpu === undefined) return undefined;
   return {

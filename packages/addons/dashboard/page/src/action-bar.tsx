@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import {
   cordon,
   drain,
-  leavingPods,
+  podsToEvict,
   remove,
   restart,
   restartable,
@@ -15,7 +15,7 @@ import {
 import type { KubeObject } from './api.js';
 import { namespaceQuery } from './namespace-picker.js';
 import { type Resource, resourceOf } from './resources.js';
-import { go, listPath, objectPath } from './routing.js';
+import { listPath, navigate, objectPath } from './routing.js';
 
 interface ActionBarProps {
   readonly resource: Resource;
@@ -47,7 +47,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
     if (answer !== null && /^\d+$/.test(answer.trim())) void run('Scaling', () => scale(resource, object, Number(answer)))();
   };
   const askDrain = async () => {
-    const lost = (await leavingPods(object))
+    const lost = (await podsToEvict(object))
       .filter(({ metadata }) => metadata.ownerReferences === undefined)
       .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
     const warning = lost.length === 0 ? '' : ` These pods have no controller and will not be recreated: ${lost.join(', ')}.`;
@@ -61,7 +61,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
     if (!confirm(`Delete ${resource.kind} ${name}?`)) return;
     void run('Deleting', async () => {
       await remove(resource, object);
-      go(listPath(resource, namespaceQuery()));
+      navigate(listPath(resource, namespaceQuery()));
     })();
   };
   const isClosed = object['spec']?.unschedulable === true;
@@ -104,7 +104,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
           onClick={run('Starting', async () => {
             const jobs = resourceOf('batch', 'jobs');
             const job = await runNow(object);
-            if (jobs !== undefined) go(objectPath(jobs, object.metadata.namespace, job));
+            if (jobs !== undefined) navigate(objectPath(jobs, object.metadata.namespace, job));
           })}
         >
           Run now

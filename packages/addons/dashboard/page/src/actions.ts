@@ -49,7 +49,7 @@ export function cordon(resource: Resource, node: KubeObject, unschedulable: bool
 }
 
 /** The pods that a drain evicts: all on the node except DaemonSet pods and mirror pods. */
-export async function leavingPods({ metadata }: KubeObject): Promise<readonly KubeObject[]> {
+export async function podsToEvict({ metadata }: KubeObject): Promise<readonly KubeObject[]> {
   const pods = resourceOf('', 'pods');
   if (pods === undefined) return [];
   const { items } = await api<{ items: readonly KubeObject[] }>(`${apiPath(pods)}?fieldSelector=spec.nodeName=${metadata.name}`);
@@ -74,7 +74,7 @@ export async function drain(
   await cordon(resource, node, true);
   const pods = resourceOf('', 'pods');
   if (pods === undefined) return;
-  const leaving = await leavingPods(node);
+  const leaving = await podsToEvict(node);
   for (const [index, { metadata }] of leaving.entries()) {
     const { name, namespace } = metadata;
     for (;;) {

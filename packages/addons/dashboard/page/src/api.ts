@@ -35,7 +35,7 @@ export interface KubeObject {
   readonly [field: string]: any;
 }
 
-export interface Call {
+export interface RequestOptions {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly accept?: string;
   readonly body?: unknown;
@@ -49,8 +49,8 @@ export interface Call {
  * Calls the API server as the signed-in user.
  * @throws ApiError
  */
-export async function api<T = KubeObject>(path: string, call: Call = {}): Promise<T> {
-  return withTypedItems(await ask(`/k8s${path}`, call)) as T; // The cast is unchecked: the caller declares the response type.
+export async function api<T = KubeObject>(path: string, call: RequestOptions = {}): Promise<T> {
+  return withTypedItems(await fetchFromServer(`/k8s${path}`, call)) as T; // The cast is unchecked: the caller declares the response type.
 }
 
 /** Adds `kind` and `apiVersion` to a list's items, which the API server omits for built-in kinds. */
@@ -65,7 +65,7 @@ function withTypedItems(response: { readonly kind?: unknown; readonly apiVersion
  * Like `api`, for responses that are not JSON.
  * @throws ApiError
  */
-export async function apiText(path: string, call: Call = {}): Promise<string> {
+export async function apiText(path: string, call: RequestOptions = {}): Promise<string> {
   return (await request(`/k8s${path}`, call)).text();
 }
 
@@ -73,12 +73,15 @@ export async function apiText(path: string, call: Call = {}): Promise<string> {
  * Calls the dashboard's server, or the API through it.
  * @throws ApiError
  */
-export async function ask<T>(path: string, call: Call = {}): Promise<T> {
+export async function fetchFromServer<T>(path: string, call: RequestOptions = {}): Promise<T> {
   // The cast is unchecked: the caller declares the response type.
   return parseJson(await (await request(path, call)).text()) as T;
 }
 
-async function request(path: string, { method = 'GET', accept, body, contentType, signal, onWarning }: Call): Promise<Response> {
+async function request(
+  path: string,
+  { method = 'GET', accept, body, contentType, signal, onWarning }: RequestOptions,
+): Promise<Response> {
   const response = await fetch(path, {
     method,
     headers: {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { api, Call, KubeObject } from './api.js';
+import type { api, KubeObject, RequestOptions } from './api.js';
 import { conflictsOf } from './merge-patch.js';
 import { objectText } from './object-text.js';
 
@@ -19,7 +19,7 @@ const version = (resourceVersion: string, image: string, ready: number, uid = 'u
 /** Submits an edit of a container's `args`, based on resourceVersion 7, to a fake API server that holds `stored`. */
 async function editAgainst(stored: KubeObject) {
   const written: KubeObject[] = [];
-  const call = async (_path: string, { method, body }: Call = {}) => {
+  const call = async (_path: string, { method, body }: RequestOptions = {}) => {
     if (method !== 'PATCH') return stored;
     const patch = body as KubeObject;
     const precondition = patch.metadata?.resourceVersion;
@@ -66,7 +66,7 @@ test('the editor writes and reads YAML 1.1', async () => {
   const base = { ...version('7', 'web:1', 0), data: { debug: 'no', mode: 420 } };
   const shown = await objectText(base);
   assert.match(shown, /debug: "no"/);
-  const call = async (_path: string, { body }: Call = {}) => body;
+  const call = async (_path: string, { body }: RequestOptions = {}) => body;
   const result = await applyEdit({ path: '/pod', base, text: shown.replace('420', '0400'), dryRun: true }, call as typeof api);
   assert.deepEqual('after' in result && result.after, { data: { mode: 256 }, metadata: { resourceVersion: '7' } });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { api, Call, KubeObject } from './api.js';
+import type { api, KubeObject, RequestOptions } from './api.js';
 
 Object.assign(globalThis, { localStorage: { getItem: () => null }, addEventListener: () => {} });
 const { createObjects } = await import('./create-objects.js');
@@ -10,7 +10,7 @@ resources.value = [{ group: 'batch', version: 'v2', kind: 'Job', plural: 'jobs',
 const job = (metadata: string, version = 'v1') => `{apiVersion: batch/${version}, kind: Job, metadata: {${metadata}}}`;
 
 function create(documents: readonly string[], paths: string[], dryRun = false) {
-  const call = async (path: string, { body }: Call = {}) => {
+  const call = async (path: string, { body }: RequestOptions = {}) => {
     if ((body as KubeObject).metadata.name === 'taken') throw new Error('already exists');
     paths.push(path);
     return body;

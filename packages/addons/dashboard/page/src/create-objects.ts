@@ -1,7 +1,7 @@
 import type { api, KubeObject } from './api.js';
 import { apiPath, type Resource } from './resources.js';
 
-export interface Creation {
+export interface CreateRequest {
   readonly text: string;
   /** The default for objects without a namespace. */
   readonly namespace: string;
@@ -22,7 +22,7 @@ export type CreateResult =
  * @throws Error before anything is created, if the text is not a manifest
  */
 export async function createObjects(
-  { text, namespace, dryRun }: Creation,
+  { text, namespace, dryRun }: CreateRequest,
   { call, findResource }: CreateDeps,
 ): Promise<readonly CreateResult[]> {
   const results: CreateResult[] = [];

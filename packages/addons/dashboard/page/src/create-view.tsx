@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import { api } from './api.js';
 import { type CreateResult, createObjects } from './create-objects.js';
-import { NamespacePicker, shownNamespace } from './namespace-picker.js';
+import { NamespacePicker, selectedNamespace } from './namespace-picker.js';
 import { loadResources, type Resource, resourceInVersion } from './resources.js';
 import { Link, objectPath } from './routing.js';
 import { YamlEditor } from './yaml-editor.js';
@@ -24,7 +24,7 @@ export function CreateView() {
   const send = (dryRun: boolean) => async () => {
     setOutcome(undefined);
     setBusy(true);
-    const creation = { text: draft.value, namespace: shownNamespace() || 'default', dryRun };
+    const creation = { text: draft.value, namespace: selectedNamespace() || 'default', dryRun };
     const results = await createObjects(creation, { call: api, findResource }).catch(({ message }: Error) => [
       { error: message },
     ]);

@@ -8,7 +8,7 @@ interface List {
 }
 
 /** The query parameters for a list at exactly this revision. */
-export function exactlyAt(revision: number): Readonly<Record<string, string>> {
+export function exactRevisionQuery(revision: number): Readonly<Record<string, string>> {
   return { resourceVersion: String(revision), resourceVersionMatch: 'Exact' };
 }
 
@@ -19,7 +19,7 @@ const leases = '/apis/coordination.k8s.io/v1/leases';
  * @throws ApiError 410 if the revision is compacted
  */
 export async function listAt(resource: Resource, revision: number): Promise<readonly KubeObject[]> {
-  return (await api<List>(`${apiPath(resource)}?${new URLSearchParams(exactlyAt(revision))}`)).items;
+  return (await api<List>(`${apiPath(resource)}?${new URLSearchParams(exactRevisionQuery(revision))}`)).items;
 }
 
 /**
@@ -33,7 +33,7 @@ export async function objectAt(
   name: string,
   revision: number,
 ): Promise<KubeObject | undefined> {
-  const asked = { ...exactlyAt(revision), fieldSelector: `metadata.name=${name}` };
+  const asked = { ...exactRevisionQuery(revision), fieldSelector: `metadata.name=${name}` };
   return (await api<List>(`${apiPath(resource, namespace)}?${new URLSearchParams(asked)}`)).items[0];
 }
 
@@ -42,7 +42,7 @@ export async function objectAt(
  */
 async function timeAt(revision: number): Promise<number | 'forgotten'> {
   try {
-    const { items } = await api<List>(`${leases}?${new URLSearchParams(exactlyAt(revision))}`);
+    const { items } = await api<List>(`${leases}?${new URLSearchParams(exactRevisionQuery(revision))}`);
     return Math.max(0, ...items.map((lease) => Date.parse(lease['spec']?.renewTime ?? '') || 0));
   } catch (error) {
     if (error instanceof ApiError && [400, 410].includes(error.code)) return 'forgotten';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { ask } from './api.js';
+import { fetchFromServer } from './api.js';
 import type { LabHost, LabProcess } from './map-model.js';
 import { isDenied, usePoll } from './use-poll.js';
 
@@ -22,7 +22,7 @@ export function useLab(): Lab {
   const [failure, setFailure] = useState<string>();
   const act = (path: string) => async () => {
     setFailure(undefined);
-    await ask(`/lab/${path}`, { method: 'POST' }).catch((error: Error) => setFailure(error.message));
+    await fetchFromServer(`/lab/${path}`, { method: 'POST' }).catch((error: Error) => setFailure(error.message));
     processes.refresh();
     hosts.refresh();
   };

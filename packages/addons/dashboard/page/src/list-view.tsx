@@ -1,11 +1,11 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { ageOf } from './age.js';
-import { inTheSameMoment, MomentChoice, shownMoment } from './moment.js';
-import { NamespacePicker, shownNamespace } from './namespace-picker.js';
+import { selectedTime, TimePicker, withSelectedTime } from './moment.js';
+import { NamespacePicker, selectedNamespace } from './namespace-picker.js';
 import { usePastTable } from './past-table.js';
 import { problemOf } from './problems.js';
 import { type Resource, titleOf } from './resources.js';
-import { go, Link, objectPath, place, setQuery } from './routing.js';
+import { currentUrl, Link, navigate, objectPath, setQuery } from './routing.js';
 import { cellText, matching, type Row, type ShownTable, sorted, widthOf } from './table-rows.js';
 import { useLiveTable } from './use-live-table.js';
 
@@ -24,8 +24,8 @@ interface ListProps {
 
 /** All objects of a kind as a server-side Table, now or at an earlier time. */
 export function ListView({ resource }: { readonly resource: Resource }) {
-  const namespace = resource.namespaced ? shownNamespace() : '';
-  const atMs = shownMoment();
+  const namespace = resource.namespaced ? selectedNamespace() : '';
+  const atMs = selectedTime();
   return atMs === undefined ? (
     <PresentList resource={resource} namespace={namespace} />
   ) : (
@@ -49,7 +49,7 @@ interface ShownListProps extends ListProps {
 
 /** A virtualized list: only the visible rows are rendered, so that 10,000 objects stay fast. */
 function List({ resource, namespace, table, atMs }: ShownListProps) {
-  const query = place.value.searchParams;
+  const query = currentUrl.value.searchParams;
   const text = query.get('q') ?? '';
   const wide = query.has('wide');
   const [order, setOrder] = useState<{ column: number; descending: boolean }>();
@@ -81,7 +81,8 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
     if (first !== window.first || count !== window.count) setWindow({ first, count });
   };
   useEffect(measure);
-  const open = ({ object: { metadata } }: Row) => go(inTheSameMoment(objectPath(resource, metadata.namespace, metadata.name)));
+  const open = ({ object: { metadata } }: Row) =>
+    navigate(withSelectedTime(objectPath(resource, metadata.namespace, metadata.name)));
   const onKeyDown = (event: KeyboardEvent) => {
     const step = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 }[event.key];
     const row = rows[chosen];
@@ -125,7 +126,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
         <label>
           <input type="checkbox" checked={wide} onChange={() => setQuery({ wide: wide ? '' : '1' })} /> All columns
         </label>
-        <MomentChoice />
+        <TimePicker />
       </header>
       {table.error.value !== undefined && <p class="problem">{table.error.value}</p>}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a table that is longer than the page is scrolled by keys */}
@@ -190,7 +191,7 @@ function ListRow({ row, resource, columns, showsNamespace, problem, isChosen, at
         return (
           <td key={name} title={text}>
             {position === 0 ? (
-              <Link to={inTheSameMoment(objectPath(resource, metadata.namespace, metadata.name))}>{text}</Link>
+              <Link to={withSelectedTime(objectPath(resource, metadata.namespace, metadata.name))}>{text}</Link>
             ) : (
               text
             )}

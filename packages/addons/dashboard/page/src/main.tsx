@@ -4,7 +4,7 @@ import { ChangesView } from './changes-view.js';
 import { CreateView } from './create-view.js';
 import { LabView } from './lab-view.js';
 import { ListView } from './list-view.js';
-import { shownMoment } from './moment.js';
+import { selectedTime } from './moment.js';
 import { namespaceQuery } from './namespace-picker.js';
 import { Navigation } from './navigation.js';
 import { ObjectView } from './object-view.js';
@@ -13,7 +13,7 @@ import { PastObject } from './past-object.js';
 import { OpenPort } from './pod-ports.js';
 import { RaftView } from './raft-view.js';
 import { loadResources, resourceOf, resources } from './resources.js';
-import { Link, place } from './routing.js';
+import { currentUrl, Link } from './routing.js';
 import { Search } from './search.js';
 import { signOut, token } from './session.js';
 import { SignIn } from './sign-in.js';
@@ -23,7 +23,7 @@ import { isDenied, usePoll } from './use-poll.js';
 const connectionEveryMs = 5_000;
 
 function App() {
-  const isSignedIn = token.value !== undefined && !place.value.pathname.startsWith('/login/');
+  const isSignedIn = token.value !== undefined && !currentUrl.value.pathname.startsWith('/login/');
   const [error, setError] = useState<string>();
   const heartbeat = usePoll(isSignedIn ? '/k8s/version' : undefined, connectionEveryMs);
   const isConnected = heartbeat.error === undefined || isDenied(heartbeat.error);
@@ -35,7 +35,7 @@ function App() {
       );
   }, [isSignedIn, isConnected]);
   const [isMenuOpen, setMenuOpen] = useState(false);
-  useEffect(() => setMenuOpen(false), [place.value.pathname]);
+  useEffect(() => setMenuOpen(false), [currentUrl.value.pathname]);
   if (!isSignedIn) return <SignIn />;
   return (
     <>
@@ -83,7 +83,7 @@ function ThemeChoice() {
 }
 
 function View() {
-  const [, view, group = '', , plural = '', namespace, name = ''] = place.value.pathname.split('/').map(decodeURIComponent);
+  const [, view, group = '', , plural = '', namespace, name = ''] = currentUrl.value.pathname.split('/').map(decodeURIComponent);
   if (resources.value.length === 0) return <p class="quiet">Loading…</p>;
   if (view === '') return <Overview />;
   if (view === 'create') return <CreateView />;
@@ -97,7 +97,7 @@ function View() {
   if (view === 'list') return <ListView key={plural} resource={resource} />;
   const object = { resource, name, namespace: namespace === '-' ? undefined : namespace };
   const key = `${plural}/${namespace}/${name}`;
-  const atMs = shownMoment();
+  const atMs = selectedTime();
   return atMs === undefined ? <ObjectView key={key} {...object} /> : <PastObject key={key} {...object} atMs={atMs} />;
 }
 

@@ -1,5 +1,5 @@
 import { ageText } from './age.js';
-import { place, setQuery } from './routing.js';
+import { currentUrl, setQuery } from './routing.js';
 
 /** How far back the user can go. A cluster created by `flotilla up` retains old revisions for this long. */
 const secondsMax = 3_600;
@@ -8,20 +8,20 @@ const stepSeconds = 10;
 const firstStepMs = 60_000;
 
 /** The past time that the dashboard shows, from the URL's `at` parameter; undefined for now. */
-export function shownMoment(): number | undefined {
-  const at = Number(place.value.searchParams.get('at') ?? '');
+export function selectedTime(): number | undefined {
+  const at = Number(currentUrl.value.searchParams.get('at') ?? '');
   return Number.isSafeInteger(at) && at > 0 ? at : undefined;
 }
 
 /** Adds the current `at` parameter to a link, so that the next view shows the same time. */
-export function inTheSameMoment(path: string): string {
-  const at = shownMoment();
+export function withSelectedTime(path: string): string {
+  const at = selectedTime();
   return at === undefined ? path : `${path}${path.includes('?') ? '&' : '?'}at=${at}`;
 }
 
 /** Switches between the live state and an earlier time. */
-export function MomentChoice() {
-  const at = shownMoment();
+export function TimePicker() {
+  const at = selectedTime();
   const show = (atMs: number) => setQuery({ at: String(atMs) });
   if (at === undefined) {
     return (

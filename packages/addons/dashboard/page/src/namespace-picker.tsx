@@ -1,15 +1,15 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect } from 'preact/hooks';
 import { type Resource, resourceOf } from './resources.js';
-import { place, setQuery } from './routing.js';
+import { currentUrl, setQuery } from './routing.js';
 import { useLiveTable } from './use-live-table.js';
 
 /** The namespace of the last view that had a picker. */
 const lastNamespace = signal('');
 
 /** The namespace in the URL; empty if there is none. */
-export function shownNamespace(): string {
-  return place.value.searchParams.get('ns') ?? '';
+export function selectedNamespace(): string {
+  return currentUrl.value.searchParams.get('ns') ?? '';
 }
 
 /** The query string to append to a link, so that the next view keeps the selected namespace. */
@@ -24,7 +24,7 @@ interface PickerProps {
 
 /** Selects the `ns` parameter of the URL. */
 export function NamespacePicker({ fallback }: PickerProps) {
-  const namespace = shownNamespace();
+  const namespace = selectedNamespace();
   useLayoutEffect(() => {
     lastNamespace.value = namespace;
   }, [namespace]);
@@ -34,7 +34,7 @@ export function NamespacePicker({ fallback }: PickerProps) {
 
 function Choices({ resource, fallback }: PickerProps & { readonly resource: Resource }) {
   const table = useLiveTable(resource);
-  const selected = shownNamespace() || (fallback ?? '');
+  const selected = selectedNamespace() || (fallback ?? '');
   const select = ({ currentTarget }: { readonly currentTarget: { readonly value: string } }) =>
     setQuery({ ns: currentTarget.value.trim() });
   // Fall back to a text input, because a user with access to only some namespaces may be forbidden to list namespaces.

@@ -1,7 +1,7 @@
-import { inTheSameMoment } from './moment.js';
+import { withSelectedTime } from './moment.js';
 import { namespaceQuery } from './namespace-picker.js';
 import { type Resource, resourceOf, resources, titleOf } from './resources.js';
-import { Link, listPath, place } from './routing.js';
+import { currentUrl, Link, listPath } from './routing.js';
 
 /** The most used kinds. All others are listed below them, by API group. */
 const sections: Readonly<Record<string, readonly (readonly [group: string, plural: string])[]>> = {
@@ -44,10 +44,10 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
       <Link to="/" class="brand">
         Flotilla
       </Link>
-      <Link to="/" current={place.value.pathname === '/'}>
+      <Link to="/" current={currentUrl.value.pathname === '/'}>
         Overview
       </Link>
-      <Link to="/changes" current={place.value.pathname === '/changes'}>
+      <Link to="/changes" current={currentUrl.value.pathname === '/changes'}>
         Changes
       </Link>
       {Object.entries(sections).map(([title, kinds]) => (
@@ -60,12 +60,12 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
         <h2>Internals</h2>
         <ul>
           <li>
-            <Link to="/raft" current={place.value.pathname === '/raft'}>
+            <Link to="/raft" current={currentUrl.value.pathname === '/raft'}>
               Raft
             </Link>
           </li>
           <li>
-            <Link to="/lab" current={place.value.pathname === '/lab'}>
+            <Link to="/lab" current={currentUrl.value.pathname === '/lab'}>
               Fault lab
             </Link>
           </li>
@@ -89,7 +89,10 @@ function Kinds({ resources: shown }: { readonly resources: readonly Resource[] }
     <ul>
       {shown.map((resource) => (
         <li key={resource.plural}>
-          <Link to={inTheSameMoment(listPath(resource, namespaceQuery()))} current={place.value.pathname === listPath(resource)}>
+          <Link
+            to={withSelectedTime(listPath(resource, namespaceQuery()))}
+            current={currentUrl.value.pathname === listPath(resource)}
+          >
             {titleOf(resource)
               .split(/(?<=[a-z])(?=[A-Z])/)
               .map((word) => [word, <wbr key={word} />])}

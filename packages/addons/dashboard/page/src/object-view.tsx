@@ -5,7 +5,7 @@ import { JourneyTab } from './journey-tab.js';
 import { LogsTab } from './logs-tab.js';
 import { namespaceQuery } from './namespace-picker.js';
 import { apiPath, type Resource } from './resources.js';
-import { Link, listPath, objectPath, place } from './routing.js';
+import { currentUrl, Link, listPath, objectPath } from './routing.js';
 import { SummaryTab } from './summary-tab.js';
 import { TerminalTab } from './terminal-tab.js';
 import { useLiveTable } from './use-live-table.js';
@@ -32,7 +32,7 @@ function tabsOf({ plural }: Resource): readonly (readonly [id: string, label: st
 
 export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
   const { object, error, reload } = useObject({ resource, namespace, name });
-  const tab = place.value.searchParams.get('tab') ?? '';
+  const tab = currentUrl.value.searchParams.get('tab') ?? '';
   return (
     <section class="object">
       <header class="bar">

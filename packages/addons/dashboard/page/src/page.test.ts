@@ -18,7 +18,7 @@ Object.assign(globalThis, {
   location: { href: 'http://page.test/' },
 });
 const { compare, revisionBefore } = await import('./history.js');
-const { needsOf, podSelectorOf } = await import('./relations.js');
+const { podDependencies, podSelectorOf } = await import('./relations.js');
 const { portsOf, whyNoPodPages } = await import('./pod-ports.js');
 const { apiPath, resources, resourcesOf, titleOf } = await import('./resources.js');
 const { fieldsAt, walk } = await import('./schema.js');
@@ -153,7 +153,7 @@ test("finds a pod's dependencies in its volumes and envFrom, and the pod selecto
     shortNames: [],
   });
   resources.value = ['configmaps', 'secrets', 'persistentvolumeclaims'].map(kind);
-  const needs = needsOf(
+  const needs = podDependencies(
     {
       volumes: [
         { name: 'v', configMap: { name: 'settings' } },

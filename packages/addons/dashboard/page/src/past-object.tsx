@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { type DiffLine, diffLines } from './diff.js';
 import { Difference } from './difference.js';
 import { newestRevision, objectAt, revisionBefore } from './history.js';
-import { MomentChoice } from './moment.js';
+import { TimePicker } from './moment.js';
 import { comparableText } from './object-text.js';
 import type { Resource } from './resources.js';
 import { Link, listPath } from './routing.js';
@@ -42,7 +42,7 @@ export function PastObject({ resource, namespace, name, atMs }: PastObjectProps)
           <Link to={listPath(resource, `?at=${atMs}`)}>{resource.kind}</Link> {name}
         </h1>
         {namespace !== undefined && <span>{namespace}</span>}
-        <MomentChoice />
+        <TimePicker />
       </header>
       {error !== undefined && <p class="problem">{error}</p>}
       {found === undefined && error === undefined && <p class="quiet">Loading…</p>}

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
-import { exactlyAt, newestRevision, revisionBefore } from './history.js';
+import { exactRevisionQuery, newestRevision, revisionBefore } from './history.js';
 import type { Resource } from './resources.js';
 import { readTable } from './table-pages.js';
 import type { Column, Row, ShownTable } from './table-rows.js';
@@ -18,11 +18,17 @@ export class PastTable implements ShownTable {
       const { revision } = await revisionBefore(atMs, await newestRevision());
       if (stop.aborted) return;
       // List without pagination, because a continue token for an old revision expires before that revision is compacted.
-      await readTable(resource, namespace, { ...exactlyAt(revision), limit: '0' }, stop, ({ columnDefinitions, rows }) => {
-        this.columns = columnDefinitions ?? this.columns;
-        for (const row of rows) this.rows.set(row.object.metadata.uid, row);
-        this.version.value += 1;
-      });
+      await readTable(
+        resource,
+        namespace,
+        { ...exactRevisionQuery(revision), limit: '0' },
+        stop,
+        ({ columnDefinitions, rows }) => {
+          this.columns = columnDefinitions ?? this.columns;
+          for (const row of rows) this.rows.set(row.object.metadata.uid, row);
+          this.version.value += 1;
+        },
+      );
       this.loaded.value = true;
     } catch (error) {
       if (!stop.aborted) this.error.value = error instanceof Error ? error.message : String(error);

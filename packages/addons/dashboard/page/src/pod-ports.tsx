@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ask, type KubeObject } from './api.js';
+import { fetchFromServer, type KubeObject } from './api.js';
 import type { Resource } from './resources.js';
-import { place } from './routing.js';
+import { currentUrl } from './routing.js';
 
 interface Port {
   readonly name?: string;
@@ -79,10 +79,10 @@ export function Ports({ resource, object }: { readonly resource: Resource; reado
 /** The view that a port link opens. It asks the dashboard's server to proxy the port, then redirects to the proxy's URL. */
 export function OpenPort() {
   const [error, setError] = useState<string>();
-  const [, , plural, namespace = '', name = '', port = ''] = place.value.pathname.split('/').map(decodeURIComponent);
+  const [, , plural, namespace = '', name = '', port = ''] = currentUrl.value.pathname.split('/').map(decodeURIComponent);
   useEffect(() => {
     const body = { namespace, [plural === 'services' ? 'service' : 'pod']: name, port: Number(port) };
-    ask<{ name: string; key: string }>('/pod-pages', { method: 'POST', body }).then(
+    fetchFromServer<{ name: string; key: string }>('/pod-pages', { method: 'POST', body }).then(
       (page) => location.replace(`http://${page.name}.localhost:${location.port || 80}/.flotilla/${page.key}`),
       (failure: Error) => setError(failure.message),
     );

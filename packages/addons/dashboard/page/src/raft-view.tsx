@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ask } from './api.js';
+import { fetchFromServer } from './api.js';
 import { changes, type Member, memberName } from './raft-changes.js';
 
 const everyMs = 700;
@@ -18,7 +18,7 @@ export function RaftView() {
     let isOpen = true;
     const poll = async () => {
       try {
-        const now = document.visibilityState === 'visible' ? await ask<readonly Member[]>('/raft/members') : before;
+        const now = document.visibilityState === 'visible' ? await fetchFromServer<readonly Member[]>('/raft/members') : before;
         const time = new Date().toISOString().slice(11, 21);
         const news = changes(before, now).map((text) => `${time} ${text}`);
         before = now;

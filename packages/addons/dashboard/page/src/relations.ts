@@ -57,7 +57,7 @@ export async function relationsOf(resource: Resource, object: KubeObject): Promi
             : [],
         ),
       ],
-      after: needsOf(object['spec'], namespace),
+      after: podDependencies(object['spec'], namespace),
     };
   }
   const selector = podSelectorOf(resource, object);
@@ -77,7 +77,7 @@ export async function relationsOf(resource: Resource, object: KubeObject): Promi
           matchesLabelSelector(selector, pod.metadata.labels) ? relation('', 'pods', pod, pod['status']?.phase ?? '') : [],
         )
         .slice(0, relatedMax),
-      ...(template === undefined ? [] : needsOf(template.spec, namespace)),
+      ...(template === undefined ? [] : podDependencies(template.spec, namespace)),
     ],
   };
 }
@@ -148,7 +148,7 @@ interface PodSpec {
 }
 
 /** A pod's node, and the objects that it mounts or references. */
-export function needsOf(
+export function podDependencies(
   { nodeName, serviceAccountName, volumes = [], containers }: PodSpec,
   namespace: string | undefined,
 ): readonly Relation[] {

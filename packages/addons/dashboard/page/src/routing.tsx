@@ -3,27 +3,27 @@ import type { ComponentChildren } from 'preact';
 import type { Resource } from './resources.js';
 
 /** The current URL. Routing uses the History API, so the back button and deep links work. */
-export const place = signal(new URL(location.href));
+export const currentUrl = signal(new URL(location.href));
 
 addEventListener('popstate', () => {
-  place.value = new URL(location.href);
+  currentUrl.value = new URL(location.href);
 });
 
-export function go(path: string, how: 'push' | 'replace' = 'push'): void {
+export function navigate(path: string, how: 'push' | 'replace' = 'push'): void {
   const url = new URL(path, location.href);
   if (how === 'push') history.pushState(null, '', url);
   else history.replaceState(null, '', url);
-  place.value = url;
+  currentUrl.value = url;
 }
 
 /** Updates the URL's query parameters. An empty value removes its parameter. */
 export function setQuery(changes: Readonly<Record<string, string>>): void {
-  const url = new URL(place.value);
+  const url = new URL(currentUrl.value);
   for (const [name, value] of Object.entries(changes)) {
     if (value === '') url.searchParams.delete(name);
     else url.searchParams.set(name, value);
   }
-  go(url.href, 'replace');
+  navigate(url.href, 'replace');
 }
 
 export function listPath({ group, version, plural }: Resource, query = ''): string {
@@ -49,7 +49,7 @@ export function Link({ to, children, current, ...rest }: LinkProps) {
   const follow = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;
     event.preventDefault();
-    go(to);
+    navigate(to);
   };
   return (
     <a href={to} onClick={follow} {...rest} {...(current === true && { 'aria-current': 'page' as const })}>

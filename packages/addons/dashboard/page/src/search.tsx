@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { liveTable } from './live-table.js';
 import { type Resource, resourceOf, resources, titleOf } from './resources.js';
-import { go, listPath, objectPath } from './routing.js';
+import { listPath, navigate, objectPath } from './routing.js';
 
 /** The resources whose objects are searched by name. Kind names are searched for all resources. */
 const searched: readonly (readonly [group: string, plural: string])[] = [
@@ -62,7 +62,7 @@ export function Search() {
   const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
   const open = (hit: Hit | undefined) => {
     if (hit === undefined) return;
-    go(hit.path);
+    navigate(hit.path);
     setText('');
     input.current?.blur();
   };

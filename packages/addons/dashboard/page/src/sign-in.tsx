@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ApiError, ask } from './api.js';
-import { go, place } from './routing.js';
+import { ApiError, fetchFromServer } from './api.js';
+import { currentUrl, navigate } from './routing.js';
 import { signIn } from './session.js';
 
 function explain(failure: Error): string {
@@ -11,14 +11,14 @@ function explain(failure: Error): string {
 
 /** Signs in with the link that `flotilla up` printed, or with a bearer token. */
 export function SignIn() {
-  const code = /^\/login\/([\w-]+)$/.exec(place.value.pathname)?.[1];
+  const code = /^\/login\/([\w-]+)$/.exec(currentUrl.value.pathname)?.[1];
   const [error, setError] = useState<string>();
   const [text, setText] = useState('');
   useEffect(() => {
     if (code === undefined) return;
-    ask<{ token: string }>('/sign-in', { method: 'POST', body: { code } }).then(
+    fetchFromServer<{ token: string }>('/sign-in', { method: 'POST', body: { code } }).then(
       ({ token }) => {
-        go('/', 'replace');
+        navigate('/', 'replace');
         signIn(token);
       },
       (failure: Error) => setError(explain(failure)),
@@ -28,7 +28,7 @@ export function SignIn() {
   const submit = (event: Event) => {
     event.preventDefault();
     signIn(text.trim());
-    if (code !== undefined) go('/', 'replace');
+    if (code !== undefined) navigate('/', 'replace');
   };
   return (
     <main class="sign-in">

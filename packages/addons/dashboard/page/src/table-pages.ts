@@ -1,4 +1,4 @@
-import { ask } from './api.js';
+import { fetchFromServer } from './api.js';
 import { apiPath, type Resource } from './resources.js';
 import type { Table } from './table-rows.js';
 
@@ -25,7 +25,7 @@ export async function readTable(
       next === '' ? { limit: String(pageRows.first), ...asked } : { limit: String(pageRows.next) },
     );
     if (next !== '') query.set('continue', next);
-    const page = await ask<Table>(`/k8s${apiPath(resource, namespace)}?${query}`, { accept, signal });
+    const page = await fetchFromServer<Table>(`/k8s${apiPath(resource, namespace)}?${query}`, { accept, signal });
     take(page);
     next = page.metadata?.continue ?? '';
     if (next === '') return page.metadata?.resourceVersion ?? '';

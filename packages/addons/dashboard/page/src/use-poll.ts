@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ApiError, ask } from './api.js';
+import { ApiError, fetchFromServer } from './api.js';
 
 /**
  * Polling pauses for this multiple of the last request's duration, so that slow requests, as in a large
@@ -9,7 +9,7 @@ const idleFactor = 4;
 const pauseMsMax = 30_000;
 const timeoutMs = 20_000;
 
-export interface Polled<T> {
+export interface PollState<T> {
   /** The last response; it is kept while requests fail. */
   readonly value?: T;
   readonly error?: Error;
@@ -22,7 +22,7 @@ export interface Polled<T> {
  * @param path undefined disables polling
  * @param revision a change of this value triggers an immediate request
  */
-export function usePoll<T>(path: string | undefined, everyMs: number, revision?: unknown): Polled<T> {
+export function usePoll<T>(path: string | undefined, everyMs: number, revision?: unknown): PollState<T> {
   const [state, setState] = useState<{ readonly value?: T; readonly error?: Error }>({});
   const [refreshes, setRefreshes] = useState(0);
   useEffect(() => {
@@ -33,7 +33,7 @@ export function usePoll<T>(path: string | undefined, everyMs: number, revision?:
       const startMs = performance.now();
       try {
         const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(timeoutMs)]);
-        if (document.visibilityState === 'visible') setState({ value: await ask<T>(path, { signal }) });
+        if (document.visibilityState === 'visible') setState({ value: await fetchFromServer<T>(path, { signal }) });
       } catch (error) {
         if (stop.signal.aborted) return;
         const shown = error instanceof ApiError ? error : new Error(`No response to ${path}; retrying.`);

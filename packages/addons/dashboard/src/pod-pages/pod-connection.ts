@@ -1,5 +1,5 @@
 import { Duplex } from 'node:stream';
-import { type ApiClient, refusalOf } from '@flotilla/client';
+import { type ApiClient, readUpgradeError } from '@flotilla/client';
 import { WebSocket } from 'ws';
 import { podConnectTimeoutMs } from '../limits.js';
 
@@ -37,7 +37,7 @@ export function connectPod({ transport }: ApiClient, { namespace, pod, port }: P
   });
   return new Promise((resolve, reject) => {
     socket.once('open', () => resolve(new PodConnection(socket)));
-    socket.once('unexpected-response', (_request, response) => refusalOf(response).then(reject, reject));
+    socket.once('unexpected-response', (_request, response) => readUpgradeError(response).then(reject, reject));
     socket.on('error', (error) => {
       transport.failed(server); // the next connection tries another API server, if there are several
       reject(error);

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { StatusError } from '@flotilla/api';
 import type { Cancel, Clock } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { podPageIdleMs, podPageKeysMax, podPagesMax, podPagesOfPersonMax } from '../limits.js';
+import { podPageIdleMs, podPageKeysMax, podPagesMax, podPagesPerUserMax } from '../limits.js';
 import type { PodPort } from './pod-connection.js';
 
 /** A pod's port, proxied to a user's browser under its own host name. */
@@ -44,7 +44,7 @@ export class PodPages {
   open(client: ApiClient, target: PodPort): { readonly name: string; readonly key: string } {
     const own = [...this.#pages.values()].filter((page) => page.client === client);
     const same = own.find((page) => JSON.stringify(page.target) === JSON.stringify(target));
-    if (same === undefined && own.length >= podPagesOfPersonMax) this.#end(own[0]);
+    if (same === undefined && own.length >= podPagesPerUserMax) this.#end(own[0]);
     const page = same ?? this.#add(client, target);
     const key = secret();
     page.keys.add(key);

@@ -7,7 +7,7 @@ import {
   clusterAddresses,
   endpointRecords,
   isHeadless,
-  type Naming,
+  type RecordNamingOptions,
   readyEndpoints,
   type ServiceRecords,
   serviceName,
@@ -25,7 +25,7 @@ interface Entry {
 
 /** Indexes the cluster's records by name and its names by IP. Informers keep it up to date. */
 export class ClusterIndex {
-  readonly #naming: Naming;
+  readonly #naming: RecordNamingOptions;
   readonly #namespaces = new Set<string>();
   /** Each Service with its EndpointSlices and records, keyed by `<namespace>/<name>`. */
   readonly #services = new Map<string, Entry>();
@@ -38,7 +38,7 @@ export class ClusterIndex {
   readonly #clock: Clock;
   #changedAtMs: number;
 
-  constructor(naming: Naming, clock: Clock) {
+  constructor(naming: RecordNamingOptions, clock: Clock) {
     this.#naming = naming;
     this.#clock = clock;
     this.#changedAtMs = clock.wallMs();
@@ -109,7 +109,7 @@ export class ClusterIndex {
   setSlice(slice: Persisted<EndpointSlice>, before?: Persisted<EndpointSlice>): void {
     if (before !== undefined) this.deleteSlice(before);
     const service = sliceService(slice);
-    if (service === undefined || slice.addressType === 'FQDN') return;
+    if (service === undefined) return;
     const entry = this.#entry(keyOf(slice.metadata.namespace, service));
     entry.slices.set(slice.metadata.name, slice);
     changedEndpoints(entry);

@@ -252,3 +252,11 @@ test('a finished pod does not verify a pod record', () => {
   });
   assert.deepEqual(counts, [1, 0, 0]);
 });
+
+test('a headless Service is an alias of its ready FQDN endpoint', () => {
+  const { index, ask } = setUp();
+  index.setService(service('far', { clusterIP: 'None' }));
+  const endpoints = [{ addresses: ['a.example.com'], conditions: { ready: false } }, { addresses: ['b.example.com'] }];
+  index.setSlice(slice('far', 'far', { addressType: 'FQDN', endpoints }));
+  assert.deepEqual(ask('far.default.svc.cluster.local'), ['NOERROR', 'far.default.svc.cluster.local 30 CNAME b.example.com']);
+});

@@ -7,7 +7,7 @@ import { type Address, addressOf, reversedAddress } from './addresses.js';
 import { addressData, addressType, type Host, noRecords, type RecordSet, singleRecord } from './record-set.js';
 import type { Cluster } from './watch-cluster.js';
 
-/** The `dns-version` TXT record: the version of the Kubernetes DNS specification, and its TTL. */
+/** The `dns-version` TXT record: the version of the Kubernetes DNS specification, and its TTL. Unlike in CoreDNS, the name exists for every type. */
 const schemaVersion = { text: '1.1.0', ttlSeconds: 28_800 };
 /**
  * The prefixes of the zone's name server, `ns.dns.<cluster domain>`, and of its SOA mailbox,
@@ -70,8 +70,9 @@ export class ClusterZone {
     if (kind !== 'svc' && kind !== 'pod') return undefined;
     if (namespace === undefined) return noRecords;
     if (service === undefined) return index.hasNamespace(namespace) ? noRecords : undefined;
+    // CoreDNS also resolves names below a pod's, which the specification does not define.
     if (kind === 'pod') return labels.length === 3 ? this.#pod(namespace, service) : undefined;
-    // CoreDNS accepts the port and protocol of an SRV name without their underscores too.
+    // CoreDNS accepts the port and protocol of an SRV name without their underscores too. As a side effect `_` is a wildcard there, but not here.
     if (labels.length === 5) {
       const [port = '', protocol = ''] = labels.map((label) => labelOf(label.startsWith('_') ? label : `_${label}`));
       return index.find(namespace, service, port + protocol);

@@ -20,7 +20,8 @@ export function serviceProblem({ spec }: Service): string | undefined {
 export function sliceProblem(slice: EndpointSlice): string | undefined {
   if (slice.metadata.labels?.[serviceNameLabel] === undefined) return undefined;
   if (sliceService(slice) === undefined) return `the endpoints have no DNS records: ${serviceNameLabel} is not a Service name`;
-  if (slice.addressType === 'FQDN') return 'FQDN endpoints have no DNS records; use an ExternalName Service';
+  if (slice.addressType === 'FQDN' && (slice.endpoints ?? []).length > 1)
+    return 'only one FQDN endpoint gets a DNS record, because a name has at most one CNAME';
   if (isTooLarge(slice))
     return `the endpoints have no SRV records: addresses times ports exceed ${sliceTargetsMax}; split the slice`;
   const port = slice.ports?.find((one) => one.port !== undefined && parsePort(one.port) === undefined)?.port;

@@ -14,7 +14,7 @@ export type ServiceRecords = ReadonlyMap<string, RecordSet>;
 
 export const serviceNameLabel = 'kubernetes.io/service-name';
 
-export interface Naming {
+export interface RecordNamingOptions {
   /** The cluster's domain, in lower case. */
   readonly domain: Name;
   /** Whether an endpoint without a hostname is named after its pod instead of its IP. */
@@ -46,7 +46,7 @@ export function serviceName(namespace: string | undefined, service: string | und
  * Builds the records of a Service's name and named ports. A ClusterIP Service without ports, or a
  * headless one without ready endpoints, has none.
  */
-export function serviceRecords(service: Service, slices: readonly EndpointSlice[], naming: Naming): ServiceRecords {
+export function serviceRecords(service: Service, slices: readonly EndpointSlice[], naming: RecordNamingOptions): ServiceRecords {
   const { spec, metadata } = service;
   if (spec?.type === 'ExternalName') return externalRecords(spec.externalName ?? '');
   const name = serviceName(metadata.namespace, metadata.name, naming.domain);
@@ -54,11 +54,20 @@ export function serviceRecords(service: Service, slices: readonly EndpointSlice[
     ? slices.flatMap((slice) => endpointTargets(slice, name, naming))
     : clusterAddresses(service).flatMap((address) => portTargets({ name, address }, spec?.ports ?? []));
   const records = groupRecords(targets, ({ portName }) => portName);
-  return targets.length === 0 ? records : records.set('', targetRecords(targets));
+  if (targets.length > 0) return records.set('', targetRecords(targets));
+  const alias = isHeadless(service) ? readyNames(slices).sort()[0] : undefined;
+  return alias === undefined ? records : externalRecords(alias);
+}
+
+/** The ready FQDN endpoints. A name can have only one CNAME, and no other records beside it. */
+function readyNames(slices: readonly EndpointSlice[]): string[] {
+  return slices
+    .flatMap(({ addressType, endpoints }) => (addressType === 'FQDN' ? (endpoints ?? []) : []))
+    .flatMap(({ addresses, conditions }) => (conditions?.ready === false ? [] : addresses));
 }
 
 /** The records of the names of a Service's endpoints. */
-export function endpointRecords(service: Service, slices: readonly EndpointSlice[], naming: Naming): ServiceRecords {
+export function endpointRecords(service: Service, slices: readonly EndpointSlice[], naming: RecordNamingOptions): ServiceRecords {
   if (service.spec?.type === 'ExternalName') return new Map();
   const name = serviceName(service.metadata.namespace, service.metadata.name, naming.domain);
   const targets = slices.flatMap((slice) => endpointTargets(slice, name, naming));
@@ -85,7 +94,7 @@ export function sliceService({ metadata }: EndpointSlice): string | undefined {
   return name !== undefined && /^[a-z0-9-]{1,63}$/.test(name) ? name : undefined;
 }
 
-function endpointTargets(slice: EndpointSlice, service: Name, naming: Naming): Target[] {
+function endpointTargets(slice: EndpointSlice, service: Name, naming: RecordNamingOptions): Target[] {
   const ports = isTooLarge(slice) ? [] : (slice.ports ?? []);
   return readyEndpoints(slice, service, naming).flatMap((host) => portTargets(host, ports.length === 0 ? [{}] : ports));
 }
@@ -94,7 +103,12 @@ function endpointTargets(slice: EndpointSlice, service: Name, naming: Naming): T
  * The endpoints whose `ready` condition is true or unset. `publishNotReadyAddresses` is already
  * reflected in that condition.
  */
-export function readyEndpoints({ endpoints }: EndpointSlice, service: Name, { endpointPodNames }: Naming): Host[] {
+export function readyEndpoints(
+  { addressType, endpoints }: EndpointSlice,
+  service: Name,
+  { endpointPodNames }: RecordNamingOptions,
+): Host[] {
+  if (addressType === 'FQDN') return [];
   const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
   return ready.flatMap(({ addresses, hostname, targetRef }) => {
     const pod = endpointPodNames && isLabel(targetRef?.name ?? '') ? targetRef?.name : undefined;

@@ -5,7 +5,7 @@ import type { EventRecorder } from '@flotilla/controller-kit';
 import { type Address, objectAddress } from './addresses.js';
 import { ClusterIndex } from './cluster-index.js';
 import { serviceProblem, sliceProblem } from './object-problems.js';
-import type { Naming } from './service-records.js';
+import type { RecordNamingOptions } from './service-records.js';
 
 export const podModes = ['insecure', 'verified', 'disabled'] as const;
 /** Which `<ip>.<namespace>.pod` names resolve: any IP, only those of existing pods, or none. */
@@ -19,7 +19,7 @@ export interface Cluster {
 }
 
 /** Returns a view of the cluster that stays current while the factory runs. */
-export function watchCluster(factory: InformerFactory, naming: Naming, podMode: PodMode, clock: Clock): Cluster {
+export function watchCluster(factory: InformerFactory, naming: RecordNamingOptions, podMode: PodMode, clock: Clock): Cluster {
   const index = new ClusterIndex(naming, clock);
   const namespaces = factory.informer(resourceTypes.namespaces);
   const services = factory.informer(resourceTypes.services);

@@ -19,7 +19,7 @@ export class SnippetError extends Error {
 }
 
 /** Reports that a Corefile directive is ignored. The rest of its snippet still applies. */
-export type Ignore = (directive: Directive, reason: string) => void;
+export type ReportIgnoredDirective = (directive: Directive, reason: string) => void;
 
 interface Token {
   readonly kind: 'word' | '{' | '}' | 'newline';

@@ -1,5 +1,5 @@
 import { aliasesMax } from '../limits.js';
-import { type Resolved, Resolver, type ResolverOptions } from '../server/resolver.js';
+import { type Resolution, Resolver, type ResolverOptions } from '../server/resolver.js';
 import { type Answer, failure } from '../wire/answer.js';
 import { type Question, rcode } from '../wire/message.js';
 import { isWithin, lowerCase, type Name, parentOf, rootName } from '../wire/name.js';
@@ -24,7 +24,7 @@ interface Server {
   readonly resolver: Resolver;
 }
 
-const serverFailure: Resolved = { answer: failure(rcode.serverFailure), local: true };
+const serverFailure: Resolution = { answer: failure(rcode.serverFailure), local: true };
 
 /**
  * Sends a query to the server block with the longest matching zone. There it passes the rewrites,
@@ -46,14 +46,14 @@ export class CustomResolver {
     this.#servers = new Map([...blocks].map(([zone, block]) => [zone, opened.get(block) ?? this.#open(block)]));
   }
 
-  resolve(query: Query): Resolved | Promise<Resolved> {
+  resolve(query: Query): Resolution | Promise<Resolution> {
     const server = this.#servers.size === 0 ? undefined : this.#serverOf(lowerCase(query.question.name));
     if (server === undefined) return this.#unconfigured.resolve(query);
     const rewritten = rewrite(server.block.rewrites, query.question.name);
     if (rewritten === undefined) return server.resolver.resolve(query);
     if (rewritten.name === undefined) return serverFailure;
     const resolved = server.resolver.resolve({ ...query, question: { ...query.question, name: rewritten.name } });
-    const revert = ({ answer, local }: Resolved) => ({ answer: rewritten.revert(answer), local });
+    const revert = ({ answer, local }: Resolution) => ({ answer: rewritten.revert(answer), local });
     return resolved instanceof Promise ? resolved.then(revert) : revert(resolved);
   }
 

@@ -3,7 +3,7 @@ import { type Policy, policies } from '../forward/forwarder.js';
 import { parseServerAddress, type ServerAddress } from '../forward/server-address.js';
 import { forwardServersMax } from '../limits.js';
 import type { Name } from '../wire/name.js';
-import { type Directive, type Ignore, optionsOf, quoted, SnippetError } from './corefile.js';
+import { type Directive, optionsOf, quoted, type ReportIgnoredDirective, SnippetError } from './corefile.js';
 import { readZone } from './zones.js';
 
 export interface Forward {
@@ -22,7 +22,7 @@ export interface Forward {
 const tuning = new Set(['expire', 'health_check', 'max_concurrent', 'max_fails', 'max_idle_conns', 'prefer_udp']);
 
 /** @throws SnippetError */
-export function readForward(directive: Directive, ignore: Ignore): Forward {
+export function readForward(directive: Directive, ignore: ReportIgnoredDirective): Forward {
   const [from, ...targets] = directive.args;
   if (from === undefined || targets.length === 0)
     throw new SnippetError(directive, 'forward needs a zone and a server, such as "forward . 10.0.0.1"');

@@ -4,7 +4,7 @@ import { addressType } from '../cluster/record-set.js';
 import { type Answer, success } from '../wire/answer.js';
 import { classInternet, type Question, recordType } from '../wire/message.js';
 import { labelOf, type Name, parentOf, rootName } from '../wire/name.js';
-import { type Directive, type Ignore, optionsOf, quoted, SnippetError } from './corefile.js';
+import { type Directive, optionsOf, quoted, type ReportIgnoredDirective, SnippetError } from './corefile.js';
 import { isInZones, readName, readZone } from './zones.js';
 
 export interface Hosts {
@@ -24,7 +24,7 @@ const wildcard = labelOf('*');
  * @param blockZones the zones of the enclosing server block
  * @throws SnippetError
  */
-export function readHosts(directive: Directive, blockZones: readonly Name[], ignore: Ignore): Hosts {
+export function readHosts(directive: Directive, blockZones: readonly Name[], ignore: ReportIgnoredDirective): Hosts {
   const [file, ...zoneTexts] = directive.args;
   const zones = zoneTexts.length === 0 ? blockZones : zoneTexts.map((text) => readZone(text, directive));
   const addresses = new Map<Name, Set<Address>>();

@@ -3,7 +3,7 @@ import { type ResourceRecord, recordType } from '../wire/message.js';
 import { lowerCase, type Name, parseName, textOf } from '../wire/name.js';
 import type { RewriteRule, Substitution } from './rewrite-rule.js';
 
-export interface Rewritten {
+export interface RewrittenQuery {
   /** The query name after rewriting; undefined if the rules produced an invalid name. */
   readonly name: Name | undefined;
   /** Turns the answer for the new name into one for the original name. */
@@ -26,7 +26,7 @@ const targetOffsets: ReadonlyMap<number, number> = new Map([
 ]);
 
 /** @returns undefined if no rule matches */
-export function rewrite(rules: readonly RewriteRule[], original: Name): Rewritten | undefined {
+export function rewrite(rules: readonly RewriteRule[], original: Name): RewrittenQuery | undefined {
   let text = rules.length === 0 ? undefined : plainText(original);
   if (text === undefined) return undefined;
   const steps: Step[] = [];

@@ -1,7 +1,7 @@
 // Parses a Corefile snippet: the value of one key of the `coredns-custom` ConfigMap.
 import { snippetDirectivesMax } from '../limits.js';
 import { type Name, rootName } from '../wire/name.js';
-import { type Directive, type Ignore, parseCorefile, quoted, SnippetError } from './corefile.js';
+import { type Directive, parseCorefile, quoted, type ReportIgnoredDirective, SnippetError } from './corefile.js';
 import { type Forward, readForward } from './forward.js';
 import { type Hosts, readHosts } from './hosts.js';
 import { type RewriteRule, readRewrite } from './rewrite-rule.js';
@@ -42,7 +42,8 @@ const skippable: ReadonlyMap<string, string> = new Map([
  */
 export function readSnippet(key: string, text: string, clusterDomain: Name): Snippet {
   const ignored: string[] = [];
-  const ignore: Ignore = ({ line, name }, reason) => ignored.push(`line ${line}: ${quoted(name)} is ignored: ${reason}`);
+  const ignore: ReportIgnoredDirective = ({ line, name }, reason) =>
+    ignored.push(`line ${line}: ${quoted(name)} is ignored: ${reason}`);
   let servers: readonly { readonly zones: readonly Name[]; readonly plugins: readonly Directive[] }[] = [];
   if (!/\.(override|server)$/.test(key)) return { blocks: [], error: 'the key must end in .override or .server', ignored };
   try {
@@ -74,7 +75,7 @@ function zonesOf(server: Directive, clusterDomain: Name): readonly Name[] {
   return zones;
 }
 
-function readPlugins(zones: readonly Name[], plugins: readonly Directive[], ignore: Ignore): ServerBlock {
+function readPlugins(zones: readonly Name[], plugins: readonly Directive[], ignore: ReportIgnoredDirective): ServerBlock {
   const rewrites: RewriteRule[] = [];
   const hosts: Hosts[] = [];
   const forwards: Forward[] = [];

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import type { Packet } from 'dns-packet';
-import { upstreamFailuresMax, upstreamQueriesMax, upstreamRestMs, upstreamTotalMs } from '../limits.js';
+import { upstreamCooldownMs, upstreamFailuresMax, upstreamQueriesMax, upstreamTotalMs } from '../limits.js';
 import { FakeUpstream, type Reply } from '../testing/fake-upstream.js';
 import { linesOf, question } from '../testing/queries.js';
 import { rcode } from '../wire/message.js';
@@ -59,7 +59,7 @@ test('fails over from an unresponsive server, and tries it last after two failur
   const { ask, upstreams, clock } = await setUp(context, silent, withAddress);
   for (let name = 0; name < 30; name++) assert.equal((await later(ask(queryOf(`${name}.example.com`)), clock))[0], 'NOERROR');
   assert.equal(upstreams[0]?.questions.length, upstreamFailuresMax);
-  clock.advance(upstreamRestMs);
+  clock.advance(upstreamCooldownMs);
   for (let name = 0; name < 30; name++) await later(ask(queryOf(`${name}.example.org`)), clock);
   assert.equal(upstreams[0]?.questions.length, upstreamFailuresMax + 1);
 });

@@ -1,5 +1,11 @@
 import { type Clock, errorMessage, type Logger, type Random, randomInt } from '@flotilla/base';
-import { upstreamAnswerMs, upstreamFailuresMax, upstreamQueriesMax, upstreamRestMs, upstreamTotalMs } from '../limits.js';
+import {
+  upstreamAttemptTimeoutMs,
+  upstreamCooldownMs,
+  upstreamFailuresMax,
+  upstreamQueriesMax,
+  upstreamTotalMs,
+} from '../limits.js';
 import { type Answer, failure } from '../wire/answer.js';
 import { Encoder, messageBytesMax } from '../wire/encode.js';
 import { classInternet, flag, type Message, type Question, rcode, rcodeMask, recordType } from '../wire/message.js';
@@ -74,7 +80,7 @@ export class Forwarder {
     this.#probes.set(question.name, address);
     const query = { question, transport: 'udp', udpSize: undefined, dnssecOk: false, checkingDisabled: false } as const;
     // Ignore the result: a forwarding loop is detected when the probe arrives at this server as a query.
-    exchangeUdp(address, this.#request(query), upstreamAnswerMs, clock).catch(() => {});
+    exchangeUdp(address, this.#request(query), upstreamAttemptTimeoutMs, clock).catch(() => {});
   }
 
   #isOwnProbe({ name, type }: Question): boolean {
@@ -97,7 +103,7 @@ export class Forwarder {
       const leftMs = deadlineMs - clock.monotonicMs();
       if (leftMs <= 0) break;
       try {
-        return answerOf(await this.#exchange(upstream, query, Math.min(leftMs, upstreamAnswerMs)));
+        return answerOf(await this.#exchange(upstream, query, Math.min(leftMs, upstreamAttemptTimeoutMs)));
       } catch (error) {
         log.debug({ server: serverAddressText(upstream.address), reason: errorMessage(error) }, 'upstream server failed');
       }
@@ -145,7 +151,7 @@ export class Forwarder {
     const shift = policy === 'round_robin' ? this.#queries++ : 0;
     const fraction = (index: number) => (policy === 'random' ? random.next() : ((index + shift) % count) / count);
     const resting = ({ failures, failedAtMs }: Upstream) =>
-      failures >= upstreamFailuresMax && nowMs - failedAtMs < upstreamRestMs ? 1 : 0;
+      failures >= upstreamFailuresMax && nowMs - failedAtMs < upstreamCooldownMs ? 1 : 0;
     return this.#upstreams
       .map((upstream, index) => ({ upstream, place: resting(upstream) + fraction(index) }))
       .sort((a, b) => a.place - b.place)

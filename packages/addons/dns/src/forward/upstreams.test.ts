@@ -6,14 +6,14 @@ import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import type { ServerAddress } from './server-address.js';
-import { keepUpstreams } from './upstreams.js';
+import { syncUpstreams } from './upstreams.js';
 
 test('reloads upstream servers when resolv.conf changes, unless they are set explicitly', async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-dns-'));
   const resolvConf = join(folder, 'resolv.conf');
   writeFileSync(resolvConf, 'nameserver 192.0.2.1\n');
   const forwarder: { servers: readonly ServerAddress[] } = { servers: [] };
-  const close = keepUpstreams(forwarder, undefined, resolvConf, silentLogger);
+  const close = syncUpstreams(forwarder, undefined, resolvConf, silentLogger);
   context.after(() => {
     close();
     rmSync(folder, { recursive: true });
@@ -23,6 +23,6 @@ test('reloads upstream servers when resolv.conf changes, unless they are set exp
   await eventually('the new one is used', () => forwarder.servers[0]?.host === '192.0.2.2');
 
   const given = [{ host: '192.0.2.3', port: 5_353 }];
-  keepUpstreams(forwarder, given, join(folder, 'nope'), silentLogger);
+  syncUpstreams(forwarder, given, join(folder, 'nope'), silentLogger);
   assert.deepEqual(forwarder.servers, given);
 });

@@ -7,7 +7,7 @@ import { nameServersOf, type ServerAddress, serverAddressText } from './server-a
  * @returns a function that stops watching the file
  * @throws ConfigError if the file is needed and cannot be read
  */
-export function keepUpstreams(
+export function syncUpstreams(
   forwarder: { servers: readonly ServerAddress[] },
   given: readonly ServerAddress[] | undefined,
   resolvConf: string,

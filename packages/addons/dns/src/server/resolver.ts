@@ -11,7 +11,7 @@ export interface ResolverOptions {
 }
 
 /** A response, and whether it is local or came from an upstream server. */
-export interface Resolved {
+export interface Resolution {
   readonly answer: Answer;
   readonly local: boolean;
 }
@@ -24,7 +24,7 @@ export class Resolver {
     this.#options = options;
   }
 
-  resolve(query: Query): Resolved | Promise<Resolved> {
+  resolve(query: Query): Resolution | Promise<Resolution> {
     const answer = this.#options.zone.answer(query.question);
     if (answer === undefined) return forwarded(this.#options.upstream.ask(query));
     const alias = answer.answers.at(-1);
@@ -33,7 +33,7 @@ export class Resolver {
   }
 
   /** Follows a CNAME chain. The last response sets the rcode, so a dangling CNAME is NXDOMAIN. */
-  async #follow(query: Query, first: Answer): Promise<Resolved> {
+  async #follow(query: Query, first: Answer): Promise<Resolution> {
     const { zone, upstream, aliases = upstream } = this.#options;
     const answers = [...first.answers];
     for (let alias = answers.at(-1); alias?.type === recordType.cname; alias = answers.at(-1)) {
@@ -51,6 +51,6 @@ export class Resolver {
   }
 }
 
-function forwarded(answer: Answer | Promise<Answer>): Resolved | Promise<Resolved> {
+function forwarded(answer: Answer | Promise<Answer>): Resolution | Promise<Resolution> {
   return answer instanceof Promise ? answer.then(forwarded) : { answer, local: false };
 }

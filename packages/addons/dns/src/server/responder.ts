@@ -5,10 +5,10 @@ import { decodeMessage, MalformedMessage } from '../wire/decode.js';
 import { Encoder, messageBytesMax } from '../wire/encode.js';
 import { classInternet, flag, headerBytes, type Message, opcodeMask, type Question, rcode, rcodeMask } from '../wire/message.js';
 import type { Query, Transport } from '../wire/query.js';
-import type { Resolved, Resolver } from './resolver.js';
+import type { Resolution, Resolver } from './resolver.js';
 
 /** The data that metrics record for a response. */
-export interface Served {
+export interface ServedQuery {
   /** Undefined if the query was malformed or had an unsupported opcode. */
   readonly question: Question | undefined;
   readonly rcode: number;
@@ -22,11 +22,11 @@ export interface ResponderOptions {
   readonly transport: Transport;
   readonly resolver: Pick<Resolver, 'resolve'>;
   readonly clock: Clock;
-  readonly onServed: (served: Served) => void;
+  readonly onServed: (served: ServedQuery) => void;
 }
 
-const badVersion: Resolved = { answer: failure(rcode.badVersion), local: true };
-const refused: Resolved = { answer: failure(rcode.refused), local: true };
+const badVersion: Resolution = { answer: failure(rcode.badVersion), local: true };
+const refused: Resolution = { answer: failure(rcode.refused), local: true };
 
 /** Decodes a query, resolves it and encodes the response. */
 export class Responder {
@@ -51,13 +51,13 @@ export class Responder {
     return this.#answer(request, query, resolved, startMs);
   }
 
-  #resolve({ edns }: Message, query: Query): Resolved | Promise<Resolved> {
+  #resolve({ edns }: Message, query: Query): Resolution | Promise<Resolution> {
     if (edns !== undefined && edns.version !== 0) return badVersion;
     if (query.question.class !== classInternet) return refused;
     return this.#options.resolver.resolve(query);
   }
 
-  #answer(request: Message, query: Query, { answer, local }: Resolved, startMs: number): Buffer {
+  #answer(request: Message, query: Query, { answer, local }: Resolution, startMs: number): Buffer {
     const { transport, question, udpSize } = query;
     const sizeMax = transport === 'tcp' ? messageBytesMax : Math.min(udpSize ?? plainDatagramBytes, datagramBytesMax);
     const response = this.#encoder.encode(responseTo(request, query, answer, local), sizeMax);
@@ -90,6 +90,7 @@ function queryOf({ edns, flags }: Message, question: Question, transport: Transp
   };
 }
 
+/** Unlike CoreDNS, this echoes no EDNS options; RFC 6891 has a server ignore those that it does not implement. */
 function responseTo(request: Message, { udpSize, dnssecOk }: Query, answer: Answer, local: boolean): Message {
   const wantsAuthenticData = dnssecOk || (request.flags & flag.authenticData) !== 0;
   return {
@@ -110,7 +111,7 @@ function responseTo(request: Message, { udpSize, dnssecOk }: Query, answer: Answ
 
 /**
  * Returns the rcode for a header that CoreDNS (miekg/dns) would reject. Zone transfers may have one
- * record each in the answer and authority sections.
+ * record each in the answer and authority sections. NOTIFY, which CoreDNS accepts, is only for secondary servers.
  */
 function headerFault(bytes: Buffer): number | undefined {
   if ((bytes.readUInt16BE(2) & opcodeMask) !== 0) return rcode.notImplemented;

@@ -15,7 +15,7 @@ import { type ResourceRecord, rcode, recordType } from '../wire/message.js';
 import { lowerCase, nameOf } from '../wire/name.js';
 import type { Query } from '../wire/query.js';
 import { Resolver } from './resolver.js';
-import { Responder, type Served } from './responder.js';
+import { Responder, type ServedQuery } from './responder.js';
 import { serveTcp } from './tcp-server.js';
 import { serveUdp } from './udp-server.js';
 
@@ -46,7 +46,7 @@ function zoneAnswer({ name, type }: Query['question']): Answer | undefined {
 async function setUp(context: TestContext) {
   const address = ownAddress();
   const forwarded: string[] = [];
-  const served: Served[] = [];
+  const served: ServedQuery[] = [];
   const upstream = {
     async ask({ question }: Query): Promise<Answer> {
       forwarded.push(question.name);

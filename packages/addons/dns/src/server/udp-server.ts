@@ -1,7 +1,8 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
-import type { Logger } from '@flotilla/base';
+import { networkInterfaces } from 'node:os';
+import { type Logger, parseAddress } from '@flotilla/base';
 import { listenError } from '@flotilla/process';
 import type { IsAllowed } from './allowed-clients.js';
 import type { Responder } from './responder.js';
@@ -13,8 +14,18 @@ export interface DnsServer {
 /** Large enough to queue a few thousand queries while the event loop is busy. */
 const receiveBufferBytes = 4 * 1_048_576;
 
+const addressPollMs = 5_000;
+
+function hostAddresses(): readonly string[] {
+  // A link-local IPv6 address cannot be bound without its interface.
+  return Object.values(networkInterfaces()).flatMap((entries = []) =>
+    entries.flatMap(({ address, scopeid }) => (scopeid ? [] : address)),
+  );
+}
+
 /**
- * Serves DNS over UDP.
+ * Serves DNS over UDP. A client ignores a response from another address than it queried, and Node.js cannot choose the source of
+ * one datagram. So beside a wildcard socket, each of the host's addresses gets its own.
  * @throws ConfigError if the port cannot be bound
  */
 export async function serveUdp(
@@ -23,10 +34,43 @@ export async function serveUdp(
   responder: Responder,
   log: Logger,
   isAllowed?: IsAllowed,
+  listAddresses = hostAddresses,
+): Promise<DnsServer> {
+  const isWildcard = parseAddress(address)?.value === 0n;
+  const open = (at: string) => serveSocket({ address: at, port, reuseAddr: isWildcard }, responder, log, isAllowed);
+  const server = await open(address);
+  if (!isWildcard) return server;
+  const specific = new Map<string, DnsServer>();
+  const follow = async () => {
+    const wanted = listAddresses().filter((one) => isIPv6(address) || !isIPv6(one));
+    for (const [one, socket] of specific) if (!wanted.includes(one) && specific.delete(one)) await socket.close();
+    for (const one of wanted) if (!specific.has(one)) specific.set(one, await open(one));
+  };
+  const report = (err: unknown) => log.debug({ err }, "failed to bind one of the host's addresses; retrying");
+  let following = follow().catch(report);
+  await following;
+  const timer = setInterval(() => {
+    following = following.then(follow).catch(report);
+  }, addressPollMs);
+  return {
+    async close() {
+      clearInterval(timer);
+      await following;
+      await Promise.all([server, ...specific.values()].map((socket) => socket.close()));
+    },
+  };
+}
+
+async function serveSocket(
+  { address, port, reuseAddr }: { readonly address: string; readonly port: number; readonly reuseAddr: boolean },
+  responder: Responder,
+  log: Logger,
+  isAllowed?: IsAllowed,
 ): Promise<DnsServer> {
   const family = isIPv6(address) ? 6 : 4;
   const socket = createSocket({
     type: `udp${family}`,
+    reuseAddr,
     recvBufferSize: receiveBufferBytes,
     // Destinations are always IPs, so skip the lookup that Node.js does for every send.
     lookup: (host, _options, found) => found(null, host, family),
@@ -45,6 +89,7 @@ export async function serveUdp(
     socket.bind(port, address);
     await listening;
   } catch (error) {
+    socket.close();
     throw listenError(error, address, port, 'udp');
   }
   // A send error usually means that the client is gone.

@@ -1,6 +1,6 @@
 import { type Edns, headerBytes, type Message, type Question, type ResourceRecord, recordType } from './message.js';
 import { type Name, nameBytesMax } from './name.js';
-import { layouts, type Part } from './record-data.js';
+import { layouts, type RdataField } from './record-data.js';
 
 /** Limits compression pointers per name, as miekg/dns does, to bound the cost of pointer chains. */
 const pointersMax = 126;
@@ -76,7 +76,7 @@ class Reader {
     return data;
   }
 
-  #part(part: Part): string {
+  #part(part: RdataField): string {
     if (part === 'name') return this.#name();
     if (part === 'string') {
       const length = this.#text(1);

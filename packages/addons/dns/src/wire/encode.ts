@@ -1,6 +1,6 @@
 import { type Edns, flag, headerBytes, type Message, type Question, type ResourceRecord, recordType } from './message.js';
 import { type Name, nameBytesMax, rootName } from './name.js';
-import { layouts, type Part } from './record-data.js';
+import { layouts, type RdataField } from './record-data.js';
 
 export const messageBytesMax = 65_535;
 /** The size of an OPT record without options. */
@@ -78,7 +78,7 @@ export class Encoder {
     this.#bytes.writeUInt16BE(this.#offset - lengthAt - 2, lengthAt);
   }
 
-  #compressedData(data: string, parts: readonly Part[]): void {
+  #compressedData(data: string, parts: readonly RdataField[]): void {
     let at = 0;
     for (const part of parts) {
       const begin = at;

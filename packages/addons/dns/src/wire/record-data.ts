@@ -2,16 +2,16 @@ import { recordType } from './message.js';
 import type { Name } from './name.js';
 
 /** A field of RDATA: a fixed number of bytes, a name, or a length-prefixed string. */
-export type Part = number | 'name' | 'string';
+export type RdataField = number | 'name' | 'string';
 
 interface Layout {
-  readonly parts: readonly Part[];
+  readonly parts: readonly RdataField[];
   /** Whether names in this RDATA may be sent compressed. RFC 3597 §4 allows that only for the record types of RFC 1035. */
   readonly compressed: boolean;
 }
 
-const rfc1035 = (...parts: Part[]): Layout => ({ parts, compressed: true });
-const later = (...parts: Part[]): Layout => ({ parts, compressed: false });
+const rfc1035 = (...parts: RdataField[]): Layout => ({ parts, compressed: true });
+const later = (...parts: RdataField[]): Layout => ({ parts, compressed: false });
 
 /** The RDATA layouts of record types that contain names, which may arrive compressed. */
 export const layouts: ReadonlyMap<number, Layout> = new Map([

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { type Change, type HeaderStep, replacing } from '../forward/change.js';
+import { type HeaderStep, type HttpRewrite, replaceTrustedHeaders } from '../forward/change.js';
 import { clientAddress } from '../forward/client-address.js';
 import { publicHostOf, schemeOf } from '../forward/headers.js';
 import { LocalReply } from '../forward/local-reply.js';
@@ -59,7 +59,7 @@ export function checkConnection(
     const port = deps.httpsPortFor(Number(httpPort));
     throw new LocalReply(308, 'use HTTPS', { location: `https://${host}${port === undefined ? '' : `:${port}`}${url}` });
   }
-  return required.flatMap((auth) => replacing(request, deps.clientCertificates.verify(auth, request)));
+  return required.flatMap((auth) => replaceTrustedHeaders(request, deps.clientCertificates.verify(auth, request)));
 }
 
 /**
@@ -71,8 +71,8 @@ export async function checkClient(
   access: Access,
   request: IncomingMessage,
   deps: AccessDeps,
-  verifyExternally: (auth: ExternalAuth) => Promise<Change>,
-): Promise<Change | undefined> {
+  verifyExternally: (auth: ExternalAuth) => Promise<HttpRewrite>,
+): Promise<HttpRewrite | undefined> {
   const { allowed, basicAuth, externalAuth, satisfyAny = false } = access;
   const problem = sourceProblem(access, clientAddress(request), deps);
   if (problem !== undefined && !(satisfyAny && (basicAuth ?? externalAuth))) throw new LocalReply(403, problem);
@@ -88,7 +88,7 @@ export async function checkClient(
   if (!isSatisfied) return verifyExternally(externalAuth);
   // The pod trusts these headers, whichever check admitted the client.
   return {
-    request: replacing(request, Object.fromEntries(externalAuth.responseHeaders.map((name) => [name, undefined]))),
+    request: replaceTrustedHeaders(request, Object.fromEntries(externalAuth.responseHeaders.map((name) => [name, undefined]))),
     response: [],
   };
 }

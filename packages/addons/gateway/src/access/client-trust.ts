@@ -11,10 +11,10 @@ export interface ClientTrust {
 }
 
 /** What the handshake of each connection verified its client against. */
-export const usedTrusts = new ConnectionMap<ClientTrust | undefined>();
+export const trustByConnection = new ConnectionMap<ClientTrust | undefined>();
 
 /** Whether the connection's handshake requested a client certificate, and checked it against these CAs and revocations. */
 export function wasCheckedAgainst(socket: Socket, { ca, crl }: ClientTrust): boolean {
-  const used = usedTrusts.get(socket);
+  const used = trustByConnection.get(socket);
   return used?.ca === ca && used.crl === crl;
 }

@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { errorMessage } from '@flotilla/base';
 import type { Backend } from '../forward/backend.js';
-import { type Change, type HeaderStep, replacing } from '../forward/change.js';
+import { type HeaderStep, type HttpRewrite, replaceTrustedHeaders } from '../forward/change.js';
 import { publicHostOf, requestHeaders, schemeOf } from '../forward/headers.js';
 import { LocalReply } from '../forward/local-reply.js';
-import { end, PodConnections } from '../forward/pod-connections.js';
+import { closeConnection, PodConnections } from '../forward/pod-connections.js';
 import { RoundRobin } from '../forward/round-robin.js';
 import type { Template } from '../forward/template.js';
 import { connectTimeoutMs, idleTimeoutMs, sendsMax } from '../limits.js';
@@ -42,8 +42,8 @@ export class AuthClient {
     target: AuthTarget,
     request: IncomingMessage,
     identity: readonly HeaderStep[],
-  ): Promise<Change> {
-    const described = replacing(request, {
+  ): Promise<HttpRewrite> {
+    const described = replaceTrustedHeaders(request, {
       'content-length': undefined,
       'x-original-url': `${schemeOf(request)}://${publicHostOf(request)}${request.url}`,
       'x-original-uri': request.url,
@@ -60,7 +60,7 @@ export class AuthClient {
     if (code >= 200 && code < 300) {
       const copied = auth.responseHeaders.map((name) => [name, Object.hasOwn(headers, name) ? String(headers[name]) : undefined]);
       const response = cookies.map((value) => ({ verb: 'add', name: 'set-cookie', value }) as const);
-      return { request: replacing(request, Object.fromEntries(copied)), response };
+      return { request: replaceTrustedHeaders(request, Object.fromEntries(copied)), response };
     }
     if (code !== 401 && code !== 403)
       throw new LocalReply(500, `the authentication service responded with ${code}, not 2xx, 401 or 403`);
@@ -92,7 +92,7 @@ export class AuthClient {
           this.#connections.giveBack(connection);
           return { code: response.statusCode, headers: response.headers };
         } catch (error) {
-          end(connection);
+          closeConnection(connection);
           reason = errorMessage(error);
           if (!isReused) break;
         }

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createHttp2Server, type Http2Server, type Http2ServerRequest, type Http2Session } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { Clock } from '@flotilla/base';
-import { cutOff, type Exchange } from '../forward/exchange.js';
+import { abortResponse, type Exchange } from '../forward/exchange.js';
 import { upgradeExchange, upgradeOptions } from '../forward/upgrade.js';
 import { headBytesMax, idleTimeoutMs, keepAliveMs, sessionMegabytesMax, streamsMax, tcpKeepAlive } from '../limits.js';
 
@@ -55,7 +55,7 @@ export function http2Server(serve: Serve, clock: Clock): Http2Server {
     if (!request.stream.destroyed)
       request.stream.once(
         'close',
-        clock.after(idleTimeoutMs, () => cutOff({ request, response })),
+        clock.after(idleTimeoutMs, () => abortResponse({ request, response })),
       );
   });
   return server.on('session', (session) => closeWhenIdle(session, clock));

@@ -9,7 +9,7 @@ import { connect as connectTls, createSecureContext } from 'node:tls';
 import { ManualClock, pick, seededRandom } from '@flotilla/base';
 import { TestAuthority } from '@flotilla/process/testing';
 import { eventually } from '@flotilla/testing';
-import { cutOff, type Exchange } from '../forward/exchange.js';
+import { abortResponse, type Exchange } from '../forward/exchange.js';
 import { Forwarder } from '../forward/forwarder.js';
 import { headBytesMax, idleTimeoutMs, keepAliveMs, streamsMax } from '../limits.js';
 import { sharedEntries } from '../routing/rule.js';
@@ -36,7 +36,7 @@ before(async () => {
     served.push(exchange);
     if (exchange.request.url === '/buffered') exchange.response.end(large);
     else if (exchange.request.url !== '/never')
-      await forwarder.forward({ ...exchange, isTimed: true }, backend).catch(() => cutOff(exchange));
+      await forwarder.forward({ ...exchange, isTimed: true }, backend).catch(() => abortResponse(exchange));
   };
   const pair = new TestAuthority().issue({ commonName: 'web' });
   const certificate = { ...pair, context: createSecureContext(pair) };

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { isIP, type Socket } from 'node:net';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { SourceRanges } from '../access/source-ranges.js';
-import { type ClientLookup, connectionAddress, forwardedRequests, unmapped } from '../forward/client-address.js';
+import { type ClientLookup, connectionAddress, forwardedRequests, unmapIpv4 } from '../forward/client-address.js';
 import { retryMs } from '../limits.js';
 import type { SettingValues } from '../settings.js';
 import { peek } from './peek.js';
@@ -18,7 +18,7 @@ interface OuterProxiesDeps {
 }
 
 /** Learns the client's address, scheme and host from the proxies in front of the gateway. */
-export class OuterProxies {
+export class TrustedProxies {
   readonly #deps: OuterProxiesDeps;
   #warnAtMs = 0;
 
@@ -44,7 +44,7 @@ export class OuterProxies {
     const header = isExpected ? await peek(socket, (start) => orClose(() => parseProxyHeader(start))) : undefined;
     if (header === undefined) return;
     socket.read(header.bytes);
-    clients.announce(socket, unmapped(header.client ?? source));
+    clients.announce(socket, unmapIpv4(header.client ?? source));
   }
 
   /**
@@ -62,7 +62,7 @@ export class OuterProxies {
     }
     // Each proxy appends its peer, so everything left of the last untrusted address is the client's own text.
     for (const hop of valuesOf(headers['x-forwarded-for']).reverse()) {
-      const address = unmapped(hop.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, '$1$2'));
+      const address = unmapIpv4(hop.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, '$1$2'));
       client = isIP(address) === 0 ? '' : address;
       if (!this.#trusts(trustedProxies, client)) break;
     }

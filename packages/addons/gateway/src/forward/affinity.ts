@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Endpoint } from './backend.js';
-import type { Change } from './change.js';
+import type { HttpRewrite } from './change.js';
 import { cookiesOf, schemeOf } from './headers.js';
 
 export interface AffinityCookie {
@@ -31,7 +31,7 @@ export class Affinity {
   }
 
   /** Sets the cookie in the response. */
-  pin(request: IncomingMessage, endpoint: Endpoint): Change {
+  pin(request: IncomingMessage, endpoint: Endpoint): HttpRewrite {
     const { name, path = '/', attributes, isAlwaysSecure } = this.#cookie;
     const secure = isAlwaysSecure || schemeOf(request) === 'https' ? '; Secure' : '';
     const value = `${name}=${this.#idOf(endpoint)}; Path=${path}${attributes}${secure}; HttpOnly`;

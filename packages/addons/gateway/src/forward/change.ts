@@ -12,7 +12,7 @@ export interface HeaderStep {
 export type PathChange = { readonly full: string } | { readonly prefix: string; readonly replacement: string };
 
 /** Host, path and header changes for a request, and header changes for its response. */
-export interface Change {
+export interface HttpRewrite {
   readonly host?: string;
   readonly path?: PathChange;
   readonly request: readonly HeaderStep[];
@@ -20,7 +20,7 @@ export interface Change {
 }
 
 /** Combines two changes, applying `one` first. */
-export function joinChanges(one: Change | undefined, other: Change | undefined): Change | undefined {
+export function joinRewrites(one: HttpRewrite | undefined, other: HttpRewrite | undefined): HttpRewrite | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const steps = { request: [...one.request, ...other.request], response: [...one.response, ...other.response] };
   return { ...one, ...other, ...steps };
@@ -43,7 +43,7 @@ export function queryOf(url = ''): string {
  * Sets or removes request headers that the backend trusts. The client's spellings with underscores are removed too, because CGI
  * and its successors do not distinguish them.
  */
-export function replacing(
+export function replaceTrustedHeaders(
   { headers }: IncomingMessage,
   values: Readonly<Record<string, string | undefined>>,
 ): readonly HeaderStep[] {

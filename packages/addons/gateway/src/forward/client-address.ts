@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Agent, get, type IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
-import { isIPv4, type Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { nodeLoadBalancer } from '@flotilla/client';
 import { clientLookup as limits } from '../limits.js';
@@ -123,7 +123,7 @@ export class ClientLookup {
       host,
       port,
       path: `${path}?serverPort=${localPort}&peerPort=${remotePort}`,
-      localAddress: unmapped(localAddress),
+      localAddress: unmapIpv4(localAddress),
       agent: this.#agent,
       signal,
     });
@@ -132,7 +132,7 @@ export class ClientLookup {
     let text = '';
     for await (const chunk of response) text = `${text}${chunk}`.slice(0, limits.responseMax);
     if (response.statusCode === 404) return undefined;
-    if (response.statusCode !== 200 || !isIPv4(text)) throw new Error(`unexpected response ${response.statusCode}: ${text}`);
+    if (response.statusCode !== 200 || isIP(text) === 0) throw new Error(`unexpected response ${response.statusCode}: ${text}`);
     return text;
   }
 }
@@ -146,9 +146,9 @@ export function connectionOf(request: IncomingMessage | Http2ServerRequest): obj
 }
 
 function peerOf({ remoteAddress = '' }: Socket): string {
-  return unmapped(remoteAddress);
+  return unmapIpv4(remoteAddress);
 }
 
-export function unmapped(address: string): string {
+export function unmapIpv4(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, '');
 }

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import type { Affinity } from './affinity.js';
 import type { Endpoint } from './backend.js';
-import type { Change } from './change.js';
+import type { HttpRewrite } from './change.js';
 
 /** Per-route forwarding settings. Unset fields have the defaults in `limits.ts`. */
 export interface ProxyOptions {
@@ -25,7 +25,7 @@ export interface Exchange {
   readonly isUpgrade?: boolean;
   /** The path and query for the backend, if they differ from the client's. */
   readonly url?: string | undefined;
-  readonly change?: Change | undefined;
+  readonly change?: HttpRewrite | undefined;
   readonly options?: ProxyOptions | undefined;
   /** True if the route has an overall timeout, which replaces the idle timeouts for the backend. */
   readonly isTimed?: boolean;
@@ -74,7 +74,7 @@ export function isClientGone(request: IncomingMessage | Http2ServerRequest): boo
 }
 
 /** Aborts the response, so that the client cannot mistake it for a complete one. */
-export function cutOff({ response }: Exchange): void {
+export function abortResponse({ response }: Exchange): void {
   // Pass an error, because otherwise HTTP/2 signals a normal end of the stream.
   response.destroy(new Error('the response is incomplete'));
 }

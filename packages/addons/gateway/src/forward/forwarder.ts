@@ -1,7 +1,7 @@
 import { type Clock, errorMessage } from '@flotilla/base';
 import { sendsMax } from '../limits.js';
 import { type Backend, tlsOf } from './backend.js';
-import { joinChanges } from './change.js';
+import { joinRewrites } from './change.js';
 import { bodyTooLarge, type Exchange, ForwardError, isClientGone, isRepeatable, UnusableName } from './exchange.js';
 import { Http1Transport } from './http1.js';
 import { Http2Transport } from './http2.js';
@@ -41,7 +41,7 @@ export class Forwarder {
     const pinned = affinity?.pinned(request, endpoints);
     for (const endpoint of pinned === undefined ? this.#roundRobin.order(endpoints) : new Set([pinned, ...endpoints])) {
       const pin = endpoint === pinned ? undefined : affinity?.pin(request, endpoint);
-      const attempt = pin === undefined ? exchange : { ...exchange, change: joinChanges(exchange.change, pin) };
+      const attempt = pin === undefined ? exchange : { ...exchange, change: joinRewrites(exchange.change, pin) };
       if (transfer !== undefined) transfer.endpoint = endpoint;
       for (const mayReuse of [true, false]) {
         const relay = new Relay(attempt, this.#clock);

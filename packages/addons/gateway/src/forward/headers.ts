@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { endToEndHeaderList, type HeaderList } from '@flotilla/http';
-import { type Change, changeHeaders } from './change.js';
+import { changeHeaders, type HttpRewrite } from './change.js';
 import { connectionAddress, forwardedRequests } from './client-address.js';
 
 /** The request headers that the gateway sets itself. */
@@ -17,7 +17,7 @@ const isOwnField = (name: string): boolean => ownFields.has(name);
 const pseudonym = 'flotilla-gateway';
 
 /** The request headers for a pod, with X-Forwarded-*, X-Real-IP and Via added. */
-export function requestHeaders(request: IncomingMessage, change?: Change): HeaderList {
+export function requestHeaders(request: IncomingMessage, change?: HttpRewrite): HeaderList {
   const { headers, httpVersion } = request;
   const peer = connectionAddress(request);
   const forwarded = forwardedRequests.get(request);
@@ -32,7 +32,7 @@ export function requestHeaders(request: IncomingMessage, change?: Change): Heade
 }
 
 /** A response's headers for the client. */
-export function responseHeaders(headers: IncomingHttpHeaders, change?: Change): HeaderList {
+export function responseHeaders(headers: IncomingHttpHeaders, change?: HttpRewrite): HeaderList {
   const list = endToEndHeaderList(headers);
   return change === undefined ? list : changeHeaders(list, change.response);
 }

@@ -4,7 +4,7 @@ import { connectTimeoutMs } from '../limits.js';
 import type { Target } from './backend.js';
 import { ForwardError, hasBody } from './exchange.js';
 import { requestHeaders } from './headers.js';
-import { end, type PodConnection, PodConnections } from './pod-connections.js';
+import { closeConnection, type PodConnection, PodConnections } from './pod-connections.js';
 import type { Relay } from './relay.js';
 import { openTunnel } from './upgrade.js';
 
@@ -20,11 +20,11 @@ export class Http1Transport {
     try {
       await dispatch(connection, relay);
     } catch (error) {
-      end(connection);
+      closeConnection(connection);
       const isInvalid = error instanceof Error && 'code' in error && error.code === 'UND_ERR_INVALID_ARG';
       throw isInvalid ? new ForwardError(400, error.message) : error;
     }
-    if (isUpgrade === true) end(connection);
+    if (isUpgrade === true) closeConnection(connection);
     else this.#connections.giveBack(connection);
   }
 

@@ -1,16 +1,16 @@
 import type { IncomingMessage } from 'node:http';
 import { connectTimeoutMs, idleTimeoutMs, mirrorBytesMax, mirrorsMax } from '../limits.js';
 import type { Backend, Target } from './backend.js';
-import type { Change } from './change.js';
+import type { HttpRewrite } from './change.js';
 import { hasBody } from './exchange.js';
 import { requestHeaders } from './headers.js';
-import { end, type PodConnection, PodConnections } from './pod-connections.js';
+import { closeConnection, type PodConnection, PodConnections } from './pod-connections.js';
 import { RoundRobin } from './round-robin.js';
 
-export interface Copied {
+export interface MirroredRequest {
   readonly request: IncomingMessage;
   readonly url: string | undefined;
-  readonly change: Change | undefined;
+  readonly change: HttpRewrite | undefined;
 }
 
 /** Mirrors requests to pods and discards the responses. Failures never affect the original. */
@@ -23,7 +23,7 @@ export class Mirrors {
    * Call before the request body is read. The copy is sent once the body is complete, and is
    * skipped above `mirrorsMax` or `mirrorBytesMax`.
    */
-  copy({ request, url, change }: Copied, { endpoints, tls }: Backend): void {
+  copy({ request, url, change }: MirroredRequest, { endpoints, tls }: Backend): void {
     const [endpoint] = this.#roundRobin.order(endpoints);
     if (endpoint === undefined || this.#inFlight.size >= mirrorsMax) return;
     const send = (body: Buffer) => void this.#send({ endpoint, tls }, { request, url, change }, body);
@@ -43,11 +43,11 @@ export class Mirrors {
   }
 
   close(): void {
-    for (const connection of this.#inFlight) end(connection);
+    for (const connection of this.#inFlight) closeConnection(connection);
     this.#connections.close();
   }
 
-  async #send(target: Target, { request, url: path = request.url ?? '/', change }: Copied, body: Buffer): Promise<void> {
+  async #send(target: Target, { request, url: path = request.url ?? '/', change }: MirroredRequest, body: Buffer): Promise<void> {
     const connection = this.#connections.take(target, connectTimeoutMs, true);
     this.#inFlight.add(connection);
     try {
@@ -58,7 +58,7 @@ export class Mirrors {
       await response.body.dump();
       this.#connections.giveBack(connection);
     } catch {
-      end(connection); // No failure of a mirror affects the request.
+      closeConnection(connection); // No failure of a mirror affects the request.
     } finally {
       this.#inFlight.delete(connection);
     }

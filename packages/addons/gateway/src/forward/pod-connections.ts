@@ -34,7 +34,7 @@ export class PodConnections {
   }
 
   close(): void {
-    for (const connection of [...this.#idle.values()].flat()) end(connection);
+    for (const connection of [...this.#idle.values()].flat()) closeConnection(connection);
   }
 
   #open(target: Target, timeout: number): PodConnection {
@@ -63,13 +63,13 @@ export class PodConnections {
       const left = (this.#idle.get(key) ?? []).filter((one) => one !== connection);
       if (left.length > 0) this.#idle.set(key, left);
       else this.#idle.delete(key);
-      end(connection);
+      closeConnection(connection);
     });
     return connection;
   }
 }
 
 /** Closes a connection, whether or not its request failed. */
-export function end({ client }: PodConnection): void {
+export function closeConnection({ client }: PodConnection): void {
   client.destroy().catch(() => {}); // errors are reported through the request
 }

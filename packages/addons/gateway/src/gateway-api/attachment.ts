@@ -1,8 +1,8 @@
-import { matchesLabelSelector, type Persisted } from '@flotilla/api';
-import { bad, good, type Verdict } from './conditions.js';
+import { allowsNamespace, type Persisted } from '@flotilla/api';
+import { type ConditionDraft, falseCondition, trueCondition } from './conditions.js';
 import { intersection } from './hostnames.js';
 import type { ValidatedListener } from './listeners.js';
-import type { AllowedNamespaces, HTTPRoute, ParentRef, RouteKind } from './types.js';
+import type { HTTPRoute, ParentRef, RouteKind } from './types.js';
 
 export interface Attachment {
   readonly listener: ValidatedListener;
@@ -11,8 +11,8 @@ export interface Attachment {
 }
 
 /** A route's `Accepted` condition for one parentRef, and the listeners it attaches to. */
-export interface Attached {
-  readonly verdict: Verdict;
+export interface AttachResult {
+  readonly verdict: ConditionDraft;
   readonly attachments: readonly Attachment[];
 }
 
@@ -25,8 +25,8 @@ export function attach(
   { sectionName, port }: ParentRef,
   listeners: readonly ValidatedListener[],
   labelsOf: LabelsOf,
-): Attached {
-  const refuse = (reason: string, message: string) => ({ verdict: bad('Accepted', reason, message), attachments: [] });
+): AttachResult {
+  const refuse = (reason: string, message: string) => ({ verdict: falseCondition('Accepted', reason, message), attachments: [] });
   const named = listeners.filter(
     ({ listener }) =>
       (sectionName === undefined || listener.name === sectionName) && (port === undefined || listener.port === port),
@@ -42,24 +42,7 @@ export function attach(
     .map((listener) => ({ listener, hosts: commonHosts(listener.hostname, route.spec.hostnames ?? []) }))
     .filter(({ hosts }) => hosts.length > 0);
   if (attachments.length === 0) return refuse('NoMatchingListenerHostname', 'no listener matches a hostname of the route');
-  return { verdict: good('Accepted'), attachments };
-}
-
-/** Whether a Gateway or ListenerSet lets the objects of a namespace attach to it. */
-export function allowsNamespace(
-  { from = 'Same', selector }: AllowedNamespaces,
-  { metadata }: Persisted,
-  namespace: string,
-  labelsOf: LabelsOf,
-): boolean {
-  if (from === 'All') return true;
-  if (from === 'Same') return namespace === metadata.namespace;
-  const labels = from === 'Selector' ? labelsOf(namespace) : undefined;
-  try {
-    return labels !== undefined && matchesLabelSelector(selector, labels);
-  } catch {
-    return false; // an invalid selector allows no namespace
-  }
+  return { verdict: trueCondition('Accepted'), attachments };
 }
 
 function commonHosts(ofListener: string, ofRoute: readonly string[]): readonly string[] {

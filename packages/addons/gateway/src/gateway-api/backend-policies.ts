@@ -5,13 +5,13 @@ import type { BackendTls } from '../forward/backend.js';
 import type { Backends } from '../routing/backends.js';
 import type { Destination } from '../routing/rule.js';
 import { type BackendValidation, backendTlsOf } from './backend-tls.js';
-import type { CertificateRefs, Resolved } from './certificate-refs.js';
-import { bad, good, type Verdict } from './conditions.js';
+import type { CertificateRefs, ResolvedRef } from './certificate-refs.js';
+import { type ConditionDraft, falseCondition, trueCondition } from './conditions.js';
 import type { BackendTLSPolicy, Gateway, SubjectAltName } from './types.js';
 
 interface ValidatedPolicy {
-  readonly accepted: Verdict;
-  readonly resolved?: Verdict | undefined;
+  readonly accepted: ConditionDraft;
+  readonly resolved?: ConditionDraft | undefined;
   /** Undefined if the policy is invalid, which makes its backends unavailable. */
   readonly validation?: BackendValidation;
 }
@@ -50,7 +50,7 @@ export class BackendPolicies {
       ancestors: new Set(),
       ...this.#validate(policy),
       ...(older !== undefined && {
-        accepted: bad(
+        accepted: falseCondition(
           'Accepted',
           'Conflicted',
           `the older BackendTLSPolicy "${older}" has the same target, and takes precedence`,
@@ -68,7 +68,7 @@ export class BackendPolicies {
    * Applies the policies of a backend's Service, and records the Gateway as their ancestor.
    * @param identity the Gateway's client certificate
    */
-  apply(destination: Destination, gateway: Persisted<Gateway>, identity: Resolved | undefined): Destination {
+  apply(destination: Destination, gateway: Persisted<Gateway>, identity: ResolvedRef | undefined): Destination {
     const service = joinKey(destination.namespace, destination.backend.service?.name ?? '');
     const policies = this.#byService.get(service);
     if (policies.size === 0 || destination.refusal !== undefined) return destination;
@@ -92,7 +92,7 @@ export class BackendPolicies {
     try {
       return validatePolicy(policy, this.#refs);
     } catch (error) {
-      return { accepted: bad('Accepted', 'Invalid', errorMessage(error)) };
+      return { accepted: falseCondition('Accepted', 'Invalid', errorMessage(error)) };
     }
   }
 }
@@ -106,10 +106,10 @@ function validatePolicy({ metadata, spec }: BackendTLSPolicy, refs: CertificateR
   const from = { kind: 'BackendTLSPolicy', namespace: metadata.namespace ?? '' } as const;
   const { ca, problem } = refs.caBundle(from, caCertificateRefs, 'InvalidKind');
   if (problem !== undefined && ca === '')
-    return { accepted: bad('Accepted', 'NoValidCACertificate', problem.message), resolved: problem };
+    return { accepted: falseCondition('Accepted', 'NoValidCACertificate', problem.message), resolved: problem };
   const ignored = Object.keys(spec.options ?? {}).map((name) => `the option ${name} is not supported and is ignored`);
   return {
-    accepted: good('Accepted', ignored.join('; ')),
+    accepted: trueCondition('Accepted', ignored.join('; ')),
     resolved: problem,
     validation: { hostname, ca: ca || undefined, names: subjectAltNames.length > 0 ? subjectAltNames : [own] },
   };
@@ -127,11 +127,11 @@ function serviceTargets({ spec }: BackendTLSPolicy) {
 export function policyConditions(
   { policy, accepted, resolved }: PlannedPolicy,
   backends: Pick<Backends, 'find'>,
-): readonly Verdict[] {
+): readonly ConditionDraft[] {
   const [missing] = serviceTargets(policy).flatMap(({ name, sectionName }) => {
     if (sectionName === undefined) return [];
     const found = backends.find(policy.metadata.namespace ?? '', { service: { name, port: { name: sectionName } } });
-    return typeof found === 'string' ? bad('Accepted', 'TargetNotFound', found) : [];
+    return typeof found === 'string' ? falseCondition('Accepted', 'TargetNotFound', found) : [];
   });
-  return [missing ?? accepted, resolved ?? good('ResolvedRefs')];
+  return [missing ?? accepted, resolved ?? trueCondition('ResolvedRefs')];
 }

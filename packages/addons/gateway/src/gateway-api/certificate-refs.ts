@@ -1,6 +1,6 @@
 import type { Persisted } from '@flotilla/api';
 import { joinKey } from '@flotilla/client';
-import { bad, type Verdict } from './conditions.js';
+import { type ConditionDraft, falseCondition } from './conditions.js';
 import type { Grants } from './grants.js';
 import { apiGroup, type Gateway, type ObjectRef } from './types.js';
 
@@ -18,13 +18,15 @@ interface Referrer {
 }
 
 /** The `namespace/name` of a referenced object, or the `ResolvedRefs` condition that says why it is unusable. */
-export type Resolved = { readonly key: string; readonly problem?: never } | { readonly key?: never; readonly problem: Verdict };
+export type ResolvedRef =
+  | { readonly key: string; readonly problem?: never }
+  | { readonly key?: never; readonly problem: ConditionDraft };
 
 interface CaBundle {
   /** The certificates of the valid references, in PEM; '' if there are none. */
   readonly ca: string;
   /** The `ResolvedRefs` condition for the first invalid reference. */
-  readonly problem: Verdict | undefined;
+  readonly problem: ConditionDraft | undefined;
 }
 
 export interface ClientValidation extends CaBundle {
@@ -48,19 +50,19 @@ export class CertificateRefs {
   }
 
   /** @param reason the condition's reason if the reference is invalid */
-  secret(from: Referrer, ref: ObjectRef, reason: string): Resolved {
+  secret(from: Referrer, ref: ObjectRef, reason: string): ResolvedRef {
     const found = this.#locate(from, ref, 'Secret', reason);
     const problem = found.key === undefined ? undefined : this.#sources.secretProblemOf(found.key);
-    return problem === undefined ? found : unresolved(reason, problem);
+    return problem === undefined ? found : unresolvedRef(reason, problem);
   }
 
   /** @param kindReason the condition's reason for a reference to an unsupported kind */
   caBundle(from: Referrer, refs: readonly ObjectRef[], kindReason: string): CaBundle {
-    const bundles = refs.map((ref): { readonly pem?: string; readonly problem?: Verdict } => {
+    const bundles = refs.map((ref): { readonly pem?: string; readonly problem?: ConditionDraft } => {
       const found = this.#locate(from, ref, 'ConfigMap', kindReason);
       if (found.key === undefined) return found;
       const bundle = this.#sources.caBundleOf(found.key);
-      return 'pem' in bundle ? bundle : unresolved('InvalidCACertificateRef', bundle.problem);
+      return 'pem' in bundle ? bundle : unresolvedRef('InvalidCACertificateRef', bundle.problem);
     });
     return { ca: bundles.flatMap(({ pem }) => pem ?? []).join('\n'), problem: bundles.find(({ problem }) => problem)?.problem };
   }
@@ -74,18 +76,18 @@ export class CertificateRefs {
   }
 
   /** The certificate that the Gateway presents to backends; undefined if it names none. */
-  clientCertificate(gateway: Persisted<Gateway>): Resolved | undefined {
+  clientCertificate(gateway: Persisted<Gateway>): ResolvedRef | undefined {
     const ref = gateway.spec.tls?.backend?.clientCertificateRef;
     return ref && this.secret(referrerOf(gateway), ref, 'InvalidClientCertificateRef');
   }
 
-  #locate(from: Referrer, ref: ObjectRef, wanted: 'Secret' | 'ConfigMap', kindReason: string): Resolved {
+  #locate(from: Referrer, ref: ObjectRef, wanted: 'Secret' | 'ConfigMap', kindReason: string): ResolvedRef {
     const { group = '', kind = wanted, namespace = from.namespace, name } = ref;
     if (group !== '' || kind !== wanted)
-      return unresolved(kindReason, `the certificate is a ${kind}${group && `.${group}`}, but only ${wanted}s are supported`);
+      return unresolvedRef(kindReason, `the certificate is a ${kind}${group && `.${group}`}, but only ${wanted}s are supported`);
     if (this.#grants.allow({ from: { group: apiGroup, ...from }, to: { kind: wanted, namespace, name } }))
       return { key: joinKey(namespace, name) };
-    return unresolved(
+    return unresolvedRef(
       'RefNotPermitted',
       `no ReferenceGrant in "${namespace}" lets ${from.kind}s of "${from.namespace}" use ${wanted.toLowerCase()} "${name}"`,
     );
@@ -96,6 +98,6 @@ function referrerOf({ metadata }: Gateway): Referrer {
   return { kind: 'Gateway', namespace: metadata.namespace ?? '' };
 }
 
-export function unresolved(reason: string, message: string): { readonly problem: Verdict } {
-  return { problem: bad('ResolvedRefs', reason, message) };
+export function unresolvedRef(reason: string, message: string): { readonly problem: ConditionDraft } {
+  return { problem: falseCondition('ResolvedRefs', reason, message) };
 }

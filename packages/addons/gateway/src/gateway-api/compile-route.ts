@@ -4,7 +4,7 @@ import type { Action, Destination } from '../routing/rule.js';
 import { weightedChoice } from '../routing/weighted-choice.js';
 import { checkGrpcFilters, grpcAction, readGrpcMatch } from './grpc-rules.js';
 import type { StreamRoute } from './port-table.js';
-import { actionOf, leadsToItself } from './route-action.js';
+import { actionOf, redirectsToSameUrl } from './route-action.js';
 import { type MatchPart, readMatch } from './route-matches.js';
 import { RouteProblem } from './route-problem.js';
 import type { BackendRef, HTTPRoute, RouteKind, RouteRule } from './types.js';
@@ -87,7 +87,7 @@ class RouteCompiler {
         const action = valid ?? closedAction(problemOf(this.problems.get(at)));
         this.parts.push({ ...match, action: this.#isGrpc ? grpcAction(action) : action });
       }
-      if (leadsToItself(rule)) this.doubts.push(`rules[${at}] redirects requests to their own URL`);
+      if (redirectsToSameUrl(rule)) this.doubts.push(`rules[${at}] redirects requests to their own URL`);
       for (const field of experimentalFields)
         if (Object.hasOwn(rule, field)) this.doubts.push(`rules[${at}].${field} is not supported and is ignored`);
     });

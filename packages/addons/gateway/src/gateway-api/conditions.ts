@@ -4,7 +4,7 @@ import type { Condition } from '@flotilla/api';
 const messageLengthMax = 2_000;
 
 /** A condition without `lastTransitionTime` and `observedGeneration`. */
-export interface Verdict {
+export interface ConditionDraft {
   readonly type: string;
   readonly isTrue: boolean;
   readonly reason: string;
@@ -12,11 +12,11 @@ export interface Verdict {
 }
 
 /** A True condition whose reason equals its type. */
-export function good(type: string, message = ''): Verdict {
+export function trueCondition(type: string, message = ''): ConditionDraft {
   return { type, isTrue: true, reason: type, message };
 }
 
-export function bad(type: string, reason: string, message: string): Verdict {
+export function falseCondition(type: string, reason: string, message: string): ConditionDraft {
   return { type, isTrue: false, reason, message };
 }
 
@@ -24,9 +24,9 @@ export function bad(type: string, reason: string, message: string): Verdict {
  * Merges newly computed conditions into the existing ones. Other conditions are kept, unless their type is in
  * `outdated`. `lastTransitionTime` becomes `now` only when the status changes.
  */
-export function withVerdicts(
+export function mergeConditions(
   old: readonly Condition[] | undefined,
-  verdicts: readonly Verdict[],
+  verdicts: readonly ConditionDraft[],
   {
     generation = 0,
     now,

@@ -1,4 +1,4 @@
-import type { Change, HeaderStep, PathChange } from '../forward/change.js';
+import type { HeaderStep, HttpRewrite, PathChange } from '../forward/change.js';
 import type { Cors } from '../forward/cors.js';
 import type { Redirect } from '../forward/redirect.js';
 import { corsOf } from './cors-filter.js';
@@ -6,7 +6,7 @@ import { RouteProblem } from './route-problem.js';
 import type { HeaderFilter, MirrorFilter, PathModifier, RedirectFilter, RouteFilter } from './types.js';
 
 export interface Filters {
-  readonly change?: Change;
+  readonly change?: HttpRewrite;
   readonly redirect?: Redirect;
   readonly cors?: Cors;
   readonly mirrors: readonly MirrorFilter[];

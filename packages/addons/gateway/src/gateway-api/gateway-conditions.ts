@@ -1,5 +1,5 @@
 import type { Persisted } from '@flotilla/api';
-import { bad, good, type Verdict } from './conditions.js';
+import { type ConditionDraft, falseCondition, trueCondition } from './conditions.js';
 import { acceptedByListeners } from './listener-sets.js';
 import type { ValidatedListener } from './listeners.js';
 import type { Reachability } from './own-addresses.js';
@@ -12,27 +12,27 @@ export function gatewayConditions(
   gateway: Persisted<Gateway>,
   listeners: readonly ValidatedListener[],
   reachability: Reachability,
-): readonly Verdict[] {
+): readonly ConditionDraft[] {
   const rejection = rejectionOf(gateway);
   const accepted = rejection ?? acceptedByListeners(listeners, ({ isAccepted }) => isAccepted);
   return [
     accepted,
-    accepted.isTrue ? programmedOf(gateway, listeners, reachability) : bad('Programmed', 'Invalid', accepted.message),
+    accepted.isTrue ? programmedOf(gateway, listeners, reachability) : falseCondition('Programmed', 'Invalid', accepted.message),
   ];
 }
 
 export const insecureModeType = 'InsecureFrontendValidationMode';
 
 /** Computes the conditions on a Gateway's references and client certificate validation. */
-export function tlsConditions({ clientCertificate, listeners, allListeners }: PlannedGateway): readonly Verdict[] {
+export function tlsConditions({ clientCertificate, listeners, allListeners }: PlannedGateway): readonly ConditionDraft[] {
   const unresolved = listeners
     .filter(({ verdicts }) => verdicts.some(({ type, isTrue }) => type === 'ResolvedRefs' && !isTrue))
     .map(({ listener }) => listener.name);
   const resolved =
     clientCertificate?.problem ??
     (unresolved.length === 0
-      ? good('ResolvedRefs')
-      : bad('ResolvedRefs', 'ListenersNotResolved', `see the conditions of the listeners: ${unresolved.join(', ')}`));
+      ? trueCondition('ResolvedRefs')
+      : falseCondition('ResolvedRefs', 'ListenersNotResolved', `see the conditions of the listeners: ${unresolved.join(', ')}`));
   if (!allListeners.some(({ clientValidation }) => clientValidation?.isOptional)) return [resolved];
   const message = 'clients without a valid certificate are served, because the mode is AllowInsecureFallback';
   return [resolved, { type: insecureModeType, isTrue: true, reason: 'ConfigurationChanged', message }];
@@ -42,18 +42,18 @@ function programmedOf(
   { spec }: Persisted<Gateway>,
   listeners: readonly ValidatedListener[],
   { addresses, problem, warning }: Reachability,
-): Verdict {
+): ConditionDraft {
   if (!listeners.some(({ isProgrammed }) => isProgrammed))
-    return bad('Programmed', 'Invalid', 'no listener is programmed; see the conditions of the listeners');
+    return falseCondition('Programmed', 'Invalid', 'no listener is programmed; see the conditions of the listeners');
   const taken = (spec.addresses ?? []).find(({ value = '' }) => value !== '' && !addresses.includes(value));
   if (taken !== undefined)
-    return bad(
+    return falseCondition(
       'Programmed',
       'AddressNotUsable',
       `${taken.value} is not an address of this gateway; ${problem ?? `use one of: ${addresses.join(', ')}`}`,
     );
-  if (problem !== undefined) return bad('Programmed', 'AddressNotAssigned', problem);
+  if (problem !== undefined) return falseCondition('Programmed', 'AddressNotAssigned', problem);
   if (addresses.length === 0)
-    return bad('Programmed', 'AddressNotAssigned', 'the gateway has no address; start it with --publish-addresses');
-  return good('Programmed', warning);
+    return falseCondition('Programmed', 'AddressNotAssigned', 'the gateway has no address; start it with --publish-addresses');
+  return trueCondition('Programmed', warning);
 }

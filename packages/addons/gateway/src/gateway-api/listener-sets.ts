@@ -1,12 +1,12 @@
-import type { Persisted } from '@flotilla/api';
-import { allowsNamespace, type LabelsOf } from './attachment.js';
-import { bad, good, type Verdict } from './conditions.js';
+import { allowsNamespace, type Persisted } from '@flotilla/api';
+import type { LabelsOf } from './attachment.js';
+import { type ConditionDraft, falseCondition, trueCondition } from './conditions.js';
 import { type ListenerDeps, type ValidatedListener, validateListener } from './listeners.js';
 import { rejectionOf } from './rejections.js';
 import type { ListenerSet } from './types.js';
 
 export interface ValidatedListenerSet {
-  readonly accepted: Verdict;
+  readonly accepted: ConditionDraft;
   /** Empty if the Gateway does not allow the ListenerSet. */
   readonly listeners: readonly ValidatedListener[];
 }
@@ -20,7 +20,7 @@ export function validateListenerSet(
 ): ValidatedListenerSet {
   const { gateway } = deps;
   const { namespace = '' } = set.metadata;
-  const reject = (reason: string, message: string) => ({ accepted: bad('Accepted', reason, message), listeners: [] });
+  const reject = (reason: string, message: string) => ({ accepted: falseCondition('Accepted', reason, message), listeners: [] });
   if (!allowsNamespace({ from: 'None', ...gateway.spec.allowedListeners?.namespaces }, gateway, namespace, labelsOf))
     return reject('NotAllowed', `the Gateway's spec.allowedListeners does not allow the namespace "${namespace}"`);
   if (rejectionOf(gateway) !== undefined) return reject('ParentNotAccepted', 'the Gateway is not accepted; see its conditions');
@@ -41,15 +41,18 @@ export function validateListenerSet(
 export function acceptedByListeners(
   listeners: readonly ValidatedListener[],
   isValid: (listener: ValidatedListener) => boolean,
-): Verdict {
+): ConditionDraft {
   const invalid = listeners.filter((one) => !isValid(one)).map(({ listener }) => listener.name);
-  if (invalid.length === 0 && listeners.length > 0) return good('Accepted');
+  if (invalid.length === 0 && listeners.length > 0) return trueCondition('Accepted');
   const message = listeners.length === 0 ? 'there are no listeners' : `not accepted: ${invalid.join(', ')}`;
   return { type: 'Accepted', isTrue: invalid.length < listeners.length, reason: 'ListenersNotValid', message };
 }
 
 /** @param problem why the Gateway cannot be reached yet */
-export function listenerSetConditions({ accepted }: ValidatedListenerSet, problem: string | undefined): readonly Verdict[] {
+export function listenerSetConditions(
+  { accepted }: ValidatedListenerSet,
+  problem: string | undefined,
+): readonly ConditionDraft[] {
   if (!accepted.isTrue) return [accepted, { ...accepted, type: 'Programmed' }];
-  return [accepted, problem === undefined ? good('Programmed') : bad('Programmed', 'Pending', problem)];
+  return [accepted, problem === undefined ? trueCondition('Programmed') : falseCondition('Programmed', 'Pending', problem)];
 }

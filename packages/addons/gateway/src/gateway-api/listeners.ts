@@ -1,7 +1,7 @@
 import { type LabelSelector, matchesLabelSelector, type Persisted } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { type CertificateRefs, type ClientValidation, type Resolved, unresolved } from './certificate-refs.js';
-import { bad, good, type Verdict } from './conditions.js';
+import { type CertificateRefs, type ClientValidation, type ResolvedRef, unresolvedRef } from './certificate-refs.js';
+import { type ConditionDraft, falseCondition, trueCondition } from './conditions.js';
 import { addressAnnotation } from './placement.js';
 import { hostnameOf, type ListenerEntry, protocols, terminatesTls } from './protocols.js';
 import { rejectionOf } from './rejections.js';
@@ -15,7 +15,7 @@ export interface ValidatedListener {
   /** The listener's hostname in lower case, or '' if it matches every host. */
   readonly hostname: string;
   readonly kinds: readonly GroupKindRef[];
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly ConditionDraft[];
   readonly isAccepted: boolean;
   readonly isProgrammed: boolean;
   /**
@@ -54,14 +54,18 @@ export function validateListener(
   const certificate = terminatesTls(listener) ? certificateOf(parent, listener, deps) : undefined;
   const clientValidation = listener.protocol === 'HTTPS' ? refs.clientValidation(gateway, listener.port) : undefined;
   const accepted = conflict.isTrue
-    ? bad('Accepted', conflict.reason, conflict.message)
+    ? falseCondition('Accepted', conflict.reason, conflict.message)
     : acceptedOf(listener, entries, clientValidation);
-  const resolved = certificate?.problem ?? clientValidation?.problem ?? kindProblem ?? good('ResolvedRefs');
+  const resolved = certificate?.problem ?? clientValidation?.problem ?? kindProblem ?? trueCondition('ResolvedRefs');
   const holdsPorts = rejectionOf(gateway) === undefined && !conflict.isTrue;
   const isProgrammed = holdsPorts && accepted.isTrue && certificate?.problem === undefined && kinds.length > 0;
   const programmed = isProgrammed
-    ? good('Programmed')
-    : bad('Programmed', conflict.isTrue ? conflict.reason : 'Invalid', 'the listener is invalid; see its other conditions');
+    ? trueCondition('Programmed')
+    : falseCondition(
+        'Programmed',
+        conflict.isTrue ? conflict.reason : 'Invalid',
+        'the listener is invalid; see its other conditions',
+      );
   return {
     listener,
     parent,
@@ -77,7 +81,10 @@ export function validateListener(
 }
 
 /** The kinds of routes that may attach to a listener. */
-function kindsOf({ protocol, allowedRoutes }: Listener): { readonly kinds: readonly GroupKindRef[]; readonly problem?: Verdict } {
+function kindsOf({ protocol, allowedRoutes }: Listener): {
+  readonly kinds: readonly GroupKindRef[];
+  readonly problem?: ConditionDraft;
+} {
   const served: readonly string[] = protocols.get(protocol)?.kinds ?? [];
   const wanted = (allowedRoutes?.kinds ?? []).map(({ group = apiGroup, kind = '' }) =>
     group === apiGroup ? kind : `${kind}.${group}`,
@@ -86,13 +93,17 @@ function kindsOf({ protocol, allowedRoutes }: Listener): { readonly kinds: reado
   return {
     kinds: served.filter((kind) => wanted.length === 0 || wanted.includes(kind)).map((kind) => ({ group: apiGroup, kind })),
     ...(unknown !== undefined &&
-      unresolved('InvalidRouteKinds', `routes of kind ${unknown} are not supported on ${protocol} listeners`)),
+      unresolvedRef('InvalidRouteKinds', `routes of kind ${unknown} are not supported on ${protocol} listeners`)),
   };
 }
 
-function acceptedOf(listener: Listener, entries: readonly ListenerEntry[], validation: ClientValidation | undefined): Verdict {
+function acceptedOf(
+  listener: Listener,
+  entries: readonly ListenerEntry[],
+  validation: ClientValidation | undefined,
+): ConditionDraft {
   const { protocol, port, tls: { mode = 'Terminate' } = {}, allowedRoutes } = listener;
-  const reject = (reason: string, message: string) => bad('Accepted', reason, message);
+  const reject = (reason: string, message: string) => falseCondition('Accepted', reason, message);
   if (!protocols.has(protocol))
     return reject('UnsupportedProtocol', `the protocol ${protocol} is not supported; use ${[...protocols.keys()].join(', ')}`);
   if (entries.length === 0)
@@ -106,7 +117,7 @@ function acceptedOf(listener: Listener, entries: readonly ListenerEntry[], valid
   if (validation?.ca === '')
     return reject('NoValidCACertificate', validation.problem?.message ?? 'spec.tls.frontend has no caCertificateRefs');
   const problem = selectorProblem(allowedRoutes?.namespaces?.selector);
-  return problem === undefined ? good('Accepted', ignoredFields(listener)) : reject('UnsupportedValue', problem);
+  return problem === undefined ? trueCondition('Accepted', ignoredFields(listener)) : reject('UnsupportedValue', problem);
 }
 
 function ignoredFields({ tls: { certificateRefs = [], options = {} } = {} }: Listener): string {
@@ -126,7 +137,7 @@ function selectorProblem(selector: LabelSelector | undefined): string | undefine
 }
 
 /** Computes `Conflicted`: each connection or request must match exactly one listener. */
-function conflictOf(listener: Listener, rivals: readonly Listener[]): Verdict {
+function conflictOf(listener: Listener, rivals: readonly Listener[]): ConditionDraft {
   const schemeOf = ({ protocol }: Listener) => protocols.get(protocol)?.scheme;
   const sharesSocket = (one: Listener) =>
     one.port === listener.port && protocols.has(one.protocol) && (one.protocol === 'UDP') === (listener.protocol === 'UDP');
@@ -137,13 +148,13 @@ function conflictOf(listener: Listener, rivals: readonly Listener[]): Verdict {
   const hostname = hostnameOf(listener);
   const same = others.find((one) => hostnameOf(one) === hostname);
   if (same !== undefined) return conflicted('HostnameConflict', `listener ${same.name} has the same port and hostname`);
-  return bad('Conflicted', 'NoConflicts', '');
+  return falseCondition('Conflicted', 'NoConflicts', '');
 }
 
 /** Resolves the first certificateRef. A ListenerSet does not inherit the ReferenceGrants of its Gateway. */
-function certificateOf(parent: ValidatedListener['parent'], { tls }: Listener, { gateway, refs }: ListenerDeps): Resolved {
+function certificateOf(parent: ValidatedListener['parent'], { tls }: Listener, { gateway, refs }: ListenerDeps): ResolvedRef {
   const [ref] = tls?.certificateRefs ?? [];
-  if (ref === undefined) return unresolved('InvalidCertificateRef', 'the listener has no certificateRefs');
+  if (ref === undefined) return unresolvedRef('InvalidCertificateRef', 'the listener has no certificateRefs');
   const kind = parent === gateway ? 'Gateway' : 'ListenerSet';
   return refs.secret({ kind, namespace: parent.metadata.namespace ?? '' }, ref, 'InvalidCertificateRef');
 }

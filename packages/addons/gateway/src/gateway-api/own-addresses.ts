@@ -3,7 +3,7 @@ import type { Cancel, Clock } from '@flotilla/base';
 import { type ApiClient, type Informer, keyOf } from '@flotilla/client';
 import { Debouncer } from '../debouncer.js';
 import { retryMs, settleMs } from '../limits.js';
-import { OwnServers, type WantedServer } from '../own-servers.js';
+import { DedicatedServers, type DesiredServer } from '../own-servers.js';
 import type { StopServer } from '../servers.js';
 import { addressesOf, gatewayUidLabel, localPortOf, serviceKeyOf, servicePortOf } from './own-service.js';
 import type { Plan, PlannedGateway } from './plan.js';
@@ -12,14 +12,14 @@ import { ServiceWriter, sharedSliceKey } from './service-writer.js';
 /** How long a Gateway that is also on the Ingress address waits for a load balancer, before it reports that address. */
 const loadBalancerWaitMs = 20_000;
 
-export interface OwnAddressesDeps {
+export interface DedicatedAddressesDeps {
   readonly client: ApiClient;
   readonly services: Informer<Service>;
   readonly slices: Informer<EndpointSlice>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   plan(): Plan;
-  startServer(wanted: WantedServer): Promise<StopServer>;
+  startServer(wanted: DesiredServer): Promise<StopServer>;
   /** Called after each reconciliation of the Gateways' Services and servers, because their status may need an update. */
   synced(): void;
 }
@@ -33,18 +33,18 @@ export interface Reachability {
 }
 
 /** Gives Gateways their own address: a Service, its endpoints, and a server for each of its ports. */
-export class OwnAddresses {
-  readonly #deps: OwnAddressesDeps;
+export class DedicatedAddresses {
+  readonly #deps: DedicatedAddressesDeps;
   readonly #writer: ServiceWriter;
-  readonly #servers: OwnServers;
+  readonly #servers: DedicatedServers;
   readonly #rounds: Debouncer;
   #cancelRetry: Cancel | undefined;
 
-  constructor(deps: OwnAddressesDeps) {
+  constructor(deps: DedicatedAddressesDeps) {
     const { services, slices } = deps;
     this.#deps = deps;
     this.#writer = new ServiceWriter(deps);
-    this.#servers = new OwnServers(deps.startServer);
+    this.#servers = new DedicatedServers(deps.startServer);
     this.#rounds = new Debouncer(deps.clock, settleMs, () => this.#sync());
     const onService = (service: Service | undefined) => {
       if (service?.metadata.labels?.[gatewayUidLabel] !== undefined) this.request();

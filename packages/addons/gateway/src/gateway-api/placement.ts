@@ -3,7 +3,7 @@ import { compareText, parsePort } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import { sharedEntries } from '../routing/rule.js';
 import { frontendValidationOf } from './certificate-refs.js';
-import type { Verdict } from './conditions.js';
+import type { ConditionDraft } from './conditions.js';
 import { intersection } from './hostnames.js';
 import { hostnameOf, type ListenerEntry, protocols } from './protocols.js';
 import type { Gateway, GatewayClass, Listener } from './types.js';
@@ -145,7 +145,7 @@ function recordOf({ status }: Gateway): Condition | undefined {
   return Array.isArray(status?.conditions) ? status.conditions.find((one) => one?.type === conditionType) : undefined;
 }
 
-export function placementVerdict(placement: Placement, serviceName: string): Verdict {
+export function placementCondition(placement: Placement, serviceName: string): ConditionDraft {
   const messages = {
     Distinct: 'served on the same address and node ports as Ingresses',
     Merged: `shares ports 80 and 443 with other Gateways, whose routes may answer its requests; set the annotation ${addressAnnotation}=own to give it its own address`,

@@ -5,13 +5,13 @@ import { Grants, isWellFormed } from './grants.js';
 import { byClaimToSharedAddress } from './placement.js';
 import { controllerName, type GatewayObjects, type Plan, type PlanDeps, type PlannedGateway } from './plan.js';
 import { Planner } from './planner.js';
-import { classVerdict } from './rejections.js';
+import { classCondition } from './rejections.js';
 
 /** Computes the routing rules, certificates and status data for the Gateway API objects. It has no side effects. */
 export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
   const planner = new Planner(new Grants(objects.grants), deps);
   const classes = objects.classes.filter(({ spec }) => spec?.controllerName === controllerName);
-  const accepted = new Map(classes.filter((one) => classVerdict(one).isTrue).map((one) => [one.metadata.name, one]));
+  const accepted = new Map(classes.filter((one) => classCondition(one).isTrue).map((one) => [one.metadata.name, one]));
   const malformed = new Map<Persisted, string>();
   for (const grant of objects.grants) if (!isWellFormed(grant)) malformed.set(grant, 'from and to must be lists of objects');
   // Record a malformed object and continue, because the installed CRD may lack the official schema and accept anything.

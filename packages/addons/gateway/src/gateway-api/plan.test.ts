@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Ingress, KubernetesObject, Persisted } from '@flotilla/api';
 import { compileIngress } from '../ingress/ingress-rules.js';
 import { compilePathPattern, compilePattern, compileSearch } from '../routing/patterns.js';
-import { Asked } from '../routing/request-match.js';
+import { MatchableRequest } from '../routing/request-match.js';
 import { RoutingTable } from '../routing/table.js';
 import { gatewayConditions } from './gateway-conditions.js';
 import type { GatewayObjects, Plan } from './plan.js';
@@ -55,7 +55,7 @@ function plan(gateway: Persisted<Gateway>, routes: readonly Persisted<HTTPRoute>
 /** The Service that a request such as `GET foo.test/a?b=c` goes to. */
 function serviceFor({ rules }: Pick<Plan, 'rules'>, request: string, headers: Record<string, string> = {}): string | undefined {
   const [, method, host = '', url = ''] = /^(\w+) ([^/]*)(.*)$/.exec(request) ?? [];
-  const asked = new Asked(host, url.replace(/\?.*/, ''), { ...(method !== undefined && { method }), url, headers });
+  const asked = new MatchableRequest(host, url.replace(/\?.*/, ''), { ...(method !== undefined && { method }), url, headers });
   return new RoutingTable(rules).find(asked)?.action.choose()?.backend.service?.name;
 }
 

@@ -1,10 +1,10 @@
-import type { Persisted, Secret } from '@flotilla/api';
+import { gatewayControllerName, type Persisted, type Secret } from '@flotilla/api';
 import type { CompilePattern } from '../routing/patterns.js';
 import type { Rule } from '../routing/rule.js';
 import type { CertificateClaim } from '../tls/certificates.js';
-import type { Attached, LabelsOf } from './attachment.js';
+import type { AttachResult, LabelsOf } from './attachment.js';
 import type { PlannedPolicy } from './backend-policies.js';
-import type { CertificateSources, Resolved } from './certificate-refs.js';
+import type { CertificateSources, ResolvedRef } from './certificate-refs.js';
 import type { CompiledRoute } from './compile-route.js';
 import type { ValidatedListenerSet } from './listener-sets.js';
 import type { ValidatedListener } from './listeners.js';
@@ -22,7 +22,7 @@ import type {
   RouteKind,
 } from './types.js';
 
-export const controllerName = 'flotilla.local/gateway';
+export const controllerName = gatewayControllerName;
 
 /** The Gateway API objects from which routing rules and status are computed. */
 export interface GatewayObjects {
@@ -48,7 +48,7 @@ export interface PlannedListenerSet extends RouteParent, ValidatedListenerSet {
 export interface PlannedGateway extends RouteParent {
   readonly gateway: Persisted<Gateway>;
   readonly placement: Placement;
-  readonly clientCertificate: Resolved | undefined;
+  readonly clientCertificate: ResolvedRef | undefined;
   readonly listenerSets: PlannedListenerSet[];
   /** Its own listeners, then those of its ListenerSets. */
   readonly allListeners: ValidatedListener[];
@@ -60,7 +60,11 @@ export interface PlannedRoute {
   readonly kind: RouteKind;
   readonly route: Persisted<HTTPRoute>;
   /** The parentRefs that refer to this controller's Gateways or their ListenerSets. */
-  readonly parents: readonly { readonly parentRef: ParentRef; readonly attached: Attached; readonly compiled: CompiledRoute }[];
+  readonly parents: readonly {
+    readonly parentRef: ParentRef;
+    readonly attached: AttachResult;
+    readonly compiled: CompiledRoute;
+  }[];
 }
 
 /** The rules and certificates to serve, and the data for status updates. */

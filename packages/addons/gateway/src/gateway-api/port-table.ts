@@ -11,7 +11,7 @@ export interface StreamRoute {
 
 /** The listeners of each port, and their routes for connections and datagrams. */
 export class PortTable {
-  /** By `Entry.id`, then by hostname. */
+  /** By `EntryPoint.id`, then by hostname. */
   readonly #listeners = new Map<string, Map<string, ValidatedListener>>();
   readonly #routes = new Map<ValidatedListener, Map<string, StreamRoute>>();
 

@@ -1,8 +1,8 @@
-import type { Entry } from '../routing/rule.js';
+import type { EntryPoint } from '../routing/rule.js';
 import type { Listener, RouteKind } from './types.js';
 
 /** A listening port of any protocol. HTTPS and TLS listeners can share one, so both have the scheme `https`. */
-export type ListenerEntry = Entry | (Omit<Entry, 'scheme'> & { readonly scheme: 'tcp' | 'udp' });
+export type ListenerEntry = EntryPoint | (Omit<EntryPoint, 'scheme'> & { readonly scheme: 'tcp' | 'udp' });
 
 interface Protocol {
   readonly scheme: ListenerEntry['scheme'];

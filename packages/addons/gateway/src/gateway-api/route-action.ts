@@ -1,6 +1,6 @@
 import { parseGoDuration } from '@flotilla/api';
 import { timerMsMax } from '@flotilla/base';
-import { joinChanges } from '../forward/change.js';
+import { joinRewrites } from '../forward/change.js';
 import type { Action, Destination, Mirror } from '../routing/rule.js';
 import { weightedChoice } from '../routing/weighted-choice.js';
 import { readFilters } from './filters.js';
@@ -22,7 +22,7 @@ export function actionOf(
     const own = readFilters(ref.filters ?? [], prefix);
     if (own.redirect !== undefined || own.cors !== undefined || own.mirrors.length > 0)
       throw new RouteProblem('RequestRedirect, RequestMirror and CORS are supported only on a rule, not on a backendRef');
-    return { item: withChange(resolve(ref), joinChanges(change, own.change)), weight: ref.weight ?? 1 };
+    return { item: withChange(resolve(ref), joinRewrites(change, own.change)), weight: ref.weight ?? 1 };
   });
   const timeoutMs = timeoutOf(timeouts);
   return {
@@ -36,7 +36,7 @@ export function actionOf(
 }
 
 /** Whether a redirect leaves the URL unchanged. Not an error, since it may change the method. */
-export function leadsToItself({ filters = [] }: RouteRule): boolean {
+export function redirectsToSameUrl({ filters = [] }: RouteRule): boolean {
   return filters.some(({ requestRedirect: one }) => {
     if (one === undefined) return false;
     return one.scheme === undefined && one.hostname === undefined && one.port === undefined && one.path === undefined;

@@ -1,14 +1,14 @@
 import type { Backends } from '../routing/backends.js';
 import { resolveBackend } from '../routing/resolve-backend.js';
 import { type CompiledRoute, isAccepted } from './compile-route.js';
-import { bad, good, type Verdict } from './conditions.js';
+import { type ConditionDraft, falseCondition, trueCondition } from './conditions.js';
 import type { PlannedRoute } from './plan.js';
 
 /** Computes a route's status conditions for one parent. */
 export function routeConditions(
   { compiled, attached: { verdict } }: PlannedRoute['parents'][number],
   backends: Pick<Backends, 'find'>,
-): readonly Verdict[] {
+): readonly ConditionDraft[] {
   const accepted = verdict.isTrue ? acceptedOf(compiled) : verdict;
   const isPartial = accepted.isTrue && compiled.problems.size > 0;
   const partly = {
@@ -20,23 +20,23 @@ export function routeConditions(
   return [accepted, resolvedOf(compiled, backends), ...(isPartial ? [partly] : [])];
 }
 
-function acceptedOf(compiled: CompiledRoute): Verdict {
-  if (isAccepted(compiled)) return good('Accepted', compiled.doubts.join('; '));
+function acceptedOf(compiled: CompiledRoute): ConditionDraft {
+  if (isAccepted(compiled)) return trueCondition('Accepted', compiled.doubts.join('; '));
   const [first] = compiled.problems.values();
-  return bad('Accepted', first?.reason ?? 'UnsupportedValue', problemsText(compiled));
+  return falseCondition('Accepted', first?.reason ?? 'UnsupportedValue', problemsText(compiled));
 }
 
 function problemsText({ problems }: CompiledRoute): string {
   return [...problems].map(([rule, { message }]) => `rules[${rule}]: ${message}`).join('; ');
 }
 
-function resolvedOf({ destinations }: CompiledRoute, backends: Pick<Backends, 'find'>): Verdict {
+function resolvedOf({ destinations }: CompiledRoute, backends: Pick<Backends, 'find'>): ConditionDraft {
   const missing = destinations.flatMap((one) => {
     // A BackendTLSPolicy reports its problems in its own status.
     const found = resolveBackend({ ...one, tlsFor: undefined }, backends);
     return 'reason' in found ? found : [];
   });
   const [first] = missing;
-  if (first === undefined) return good('ResolvedRefs');
-  return bad('ResolvedRefs', first.reason, [...new Set(missing.map(({ message }) => message))].join('; '));
+  if (first === undefined) return trueCondition('ResolvedRefs');
+  return falseCondition('ResolvedRefs', first.reason, [...new Set(missing.map(({ message }) => message))].join('; '));
 }

@@ -4,7 +4,7 @@ import type { ApiClient, OptionalKind } from '@flotilla/client';
 import { type EventRecorder, timestamp } from '@flotilla/controller-kit';
 import type { Backends } from '../routing/backends.js';
 import type { GatewayKinds } from './gateway-kinds.js';
-import type { OwnAddresses } from './own-addresses.js';
+import type { DedicatedAddresses } from './own-addresses.js';
 import type { Plan } from './plan.js';
 import { classStatus, gatewayStatus, listenerSetStatus, policyStatus, routeStatus } from './status.js';
 
@@ -17,7 +17,7 @@ export interface StatusReporterDeps {
   readonly kinds: Pick<GatewayKinds, 'classes' | 'gateways' | 'listenerSets' | 'policies' | 'routes'>;
   /** The addresses to publish in the status of Gateways that share the Ingress address. */
   addresses(): readonly string[];
-  readonly ownAddresses: Pick<OwnAddresses, 'reachabilityOf'>;
+  readonly ownAddresses: Pick<DedicatedAddresses, 'reachabilityOf'>;
 }
 
 /** Updates the status of Gateway API objects when it differs. */

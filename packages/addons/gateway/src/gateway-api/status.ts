@@ -4,15 +4,15 @@ import { compareText } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import type { Backends } from '../routing/backends.js';
 import { type PlannedPolicy, policyConditions } from './backend-policies.js';
-import { type Verdict, withVerdicts } from './conditions.js';
+import { type ConditionDraft, mergeConditions } from './conditions.js';
 import { supportedFeatures } from './features.js';
 import { gatewayConditions, insecureModeType, tlsConditions } from './gateway-conditions.js';
 import { listenerSetConditions } from './listener-sets.js';
 import type { Reachability } from './own-addresses.js';
 import { serviceNameOf } from './own-service.js';
-import { placementVerdict } from './placement.js';
+import { placementCondition } from './placement.js';
 import { controllerName, type PlannedGateway, type PlannedListenerSet, type PlannedRoute, type RouteParent } from './plan.js';
-import { classVerdict } from './rejections.js';
+import { classCondition } from './rejections.js';
 import { routeConditions } from './route-conditions.js';
 import {
   apiGroup,
@@ -27,7 +27,7 @@ import {
   type ReferenceStatus,
 } from './types.js';
 
-type When = Parameters<typeof withVerdicts>[2];
+type When = Parameters<typeof mergeConditions>[2];
 
 /** The CRDs' limit on a Gateway's addresses, and on a policy's ancestors. */
 const statusItemsMax = 16;
@@ -35,7 +35,7 @@ const statusItemsMax = 16;
 export function classStatus(latest: GatewayClass, now: string): GatewayClass['status'] {
   const { status, metadata } = latest;
   const when = { generation: metadata.generation, now };
-  return { ...status, conditions: withVerdicts(status?.conditions, [classVerdict(latest)], when), supportedFeatures };
+  return { ...status, conditions: mergeConditions(status?.conditions, [classCondition(latest)], when), supportedFeatures };
 }
 
 export function gatewayStatus(
@@ -47,7 +47,7 @@ export function gatewayStatus(
   const { gateway, placement, listeners, listenerSets } = planned;
   const verdicts = [
     ...gatewayConditions(gateway, listeners, reachability),
-    placementVerdict(placement, serviceNameOf(gateway)),
+    placementCondition(placement, serviceNameOf(gateway)),
     ...tlsConditions(planned),
   ];
   const when = { generation: metadata.generation, now, outdated: [insecureModeType] };
@@ -58,7 +58,7 @@ export function gatewayStatus(
     addresses: reachability.addresses
       .slice(0, statusItemsMax)
       .map((value) => ({ type: isIP(value) === 0 ? 'Hostname' : 'IPAddress', value })),
-    conditions: withVerdicts(status?.conditions, verdicts, when),
+    conditions: mergeConditions(status?.conditions, verdicts, when),
     listeners: listenerStatuses(planned, status?.listeners, when),
     ...(countsSets && { attachedListenerSets: listenerSets.filter(({ accepted }) => accepted.isTrue).length }),
   };
@@ -73,7 +73,7 @@ export function listenerSetStatus(
   const when = { generation: metadata.generation, now };
   return {
     ...status,
-    conditions: withVerdicts(status?.conditions, listenerSetConditions(planned, problem), when),
+    conditions: mergeConditions(status?.conditions, listenerSetConditions(planned, problem), when),
     listeners: listenerStatuses(planned, status?.listeners, when),
   };
 }
@@ -115,7 +115,7 @@ function listenerStatuses(
   when: When,
 ): readonly ListenerStatus[] {
   return listeners.map(({ listener: { name }, kinds, verdicts }) => {
-    const conditions = withVerdicts(before?.find((one) => one.name === name)?.conditions, verdicts, when);
+    const conditions = mergeConditions(before?.find((one) => one.name === name)?.conditions, verdicts, when);
     return { name, supportedKinds: kinds, attachedRoutes: attachedRoutes.get(name) ?? 0, conditions };
   });
 }
@@ -127,13 +127,13 @@ function listenerStatuses(
 function replaceOwn<Field extends string>(
   field: Field,
   before: readonly ReferenceStatus<Field>[],
-  wanted: readonly { readonly ref: Readonly<Record<Field, ParentRef>>; readonly verdicts: readonly Verdict[] }[],
+  wanted: readonly { readonly ref: Readonly<Record<Field, ParentRef>>; readonly verdicts: readonly ConditionDraft[] }[],
   when: When,
 ): readonly ReferenceStatus<Field>[] | undefined {
   const own = before.filter((one) => one.controllerName === controllerName);
   const next = wanted.map(({ ref, verdicts }) => {
     const old = own.find((one) => equalJson(one[field], ref[field]));
-    return { ...ref, controllerName, conditions: withVerdicts(old?.conditions, verdicts, when) };
+    return { ...ref, controllerName, conditions: mergeConditions(old?.conditions, verdicts, when) };
   });
   return equalJson(own, next) ? undefined : [...before.filter((one) => !own.includes(one)), ...next];
 }

@@ -21,7 +21,7 @@ export interface ObjectRef extends GroupKindRef {
   readonly namespace?: string;
 }
 
-export interface AllowedNamespaces {
+interface AllowedNamespaces {
   readonly from?: string;
   readonly selector?: LabelSelector;
 }

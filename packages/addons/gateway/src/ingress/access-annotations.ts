@@ -5,9 +5,9 @@ import type { BasicAuth } from '../access/passwords.js';
 import type { Limits } from '../access/rate-limits.js';
 import { SourceRanges } from '../access/source-ranges.js';
 import { parseLocation, parseTemplate } from '../forward/template.js';
-import { matching, oneOf, parseBoolean, parseCount, parseTokens, type Reader } from './annotation-reader.js';
+import { type AnnotationReader, matching, oneOf, parseBoolean, parseCount, parseTokens } from './annotation-reader.js';
 
-export function readAccess(reader: Reader, namespace: string, uid: string): Access {
+export function readAccess(reader: AnnotationReader, namespace: string, uid: string): Access {
   const whitelist = reader.take('whitelist-source-range', SourceRanges.parse);
   return {
     allowed: reader.take('allowlist-source-range', SourceRanges.parse) ?? whitelist,
@@ -27,7 +27,7 @@ function secretIn(namespace: string): (text: string) => string {
   };
 }
 
-function readBasicAuth(reader: Reader, namespace: string): BasicAuth | undefined {
+function readBasicAuth(reader: AnnotationReader, namespace: string): BasicAuth | undefined {
   const type = reader.take('auth-type', oneOf('basic'));
   const secret = reader.take('auth-secret', secretIn(namespace));
   const isMap = reader.take('auth-secret-type', oneOf('auth-file', 'auth-map')) === 'auth-map';
@@ -38,7 +38,7 @@ function readBasicAuth(reader: Reader, namespace: string): BasicAuth | undefined
   return undefined;
 }
 
-function readExternalAuth(reader: Reader): ExternalAuth | undefined {
+function readExternalAuth(reader: AnnotationReader): ExternalAuth | undefined {
   const url = reader.takeUnlessEmpty('auth-url', parseAuthUrl);
   if (url === undefined) return reader.needs('auth-url', /^auth-(?:signin|method|response-headers|request-redirect)/);
   const parameter = reader.take('auth-signin-redirect-param', matching(/^[\w-]+$/, 'a query parameter name')) ?? 'rd';
@@ -71,7 +71,7 @@ function parseAuthUrl(text: string): Pick<ExternalAuth, 'origin' | 'path'> {
   throw new Error('must be an HTTP URL whose host is a name, an address or $host');
 }
 
-function readClientAuth(reader: Reader, namespace: string): ClientAuth | undefined {
+function readClientAuth(reader: AnnotationReader, namespace: string): ClientAuth | undefined {
   const secret = reader.takeUnlessEmpty('auth-tls-secret', secretIn(namespace));
   if (secret === undefined) return reader.needs('auth-tls-secret', /^auth-tls-/);
   const mode = reader.take('auth-tls-verify-client', oneOf('on', 'off', 'optional', 'optional_no_ca')) ?? 'on';
@@ -84,7 +84,7 @@ function readClientAuth(reader: Reader, namespace: string): ClientAuth | undefin
   return mode === 'off' ? undefined : { secret, mode, ...options };
 }
 
-function readLimits(reader: Reader, scope: string): Limits | undefined {
+function readLimits(reader: AnnotationReader, scope: string): Limits | undefined {
   const multiplier = reader.take('limit-burst-multiplier', parseCount) || 5;
   const rates = Object.entries({ 'limit-rpm': 60_000, 'limit-rps': 1_000 }).flatMap(([name, periodMs]) => {
     const count = reader.take(name, parseCount);

@@ -1,7 +1,7 @@
 import { errorMessage } from '@flotilla/base';
 import type { CompilePattern } from '../routing/patterns.js';
 
-export const prefix = 'nginx.ingress.kubernetes.io/';
+export const nginxAnnotationPrefix = 'nginx.ingress.kubernetes.io/';
 /** Annotations addressed to an ingress controller, as opposed to Helm, cert-manager and the like. */
 const controllerKey =
   /^(?:(?:[\w.-]+\.)?ingress\.kubernetes\.io|nginx\.(?:org|com)|haproxy\.(?:org|com)|haproxy-ingress\.github\.io|konghq\.com|projectcontour\.io)\/|^kubernetes\.io\/ingress\.allow-http$/;
@@ -24,7 +24,7 @@ const builtIn: Readonly<Record<string, string>> = {
 };
 
 /** Tracks which annotations were used, so that none is ignored silently. */
-export class Reader {
+export class AnnotationReader {
   readonly unenforceable: string[] = [];
   readonly ignored: string[] = [];
   readonly #unread: Map<string, string>;
@@ -41,7 +41,7 @@ export class Reader {
    * @returns undefined if the annotation is absent or invalid
    */
   take<T>(name: string, parse: (text: string) => T): T | undefined {
-    const key = `${prefix}${name}`;
+    const key = `${nginxAnnotationPrefix}${name}`;
     const text = this.#unread.get(key);
     this.#unread.delete(key);
     try {
@@ -58,7 +58,7 @@ export class Reader {
   }
 
   has(name: string): boolean {
-    return this.#unread.has(`${prefix}${name}`);
+    return this.#unread.has(`${nginxAnnotationPrefix}${name}`);
   }
 
   /** Reports the annotations that have no effect without the annotation `name`. */

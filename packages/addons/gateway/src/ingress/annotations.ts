@@ -6,7 +6,7 @@ import type { ProxyOptions } from '../forward/exchange.js';
 import type { CompilePattern } from '../routing/patterns.js';
 import type { Action, Canary } from '../routing/rule.js';
 import { readAccess } from './access-annotations.js';
-import { matching, oneOf, parseBoolean, prefix, Reader } from './annotation-reader.js';
+import { AnnotationReader, matching, nginxAnnotationPrefix, oneOf, parseBoolean } from './annotation-reader.js';
 import { readAffinity, readCanary, readCors, readRedirect } from './traffic-annotations.js';
 
 /**
@@ -34,19 +34,19 @@ export interface Annotations {
 /** Whether an Ingress may have regular expressions. */
 export function mayUseRegex({ metadata: { annotations = {} } }: Ingress): boolean {
   return ['use-regex', 'rewrite-target', 'auth-tls-match-cn', 'canary-by-header-pattern'].some(
-    (name) => `${prefix}${name}` in annotations,
+    (name) => `${nginxAnnotationPrefix}${name}` in annotations,
   );
 }
 
 export function readAnnotations({ metadata }: Ingress, compileSearch: CompilePattern): Annotations {
   const { annotations = {}, namespace = '', uid = '' } = metadata;
-  const reader = new Reader(annotations, compileSearch);
+  const reader = new AnnotationReader(annotations, compileSearch);
   const canary = readCanary(reader);
   if (canary !== undefined) reader.ignoreRest('has no effect on a canary, which uses the annotations of its main Ingress');
   const rewriteTarget = reader.take('rewrite-target', parseRewriteTarget);
   const protocol = reader.take('backend-protocol', (text) => oneOf('HTTP', 'HTTPS', 'GRPC', 'GRPCS')(text.toUpperCase()));
   const settings = {
-    usesRegex: reader.take('use-regex', parseBoolean) === true || `${prefix}rewrite-target` in annotations,
+    usesRegex: reader.take('use-regex', parseBoolean) === true || `${nginxAnnotationPrefix}rewrite-target` in annotations,
     rewriteTarget,
     upstreamHost: reader.take('upstream-vhost', matching(/^[\w.:-]+$/, 'a host name')),
     sslRedirect: reader.take('ssl-redirect', parseBoolean) ?? false,

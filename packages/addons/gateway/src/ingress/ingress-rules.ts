@@ -2,7 +2,7 @@ import type { HTTPIngressPath, Ingress, IngressBackend, Persisted } from '@floti
 import { errorMessage } from '@flotilla/base';
 import type { Access } from '../access/access.js';
 import { Affinity } from '../forward/affinity.js';
-import type { Change } from '../forward/change.js';
+import type { HttpRewrite } from '../forward/change.js';
 import { decodePath, encodeBytes, literalPrefix } from '../forward/paths.js';
 import { parseTemplate, type Template } from '../forward/template.js';
 import { patternsPerIngressMax } from '../limits.js';
@@ -155,7 +155,7 @@ function accessOf({ access, unenforceable, sslRedirect, forceSslRedirect }: Anno
   return Object.values(checks).some(Boolean) ? checks : undefined;
 }
 
-function changeOf({ upstreamHost: host, access: { basicAuth } }: Annotations): { readonly change?: Change } {
+function changeOf({ upstreamHost: host, access: { basicAuth } }: Annotations): { readonly change?: HttpRewrite } {
   if (host === undefined && basicAuth === undefined) return {};
   const request = basicAuth === undefined ? [] : [{ verb: 'remove', name: 'authorization', value: '' } as const];
   return { change: { ...(host !== undefined && { host }), request, response: [] } };

@@ -3,12 +3,20 @@ import type { Cors } from '../forward/cors.js';
 import { parseLocation } from '../forward/template.js';
 import type { Action, Canary } from '../routing/rule.js';
 import { weightedChoice } from '../routing/weighted-choice.js';
-import { matching, oneOf, parseBoolean, parseCount, parseToken, parseTokens, type Reader } from './annotation-reader.js';
+import {
+  type AnnotationReader,
+  matching,
+  oneOf,
+  parseBoolean,
+  parseCount,
+  parseToken,
+  parseTokens,
+} from './annotation-reader.js';
 
 const defaultCorsHeaders =
   'Authorization, Cache-Control, Content-Type, DNT, If-Modified-Since, Keep-Alive, Range, User-Agent, X-Requested-With';
 
-export function readCors(reader: Reader): Cors | undefined {
+export function readCors(reader: AnnotationReader): Cors | undefined {
   if (reader.take('enable-cors', parseBoolean) !== true) return reader.needs('enable-cors', /^cors-/);
   // An invalid value allows nothing, instead of falling back to a generous default.
   const list = (name: string, fallback: string) =>
@@ -40,7 +48,7 @@ function parseOrigins(text: string): readonly string[] {
     .map(origin);
 }
 
-export function readRedirect(reader: Reader): Action['redirectFor'] {
+export function readRedirect(reader: AnnotationReader): Action['redirectFor'] {
   const [temporary, permanent] = Object.entries({ 'temporal-redirect': 302, 'permanent-redirect': 301 }).map(([name, usual]) => {
     const location = reader.take(name, parseLocation);
     if (location === undefined) return reader.needs(name, new RegExp(`^${name}-code$`));
@@ -50,7 +58,7 @@ export function readRedirect(reader: Reader): Action['redirectFor'] {
   return always && ((request) => ({ code: always.code, location: always.location(request) }));
 }
 
-export function readAffinity(reader: Reader): AffinityCookie | undefined {
+export function readAffinity(reader: AnnotationReader): AffinityCookie | undefined {
   if (reader.take('affinity', oneOf('cookie')) === undefined) return reader.needs('affinity', /^session-cookie-/);
   const expires = reader.take('session-cookie-expires', parseCount);
   const attributes = {
@@ -68,7 +76,7 @@ export function readAffinity(reader: Reader): AffinityCookie | undefined {
   };
 }
 
-export function readCanary(reader: Reader): Canary | undefined {
+export function readCanary(reader: AnnotationReader): Canary | undefined {
   if (reader.take('canary', parseBoolean) !== true) return reader.needs('canary', /^canary-/);
   const header = reader.take('canary-by-header', parseToken)?.toLowerCase();
   if (header === undefined) reader.needs('canary-by-header', /^canary-by-header-/);

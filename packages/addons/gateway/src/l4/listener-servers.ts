@@ -5,7 +5,7 @@ import type { Configuration } from '../configuration.js';
 import { serverNameOfSocket } from '../gateway-api/connection-checks.js';
 import { terminatesTls } from '../gateway-api/protocols.js';
 import { idleTimeoutMs, tcpKeepAlive } from '../limits.js';
-import type { WantedServer } from '../own-servers.js';
+import type { DesiredServer } from '../own-servers.js';
 import { drain, type ServerOptions, type StopServer } from '../servers.js';
 import { type StreamDeps, StreamProxy } from './stream-proxy.js';
 import { startUdpServer } from './udp-server.js';
@@ -30,7 +30,7 @@ export class ListenerServers {
   }
 
   /** @throws ConfigError if the port is in use */
-  readonly start = ({ entry, port }: WantedServer): Promise<StopServer> => {
+  readonly start = ({ entry, port }: DesiredServer): Promise<StopServer> => {
     const { address, startHttp } = this.#deps;
     const { id } = entry;
     switch (entry.scheme) {

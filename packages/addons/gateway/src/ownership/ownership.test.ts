@@ -6,7 +6,7 @@ import { keyOf } from '@flotilla/client';
 import { TestAuthority } from '@flotilla/process/testing';
 import { Configuration } from '../configuration.js';
 import { controllerName, type GatewayObjects } from '../gateway-api/plan.js';
-import { Asked } from '../routing/request-match.js';
+import { MatchableRequest } from '../routing/request-match.js';
 import { Certificates } from '../tls/certificates.js';
 import { Ownership } from './ownership.js';
 
@@ -82,7 +82,7 @@ class World {
   }
 
   rule(host: string, path: string, entry = 'http') {
-    return this.configuration.match(entry, new Asked(host, path, { method: 'GET', headers: {} }));
+    return this.configuration.match(entry, new MatchableRequest(host, path, { method: 'GET', headers: {} }));
   }
 
   serving(host: string, path: string, entry?: string): string | undefined {

@@ -2,16 +2,16 @@ import { createHash } from 'node:crypto';
 import { type HostClaim, HostnameOwners, withRecordedAge } from '@flotilla/controller-kit';
 import type { ClientAuth } from '../access/client-certificates.js';
 import { acmeChallengePrefix } from '../forward/paths.js';
-import type { Asked } from '../routing/request-match.js';
+import type { MatchableRequest } from '../routing/request-match.js';
 import { isSharedEntry, type Rule } from '../routing/rule.js';
-import { type AgeRecords, type Ranked, Seniority } from './seniority.js';
+import { type AgeRecords, ClaimAges, type RankedClaim } from './seniority.js';
 
 export interface SharedClaim extends HostClaim {
   readonly clientAuth?: ClientAuth | undefined;
 }
 
 /** What one Ingress declares, or all Gateways and routes together. */
-export interface Declared {
+export interface RoutingDeclarations {
   /** Includes the objects that are not served, so that a change of class counts as an edit. */
   readonly uids: readonly string[];
   readonly rules: readonly Rule[];
@@ -19,8 +19,8 @@ export interface Declared {
 }
 
 interface Source {
-  readonly declared: Declared;
-  readonly ranked: readonly Ranked[];
+  readonly declared: RoutingDeclarations;
+  readonly ranked: readonly RankedClaim[];
   /** The declared rules and claims, with their recorded ages. */
   readonly rules: readonly Rule[];
   readonly claims: readonly SharedClaim[];
@@ -31,7 +31,7 @@ export class Ownership {
   readonly #owners = new HostnameOwners<SharedClaim>();
   readonly #sources = new Map<string, Source>();
   readonly #records: AgeRecords;
-  readonly #seniority: Seniority;
+  readonly #seniority: ClaimAges;
   #applied: AgeRecords['data'] = {};
   #clientAuthCount = 0;
   /** False while the cluster keeps the behavior of an earlier release, in which the best rule of any namespace wins. */
@@ -39,7 +39,7 @@ export class Ownership {
 
   constructor(records: AgeRecords, isEnforced: () => boolean) {
     this.#records = records;
-    this.#seniority = new Seniority(records);
+    this.#seniority = new ClaimAges(records);
     this.isEnforced = isEnforced;
   }
 
@@ -48,7 +48,7 @@ export class Ownership {
    * @returns the rules to replace in the routing tables, and the keys of the sources whose problems may have changed
    */
   update(
-    changes: ReadonlyMap<string, Declared | undefined>,
+    changes: ReadonlyMap<string, RoutingDeclarations | undefined>,
     isFirst: boolean,
   ): { readonly removed: readonly Rule[]; readonly added: readonly Rule[]; readonly affected: readonly string[] } {
     const all = new Map([...this.#withChangedRecords(), ...changes]);
@@ -76,7 +76,7 @@ export class Ownership {
   }
 
   /** Whether a rule may respond to a request. A route has the permissions of its Gateway, which has admitted it. */
-  permits(rule: Rule, { host, decodedPath }: Asked): boolean {
+  permits(rule: Rule, { host, decodedPath }: MatchableRequest): boolean {
     const namespace = rule.gatewayNamespace ?? rule.owner.namespace;
     const { reservedAgainst, owner, certificateHolder = namespace } = this.#owners.of(host);
     if (reservedAgainst(namespace) !== undefined) return false;
@@ -128,7 +128,7 @@ export class Ownership {
     return { ...rule, owner: { ...rule.owner, age: withRecordedAge(pathClaimOf(rule), this.#applied).age } };
   }
 
-  #withChangedRecords(): readonly (readonly [string, Declared])[] {
+  #withChangedRecords(): readonly (readonly [string, RoutingDeclarations])[] {
     const { data } = this.#records;
     if (data === this.#applied) return [];
     return [...this.#sources]
@@ -145,11 +145,11 @@ export class Ownership {
   }
 }
 
-function rankedOf({ rules, claims }: Declared): readonly Ranked[] {
+function rankedOf({ rules, claims }: RoutingDeclarations): readonly RankedClaim[] {
   return [...claims, ...rules.filter(({ server }) => server === undefined || isSharedEntry(server)).map(pathClaimOf)];
 }
 
-function pathClaimOf({ owner, gatewayNamespace = owner.namespace, host, pathType, path, isPath, canary }: Rule): Ranked {
+function pathClaimOf({ owner, gatewayNamespace = owner.namespace, host, pathType, path, isPath, canary }: Rule): RankedClaim {
   const identity = JSON.stringify([pathType, path, isPath !== undefined, canary !== undefined]);
   const use = createHash('sha256').update(identity).digest('base64url').slice(0, 16);
   return { uid: owner.uid, namespace: gatewayNamespace, host, use, age: owner.age };

@@ -1,5 +1,6 @@
+import { allowsNamespace } from '@flotilla/api';
 import { type HostClaim, hostClaim } from '@flotilla/controller-kit';
-import { allowsNamespace, type LabelsOf } from '../gateway-api/attachment.js';
+import type { LabelsOf } from '../gateway-api/attachment.js';
 import type { Plan } from '../gateway-api/plan.js';
 import { isSharedEntry } from '../routing/rule.js';
 

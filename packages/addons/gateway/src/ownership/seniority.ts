@@ -2,7 +2,7 @@ import { compareText, SetMap } from '@flotilla/base';
 import { type HostClaim, namesMatching, withRecordedAge } from '@flotilla/controller-kit';
 
 /** A claim to a hostname, a certificate or a path. */
-export type Ranked = Pick<HostClaim, 'uid' | 'namespace' | 'host' | 'age'> & { readonly use: string };
+export type RankedClaim = Pick<HostClaim, 'uid' | 'namespace' | 'host' | 'age'> & { readonly use: string };
 
 /** The data of `claimsConfigMap`. Each change replaces `data`. */
 export interface AgeRecords {
@@ -11,29 +11,33 @@ export interface AgeRecords {
   set(uid: string, lines: string): void;
 }
 
-const keyOf = ({ uid, host, use }: Ranked) => `${uid}\t${host}\t${use}`;
+const keyOf = ({ uid, host, use }: RankedClaim) => `${uid}\t${host}\t${use}`;
 const timeOf = (age: string) => age.slice(0, age.indexOf(' '));
 
 /**
  * Keeps claims in the order in which they were made. Creation times alone cannot: an old object may be edited to name another
  * namespace's host, and two objects may be created in the same second. Only such claims get a record.
  */
-export class Seniority {
+export class ClaimAges {
   readonly #records: AgeRecords;
-  readonly #byHost = new SetMap<string, Ranked>();
+  readonly #byHost = new SetMap<string, RankedClaim>();
 
   constructor(records: AgeRecords) {
     this.#records = records;
   }
 
   /** @param causeOf why an object has new claims; `listed` if their order was not observed */
-  update(removed: readonly Ranked[], added: readonly Ranked[], causeOf: (uid: string) => 'listed' | 'created' | 'edited'): void {
+  update(
+    removed: readonly RankedClaim[],
+    added: readonly RankedClaim[],
+    causeOf: (uid: string) => 'listed' | 'created' | 'edited',
+  ): void {
     const [before, after] = [new Set(removed.map(keyOf)), new Set(added.map(keyOf))];
     for (const claim of removed) {
       this.#byHost.delete(claim.host, claim);
       if (!after.has(keyOf(claim))) this.#record(claim, undefined);
     }
-    const fresh: Ranked[] = [];
+    const fresh: RankedClaim[] = [];
     for (const claim of added) {
       if (before.has(keyOf(claim)) || causeOf(claim.uid) === 'listed') this.#byHost.add(claim.host, claim);
       else fresh.push(claim);
@@ -44,11 +48,11 @@ export class Seniority {
     }
   }
 
-  #ageOf(claim: Ranked): string {
+  #ageOf(claim: RankedClaim): string {
     return withRecordedAge(claim, this.#records.data).age;
   }
 
-  #rankLast(claim: Ranked, isEdit: boolean): void {
+  #rankLast(claim: RankedClaim, isEdit: boolean): void {
     let last = '';
     for (const host of this.#overlapping(claim.host)) {
       for (const rival of this.#byHost.get(host)) {
@@ -70,7 +74,7 @@ export class Seniority {
     return [...namesMatching(host), ...narrower].filter(Boolean);
   }
 
-  #record({ uid, host, use }: Ranked, age: string | undefined): void {
+  #record({ uid, host, use }: RankedClaim, age: string | undefined): void {
     const start = `${host}\t${use}\t`;
     const before = this.#records.data[uid] ?? '';
     const others = before.split('\n').filter((line) => line !== '' && !line.startsWith(start));

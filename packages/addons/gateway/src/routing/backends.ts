@@ -69,7 +69,10 @@ export class Backends {
       return this.#findHost(`service "${key}"`, spec.externalName ?? '', number, aliases + 1);
     if (port === undefined) return `service "${key}" has no port ${JSON.stringify(wanted)}`;
     const portName = port.name ?? '';
-    const all = this.#slices.byIndex(serviceIndex, key).flatMap((slice) => this.#endpointsOf(slice, portName));
+    // The secondary family's slices list the same pods again, which may listen only in the primary family.
+    const secondary = Object.keys(spec.selector ?? {}).length > 0 ? spec.ipFamilies?.[1] : undefined;
+    const slices = this.#slices.byIndex(serviceIndex, key).filter(({ addressType }) => addressType !== secondary);
+    const all = slices.flatMap((slice) => this.#endpointsOf(slice, portName));
     const problem = all.find((one) => typeof one === 'string');
     const found = {
       endpoints: all.filter((one) => typeof one !== 'string'),
@@ -125,7 +128,7 @@ export function serviceOf({ metadata }: EndpointSlice): string {
 }
 
 /** Whether the gateway may reject a part of an EndpointSlice that the API server has accepted. */
-export function isDoubtful(slice: EndpointSlice): boolean {
+export function mayHaveRejectedEndpoints(slice: EndpointSlice): boolean {
   return slice.addressType === 'FQDN' || hasInvalidPort(slice);
 }
 

@@ -26,7 +26,7 @@ export interface RequestMatch {
 }
 
 /** A request prepared for rule matching, with its regular expression budget. */
-export class Asked implements MatchBudget {
+export class MatchableRequest implements MatchBudget {
   /** The request's host name in lower case, without the port. */
   readonly host: string;
   /** The normalized request path, without the query. */

@@ -1,12 +1,12 @@
 import type { Backend } from '../forward/backend.js';
 import type { Backends } from './backends.js';
-import type { Destination, Missing } from './rule.js';
+import type { Destination, UnresolvedBackend } from './rule.js';
 
 /** Resolves a destination to its current endpoints, or to the reason why it cannot be used. */
 export function resolveBackend(
   { namespace, backend, refusal, isInternal, protocol, tlsFor }: Destination,
   backends: Pick<Backends, 'find'>,
-): Backend | Missing {
+): Backend | UnresolvedBackend {
   if (refusal !== undefined) return refusal;
   const found = backends.find(namespace, backend, protocol);
   if (typeof found === 'string') return { reason: 'BackendNotFound', message: found };

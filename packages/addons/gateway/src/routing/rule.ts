@@ -3,14 +3,14 @@ import type { IngressBackend, Persisted } from '@flotilla/api';
 import type { Access } from '../access/access.js';
 import type { Affinity } from '../forward/affinity.js';
 import type { BackendTls } from '../forward/backend.js';
-import type { Change } from '../forward/change.js';
+import type { HttpRewrite } from '../forward/change.js';
 import type { Cors } from '../forward/cors.js';
 import type { ProxyOptions } from '../forward/exchange.js';
 import type { Redirect } from '../forward/redirect.js';
 import type { MatchBudget, RequestMatch } from './request-match.js';
 
 /** A port on which requests arrive. Each has its own routing table and certificates. */
-export interface Entry {
+export interface EntryPoint {
   /** Identifies the listening port. The two ports that all Ingresses share have the IDs `http` and `https`. */
   readonly id: string;
   readonly scheme: 'http' | 'https';
@@ -39,7 +39,7 @@ export interface Owner {
 }
 
 /** Why a backend cannot be used, with the reason for the `ResolvedRefs` condition. */
-export interface Missing {
+export interface UnresolvedBackend {
   readonly reason: string;
   readonly message: string;
 }
@@ -49,15 +49,15 @@ export interface Destination {
   readonly namespace: string;
   readonly backend: IngressBackend;
   /** Set if the reference or its rule is invalid or not permitted. */
-  readonly refusal?: Missing;
+  readonly refusal?: UnresolvedBackend;
   /** If true, an ExternalName Service is rejected as the backend, because it could be used to bypass ReferenceGrants. */
   readonly isInternal?: boolean;
   /** The protocol of the Service port, if it is not TCP. */
   readonly protocol?: 'UDP';
   /** Returns the TLS settings that a BackendTLSPolicy requires for a Service port, or why they are invalid. */
-  readonly tlsFor?: ((portName: string) => BackendTls | Missing | undefined) | undefined;
+  readonly tlsFor?: ((portName: string) => BackendTls | UnresolvedBackend | undefined) | undefined;
   /** Changes to requests to this backend and to their responses. */
-  readonly change?: Change;
+  readonly change?: HttpRewrite;
 }
 
 export interface Mirror {
@@ -118,7 +118,7 @@ export interface Rule {
   /** Marks a default backend, which is not reported as a conflict when it is shadowed. */
   readonly isLeftover?: boolean;
   /**
-   * The `Entry.id` of the listening port that the rule applies to; undefined for both the HTTP and HTTPS
+   * The `EntryPoint.id` of the listening port that the rule applies to; undefined for both the HTTP and HTTPS
    * ports of Ingresses.
    */
   readonly server?: string;

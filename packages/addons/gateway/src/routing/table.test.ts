@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import type { HTTPIngressPath, Ingress, IngressBackend, Persisted } from '@flotilla/api';
 import { compileIngress } from '../ingress/ingress-rules.js';
 import { compilePathPattern, compileSearch } from './patterns.js';
-import { Asked } from './request-match.js';
+import { MatchableRequest } from './request-match.js';
 import { RoutingTable } from './table.js';
 
 const tableOf = (...ingresses: Persisted<Ingress>[]) =>
   new RoutingTable(ingresses.flatMap((one) => compileIngress(one, { compilePathPattern, compileSearch }).rules));
 const find = (routes: RoutingTable, host: string, path: string) =>
-  routes.find(new Asked(host, path, { headers: {} }))?.action.choose()?.backend.service?.name;
+  routes.find(new MatchableRequest(host, path, { headers: {} }))?.action.choose()?.backend.service?.name;
 
 const to = (name: string): IngressBackend => ({ service: { name, port: { number: 80 } } });
 let made = 0;

@@ -1,7 +1,7 @@
 import { compareText, SetMap } from '@flotilla/base';
 import { literalPrefix } from '../forward/paths.js';
 import { isCanaryOf } from './canary.js';
-import type { Asked } from './request-match.js';
+import type { MatchableRequest } from './request-match.js';
 import type { Owner, Rule } from './rule.js';
 import { mayOverride } from './shared-paths.js';
 
@@ -9,7 +9,7 @@ const pathTypes: readonly Rule['pathType'][] = ['Exact', 'Pattern', 'Prefix', 'r
 
 /** Restricts which namespaces may serve a host. */
 export interface HostGuard {
-  permits(rule: Rule, asked: Asked): boolean;
+  permits(rule: Rule, asked: MatchableRequest): boolean;
 }
 
 /** Indexes rules by host, and finds the most specific one that matches a request. */
@@ -45,7 +45,7 @@ export class RoutingTable {
   }
 
   /** @param guard if set, namespaces are also kept from taking each other's paths */
-  find(asked: Asked, guard?: HostGuard): Rule | undefined {
+  find(asked: MatchableRequest, guard?: HostGuard): Rule | undefined {
     const { host } = asked;
     let found = this.#findAt(host, asked, guard);
     if (this.#hasWildcards) {
@@ -60,7 +60,7 @@ export class RoutingTable {
     return [...(this.#taken.get(uid) ?? [])].sort(([a], [b]) => compareText(a, b)).flatMap(([, problems]) => problems);
   }
 
-  #findAt(host: string, asked: Asked, guard: HostGuard | undefined): Rule | undefined {
+  #findAt(host: string, asked: MatchableRequest, guard: HostGuard | undefined): Rule | undefined {
     const contested = guard && this.#contested.get(host);
     if (contested === undefined) {
       const rules = this.#hosts.get(host);
@@ -147,14 +147,14 @@ function byAge({ owner: a }: Rule, { owner: b }: Rule): number {
   return compareText(a.age, b.age) || Number(b.kind === 'Ingress') - Number(a.kind === 'Ingress');
 }
 
-function matches(rule: Rule, asked: Asked): boolean {
+function matches(rule: Rule, asked: MatchableRequest): boolean {
   if (!matchesPath(rule, asked)) return false;
   if (rule.isForHost !== undefined && !rule.isForHost(asked.host)) return false;
   return rule.match === undefined || asked.has(rule.match);
 }
 
 /** Prefixes match whole segments: `/foo` matches `/foo/bar`, but not `/foobar`. */
-function matchesPath({ owner, pathType, path, isPath }: Rule, request: Asked): boolean {
+function matchesPath({ owner, pathType, path, isPath }: Rule, request: MatchableRequest): boolean {
   const asked = owner.kind === 'Ingress' ? request.decodedPath : request.path;
   if (isPath !== undefined) return isPath(asked, request);
   if (pathType === 'Prefix')

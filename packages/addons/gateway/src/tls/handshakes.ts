@@ -2,7 +2,7 @@ import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { Server, type TLSSocket, type TlsOptions } from 'node:tls';
 import { verifiedSubject } from '@flotilla/base';
-import { type ClientTrust, usedTrusts } from '../access/client-trust.js';
+import { type ClientTrust, trustByConnection } from '../access/client-trust.js';
 import { idleTimeoutMs, verifiersPerCertificateMax } from '../limits.js';
 import type { ServerCertificate } from './certificates.js';
 
@@ -56,7 +56,7 @@ export class Handshakes {
     return new Server({ ...options, ...verification, ALPNProtocols: ['h2', 'http/1.1'], handshakeTimeout: idleTimeoutMs })
       .on('tlsClientError', (_error, socket) => socket.destroy())
       .on('secureConnection', (socket) => {
-        usedTrusts.set(socket, trust); // also without one, in case a closing connection had the same addresses
+        trustByConnection.set(socket, trust); // also without one, in case a closing connection had the same addresses
         // A bad signature leaves an error in OpenSSL's queue, with which Node.js fails the next read. This call clears it.
         if (trust?.isOptional === true) socket.getPeerCertificate();
         if (trust?.isOptional === false && verifiedSubject(socket) === undefined) socket.destroy();
