@@ -65,6 +65,8 @@ export function readClusterFlags(given: SubcommandOptions): Cluster {
   const [apiHost = '', apiPort = '6443'] = options.apiServer.split(':');
   const spareNodes = options.spareNodes === undefined ? [] : parseHosts(options.spareNodes);
   checkNodePorts(options.publishedNodePorts);
+  if (options.compose === true && `${options.clusterCidr}${options.serviceClusterIpRange}`.includes(':'))
+    throw new ConfigError('the network of a Compose cluster has no IPv6; for dual-stack, use "flotilla up" or "flotilla init"');
   return {
     name: 'flotilla',
     controlPlanes: parseHosts(options.controlPlanes),

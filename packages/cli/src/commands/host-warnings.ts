@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import { readFileSync, statfsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
@@ -6,14 +5,15 @@ import { ignoreCodes } from '@flotilla/base';
 import {
   certificateNames,
   hasAdminKubeconfig,
-  isDue,
   kubeconfigNames,
   manifestErrors,
+  needsRenewal,
   readCertificates,
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
-import { unfinishedOperations } from '@flotilla/machine';
+import { keyWarnings, unfinishedOperations } from '@flotilla/machine';
+import { parseCertificate } from '@flotilla/system';
 import { diskWarnings, type Warning } from '@flotilla/why';
 
 /** A running supervisor checks its certificates every hour, so one that has been due for longer is not being renewed. */
@@ -41,6 +41,7 @@ export function hostWarnings(state: StateDir, nowMs: number, kubeconfig?: string
       cause: 'An operation on this machine is unfinished',
       fix: `${fix}.`,
     })),
+    ...(ifReadable(() => keyWarnings(state)) ?? []),
     ...certificateWarnings(state, saved, nowMs, renew),
     ...kubeconfigWarnings(
       [...new Set(copies)].filter((path) => !path.startsWith(`${state.root}/`)),
@@ -93,8 +94,8 @@ function kubeconfigWarnings(paths: readonly string[], nowMs: number, state?: Sta
   );
 }
 
-function isExpiring(validity: Parameters<typeof isDue>[0], atMs: number): boolean {
-  return validity.validFromMs <= atMs && isDue(validity, atMs);
+function isExpiring(validity: Parameters<typeof needsRenewal>[0], atMs: number): boolean {
+  return validity.validFromMs <= atMs && needsRenewal(validity, atMs);
 }
 
 function expiryText(validUntilMs: number, nowMs: number): string {
@@ -121,13 +122,5 @@ function ifReadable<T>(read: () => T): T | undefined {
     return read();
   } catch (error) {
     return ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES')(error);
-  }
-}
-
-function parseCertificate(pem: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return undefined;
   }
 }

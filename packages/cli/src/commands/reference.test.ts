@@ -17,19 +17,51 @@ installed package run as root. For the daemons, see [Flags](flags.md) and \`flot
 
 const escaped = (text: string) => text.replace(/[|<*\\]/g, '\\$&');
 
-function sections(command: Command, path: string): string[] {
-  if (command.commands.length > 0) return command.commands.flatMap((inner) => sections(inner, `${path} ${inner.name()}`));
+/** A flag that this many commands have with the same description is described once. */
+const sharedByMin = 3;
+
+interface Entry {
+  readonly path: string;
+  readonly usage: string;
+  readonly flags: readonly { readonly name: string; readonly row: string }[];
+}
+
+function entriesOf(command: Command, path: string): Entry[] {
+  if (command.commands.length > 0) return command.commands.flatMap((inner) => entriesOf(inner, `${path} ${inner.name()}`));
   const help = command.createHelp();
-  const rows = help
+  const flags = help
     .visibleOptions(command)
     .filter(({ long }) => long !== '--help' && long !== '--state-dir')
-    .map((option) => `| \`${option.flags.replaceAll('|', '\\|')}\` | ${escaped(help.optionDescription(option))} |`);
-  const usage = `\`${path} ${command.usage()}\`: ${escaped(command.description())}`;
-  return [`## ${path}`, usage, ...(rows.length > 0 ? [['| Flag | Meaning |', '|---|---|', ...rows].join('\n')] : [])];
+    .map((option) => ({
+      name: `\`${option.long}\``,
+      row: `| \`${option.flags.replaceAll('|', '\\|')}\` | ${escaped(help.optionDescription(option).replace(' (default: false)', ''))} |`,
+    }));
+  const synopsis = command.registeredArguments.length > 0 ? `\`${path} ${command.usage()}\`: ` : '';
+  return [{ path, usage: synopsis + escaped(command.description()), flags }];
+}
+
+const table = (rows: readonly string[]) => (rows.length > 0 ? [['| Flag | Meaning |', '|---|---|', ...rows].join('\n')] : []);
+
+function sections(entries: readonly Entry[]): string[] {
+  const all = entries.flatMap(({ flags }) => flags);
+  const frequent = all.filter(({ row }) => all.filter((other) => other.row === row).length >= sharedByMin);
+  const shared = new Map(frequent.map(({ name, row }) => [name, row]));
+  const commands = entries.flatMap(({ path, usage, flags }) => {
+    const names = flags.filter(({ name, row }) => shared.get(name) === row).map(({ name }) => name);
+    const own = flags.filter(({ name }) => !names.includes(name)).map(({ row }) => row);
+    return [
+      `## ${path}`,
+      usage,
+      ...table(own),
+      ...(names.length > 0 ? [`[Shared flags](#shared-flags): ${names.join(', ')}`] : []),
+    ];
+  });
+  return [...commands, '## Shared flags', ...table([...shared].sort().map(([, row]) => row))];
 }
 
 test('the command reference is current', async () => {
-  const text = `${[introduction, ...sections(await createProgram(Object.values(subcommands), () => {}), 'flotilla')].join('\n\n')}\n`;
+  const entries = entriesOf(await createProgram(Object.values(subcommands), () => {}), 'flotilla');
+  const text = `${[introduction, ...sections(entries)].join('\n\n')}\n`;
   if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(page, text);
   assert.equal(readFileSync(page, 'utf8'), text, `packages/docs/cli.md is out of date; run: ${regenerate}`);
 });

@@ -1,5 +1,5 @@
 export { withControlPlane } from './access/control-plane.js';
-export { type Contents, errorsOf, isPartial, type Outline } from './archive/format.js';
+export { type BackupOutline, type Contents, errorsOf, isPartial } from './archive/format.js';
 export { readArchive, readOutline } from './archive/read-archive.js';
 export { createBackup } from './create/create-backup.js';
 export { recordManualBackup } from './create/record-backup.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { backupAnnotations, hasReason, matchesTerm, type PersistentVolume, resourceTypes } from '@flotilla/api';
+import { backupAnnotations, ignoreNotFound, matchesTerm, type PersistentVolume, resourceTypes } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import type { ControlPlane } from './access/control-plane.js';
 import { kubeletPath } from './access/nodes.js';
@@ -38,7 +38,7 @@ export async function moveVolumes(
   const hold = async (reason: string | null) => {
     const metadata = { annotations: { [backupAnnotations.restorePending]: reason } };
     for (const name of names)
-      await client.resource(resourceTypes.persistentVolumes).patch(name, { metadata }, { type: 'merge' }).catch(ignoreDeleted);
+      await client.resource(resourceTypes.persistentVolumes).patch(name, { metadata }, { type: 'merge' }).catch(ignoreNotFound);
   };
   const copies = [];
   try {
@@ -58,10 +58,6 @@ export async function moveVolumes(
       withChanges(placedVolume(stored, target, path), changes),
     );
   }
-}
-
-function ignoreDeleted(error: unknown): void {
-  if (!hasReason(error, 'NotFound')) throw error;
 }
 
 /** The archive passes through a file, because the receiving kubelet needs its checksum first. */

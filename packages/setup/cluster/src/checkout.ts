@@ -23,7 +23,7 @@ export const defaultStateDir = !isInstalled
 /**
  * The command name to show in hints: `flotilla` if installed, otherwise a path relative to `cwd`.
  */
-export function ownName(cwd: string): string {
+export function cliCommandName(cwd: string): string {
   return isInstalled ? 'flotilla' : `./${relative(cwd, join(checkoutRoot, 'scripts', 'flotilla'))}`.replace(/^\.\/\.\./, '..');
 }
 

@@ -1,8 +1,24 @@
-export { applyAddons, introduceAddons, put } from './addons/addons.js';
+export { shellQuote } from '@flotilla/base';
+export {
+  applyAddons,
+  applyAddonsWithRetry,
+  /** @deprecated Use `applyAddonsWithRetry`. */
+  applyAddonsWithRetry as introduceAddons,
+  createOrReplace,
+  /** @deprecated Use `createOrReplace`. */
+  createOrReplace as put,
+} from './addons/addons.js';
 export { applyObject, checkAppliedName } from './addons/manifests.js';
 export { parseManifests, readManifests } from './addons/read-manifests.js';
 export { backupFiles } from './backup-files.js';
-export { checkoutRoot, defaultStateDir, flotillaCommand, ownName } from './checkout.js';
+export {
+  checkoutRoot,
+  cliCommandName,
+  /** @deprecated Use `cliCommandName`. */
+  cliCommandName as ownName,
+  defaultStateDir,
+  flotillaCommand,
+} from './checkout.js';
 export { openCluster } from './cluster-client.js';
 export { manifestErrors } from './manifests/manifest-errors.js';
 export {
@@ -12,7 +28,16 @@ export {
   encryptionConfigText,
   parseEncryptionKeys,
 } from './pki/encryption-keys.js';
-export { inKubeconfig, isDue, readCertificates, userInKubeconfig } from './pki/expiry.js';
+export {
+  certificateInKubeconfig,
+  /** @deprecated Use `certificateInKubeconfig`. */
+  certificateInKubeconfig as inKubeconfig,
+  needsRenewal,
+  /** @deprecated Use `needsRenewal`. */
+  needsRenewal as isDue,
+  readCertificates,
+  userInKubeconfig,
+} from './pki/expiry.js';
 export { kubeconfig, valueInKubeconfig } from './pki/kubeconfig.js';
 export { ensureStateSecrets } from './pki/shared-secrets.js';
 export { writeKeyPair, writePrivate } from './pki/write-private.js';
@@ -28,7 +53,6 @@ export {
   signalProcess,
 } from './process-identity.js';
 export { resourceMapper } from './resource-mapper.js';
-export { shellQuote } from './shell-quote.js';
 export { hasAdminKubeconfig, isMachine, refuseDowngrade, type SavedCluster, StateDir } from './state-dir.js';
 export {
   type AddonName,
@@ -37,7 +61,7 @@ export {
   parseDisabledAddons,
   storedDisabledAddons,
 } from './topology/addon-names.js';
-export { parseCidr } from './topology/addresses.js';
+export { checkCidrs, isDualStack, keepsCidrs, parseCidr } from './topology/addresses.js';
 export {
   adminUrl,
   allHosts,
@@ -76,4 +100,5 @@ export { apiServersFile, nodeBalancerUrl } from './topology/node-balancer.js';
 export { type ExtraArgs, flagOf, type Plan, type ProcessSpec, stages, type Tracing } from './topology/process-spec.js';
 export { addonHosts, hostProcesses, localProcesses, namespaceProcesses } from './topology/processes.js';
 export { clusterOfStoreHost, type StoreHost, storeHostProcesses } from './topology/store-host.js';
+export type { WireguardSettings } from './topology/wireguard.js';
 export { tryListen } from './try-listen.js';

@@ -1,3 +1,4 @@
+export { isShuttingDown } from '@flotilla/system';
 export { followAddress } from './bootstrap/address-change.js';
 export { connect, connectAsAdmin, withClient } from './bootstrap/api-clients.js';
 export { type Discovery, discoverCluster } from './bootstrap/discover.js';
@@ -5,7 +6,7 @@ export { discoverByFile } from './bootstrap/discover-by-file.js';
 export { dryRunReport } from './bootstrap/dry-run.js';
 export { keepChangedEndpoint } from './bootstrap/endpoint-settings.js';
 export { joinControlPlaneSteps } from './bootstrap/join-as-control-plane.js';
-export { isReturning, joinNodeSteps } from './bootstrap/join-as-node.js';
+export { isRejoining, joinNodeSteps } from './bootstrap/join-as-node.js';
 export { joinCommand } from './bootstrap/join-command.js';
 export { addKubeadmFlags, readKubeadmFlags } from './bootstrap/kubeadm-flags.js';
 export {
@@ -22,11 +23,20 @@ export {
   nodeToken,
   readClusterInfo,
   uploadCertificates,
+  waitForTokenSignature,
 } from './bootstrap/publish-cluster-config.js';
-export { allHealthy, storeListens } from './bootstrap/readiness.js';
+export {
+  waitForHealthyProcesses,
+  /** @deprecated Use `waitForHealthyProcesses`. */
+  waitForHealthyProcesses as allHealthy,
+  waitForStoreListener,
+  /** @deprecated Use `waitForStoreListener`. */
+  waitForStoreListener as storeListens,
+} from './bootstrap/readiness.js';
 export { renewCertificates } from './bootstrap/renew-certificates.js';
-export { isShuttingDown, startService } from './bootstrap/service.js';
+export { startService } from './bootstrap/service.js';
 export { StoreMembers } from './bootstrap/store-members.js';
+export { waitForWireguard } from './bootstrap/wireguard-start.js';
 export { upgradeToArchive, verifiedArchive } from './distribution/archive.js';
 export { storeHostHooks, supervisorHooks } from './follow/supervisor-hooks.js';
 export {
@@ -46,13 +56,16 @@ export { parseCertificateKey } from './joining/certificate-key.js';
 export { checkEndpoint, checkPool, readSettings, type SettingsFlags } from './joining/cluster-settings.js';
 export { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from './joining/config-file.js';
 export { readTokens } from './joining/configured-tokens.js';
+export { initialWireguard } from './joining/wireguard-settings.js';
 export { encryptSecrets, importEncryptionKeys } from './keys/encrypt-secrets.js';
 export { keyWarnings } from './keys/key-warnings.js';
 export { finishCaRotation, rotateCa } from './keys/rotate-ca.js';
 export { storedSecrets } from './keys/stored-secrets.js';
 export { tokenTtlMs } from './limits.js';
 export { changeAddress, changeStoreHosts } from './operations/change-address.js';
+export { changeCidrs } from './operations/change-cidrs.js';
 export { changeEndpoint } from './operations/change-endpoint.js';
+export { changeWireguard } from './operations/change-wireguard.js';
 export { initSteps } from './operations/init.js';
 export { refuseRetired } from './operations/preconditions.js';
 export { resetSteps } from './operations/reset.js';
@@ -73,12 +86,13 @@ export {
   runChecks,
 } from './preflight/preflight.js';
 export { storeChecks } from './preflight/store-checks.js';
+export { wireguardAdvice } from './preflight/wireguard-checks.js';
 export { changeAddresses, runOnControlPlane } from './remote/change-machines.js';
 export { createCluster } from './remote/create-cluster.js';
 export { readClusterFile, withRemoteCluster } from './remote/run-on-machines.js';
 export { sampleConfig } from './remote/sample-config.js';
 export { unfinishedOperations } from './steps/journal.js';
-export { runOperation, runSteps, type Step } from './steps/operation.js';
+export { runOperation, runSteps, runWithoutJournal, type Step } from './steps/operation.js';
 export { recoverStore } from './store-repair/recover.js';
 export { rejoinStore } from './store-repair/rejoin.js';
 export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './upgrade/machine-versions.js';

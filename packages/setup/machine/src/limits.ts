@@ -7,6 +7,8 @@ export const slowDiscoveryTimeoutMs = 60_000;
  * expired or unknown.
  */
 export const signatureWaitMs = 5_000;
+/** How long another controller manager may need to take over the lease and sign a token. */
+export const signerFailoverMs = 60_000;
 /**
  * CSRs are signed and learners catch up within seconds; these timeouts allow for a busy machine.
  */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StatusError } from '@flotilla/api';
-import { type Reached, retryWhileBusy, waitFor } from './wait-for.js';
+import { type ReportMilestone, retryWhileBusy, waitFor } from './wait-for.js';
 
 /** Runs `waitFor` in simulated time, with a two-minute timeout, on a condition that becomes true after ten minutes. */
 function wait(milestoneAt: (minute: number) => number) {
@@ -11,7 +11,7 @@ function wait(milestoneAt: (minute: number) => number) {
     queueMicrotask(run);
     return () => {};
   };
-  const attempt = async (reached: Reached) => {
+  const attempt = async (reached: ReportMilestone) => {
     reached(`step ${milestoneAt(Math.floor(nowMs / 60_000))}`);
     return nowMs >= 600_000 ? 'done' : undefined;
   };

@@ -5,7 +5,7 @@ import { ProgressDeadline } from '@flotilla/supervisor';
 import { controlPlaneWaitMs, pollMs, pollMsMax, waitMsMax } from './limits.js';
 
 /** Reports a milestone to `waitFor`. A new milestone counts as progress and extends the timeout. */
-export type Reached = (milestone: string) => void;
+export type ReportMilestone = (milestone: string) => void;
 
 /**
  * Polls until `attempt` returns a value, and prints progress on standard error.
@@ -16,11 +16,11 @@ export type Reached = (milestone: string) => void;
 export async function waitFor<T>(
   what: string,
   withinMs: number,
-  attempt: (reached: Reached) => Promise<T | undefined>,
+  attempt: (reached: ReportMilestone) => Promise<T | undefined>,
   clock: Clock = systemClock,
 ): Promise<T> {
   const deadline = new ProgressDeadline(clock, withinMs, waitMsMax);
-  const reached: Reached = (milestone) => deadline.reached(milestone);
+  const reached: ReportMilestone = (milestone) => deadline.reached(milestone);
   const printProgress = progressPrinter(clock);
   let why = '';
   for (;;) {

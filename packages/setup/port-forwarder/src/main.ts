@@ -1,6 +1,7 @@
 import type { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import { type Node, resourceTypes } from '@flotilla/api';
+import { ofFamily } from '@flotilla/base';
 import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { ConfigError, defineDaemon, integerFlag, listFlag, requiredFlag, serveHealth } from '@flotilla/process';
@@ -8,7 +9,7 @@ import type { ListenResponse } from '@flotilla/system';
 import { balancedPorts, nodeAddresses } from './balanced-ports.js';
 import { type Options, readConfig } from './config.js';
 import { nodePortMappings } from './node-ports.js';
-import { routeToPods } from './pod-routes.js';
+import { internalIps, routeToPods } from './pod-routes.js';
 import { PublishedPorts, type SocketOpener } from './published-ports.js';
 
 export const daemon = defineDaemon<Options>({
@@ -55,16 +56,26 @@ export const daemon = defineDaemon<Options>({
     const services = factory.informer(resourceTypes.services);
     const nodes = factory.informer(resourceTypes.nodes);
     const { loadBalancerAddress, reservedPorts = [] } = options;
+    const ipv6Of = (address: string) =>
+      ofFamily(
+        nodes
+          .list()
+          .map(internalIps)
+          .find((ips) => ips.includes(address)) ?? [],
+        'IPv6',
+      );
     const servicePorts = () =>
       loadBalancerAddress === undefined
-        ? nodePortMappings([...services.list()], config.nodes, options.anyNodeAddress)
+        ? nodePortMappings([...services.list()], config.nodes, options.anyNodeAddress, ipv6Of)
         : balancedPorts(services.list(), nodeAddresses(nodes.list()), loadBalancerAddress, reservedPorts.map(Number));
     const sync = () => services.hasSynced && ports.update([...fixed, ...servicePorts()]);
-    const route = (node: Node) =>
-      void routeToPods(node).catch((error: unknown) => log.warn({ err: error }, "failed to add the route to a node's pod CIDR"));
+    const route = (node: Node) => {
+      routeToPods(node).catch((error: unknown) => log.warn({ err: error }, "failed to add the route to a node's pod CIDR"));
+      sync();
+    };
+    const network = (node: Node) => [node.spec?.podCIDRs, internalIps(node)].join();
     if (loadBalancerAddress !== undefined) nodes.addHandler({ added: sync, updated: sync, deleted: sync });
-    else
-      nodes.addHandler({ added: route, updated: (before, node) => before.spec?.podCIDR !== node.spec?.podCIDR && route(node) });
+    else nodes.addHandler({ added: route, updated: (before, node) => network(before) !== network(node) && route(node) });
     services.addHandler({ added: sync, updated: sync, deleted: sync });
     // Handlers see the initial list before hasSynced is true, so sync once more when it is.
     services.synced(signal).then(sync, () => {});

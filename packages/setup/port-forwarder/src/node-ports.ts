@@ -19,11 +19,13 @@ const protocols: readonly PortProtocol[] = ['TCP', 'UDP'];
  * The ports to publish for Services. Every node port is published at each node's loopback address,
  * and at `anyNode`, which forwards to any node. LoadBalancer Services are also published at their
  * ingress addresses and ports, if those addresses are local.
+ * @param ipv6Of a node's IPv6 address by its IPv4 address, for Services without IPv4
  */
 export function nodePortMappings(
   services: readonly Service[],
   nodes: readonly NodeAddresses[],
   anyNode = '127.0.0.1',
+  ipv6Of: (node: string) => string | undefined = () => undefined,
 ): readonly PortMapping[] {
   return services.flatMap(({ metadata, spec, status }) =>
     (spec.ports ?? []).flatMap(({ protocol: given = 'TCP', nodePort: port = 0, port: servicePort }): PortMapping[] => {
@@ -32,7 +34,7 @@ export function nodePortMappings(
       const own = nodes.map(({ outside, inside }) => ({
         protocol,
         outside: { host: outside, port },
-        inside: [{ host: inside, port }],
+        inside: [{ host: spec.ipFamilies?.join() === 'IPv6' ? (ipv6Of(inside) ?? inside) : inside, port }],
       }));
       const anywhere = { protocol, outside: { host: anyNode, port }, inside: own.flatMap(({ inside }) => inside) };
       const balancers = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }) =>

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Node } from '@flotilla/api';
-import { parseIp, parseSubnet } from '@flotilla/base';
+import { familyOf, ofFamily, parseIp, parseSubnet } from '@flotilla/base';
 
 /**
  * Routes a node's pod CIDR via the node, because replies from the internet return to pods through
@@ -9,8 +9,12 @@ import { parseIp, parseSubnet } from '@flotilla/base';
  * @throws Error with the output of `ip`
  */
 export async function routeToPods({ spec, status }: Node): Promise<void> {
-  const host = parseIp(status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '');
-  const pods = parseSubnet(spec?.podCIDR ?? '');
-  if (pods === undefined || host === undefined) return;
-  await promisify(execFile)('ip', ['route', 'replace', pods, 'via', host]);
+  for (const pods of [spec?.podCIDRs ?? spec?.podCIDR ?? []].flat().flatMap((text) => parseSubnet(text) ?? [])) {
+    const host = ofFamily(internalIps({ status }), familyOf(pods));
+    if (host !== undefined) await promisify(execFile)('ip', ['route', 'replace', pods, 'via', host]);
+  }
+}
+
+export function internalIps({ status }: { readonly status?: Node['status'] }): readonly string[] {
+  return (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? (parseIp(address) ?? []) : []));
 }

@@ -1,6 +1,6 @@
 import type { Server, Socket } from 'node:net';
 import type { Clock, Logger } from '@flotilla/base';
-import { abortSocket, connectTcp, type Relayed, relaySockets } from '@flotilla/system';
+import { abortSocket, connectTcp, relaySockets, type SocketRelay } from '@flotilla/system';
 import type { Address } from './config.js';
 import { connectFirst } from './connect-first.js';
 import { connectTimeoutMs } from './limits.js';
@@ -14,7 +14,7 @@ export function relayConnections(
   targets: () => readonly Address[],
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
 ): () => void {
-  const relayed = new Set<Relayed>();
+  const relayed = new Set<SocketRelay>();
   /**
    * The host that accepted the last connection. It is tried first, so that an unreachable node delays only
    * one connection.

@@ -10,6 +10,7 @@ mount -t proc -o nosuid,nodev,noexec proc /proc
 mkdir -p "$folder/networks"
 forward='echo 1 >/proc/sys/net/ipv4/ip_forward'
 eval "$forward"
+if grep -q :: "$folder/bridge"; then echo 1 >/proc/sys/net/ipv6/conf/all/forwarding; fi
 for host in "$folder"/hosts/*; do
   network=$folder/networks/${host##*/}
   : >"$network"

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ManualClock, silentLogger } from '@flotilla/base';
-import { inKubeconfig, isDue, localCluster, readCertificates } from '@flotilla/cluster';
+import { certificateInKubeconfig, localCluster, needsRenewal, readCertificates } from '@flotilla/cluster';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { longRun, requires } from '@flotilla/testing';
 import { keepCertificatesValid } from './certificate-renewal.js';
@@ -28,7 +28,7 @@ test('certificates stay valid throughout twelve years, including a CA renewal', 
     clock,
     log: silentLogger,
     everyMs: 28 * dayMs,
-    isDue: (nowMs) => readCertificates(folder).some((certificate) => isDue(certificate, nowMs)),
+    isDue: (nowMs) => readCertificates(folder).some((certificate) => needsRenewal(certificate, nowMs)),
     renew() {
       renewals++;
       renewing = ensureClusterPki(folder, cluster, clock.wallMs());
@@ -46,7 +46,7 @@ test('certificates stay valid throughout twelve years, including a CA renewal', 
   }
   assert.ok(renewals >= 12 && renewals < 40, `${renewals} renewals`);
   const served = new X509Certificate(read('apiserver-control-plane-1.crt'));
-  const client = new X509Certificate(inKubeconfig(read('admin.conf')));
+  const client = new X509Certificate(certificateInKubeconfig(read('admin.conf')));
   assert.notEqual(read('ca.crt'), first);
   for (const authority of [first, read('ca.crt')]) {
     const { publicKey, subject } = new X509Certificate(authority);

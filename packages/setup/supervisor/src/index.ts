@@ -14,6 +14,7 @@ export { stopProcesses } from './control/stop-processes.js';
 export { printWarnings, warningLines, warningText } from './control/warnings.js';
 export { Namespaces } from './hosts/namespaces.js';
 export { hostFaults, processFaults } from './processes/fault-injection.js';
+export { hasPredecessor, stopAllBut } from './processes/handover.js';
 export { wasPlaced } from './processes/placed.js';
 export { stopPods } from './processes/stop-pods.js';
 export { longestGraceMs, terminatingPods } from './processes/terminating-pods.js';
@@ -22,9 +23,22 @@ export type { ProcessStatus } from './supervisor.js';
 export { downloadRunc } from './system/download-runc.js';
 export { installCommand } from './system/install-command.js';
 export { namespacesProblem } from './system/namespace-support.js';
-export { endsAtLogout, ownCgroup } from './system/own-cgroup.js';
+export {
+  logoutWarning,
+  /** @deprecated Use `logoutWarning`. */
+  logoutWarning as endsAtLogout,
+  ownCgroup,
+} from './system/own-cgroup.js';
 export { requireLinux } from './system/platform.js';
 export type { CheckResult } from './system/problem.js';
 export { removeTree } from './system/remove-tree.js';
-export { needsOwnRoot, rerunAsOwnRoot } from './system/run-in-user-namespace.js';
+export {
+  needsUserNamespace,
+  /** @deprecated Use `needsUserNamespace`. */
+  needsUserNamespace as needsOwnRoot,
+  rerunInUserNamespace,
+  /** @deprecated Use `rerunInUserNamespace`. */
+  rerunInUserNamespace as rerunAsOwnRoot,
+} from './system/run-in-user-namespace.js';
+export { inNetworkNamespace, runTrial } from './system/try-command.js';
 export { isInstalled, isRoot } from './system/unshare-flags.js';

@@ -12,6 +12,10 @@ export const stageProbeIntervalMs = 100;
 export const probeTimeoutMs = 2_000;
 /** A kubelet gets this long, beyond its pods' grace periods, to terminate them. */
 export const terminationSlackMs = 30_000;
+/** The longest that new connections wait for a process that replaces its predecessor. */
+export const holdMsMax = 60_000;
+/** How long a predecessor gets to read the requests of its last connections, because it closes those that sent none. */
+export const holdSettleMs = 500;
 export const logCheckMs = 5_000;
 /** A larger log file is rotated to `.1`. */
 export const logBytesMax = 16 * 1_024 * 1_024;

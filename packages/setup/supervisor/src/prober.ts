@@ -53,7 +53,7 @@ export class Prober {
     if (!['store', 'scheduler', 'controller-manager', 'cloud-controller-manager'].includes(spec.component)) return '';
     try {
       const response = await this.#get(spec.health.url, '/metrics');
-      return response.statusCode === 200 ? roleIn(spec.component, await response.body.text()) : '';
+      return response.statusCode === 200 ? roleFromMetrics(spec.component, await response.body.text()) : '';
     } catch {
       // Ignore the error, because the health probe already reports a process that does not respond.
       return '';
@@ -97,7 +97,7 @@ function agentFor(tls: Partial<TlsMaterial>): Agent {
 /**
  * Parses the role from Prometheus metrics. Without the metric: empty for a store, else `standby`.
  */
-export function roleIn(component: string, metrics: string): Role {
+export function roleFromMetrics(component: string, metrics: string): Role {
   const name = component === 'store' ? 'etcd_server_is_leader' : 'leader_election_master_status';
   const value = new RegExp(`^${name}(?:\\{[^}]*\\})? (\\d)`, 'm').exec(metrics)?.[1];
   if (value === '1') return 'leader';

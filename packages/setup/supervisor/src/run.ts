@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Cancel, Logger } from '@flotilla/base';
-import { flotillaCommand, isDue, isMachine, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { flotillaCommand, isMachine, needsRenewal, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import type { AddonManager } from '@flotilla/cluster/addon-manager';
 import { collectWhenQuiet, createLogger, systemClock, systemRandom } from '@flotilla/process';
-import { isDiskFull, leaveRoomForGroups } from '@flotilla/system';
+import { isDiskFull, prepareParentCgroup } from '@flotilla/system';
 import { startAddonTasks } from './addon-tasks.js';
 import { importPreparedBackup, runBackupTasks } from './backup-tasks.js';
 import { keepCertificatesValid, runRenewal } from './certificate-renewal.js';
@@ -82,7 +82,7 @@ export async function runSupervisor(
   });
   const setup = nodeSetup(saved);
   const nodeChecks = setup && startChecks({ ...setup, proxyReports: () => supervisor.proxyReports() });
-  const checks = async () => [...((await nodeChecks?.()) ?? []), ...(sandboxes?.checks() ?? [])];
+  const checks = async () => [...((await nodeChecks?.(saved.machine && state.load())) ?? []), ...(sandboxes?.checks() ?? [])];
   const control = await serveControl(state.controlSocket, { supervisor, checks, log, peers: compose?.peers });
   await compose?.start({ supervisor, checks, log }, ending.signal);
   try {
@@ -151,7 +151,8 @@ function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logg
     log,
     everyMs: renewalCheckMs,
     isDue: (nowMs) =>
-      readCertificates(state.pki).some((certificate) => isDue(certificate, nowMs)) || machine?.needsCertificates() === true,
+      readCertificates(state.pki).some((certificate) => needsRenewal(certificate, nowMs)) ||
+      machine?.needsCertificates() === true,
     renew: () => runRenewal(state),
   });
 }
@@ -159,7 +160,7 @@ function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logg
 /** If this user owns the cgroup, moves its processes into a leaf, so that pod cgroups can be created beside it. */
 function makeRoomForPods(): void {
   try {
-    leaveRoomForGroups();
+    prepareParentCgroup();
   } catch {
     // Ignore the error: the cgroup is not delegated to this user, and kubelets will report that limits are not enforced.
   }

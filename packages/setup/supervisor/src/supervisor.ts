@@ -6,8 +6,9 @@ import type { ProxyReport } from './checks/check.js';
 import { stageProbeIntervalMs, stageTimeoutMs, terminationSlackMs } from './limits.js';
 import { Prober, type Role } from './prober.js';
 import { FaultLab, type NetworkFaults } from './processes/fault-injection.js';
+import { hasPredecessor, isPredecessor, stopPredecessor, takeOver } from './processes/handover.js';
 import { type HostAccess, ManagedProcess } from './processes/managed-process.js';
-import { endLeftovers } from './processes/orphans.js';
+import { stopOrphanedProcesses } from './processes/orphans.js';
 import { recordPlaced, wasPlaced } from './processes/placed.js';
 import { isSameProcess } from './processes/same-process.js';
 import { stopPods } from './processes/stop-pods.js';
@@ -78,13 +79,14 @@ export class Supervisor {
     return this.#stopping;
   }
 
+  /** `doors` is the port forwarder's name in earlier releases, and in the state that they saved. */
   find(name: string): ManagedProcess | undefined {
-    return this.#processes.get(name);
+    return this.#processes.get(name) ?? (name === 'doors' ? this.#processes.get('port-forwarder') : undefined);
   }
 
   /** Stops a previous supervisor's leftover processes, then starts the stages in order. */
   async start(signal: AbortSignal, beforeApiServers?: () => Promise<void>, beforeAddons?: () => unknown): Promise<void> {
-    await endLeftovers(this.#options.state.pids, this.#options.clock);
+    await stopOrphanedProcesses(this.#options.state.pids, this.#options.clock, (name) => !isPredecessor(name));
     // A worker's add-ons wait for no stage, because the earlier ones are not healthy while the API is down.
     if (!this.#options.specs.some(({ component }) => component === 'apiserver'))
       for (const managed of this.#processes.values()) if (managed.spec.placement !== undefined) managed.start();
@@ -126,6 +128,7 @@ export class Supervisor {
       managed.start();
       this.#processes.set(spec.name, managed);
     } else if (!isPlaced && this.#processes.delete(spec.name)) await managed.stop();
+    if (!isPlaced) await stopPredecessor(this.#options.state, spec, this.#options.clock);
     recordPlaced(this.#options.state, spec, isPlaced);
   }
 
@@ -148,6 +151,7 @@ export class Supervisor {
     if (!keepPods) await this.terminatePods();
     for (const stage of this.#stages().reverse()) {
       await Promise.all(stage.map((managed) => managed.stop()));
+      for (const { spec } of stage) await stopPredecessor(this.#options.state, spec, this.#options.clock);
       if (keepPods) continue;
       const kubelets = stage.flatMap(({ spec: { podsRootDir: root, host } }) => (root === undefined ? [] : [{ root, host }]));
       await Promise.all(
@@ -212,7 +216,19 @@ export class Supervisor {
     const { state, output, command, hosts, sandboxes, clock, random, log } = this.#options;
     const logFile = output === 'files' ? join(state.logs, `${spec.name}.log`) : undefined;
     const files = { logFile, pidFile: join(state.pids, `${spec.name}.pid`) };
-    return new ManagedProcess(spec, { clock, random, log, command, hosts, sandboxes, ...files });
+    const beforeStart = (isWanted: () => boolean) => this.#replacePredecessor(spec, isWanted);
+    return new ManagedProcess(spec, { clock, random, log, command, hosts, sandboxes, beforeStart, ...files });
+  }
+
+  /** Waits for the other daemons first: the successor then starts faster, and sites keep serving if the upgrade fails. */
+  async #replacePredecessor(spec: ProcessSpec, isWanted: () => boolean): Promise<void> {
+    const { state, clock } = this.#options;
+    for (const other of this.#processes.values()) {
+      if (other.spec.stage >= stages.helpers) continue;
+      while (isWanted() && hasPredecessor(state, spec) && !(await this.#prober.healthy(other.spec)))
+        await sleep(clock, stageProbeIntervalMs);
+    }
+    await takeOver(state, spec, isWanted, this.#options);
   }
 
   #stages(): ManagedProcess[][] {

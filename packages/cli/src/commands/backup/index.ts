@@ -18,7 +18,7 @@ import { ConfigError, listFlag, withProgress } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import type { Subcommand, SubcommandGroup } from '../command.js';
 import { addPkiFlag, addRepositoryFlags, addSourceFlags, type Flags, repositoryOf, sourceOf, stateOf } from './flags.js';
-import { consoleReporter, describeOutline, opening, partialText, summaryOf } from './output.js';
+import { consoleReporter, describeOutline, openingRepositoryText, partialText, summaryOf } from './output.js';
 import { schedule, unschedule } from './schedule.js';
 import { exitOnSignals, interruptible } from './signals.js';
 
@@ -48,7 +48,7 @@ const create: Subcommand = {
         return createBackup(plane, fileDestination(String(file), reporter, encryption), reporter);
       }
       return interruptible(async (signal) => {
-        await withProgress(opening, repository.ensure(signal));
+        await withProgress(openingRepositoryText, repository.ensure(signal));
         return createBackup(plane, repository, reporter, signal);
       });
     });
@@ -74,7 +74,7 @@ const list: Subcommand = {
       console.log(describeOutline(await (repository?.outline(String(name)) ?? readOutline(sourceOf(name, flags, reporter)))));
       return 0;
     }
-    const rows = (await withProgress(opening, repository.list())).map((one) => ({
+    const rows = (await withProgress(openingRepositoryText, repository.list())).map((one) => ({
       ID: one.id.slice(0, 8),
       CREATED: new Date(one.time).toISOString(),
       CLUSTER: one.hostname,

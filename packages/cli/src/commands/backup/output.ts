@@ -1,8 +1,8 @@
-import { type Contents, errorsOf, isPartial, type Outline, type Reporter, sizeText } from '@flotilla/backup';
+import { type BackupOutline, type Contents, errorsOf, isPartial, type Reporter, sizeText } from '@flotilla/backup';
 import { progressPrinter, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 
-export const opening = () => 'Opening the repository';
+export const openingRepositoryText = () => 'Opening the repository';
 
 /** Reports on standard error, because standard output may carry the backup. */
 export function consoleReporter(): Reporter {
@@ -19,11 +19,11 @@ export function summaryOf({ manifest, index, digest }: Contents): string {
 }
 
 /** @returns nothing for a complete backup */
-export function partialText(outline: Outline): string {
+export function partialText(outline: BackupOutline): string {
   return isPartial(outline) ? `\nThe backup is partial:\n  ${errorsOf(outline).join('\n  ')}` : '';
 }
 
-export function describeOutline(outline: Outline): string {
+export function describeOutline(outline: BackupOutline): string {
   const { manifest, notes } = outline;
   const volumes = manifest.volumes.map(({ name, claim, node, section }) => ({
     VOLUME: name,

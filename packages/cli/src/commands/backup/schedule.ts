@@ -2,7 +2,7 @@ import { removeSchedule, repositorySettings, setSchedule, withControlPlane } fro
 import { ConfigError, durationFlag, withProgress } from '@flotilla/process';
 import type { Subcommand } from '../command.js';
 import { addPkiFlag, addRepositoryFlags, type Flags, stateOf } from './flags.js';
-import { consoleReporter, opening } from './output.js';
+import { consoleReporter, openingRepositoryText } from './output.js';
 import { exitOnSignals } from './signals.js';
 
 export const schedule: Subcommand = {
@@ -21,7 +21,7 @@ export const schedule: Subcommand = {
     const repository = repositorySettings(flags.repository, flags.passwordFile, process.env);
     const settings = { repository, everyMs: Number(flags.every), keep: Number(flags.keep) };
     const others = await withControlPlane(stateOf(flags), (plane) =>
-      withProgress(opening, setSchedule(plane, settings, consoleReporter())),
+      withProgress(openingRepositoryText, setSchedule(plane, settings, consoleReporter())),
     );
     console.log('Backups are scheduled, and the first starts now. Keep the password elsewhere too: a restore needs it.');
     printRemaining(others);

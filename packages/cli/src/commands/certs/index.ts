@@ -10,6 +10,7 @@ import {
   renewCertificates,
   tokenTtlMs,
   uploadCertificates,
+  waitForTokenSignature,
   withClient,
 } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
@@ -70,6 +71,7 @@ const upload: Subcommand = {
       await uploadCertificates(client, state.pki, key, state.load()?.cluster.externalStore);
       const token = await createToken(client, undefined, nodeToken('For additional control planes.', tokenTtlMs));
       const { server, ca } = await readClusterInfo(client);
+      await waitForTokenSignature(client, token);
       console.log(joinCommand(new URL(server).host, token, ca, text));
       return 0;
     });

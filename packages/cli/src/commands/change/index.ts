@@ -2,6 +2,7 @@ import { StateDir } from '@flotilla/cluster';
 import {
   changeAddress,
   changeAddresses,
+  changeCidrs,
   changeEndpoint,
   changeStoreHosts,
   runOnControlPlane,
@@ -12,6 +13,7 @@ import { ConfigError, listFlag } from '@flotilla/process';
 import type { Subcommand, SubcommandGroup } from '../command.js';
 import { readMembers } from '../init-store/index.js';
 import { addDryRunFlag, addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+import { wireguard } from './wireguard.js';
 
 type Flags = OperationFlags & { readonly virtualIp?: string; readonly peers: readonly string[]; readonly wait: boolean };
 
@@ -61,6 +63,28 @@ const address: Subcommand = {
   },
 };
 
+const cidrs: Subcommand = {
+  name: 'cidrs',
+  description: 'On a control plane, add IPv6 to the pod and Service CIDRs of the cluster',
+  options: (command) =>
+    void addOperationFlags(command)
+      .requiredOption('--pod-network-cidr <ranges>', 'the current pod CIDR, a comma and an IPv6 CIDR')
+      .requiredOption('--service-cidr <ranges>', 'the current Service CIDR, a comma and an IPv6 CIDR'),
+  async run(_, given) {
+    const { stateDir, filename, dryRun } = given as unknown as Flags; // The type matches the flags above.
+    const wanted = { podSubnet: String(given['podNetworkCidr']), serviceSubnet: String(given['serviceCidr']) };
+    const flags = forwardedFlags({
+      'pod-network-cidr': wanted.podSubnet,
+      'service-cidr': wanted.serviceSubnet,
+      'dry-run': dryRun,
+    });
+    const state = new StateDir(stateDir);
+    if (filename === undefined) await runOperation(state, changeCidrs(state, wanted, print), { print, dryRun });
+    else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, ['change', 'cidrs', ...flags]));
+    return 0;
+  },
+};
+
 const storeHosts: Subcommand = {
   name: 'store-hosts',
   arguments: '<addresses>',
@@ -75,6 +99,6 @@ const storeHosts: Subcommand = {
 
 export const change: SubcommandGroup = {
   name: 'change',
-  description: 'Change where a cluster of machines is reached: endpoint, address, store-hosts',
-  subcommands: [endpoint, address, storeHosts],
+  description: 'Change where a cluster of machines is reached: endpoint, address, cidrs, store-hosts, wireguard',
+  subcommands: [endpoint, address, cidrs, storeHosts, wireguard],
 };

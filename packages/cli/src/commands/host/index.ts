@@ -2,10 +2,10 @@ import { existsSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreCodes, type Logger } from '@flotilla/base';
 import {
+  applyAddonsWithRetry,
   type Cluster,
   hasAdminKubeconfig,
   hostProcesses,
-  introduceAddons,
   keyFileNames,
   kubeconfigNames,
   type Plan,
@@ -59,7 +59,7 @@ export const host: Subcommand = {
     // The first control plane applies the add-ons' objects. Repeating that at each start restores
     // deleted ones.
     if (name === cluster.controlPlanes[0]?.name)
-      void introduceAddons(cluster, state.pki, isSummary ? summaryLogger('warn', console.log) : await jsonLogger('addons'));
+      void applyAddonsWithRetry(cluster, state.pki, isSummary ? summaryLogger('warn', console.log) : await jsonLogger('addons'));
     await runSupervisor(state, saved, { output: isSummary ? 'files' : 'inherit', log, compose });
     return 0;
   },

@@ -1,6 +1,6 @@
 import { isatty } from 'node:tty';
 import { ConfigError } from '@flotilla/base';
-import { needsOwnRoot, rerunAsOwnRoot } from '@flotilla/supervisor';
+import { needsUserNamespace, rerunInUserNamespace } from '@flotilla/supervisor';
 import type { Command } from 'commander';
 import type { Subcommand, SubcommandGroup, SubcommandOptions } from '../command.js';
 import { type ImageAction, runImageAction } from './run-image-action.js';
@@ -11,7 +11,7 @@ function imageCommand(
 ): Subcommand {
   return {
     name: action,
-    run: (positional, options) => (needsOwnRoot() ? rerunAsOwnRoot() : runImageAction(action, positional, options)),
+    run: (positional, options) => (needsUserNamespace() ? rerunInUserNamespace() : runImageAction(action, positional, options)),
     ...subcommand,
     options(command) {
       command.option(
@@ -32,7 +32,7 @@ async function load([file = '']: readonly string[], options: SubcommandOptions):
   if (isLocal && options['kubeconfig'] !== undefined)
     throw new ConfigError('--kubeconfig cannot be combined with --local or --image-dir');
   const exitCode = isLocal ? undefined : await (await import('./load-on-nodes.js')).loadOnNodes(file, options);
-  return exitCode ?? (needsOwnRoot() ? rerunAsOwnRoot('--local') : runImageAction('load', [file], options));
+  return exitCode ?? (needsUserNamespace() ? rerunInUserNamespace('--local') : runImageAction('load', [file], options));
 }
 
 export const image: SubcommandGroup = {

@@ -12,16 +12,16 @@ import {
 } from '@flotilla/cluster';
 import {
   addIgnorePreflightFlag,
-  allHealthy,
   portChecks,
   rootCheck,
   runChecks,
   StoreMembers,
   startService,
-  storeListens,
+  waitForHealthyProcesses,
+  waitForStoreListener,
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
-import { readNetworkFacts } from '@flotilla/system';
+import { readNetworkInfo } from '@flotilla/system';
 import type { Subcommand } from '../command.js';
 
 interface Flags {
@@ -83,10 +83,10 @@ export const initStore: Subcommand = {
         state.save({ cluster: clusterOfStoreHost(storeHost), specs: storeHostProcesses(storeHost, { pki, data }), storeHost });
       }
       print(`[etcd] store run by ${await startService(state)}`);
-      await storeListens(state, host);
+      await waitForStoreListener(state, host);
       if (storeHost.state === 'existing') {
         await others.promote(host);
-        await allHealthy(state);
+        await waitForHealthyProcesses(state);
       }
     } finally {
       await others.close();
@@ -115,7 +115,7 @@ export function readMembers(entries: readonly string[], flag = '--members'): rea
 }
 
 function ownMember(members: readonly Host[]): Host {
-  const own = Object.values(readNetworkFacts().interfaces).flatMap((addresses = []) => addresses.map(({ address }) => address));
+  const own = Object.values(readNetworkInfo().interfaces).flatMap((addresses = []) => addresses.map(({ address }) => address));
   const found = members.find(({ address }) => own.includes(address));
   if (found === undefined)
     throw new ConfigError(

@@ -19,6 +19,7 @@ import {
   checkPool,
   dryRunReport,
   generateToken,
+  initialWireguard,
   initSteps,
   joinCommand,
   type KubeadmConfig,
@@ -40,6 +41,7 @@ import {
   storeChecks,
   textAt,
   tokenTtlMs,
+  wireguardAdvice,
 } from '@flotilla/machine';
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings } from '@flotilla/supervisor';
@@ -48,6 +50,7 @@ import type { Subcommand } from '../command.js';
 type Flags = MachineFlags &
   SettingsFlags & {
     readonly disable?: readonly string[];
+    readonly wireguard?: boolean;
     readonly token?: string;
     readonly tokenTtl?: string;
     readonly certificateKey?: string;
@@ -74,8 +77,8 @@ export const init: Subcommand = {
         '--virtual-ip <address>',
         'a free address in this subnet that fails over between the control planes; also the default endpoint',
       )
-      .option('--pod-network-cidr <range>', 'pod CIDR (default: 10.244.0.0/16)')
-      .option('--service-cidr <range>', 'Service CIDR (default: 10.96.0.0/16)')
+      .option('--pod-network-cidr <range>', 'pod CIDR; for dual-stack, IPV4,IPV6 (default: 10.244.0.0/16)')
+      .option('--service-cidr <range>', 'Service CIDR; for dual-stack, IPV4,IPV6 (default: 10.96.0.0/16)')
       .option('--service-dns-domain <domain>', 'the domain of Service names (default: cluster.local)')
       .option('--skip-token-print', 'keep the token out of the output', false)
       .option('--skip-certificate-key-print', 'keep the certificate key out of the output', false)
@@ -98,6 +101,11 @@ export const init: Subcommand = {
       command,
       'node-load-balancer',
       "without a pool, serve LoadBalancer Services and Ingresses on the nodes' addresses (default: as last time, or true)",
+    );
+    booleanFlag(
+      command,
+      'wireguard',
+      'encrypt traffic between nodes, and allow nodes behind NAT (default: as last time, or false)',
     );
     listFlag(command, 'disable', disableFlagDescription);
     addKubeadmFlags(command, 'init');
@@ -124,7 +132,11 @@ export const init: Subcommand = {
     if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
     checkPreparedRestore(state, { cluster: clusterOf(machine), specs });
     refuseOtherCluster(state, machine);
-    const checks = [...machineChecks(state, machine, specs, dryRun), ...storeChecks(state, machine, true)];
+    const checks = [
+      ...machineChecks(state, machine, specs, dryRun),
+      ...storeChecks(state, machine, true),
+      { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, state.load() === undefined) },
+    ];
     if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, print);
     if (dryRun) {
       print(dryRunReport(state, specs));
@@ -145,7 +157,13 @@ function firstMachine(flags: Flags, config: KubeadmConfig, options: MachineOptio
   const { host, externalIp, bindPort, runtime, taints = [controlPlaneTaint], kubeletArgs } = options;
   const disabledAddons = parseDisabledAddons(flags.disable) ?? before?.settings.disabledAddons ?? [];
   const nodeLoadBalancer = flags.nodeLoadBalancer ?? (before === undefined || before.settings.nodeLoadBalancer === true);
-  const settings = readSettings({ ...flags, disabledAddons, nodeLoadBalancer }, config, host.address, bindPort);
+  const wireguardSettings = initialWireguard(flags.wireguard, before, systemClock.wallMs(), bindPort);
+  const settings = readSettings(
+    { ...flags, disabledAddons, nodeLoadBalancer, wireguardSettings },
+    config,
+    host.address,
+    bindPort,
+  );
   if (flags.nodeLoadBalancer === true && !hasNodeLoadBalancer(settings))
     throw new ConfigError('--node-load-balancer cannot be combined with --load-balancer-addresses or a cloud provider');
   checkPool(settings, host.address);

@@ -15,7 +15,7 @@ import {
   discoverCluster,
   downloadSettings,
   dryRunReport,
-  isReturning,
+  isRejoining,
   joinControlPlaneSteps,
   joinNodeSteps,
   joinVersionCheck,
@@ -35,6 +35,8 @@ import {
   storeChecks,
   textAt,
   valueAt,
+  waitForWireguard,
+  wireguardAdvice,
   withClient,
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
@@ -114,13 +116,14 @@ export const join: Subcommand = {
       const machine: Machine = { host, externalIp, bindPort, controlPlane, settings, runtime, taints, kubeletArgs };
       const { pki, data } = state;
       refusePreparedRestore(state);
-      refuseOtherCluster(state, machine, await isReturning(state, client, info));
+      refuseOtherCluster(state, machine, await isRejoining(state, client, info));
       if (state.load() === undefined) await refuseTakenName(client, host);
       const specs = machineProcesses(machine, { pki, data });
       await check([
         ...machineChecks(state, machine, specs, dryRun),
         ...storeChecks(state, machine, false),
         joinVersionCheck(client, machine),
+        { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, false) },
       ]);
       if (dryRun) {
         print(dryRunReport(state, specs));
@@ -131,6 +134,7 @@ export const join: Subcommand = {
           ? joinNodeSteps(state, machine, { info, bootstrap: client }, print)
           : joinControlPlaneSteps(state, machine, { bootstrap: client, key: certificateKey }, print);
       await runSteps(state, 'join', steps, { print });
+      await waitForWireguard(state, machine);
       await printWarnings(state, print);
       return 0;
     });

@@ -2,7 +2,7 @@ import { backupScheduleLabel, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { hasAdminKubeconfig, isMachine, openCluster, StateDir } from '@flotilla/cluster';
-import { keyWarnings, machineProblem } from '@flotilla/machine';
+import { machineProblem } from '@flotilla/machine';
 import { flotillaVersion, systemClock, unnumberedVersion } from '@flotilla/process';
 import { ControlClient, lastProblem, type ProcessStatus, warningText, wasPlaced } from '@flotilla/supervisor';
 import type { BackupSchedule } from '@flotilla/why';
@@ -33,11 +33,10 @@ export const status: Subcommand = {
       console.log(
         `\nFlotilla ${version}${version === flotillaVersion ? '' : ` is running, and ${flotillaVersion} is installed`}`,
       );
-      for (const warning of keyWarnings(state)) console.error(hint(`Warning: ${warning}.`));
       printProcessProblems(state, running);
       await printClusterProblems(state);
     }
-    if (options['output'] !== 'json') await printHostWarnings(state);
+    if (options['output'] !== 'json') await printHostWarnings(state, hint);
     const warnings = warningText(state, checks);
     if (warnings !== undefined && options['output'] !== 'json') console.error(warnings);
     if (running === undefined && processes.length > 0) {
@@ -53,9 +52,9 @@ export const status: Subcommand = {
   },
 };
 
-async function printHostWarnings(state: StateDir): Promise<void> {
+async function printHostWarnings(state: StateDir, hint: (text: string) => string): Promise<void> {
   const [{ hostWarnings }, { renderWarnings }] = await Promise.all([import('../host-warnings.js'), import('@flotilla/why')]);
-  for (const line of renderWarnings(hostWarnings(state, systemClock.wallMs()))) console.error(line);
+  for (const line of renderWarnings(hostWarnings(state, systemClock.wallMs()))) console.error(hint(line));
 }
 
 /** Prints the latest error of each process of this host that should be healthy and is not. */

@@ -16,6 +16,7 @@ import {
   tokenSecretType,
   tokenTtlMs,
   tokenUsages,
+  waitForTokenSignature,
   withClient,
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
@@ -55,6 +56,7 @@ const create: Subcommand = {
         return 0;
       }
       const { server, ca } = await readClusterInfo(client);
+      if (given.usages.includes('signing')) await waitForTokenSignature(client, token);
       const key = options['certificateKey'] as string | undefined; // The cast is safe, because the flag takes a string.
       console.log(joinCommand(new URL(server).host, token, ca, key));
       return 0;

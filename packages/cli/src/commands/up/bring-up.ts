@@ -41,7 +41,7 @@ async function storeReady(context: WaitContext, { controlPlanes, externalStore }
 }
 
 /** Waits until every node is Ready. */
-export async function nodesReady(context: WaitContext, client: ApiClient, cluster: Cluster, progress: Progress): Promise<void> {
+export async function waitForNodes(context: WaitContext, client: ApiClient, cluster: Cluster, progress: Progress): Promise<void> {
   const nodes = client.resource<Node>(resourceTypes.nodes);
   await until('nodes to be Ready', context, async () => {
     const { items } = await nodes.list();
@@ -58,7 +58,7 @@ export async function nodesReady(context: WaitContext, client: ApiClient, cluste
 }
 
 /** Waits until the dashboard responds, so that the printed link works. */
-export async function pageReady(context: WaitContext): Promise<void> {
+export async function waitForDashboard(context: WaitContext): Promise<void> {
   await until('the dashboard', context, async () =>
     (await context.control.processesOf('dashboard'))?.find(({ healthy }) => healthy),
   );

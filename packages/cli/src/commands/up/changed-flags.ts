@@ -1,4 +1,4 @@
-import { type Cluster, type Host, outsideAddress } from '@flotilla/cluster';
+import { type Cluster, type Host, keepsCidrs, outsideAddress } from '@flotilla/cluster';
 
 /**
  * What `up` must be given for `wanted` to match the cluster that exists. Certificates, Nodes and Services hold these values, so they cannot change.
@@ -17,6 +17,8 @@ export function changedFlags(existing: Cluster, wanted: Cluster, renamed: boolea
     // The CIDR is not stored, so the message identifies it by the hosts' addresses.
     `the ${rangeFlag} that put control-plane-1 at ${address(controlPlanes)}${namespaces ? ` and node-1 at ${address(nodes)}` : ''}`,
   ];
-  const given = flagsOf(wanted);
+  const { clusterCidr, serviceCidr } = existing;
+  const keepsBoth = keepsCidrs(clusterCidr, wanted.clusterCidr) && keepsCidrs(serviceCidr, wanted.serviceCidr);
+  const given = flagsOf(keepsBoth ? { ...wanted, clusterCidr, serviceCidr } : wanted);
   return flagsOf(existing).filter((flag) => !given.includes(flag));
 }

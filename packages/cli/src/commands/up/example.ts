@@ -12,7 +12,7 @@ import {
   servesExample,
 } from './example-once.js';
 import type { Progress } from './progress.js';
-import { retrying, until, type WaitContext } from './wait.js';
+import { retryTransientErrors, until, type WaitContext } from './wait.js';
 
 /**
  * Creates the example in a new cluster, and calls it as a user would, through the first node's port.
@@ -25,7 +25,7 @@ export async function runExample(
   progress: Progress,
   again: boolean,
 ): Promise<void> {
-  const isNew = await retrying('the example to be applied', context, () => createExampleOnce(client, again));
+  const isNew = await retryTransientErrors('the example to be applied', context, () => createExampleOnce(client, again));
   if (isNew) progress.step(`applied ${relative(checkoutRoot, exampleManifest)}`);
   else if (!(await until('the API', context, () => servesExample(client)))) return;
   const [node] = cluster.nodes;

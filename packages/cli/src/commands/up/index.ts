@@ -4,15 +4,15 @@ import { stopCluster } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
 import {
   ControlClient,
-  endsAtLogout,
   ensureOciRuntime,
+  logoutWarning,
   printWarnings,
   requireLinux,
   spawnSupervisor,
 } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import type { Subcommand } from '../command.js';
-import { bringUp, nodesReady, pageReady } from './bring-up.js';
+import { bringUp, waitForDashboard, waitForNodes } from './bring-up.js';
 import { runExample } from './example.js';
 import { servesExample } from './example-once.js';
 import { addUpOptions, readUpOptions, type UpOptions } from './options.js';
@@ -25,7 +25,7 @@ import { checkRunningFlags, restartWarning, unappliedFlagsWarning } from './runn
 import { signInLink } from './sign-in-link.js';
 import { chooseInstance } from './slots.js';
 import { summary } from './summary.js';
-import { retrying, startupDeadline, until, type WaitContext } from './wait.js';
+import { retryTransientErrors, startupDeadline, until, type WaitContext } from './wait.js';
 
 const interruptedExitCode = 130;
 
@@ -185,16 +185,16 @@ async function finishSetup(
   try {
     if (record?.removedNodes !== undefined) {
       const { removedNodes, ...rest } = record;
-      await retrying('nodes to be removed', context, () => removeNodes(client, state, removedNodes));
+      await retryTransientErrors('nodes to be removed', context, () => removeNodes(client, state, removedNodes));
       state.save({ ...saved, up: rest });
       progress.step(`${removedNodes.join(', ')} removed`);
     }
-    await retrying('the add-ons to be applied', context, () => applyAddons(client, cluster, state.pki));
-    await nodesReady(context, client, cluster, progress);
+    await retryTransientErrors('the add-ons to be applied', context, () => applyAddons(client, cluster, state.pki));
+    await waitForNodes(context, client, cluster, progress);
     const bare = options.bare ?? !(await until('the API', context, () => servesExample(client)));
     if (record !== undefined && record.bare === undefined) state.save({ ...saved, up: { bare, extraArgs: record.extraArgs } });
     if (!bare) await runExample(context, client, cluster, progress, options.wantsExample === true);
-    if (specs.some(({ component }) => component === 'dashboard')) await pageReady(context);
+    if (specs.some(({ component }) => component === 'dashboard')) await waitForDashboard(context);
   } finally {
     await client.close();
   }
@@ -209,6 +209,6 @@ async function printSummary(state: StateDir, { cluster, specs }: SavedCluster): 
   );
   console.log(`\n${summary(state, cluster, link, !hasExample)}`);
   await printWarnings(state, console.log);
-  const advice = endsAtLogout();
+  const advice = logoutWarning();
   if (advice !== undefined) console.log(`\n${advice}`);
 }

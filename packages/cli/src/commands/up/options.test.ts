@@ -78,7 +78,11 @@ test('an invalid flag value is rejected with a specific error', () => {
 
 test('rejects a CIDR with host bits set in each CIDR flag', () => {
   for (const flag of ['--cluster-cidr', '--service-cluster-ip-range', '--outside-cidr'])
-    assert.throws(() => read(`${flag}=10.0.0.1/16`), { message: '10.0.0.1/16 has host bits set; use the network address' }, flag);
+    assert.throws(
+      () => read(`${flag}=10.0.0.1/16`),
+      { message: `${flag === '--outside-cidr' ? '' : `${flag}: `}10.0.0.1/16 has host bits set; use the network address` },
+      flag,
+    );
 });
 
 test('--disable may be repeated, and its absence keeps the previous choice', () => {

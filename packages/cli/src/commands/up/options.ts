@@ -75,8 +75,8 @@ export function addUpOptions(command: Command): void {
       '--outside-cidr <range>',
       "loopback addresses at which this machine's programs reach nodes (first half) and control planes (second half) (default: 127.10.0.0/15)",
     )
-    .option('--cluster-cidr <range>', 'pod CIDR (default: 10.244.0.0/16)')
-    .option('--service-cluster-ip-range <range>', 'Service CIDR (default: 10.96.0.0/16)')
+    .option('--cluster-cidr <range>', 'pod CIDR; for dual-stack, IPV4,IPV6 (default: 10.244.0.0/16)')
+    .option('--service-cluster-ip-range <range>', 'Service CIDR; for dual-stack, IPV4,IPV6 (default: 10.96.0.0/16)')
     .option(
       '--control-plane-cidr <range>',
       'loopback addresses of control planes; this or another range of 127.0.0.0/8 makes hosts loopback addresses and pods plain processes',
@@ -202,6 +202,12 @@ function readHosts(given: SubcommandOptions): HostKind | undefined {
   if (wanted !== undefined && wanted !== 'namespaces' && wanted !== 'loopback')
     throw new ConfigError(`--hosts: want namespaces or loopback, not "${wanted}"`);
   const reason = loopbackRanges.find((name) => String(given[name] ?? '').startsWith('127.'));
+  if (loopbackRanges.some((name) => String(given[name] ?? '').includes(':'))) {
+    if (reason === undefined && wanted !== 'loopback') return 'namespaces';
+    throw new ConfigError(
+      'IPv6 has only one loopback address, so dual-stack needs --hosts=namespaces and no CIDR in 127.0.0.0/8',
+    );
+  }
   if (reason === undefined) return wanted;
   if (wanted === 'namespaces') throw new ConfigError('--hosts=namespaces: cannot be combined with CIDRs in 127.0.0.0/8');
   return 'loopback';

@@ -92,3 +92,12 @@ test('an image garbage collection threshold that was given to an earlier release
   }));
   assert.deepEqual(read([], { ...saved, specs }).extraArgs, { kubelet: [given] });
 });
+
+test('the port forwarder keeps the flags that an earlier release saved for doors', () => {
+  const saved = savedBy(read(['--component-arg=port-forwarder:--v=4']));
+  const specs = saved.specs.map((spec) =>
+    spec.name === 'port-forwarder' ? { ...spec, name: 'doors', component: 'doors' } : spec,
+  );
+  const upgraded = savedBy(read([], { ...saved, specs }));
+  assert.equal(upgraded.specs.find(({ name }) => name === 'port-forwarder')?.args.at(-1), '--v=4');
+});

@@ -7,6 +7,7 @@ import {
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
+import { daemonNamed } from '../../daemons.js';
 import type { SubcommandOptions } from '../command.js';
 import { processesOf } from './processes.js';
 import { dashboardPortOffset } from './slots.js';
@@ -97,7 +98,7 @@ function extraArgsOf({ cluster, specs }: SavedCluster, state: StateDir): ExtraAr
   const nameOf = (arg: string) => arg.split('=')[0];
   const extraArgs: Record<string, readonly string[]> = {};
   for (const { name, component, args } of specs) {
-    const known = generated.find((spec) => spec.name === name)?.args;
+    const known = generated.find((spec) => spec.name === (daemonNamed(name) ?? name))?.args;
     if (known === undefined || component in extraArgs) continue;
     const first = args.findIndex((arg, i) => {
       if (formerDefaults.includes(arg)) return false;

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type PersistentVolume, type Pod, resourceTypes, StatusError } from '@flotilla/api';
+import { ignoreNotFound, type PersistentVolume, type Pod, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { SavedCluster, StateDir } from '@flotilla/cluster';
@@ -61,10 +61,6 @@ function controllerKind({ metadata }: Pod): string | undefined {
 /** Finished pods, mirror pods and DaemonSet pods are not evicted; they are deleted with their node. */
 function needsEviction(pod: Pod): boolean {
   return !['Succeeded', 'Failed'].includes(pod.status?.phase ?? '') && !['DaemonSet', 'Node'].includes(controllerKind(pod) ?? '');
-}
-
-function ignoreNotFound(error: unknown): void {
-  if (!(error instanceof StatusError) || error.code !== 404) throw error;
 }
 
 /**

@@ -14,6 +14,7 @@ export function checkRunningFlags(options: UpOptions, { cluster }: SavedCluster)
   const hosts = options.hosts ?? (cluster.bridge === undefined ? 'loopback' : 'namespaces');
   const wanted = hosts === 'loopback' ? options.loopbackCluster : options.namespaceCluster;
   refuseOtherTopology(options, cluster, wanted, wanted.instance?.name !== cluster.instance?.name);
+  if (wanted.clusterCidr !== cluster.clusterCidr) throw new ConfigError(`to add IPv6, ${restart} with these flags`);
 }
 
 /** Names the flags that take effect only when the cluster starts, if they differ from those that it runs with. */

@@ -3,9 +3,15 @@ import { test } from 'node:test';
 import { localCluster, StateDir } from '@flotilla/cluster';
 import { summary } from './summary.js';
 
+const ranges = { clusterCidr: '127.10.0.0/16', controlPlaneCidr: '127.11.0.0/16', serviceCidr: '127.96.0.0/16' };
+const cluster = localCluster({ controlPlanes: 1, nodes: 1, apiPort: 6443, ...ranges });
+
 test('the summary suggests calling the example only if it was deployed', () => {
-  const ranges = { clusterCidr: '127.10.0.0/16', controlPlaneCidr: '127.11.0.0/16', serviceCidr: '127.96.0.0/16' };
-  const cluster = localCluster({ controlPlanes: 1, nodes: 1, apiPort: 6443, ...ranges });
   assert.match(summary(new StateDir('/s'), cluster, undefined, false), /curl .*127\.10\.1\.1:30080/);
   assert.doesNotMatch(summary(new StateDir('/s'), cluster, undefined, true), /curl/);
+});
+
+test('the summary labels the link Dashboard, and repeats it as Page only for scripts', () => {
+  assert.match(summary(new StateDir('/s'), cluster, 'link', true, true), /^Dashboard link\nAPI /);
+  assert.match(summary(new StateDir('/s'), cluster, 'link', true, false), /^Dashboard link\nPage {6}link\nAPI /);
 });

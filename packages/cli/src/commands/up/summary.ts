@@ -1,15 +1,22 @@
-import { adminUrl, type Cluster, defaultStateDir, outsideAddress, ownName, StateDir, shellQuote } from '@flotilla/cluster';
+import { adminUrl, type Cluster, cliCommandName, defaultStateDir, outsideAddress, StateDir, shellQuote } from '@flotilla/cluster';
 import { helloNodePort } from './example-once.js';
 
 /** Renders the summary that `up` prints last. */
-export function summary(state: StateDir, cluster: Cluster, link: string | undefined, bare: boolean): string {
-  const cli = shellQuote(ownName(process.cwd()));
+export function summary(
+  state: StateDir,
+  cluster: Cluster,
+  link: string | undefined,
+  bare: boolean,
+  isTerminal = process.stdout.isTTY,
+): string {
+  const cli = shellQuote(cliCommandName(process.cwd()));
   const isSelected = state.root === new StateDir(process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir).root;
   const curl = process.env['http_proxy'] === undefined ? 'curl' : "curl --noproxy '*'";
   const [firstNode] = cluster.nodes;
+  // Scripts that were written for earlier releases find the link by the label `Page`.
+  const linkLabels = isTerminal ? ['Dashboard'] : ['Dashboard', 'Page'];
   return [
-    // Scripts find the dashboard link by this label.
-    ...(link === undefined ? [] : [`Page      ${link}`]),
+    ...(link === undefined ? [] : linkLabels.map((label) => `${label.padEnd(9)} ${link}`)),
     `API       ${adminUrl(cluster)}`,
     `kubectl   export KUBECONFIG=${shellQuote(state.kubeconfig)}`,
     `Nodes     ${cluster.nodes.map((node) => `${node.name} (${outsideAddress(node)})`).join(', ')}`,

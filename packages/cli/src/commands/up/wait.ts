@@ -67,7 +67,7 @@ export async function until<T>(what: string, context: WaitContext, attempt: () =
  * Runs an idempotent step, and repeats it while the API is unreachable or overloaded.
  * @throws as `until`; any other error of the step
  */
-export async function retrying<T>(what: string, context: WaitContext, step: () => Promise<T>): Promise<T> {
+export async function retryTransientErrors<T>(what: string, context: WaitContext, step: () => Promise<T>): Promise<T> {
   const outcome = await until(what, context, async () => {
     const [settled] = await Promise.allSettled([step()]);
     if (settled.status === 'rejected' && isTransientError(settled.reason)) throw settled.reason;

@@ -1,5 +1,5 @@
 import { kubeconfig, openCluster } from '@flotilla/cluster';
-import { createUserSteps, listUsers, revokeUserSteps, type Step, withClient } from '@flotilla/machine';
+import { createUserSteps, listUsers, revokeUserSteps, runWithoutJournal, type Step, withClient } from '@flotilla/machine';
 import { ConfigError, durationFlag } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import type { Subcommand, SubcommandGroup, SubcommandOptions } from '../command.js';
@@ -55,7 +55,7 @@ const create: Subcommand = {
         });
         process.stdout.write(`# Valid until ${expirationTimestamp}.\n${text}`);
       });
-      return runWithoutJournal(steps, options);
+      return runUserSteps(steps, options);
     });
   },
 };
@@ -89,16 +89,15 @@ const revoke: Subcommand = {
   },
   async run([name = ''], options) {
     if (options['filename'] !== undefined) return runOverSsh(options, ['user', 'revoke', name]);
-    await withClient(openCluster(options), async (client) => runWithoutJournal(await revokeUserSteps(client, name), options));
+    await withClient(openCluster(options), async (client) => runUserSteps(await revokeUserSteps(client, name), options));
     if (options['dryRun'] !== true) console.log(`user "${name}" revoked`);
     return 0;
   },
 };
 
 /** Keeps no journal: these commands need no state directory, and a revocation must not wait for another operation. */
-async function runWithoutJournal(steps: readonly Step[], options: SubcommandOptions): Promise<number> {
-  if (options['dryRun'] !== true) for (const step of steps) await step.run();
-  else for (const line of [...steps.map(({ title }) => title), 'Nothing was changed']) console.log(`[dry-run] ${line}`);
+async function runUserSteps(steps: readonly Step[], options: SubcommandOptions): Promise<number> {
+  await runWithoutJournal(steps, { print: console.log, dryRun: options['dryRun'] === true });
   return 0;
 }
 

@@ -7,7 +7,7 @@ const pollMs = 500;
 /** After this long, a step prints what it is waiting for. */
 const quietMs = 30_000;
 
-export interface Waiting {
+export interface RetryContext {
   readonly clock: Clock;
   readonly deadline: ProgressDeadline;
   /** Returns milestones. Each new one extends the deadline. */
@@ -20,7 +20,7 @@ export interface Waiting {
  * machine is overloaded. This container cannot see their processes work, so overload itself extends the deadline.
  * @throws ConfigError at the deadline
  */
-export async function retry<T>(what: string, waiting: Waiting, attempt: () => Promise<T>): Promise<T> {
+export async function retry<T>(what: string, waiting: RetryContext, attempt: () => Promise<T>): Promise<T> {
   const { clock, deadline, observe, isOverloaded = () => (loadavg()[0] ?? 0) > 2 * cpus().length } = waiting;
   const startMs = clock.monotonicMs();
   const printProgress = progressPrinter(clock);

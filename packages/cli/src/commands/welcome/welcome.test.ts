@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import type { Clock } from '@flotilla/base';
 import type { Cluster } from '@flotilla/cluster';
 import { ProgressDeadline } from '@flotilla/supervisor';
-import { retry, type Waiting } from './retry.js';
+import { type RetryContext, retry } from './retry.js';
 import { summary } from './summary.js';
 
 /** Waits, on a clock that skips every sleep, for a step that succeeds after five minutes. */
-function slowStep(signs: (nowMs: () => number) => Partial<Waiting>): Promise<string> {
+function slowStep(signs: (nowMs: () => number) => Partial<RetryContext>): Promise<string> {
   let nowMs = 0;
   const clock: Clock = {
     monotonicMs: () => nowMs,

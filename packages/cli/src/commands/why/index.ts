@@ -3,6 +3,7 @@ import type { ApiClient } from '@flotilla/client';
 import { openCluster, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { diagnose, diagnoseCluster, diagnoseConnection, type Report, renderReport, renderWarnings } from '@flotilla/why';
+import { withSelectedCluster } from '../../cluster-name.js';
 import { findResource } from '../../resources.js';
 import { renderColumns } from '../columns.js';
 import type { Subcommand } from '../command.js';
@@ -35,7 +36,10 @@ export const why: Subcommand = {
       throw new ConfigError(`unknown output format "${flags.output}"; use text or json`);
     const isWholeCluster = first === undefined && flags.namespace === undefined;
     const state = new StateDir(String(options['stateDir']));
-    const warnings = isWholeCluster ? [...hostWarnings(state, systemClock.wallMs(), flags.kubeconfig)] : [];
+    const warnings = (isWholeCluster ? hostWarnings(state, systemClock.wallMs(), flags.kubeconfig) : []).map((warning) => ({
+      ...warning,
+      fix: withSelectedCluster(warning.fix, options['selection']),
+    }));
     let client: ApiClient | undefined;
     try {
       client = await openCluster(options);

@@ -1,9 +1,5 @@
 import type { BackupVolume, Node } from '@flotilla/api';
 
-export function isReady({ status }: Node): boolean {
-  return status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false;
-}
-
 /** The keys of a node's `NoSchedule` and `NoExecute` taints. */
 export function taintsOf({ spec }: Node): readonly string[] {
   return (spec?.taints ?? []).filter(({ effect }) => effect !== 'PreferNoSchedule').map(({ key }) => key);

@@ -38,7 +38,7 @@ export interface Manifest {
 }
 
 /** Something that a backup lacks. */
-export interface Note {
+export interface BackupOmission {
   /** `missing` is an error that costs the whole volume. A `warning` does not make the backup partial. */
   readonly kind: 'missing' | 'error' | 'warning';
   readonly message: string;
@@ -46,14 +46,14 @@ export interface Note {
 }
 
 /** What a backup contains. */
-export interface Outline {
+export interface BackupOutline {
   /** Its `volumes` are those that can be restored. */
   readonly manifest: Manifest;
-  readonly notes: readonly Note[];
+  readonly notes: readonly BackupOmission[];
 }
 
 /** @param manifest as in the archive, where it precedes the volumes and so lists those that failed too */
-export function outlineOf(manifest: Manifest, notes: readonly Note[]): Outline {
+export function outlineOf(manifest: Manifest, notes: readonly BackupOmission[]): BackupOutline {
   const volumes = manifest.volumes.filter(
     ({ name }) => !notes.some((one) => one.kind === 'missing' && one.volume?.name === name),
   );
@@ -61,11 +61,11 @@ export function outlineOf(manifest: Manifest, notes: readonly Note[]): Outline {
 }
 
 /** The reasons why a backup is partial. */
-export function errorsOf({ notes }: Outline): readonly string[] {
+export function errorsOf({ notes }: BackupOutline): readonly string[] {
   return notes.filter(({ kind }) => kind !== 'warning').map(({ message }) => message);
 }
 
-export function isPartial(outline: Outline): boolean {
+export function isPartial(outline: BackupOutline): boolean {
   return errorsOf(outline).length > 0;
 }
 
@@ -76,7 +76,7 @@ export interface SectionSummary {
 
 export type Index = Record<string, SectionSummary>;
 
-export interface Contents extends Outline {
+export interface Contents extends BackupOutline {
   readonly index: Index;
   /** The SHA-256 of the index, which identifies the whole backup. */
   readonly digest: string;

@@ -2,18 +2,18 @@ import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
+import { ByteReader } from '@flotilla/system';
 import { partBytes } from '../limits.js';
 import type { Sink } from './archive-writer.js';
-import { ByteReader } from './byte-reader.js';
 import {
+  type BackupOmission,
+  type BackupOutline,
   blockBytes,
   type Contents,
   endOfArchive,
   formatVersion,
   type Index,
   type Manifest,
-  type Note,
-  type Outline,
   outlineOf,
   paddingAfter,
   partHeader,
@@ -40,11 +40,11 @@ export function readArchive(source: AsyncIterable<Buffer>, extraction?: Extracti
 }
 
 /** Reads what a backup contains. That takes all of it, except in format 1, whose manifest is not verified. */
-export function readOutline(source: AsyncIterable<Buffer>): Promise<Outline> {
+export function readOutline(source: AsyncIterable<Buffer>): Promise<BackupOutline> {
   return afterManifest(source, async (reader, start) => (start.manifest.version === 1 ? start : readRest(reader, start)));
 }
 
-interface Start extends Outline {
+interface Start extends BackupOutline {
   readonly summary: SectionSummary;
 }
 
@@ -83,7 +83,7 @@ async function readRest(reader: ByteReader, { manifest, notes, summary }: Start,
 }
 
 /** @returns the manifest, and the warnings that it has in format 1 */
-function parseManifest(text: string): Outline {
+function parseManifest(text: string): BackupOutline {
   let parsed: Manifest & { readonly warnings?: readonly string[] };
   try {
     parsed = { ...JSON.parse(text) };
@@ -100,7 +100,7 @@ function parseManifest(text: string): Outline {
   const hasLists = [namespaces, nodes, volumes, warnings].every(Array.isArray);
   if (!hasLists || volumes.some((volume, position) => volume?.section !== sections.volume(position)))
     throw damaged('its manifest is invalid');
-  return { manifest, notes: warnings.map((message): Note => ({ kind: 'warning', message })) };
+  return { manifest, notes: warnings.map((message): BackupOmission => ({ kind: 'warning', message })) };
 }
 
 async function readText(reader: ByteReader, section: string): Promise<{ text: string; summary: SectionSummary }> {
@@ -129,7 +129,7 @@ async function readSection(reader: ByteReader, section: string, sink?: Sink): Pr
       if (section !== sections.manifest) throw damaged(`part ${part} of ${section} has an invalid header`);
       throw new ConfigError('this is not a Flotilla backup; for a store snapshot, use "flotilla restore"');
     }
-    for await (const chunk of reader.stream(bytes)) {
+    for await (const chunk of reader.pieces(bytes)) {
       hash.update(chunk);
       await sink?.(chunk);
     }

@@ -8,7 +8,7 @@ import { readKeys } from '../access/keys.js';
 import { taintsOf } from '../access/nodes.js';
 import type { Registry, SavedEntry } from '../access/registry.js';
 import { ArchiveWriter } from '../archive/archive-writer.js';
-import { type Contents, formatVersion, type Manifest, type Note, outlineOf, sections } from '../archive/format.js';
+import { type BackupOmission, type Contents, formatVersion, type Manifest, outlineOf, sections } from '../archive/format.js';
 import { jsonLine } from '../archive/json-lines.js';
 import type { Destination, Output } from '../locations/files.js';
 import { type Reporter, reportBytes, sizeText } from '../reporter.js';
@@ -16,7 +16,7 @@ import { downloadVolumes } from './download-volumes.js';
 import { exportObjects } from './export-objects.js';
 import { planVolumes } from './plan-volumes.js';
 
-type AddNote = (note: Note) => void;
+type AddNote = (note: BackupOmission) => void;
 
 /**
  * Backs up the cluster's CA and signing keys, the store at one revision, and the volumes that existed at that
@@ -31,7 +31,7 @@ export async function createBackup(
   const keys = readKeys(plane.state.pki, encryptionConfigOf(plane.saved));
   const clusterId = await clusterIdOf(plane);
   const write = async ({ sink, activity }: Output) => {
-    const notes: Note[] = [];
+    const notes: BackupOmission[] = [];
     const note: AddNote = (one) => {
       notes.push(one);
       reporter.warn(one.message);

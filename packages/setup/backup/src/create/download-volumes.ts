@@ -1,10 +1,10 @@
 import { type VolumeNote, volumeFrameHeaderBytes, volumeFrames } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage } from '@flotilla/base';
 import type { ApiClient, RawResponse } from '@flotilla/client';
+import { ByteReader } from '@flotilla/system';
 import { kubeletPath, volumeTitle } from '../access/nodes.js';
 import type { ArchiveWriter } from '../archive/archive-writer.js';
-import { ByteReader } from '../archive/byte-reader.js';
-import type { Note } from '../archive/format.js';
+import type { BackupOmission } from '../archive/format.js';
 import { nodeSilenceMs, noteBytesMax, renewCopyMs } from '../limits.js';
 import { printable, type Reporter, reportBytes, sizeText } from '../reporter.js';
 import { type CopyGroup, missingVolume } from './plan-volumes.js';
@@ -23,7 +23,7 @@ interface Download {
  * early, and the notes mark the whole group as missing, because its volumes are consistent only together.
  * @throws only if the destination fails, or the signal aborts
  */
-export async function downloadVolumes(group: CopyGroup, download: Download): Promise<readonly Note[]> {
+export async function downloadVolumes(group: CopyGroup, download: Download): Promise<readonly BackupOmission[]> {
   const { node, volumes } = group;
   const { archive, reporter, signal } = download;
   const reader = new ByteReader(responseTo(group, download), () => new Error('the connection was closed'));
@@ -100,7 +100,7 @@ async function* dataUntil(reader: ByteReader, lastType: number, notes: VolumeNot
     if (type === lastType) return;
     if (type === volumeFrames.error) throw new Error(await text());
     if (type === volumeFrames.note) notes.push({ ...JSON.parse(await text()) });
-    else if (type === volumeFrames.data) yield* reader.stream(bytes);
+    else if (type === volumeFrames.data) yield* reader.pieces(bytes);
     else if (type !== volumeFrames.heartbeat) throw new Error(`the kubelet sent an unexpected frame of type ${type}`);
   }
 }

@@ -1,6 +1,6 @@
 import { apiVersionOf, StatusError } from '@flotilla/api';
 import { type ApiClient, discover, type ServedResource } from '@flotilla/client';
-import type { Note } from '../archive/format.js';
+import type { BackupOmission } from '../archive/format.js';
 import { jsonLine } from '../archive/json-lines.js';
 import { discoveryTimeoutMs, pageItems } from '../limits.js';
 import { printable } from '../reporter.js';
@@ -9,9 +9,9 @@ import { printable } from '../reporter.js';
  * Lists what the restore of a single namespace needs. Unlike the store's values, these objects are
  * decrypted and in a served version, so any cluster can create them.
  */
-export async function* exportObjects(client: ApiClient, note: (note: Note) => void): AsyncGenerator<Buffer> {
+export async function* exportObjects(client: ApiClient, note: (note: BackupOmission) => void): AsyncGenerator<Buffer> {
   const { resources, failed } = await discover(client, AbortSignal.timeout(discoveryTimeoutMs));
-  const lacks = (kind: Note['kind'], what: string, error: Error) =>
+  const lacks = (kind: BackupOmission['kind'], what: string, error: Error) =>
     note({ kind, message: printable(`a restore with --namespace lacks ${what}: ${error.message}`) });
   for (const [version, error] of failed) if (!version.startsWith('metrics.k8s.io/')) lacks('warning', version, error);
   for (const type of resources.filter(isExported)) {

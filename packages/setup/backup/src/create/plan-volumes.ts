@@ -2,6 +2,7 @@ import {
   type BackupVolume,
   backupAnnotations,
   hasReason,
+  isReady,
   matchesTerm,
   type Node,
   type Persisted,
@@ -9,8 +10,8 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { isReady, kubeletPath, volumeTitle } from '../access/nodes.js';
-import { type Note, type SavedVolume, sections } from '../archive/format.js';
+import { kubeletPath, volumeTitle } from '../access/nodes.js';
+import { type BackupOmission, type SavedVolume, sections } from '../archive/format.js';
 import { nodeSilenceMs } from '../limits.js';
 import { printable } from '../reporter.js';
 
@@ -27,8 +28,8 @@ export async function planVolumes(
   client: Pick<ApiClient, 'request'>,
   nodes: readonly Persisted<Node>[],
   all: readonly Volume[],
-): Promise<{ readonly groups: readonly CopyGroup[]; readonly notes: readonly Note[] }> {
-  const notes: Note[] = [];
+): Promise<{ readonly groups: readonly CopyGroup[]; readonly notes: readonly BackupOmission[] }> {
+  const notes: BackupOmission[] = [];
   const byNode = new Map<string, Volume[]>();
   for (const volume of all.filter(holdsData)) {
     const node = nodeOf(volume, nodes);
@@ -55,11 +56,11 @@ export async function planVolumes(
   return { groups, notes };
 }
 
-export function missingVolume(volume: BackupVolume, why: string): Note {
+export function missingVolume(volume: BackupVolume, why: string): BackupOmission {
   return { kind: 'missing', volume, message: printable(`volume ${volumeTitle(volume)} is missing: ${why}`) };
 }
 
-function skippedVolume(volume: BackupVolume, why: string): Note {
+function skippedVolume(volume: BackupVolume, why: string): BackupOmission {
   return { kind: 'warning', volume, message: `the data of volume ${volumeTitle(volume)} is not in the backup: ${why}` };
 }
 
@@ -75,7 +76,7 @@ function referenceTo({ metadata, spec, status }: Volume): BackupVolume {
 }
 
 /** @returns a note if the volume has no ready node */
-function nodeOf(volume: Volume, nodes: readonly Persisted<Node>[]): string | Note {
+function nodeOf(volume: Volume, nodes: readonly Persisted<Node>[]): string | BackupOmission {
   const reference = referenceTo(volume);
   if (volume.spec?.local === undefined) return skippedVolume(reference, 'it is not a local volume');
   if (volume.metadata.annotations?.[backupAnnotations.restorePending] !== undefined)
@@ -107,7 +108,7 @@ async function askNode(
 }
 
 /** The note for a volume that its node cannot copy. Those of Flotilla's local provisioner belong in every backup. */
-function unplanned(volume: Volume): Note {
+function unplanned(volume: Volume): BackupOmission {
   return volume.metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === 'flotilla.local/folder'
     ? missingVolume(referenceTo(volume), 'its directory is not on its node; put it back, or delete the claim')
     : skippedVolume(referenceTo(volume), 'it is a block device, or no pod uses it');

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { ConfigError, errorMessage } from '@flotilla/base';
+import { ByteReader } from '@flotilla/system';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { Sink } from '../archive/archive-writer.js';
-import { ByteReader } from '../archive/byte-reader.js';
 import { readPassword } from './repository-settings.js';
 
 /** The keys of a backup file in the age format, https://age-encryption.org/v1. */

@@ -3,7 +3,7 @@ import { open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { ConfigError, ignoreCodes } from '@flotilla/base';
 import { type Sink, sinkOf } from '../archive/archive-writer.js';
-import { isPartial, type Outline } from '../archive/format.js';
+import { type BackupOutline, isPartial } from '../archive/format.js';
 import { fileReadBytes } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import type { Encryption } from './age.js';
@@ -16,7 +16,7 @@ export interface Output {
 
 export interface Destination {
   /** Stores what `write` produces, and keeps it only if `write` succeeds. */
-  save<T extends Outline>(write: (output: Output) => Promise<T>, clusterId: string, signal?: AbortSignal): Promise<T>;
+  save<T extends BackupOutline>(write: (output: Output) => Promise<T>, clusterId: string, signal?: AbortSignal): Promise<T>;
 }
 
 const unencrypted: Encryption = (sink, write) => write(sink);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { backoffMs, type Clock, ConfigError, errorMessage, sleep } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
-import { isPartial, type Outline } from '../archive/format.js';
+import { type BackupOutline, isPartial } from '../archive/format.js';
 import { readOutline } from '../archive/read-archive.js';
 import { lockRetry, resticStallMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
@@ -56,7 +56,11 @@ export class Repository implements Destination {
   }
 
   /** Waits for as long as another process has the repository's exclusive lock. A failed attempt's data is deleted. */
-  async save<T extends Outline>(write: (output: Output) => Promise<T>, clusterId: string, signal?: AbortSignal): Promise<T> {
+  async save<T extends BackupOutline>(
+    write: (output: Output) => Promise<T>,
+    clusterId: string,
+    signal?: AbortSignal,
+  ): Promise<T> {
     // A backup that was killed or cut off leaves a lock or an unfinished snapshot.
     const hasLocks = (await this.#run(['list', 'locks', '--no-lock'], { stallMs: resticStallMs.opening, signal })) !== '';
     if (hasLocks || this.#leftovers(await this.#listing(signal), clusterId).length > 0) await this.cleanUp(clusterId, signal);
@@ -128,11 +132,11 @@ export class Repository implements Destination {
   }
 
   /** Reads what a backup contains, without downloading it. */
-  async outline(name: string): Promise<Outline> {
+  async outline(name: string): Promise<BackupOutline> {
     return this.#outlineOf(await this.#find(name));
   }
 
-  async #outlineOf({ id, resultId }: Pick<StoredBackup, 'id' | 'resultId'>): Promise<Outline> {
+  async #outlineOf({ id, resultId }: Pick<StoredBackup, 'id' | 'resultId'>): Promise<BackupOutline> {
     if (resultId === undefined) return readOutline(this.#dump(id, fileNames.archive));
     return JSON.parse(await text(this.#dump(resultId, fileNames.result)));
   }

@@ -1,4 +1,4 @@
-import type { Outline } from '../archive/format.js';
+import type { BackupOutline } from '../archive/format.js';
 import { orphanedResultMs } from '../limits.js';
 
 /** A snapshot, as `restic snapshots --json` prints it. */
@@ -76,7 +76,7 @@ export function leftoversIn(snapshots: readonly Snapshot[], clusterId: string, n
 export async function expiredBackups(
   backups: readonly StoredBackup[],
   keep: number,
-  outlineOf: (backup: StoredBackup) => Promise<Outline>,
+  outlineOf: (backup: StoredBackup) => Promise<BackupOutline>,
 ): Promise<readonly StoredBackup[]> {
   const kept = new Set(backups.slice(-keep));
   let lacking: readonly string[] | undefined;

@@ -3,9 +3,9 @@ import { ConfigError, errorMessage } from '@flotilla/base';
 import type { ApiClient, ResourceClient } from '@flotilla/client';
 import { resourceMapper } from '@flotilla/cluster';
 import type { Reporter } from '../reporter.js';
-import { creatable, isKind, serviceFallbacks } from './namespace-objects.js';
+import { isKind, serviceFallbacks, toCreateBody } from './namespace-objects.js';
 
-export interface Item {
+export interface RestoreItem {
   readonly saved: Persisted;
   readonly resource: ResourceClient<KubernetesObject>;
   /** The object in the running cluster that has the backed-up object's name, if any. */
@@ -19,9 +19,13 @@ export const titleOf = ({ kind, metadata }: KubernetesObject) => `${kind} ${meta
  * @param errors receives the custom resources whose kind it does not serve
  * @throws ConfigError if one of them is being deleted
  */
-export async function lookUp(client: ApiClient, objects: readonly Persisted[], errors: string[]): Promise<readonly Item[]> {
+export async function findLiveObjects(
+  client: ApiClient,
+  objects: readonly Persisted[],
+  errors: string[],
+): Promise<readonly RestoreItem[]> {
   const typeOf = resourceMapper(client);
-  const items: Item[] = [];
+  const items: RestoreItem[] = [];
   for (const saved of objects) {
     const type = await typeOf(saved).catch((error: unknown) => {
       if (!saved.apiVersion.includes('.')) throw error;
@@ -45,7 +49,7 @@ export async function lookUp(client: ApiClient, objects: readonly Persisted[], e
  * Creates the missing objects, and then links them to their owners' new UIDs.
  * @returns the API server's rejections
  */
-export async function createObjects(items: readonly Item[], reporter: Reporter): Promise<readonly string[]> {
+export async function createObjects(items: readonly RestoreItem[], reporter: Reporter): Promise<readonly string[]> {
   const uids = new Map(items.map(({ saved, existing }) => [saved.metadata.uid, existing?.metadata.uid]));
   const missing = items.filter(({ existing }) => existing === undefined);
   const rejections: string[] = [];
@@ -78,9 +82,9 @@ export async function createObjects(items: readonly Item[], reporter: Reporter):
   return rejections;
 }
 
-async function create({ saved, resource }: Item, reporter: Reporter): Promise<Persisted> {
+async function create({ saved, resource }: RestoreItem, reporter: Reporter): Promise<Persisted> {
   const { name, namespace } = saved.metadata;
-  let object = creatable(saved);
+  let object = toCreateBody(saved);
   const fallbacks = isKind(object, 'v1/Service') ? [...serviceFallbacks(object)] : [];
   for (;;) {
     try {

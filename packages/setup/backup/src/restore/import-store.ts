@@ -1,14 +1,21 @@
 import { rmSync } from 'node:fs';
-import { backupAnnotations, jsonText, type KubernetesObject, type PersistentVolume, type Pod } from '@flotilla/api';
+import {
+  backupAnnotations,
+  jsonText,
+  type KubernetesObject,
+  type PersistentVolume,
+  type Pod,
+  podIsTerminal,
+} from '@flotilla/api';
 import { ConfigError, defined } from '@flotilla/base';
 import { backupFiles } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Entry, Registry, SavedEntry } from '../access/registry.js';
-import type { Outline } from '../archive/format.js';
+import type { BackupOutline } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { importBatch } from '../limits.js';
 import { errorsOfVolume, pendingVolume, withChanges } from './placement.js';
-import { isFinished, isRecreated, unscheduled } from './pods.js';
+import { isRecreated, unscheduled } from './pods.js';
 import { checkPreparedRestore, loadPlan } from './prepare-restore.js';
 
 /** Store keys that describe the old cluster's machines. They are not restored, because the new machines write their own. */
@@ -44,7 +51,7 @@ export async function importStore({ state, saved, registry }: Pick<ControlPlane,
   rmSync(storeToImport);
 }
 
-async function* batchesOf(path: string, outline: Outline, registry: Registry): AsyncGenerator<readonly Entry[]> {
+async function* batchesOf(path: string, outline: BackupOutline, registry: Registry): AsyncGenerator<readonly Entry[]> {
   let batch: Entry[] = [];
   let bytes = 0;
   for await (const { key, base64 } of readJsonLines<SavedEntry>(path)) {
@@ -67,7 +74,7 @@ async function* batchesOf(path: string, outline: Outline, registry: Registry): A
 /** @returns the stored value, a changed object, or undefined for an entry that the new cluster must not have */
 async function restoredValue(
   entry: Entry,
-  { manifest, notes }: Outline,
+  { manifest, notes }: BackupOutline,
   registry: Registry,
 ): Promise<Buffer | KubernetesObject | undefined> {
   if (machineKeys.some((pattern) => pattern.test(entry.key))) return undefined;
@@ -82,7 +89,7 @@ async function restoredValue(
   if (entry.key.startsWith('configmaps/kube-system/flotilla-backup-')) return withoutSchedule(await registry.decode(entry));
   if (resource !== 'pods') return entry.value;
   const pod = await registry.decode<Pod>(entry);
-  if (isFinished(pod)) return entry.value; // Keep a finished pod, because its Job may not have counted it yet.
+  if (podIsTerminal(pod)) return entry.value; // Keep a finished pod, because its Job may not have counted it yet.
   return isRecreated(pod) || pod.metadata.deletionTimestamp !== undefined ? undefined : unscheduled(pod);
 }
 

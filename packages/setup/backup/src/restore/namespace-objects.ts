@@ -1,6 +1,15 @@
-import type { Job, KubernetesObject, Persisted, PersistentVolumeClaim, Pod, Secret, Service } from '@flotilla/api';
-import { gatewayIdentity } from '@flotilla/api';
-import { isFinished, isRecreated, unscheduled } from './pods.js';
+import {
+  gatewayIdentity,
+  type Job,
+  type KubernetesObject,
+  type Persisted,
+  type PersistentVolumeClaim,
+  type Pod,
+  podIsTerminal,
+  type Secret,
+  type Service,
+} from '@flotilla/api';
+import { isRecreated, unscheduled } from './pods.js';
 
 /**
  * The order in which kinds are restored; `*` stands for all others. Dependencies come first, and owned
@@ -73,7 +82,7 @@ export function objectsToRestore(
 }
 
 function hasFinished(object: KubernetesObject): boolean | undefined {
-  if (isKind(object, 'v1/Pod')) return isFinished(object);
+  if (isKind(object, 'v1/Pod')) return podIsTerminal(object);
   if (!isKind(object, 'batch/v1/Job')) return false;
   return object.status?.conditions?.some(({ type, status }) => ['Complete', 'Failed'].includes(type) && status === 'True');
 }
@@ -100,7 +109,7 @@ export function withNewIdentity<T extends KubernetesObject>(object: T): T {
 }
 
 /** The body of the request that creates a saved object again. */
-export function creatable(saved: KubernetesObject): KubernetesObject {
+export function toCreateBody(saved: KubernetesObject): KubernetesObject {
   const object = withNewIdentity(saved);
   if (isKind(object, 'v1/Pod')) return unscheduled(object);
   if (isKind(object, 'batch/v1/Job') && object.spec?.manualSelector !== true) return withoutGeneratedSelector(object);

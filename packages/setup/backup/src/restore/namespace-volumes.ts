@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { type KubernetesObject, type Node, type Persisted, type PersistentVolume, resourceTypes } from '@flotilla/api';
+import { isReady, type KubernetesObject, type Node, type Persisted, type PersistentVolume, resourceTypes } from '@flotilla/api';
 import { defined, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { isReady, volumeTitle } from '../access/nodes.js';
+import { volumeTitle } from '../access/nodes.js';
 import type { Contents, SavedVolume } from '../archive/format.js';
 import type { Reporter } from '../reporter.js';
-import type { Item } from './create-objects.js';
+import type { RestoreItem } from './create-objects.js';
 import { isKind, withNewIdentity } from './namespace-objects.js';
 import { assignNodes, errorsOfVolume, parseNodeMap, placedVolume, withChanges } from './placement.js';
 import { uploadVolume } from './upload-volume.js';
@@ -31,10 +31,10 @@ const sourceAnnotation = 'backup.flotilla.local/restored-from';
  */
 export async function restoreClaimedVolumes(
   backup: ExtractedBackup,
-  items: readonly Item[],
+  items: readonly RestoreItem[],
   savedVolumes: ReadonlyMap<string, PersistentVolume>,
   errors: string[],
-): Promise<readonly Item[]> {
+): Promise<readonly RestoreItem[]> {
   const { client, manifest, nodePairs } = backup;
   const present = (await client.resource(resourceTypes.persistentVolumes).list()).items;
   const plans = new Map(items.map((item) => [item, planFor(backup, item, present)]));
@@ -61,7 +61,7 @@ export async function restoreClaimedVolumes(
 /** @returns the volume that a claim gets, if any */
 function planFor(
   { manifest, index, reporter }: ExtractedBackup,
-  { saved, existing }: Item,
+  { saved, existing }: RestoreItem,
   present: readonly Persisted<PersistentVolume>[],
 ) {
   if (!isKind(saved, 'v1/PersistentVolumeClaim') || !saved.spec.volumeName) return undefined;

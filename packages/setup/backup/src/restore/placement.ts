@@ -1,7 +1,7 @@
-import { backupAnnotations, type Node, type Persisted, type PersistentVolume } from '@flotilla/api';
+import { backupAnnotations, isReady, type Node, type Persisted, type PersistentVolume } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { isReady, taintsOf } from '../access/nodes.js';
-import type { Manifest, Note } from '../archive/format.js';
+import { taintsOf } from '../access/nodes.js';
+import type { BackupOmission, Manifest } from '../archive/format.js';
 
 /** The new node for the volumes of each old node. */
 export type NodeMap = ReadonlyMap<string, string>;
@@ -68,7 +68,7 @@ export function withChanges(volume: PersistentVolume, changes: readonly string[]
 }
 
 /** Why a backup lacks a volume, or some of its files. */
-export function errorsOfVolume(notes: readonly Note[], name: string): readonly string[] {
+export function errorsOfVolume(notes: readonly BackupOmission[], name: string): readonly string[] {
   return notes.filter(({ kind, volume }) => kind !== 'warning' && volume?.name === name).map(({ message }) => message);
 }
 

@@ -1,9 +1,5 @@
 import type { Pod } from '@flotilla/api';
 
-export function isFinished({ status }: Pod): boolean {
-  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
-}
-
 /** Whether a built-in controller or a kubelet replaces the pod. An operator might not. */
 export function isRecreated({ metadata }: Pod): boolean {
   const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);

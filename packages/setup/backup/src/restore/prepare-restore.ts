@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
-import { backupFiles, type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
+import { backupFiles, keepsCidrs, type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
 import { encryptionConfigOf } from '../access/control-plane.js';
 import { encryptionConfigName, writeKeys } from '../access/keys.js';
 import { type Contents, sections } from '../archive/format.js';
@@ -85,7 +85,7 @@ function staged<T>(state: StateDir, fill: (directory: string) => Promise<T>): Pr
 export function checkPreparedRestore(state: StateDir, wanted: Pick<SavedCluster, 'cluster' | 'specs'>): void {
   const manifest = loadPlan(state)?.manifest;
   if (manifest === undefined) return;
-  if (manifest.serviceCidr !== wanted.cluster.serviceCidr)
+  if (!keepsCidrs(manifest.serviceCidr, wanted.cluster.serviceCidr))
     throw new ConfigError(
       `the Services of the restored backup are in ${manifest.serviceCidr}; pass that range as --service-cidr to "init", or --service-cluster-ip-range to "up"`,
     );

@@ -8,7 +8,7 @@ import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
 import { temporaryPath, withTemporary } from '../locations/files.js';
 import type { Reporter } from '../reporter.js';
-import { createObjects, lookUp, titleOf } from './create-objects.js';
+import { createObjects, findLiveObjects, titleOf } from './create-objects.js';
 import { changesTo, objectsToRestore } from './namespace-objects.js';
 import { type ExtractedBackup, restoreClaimedVolumes } from './namespace-volumes.js';
 import { parseNodeMap } from './placement.js';
@@ -66,7 +66,7 @@ async function restoreExtracted(restore: ExtractedBackup & Options): Promise<voi
   const name = (object: Persisted, change: string) => changes.set(change, [...(changes.get(change) ?? []), titleOf(object)]);
   const errors: string[] = [];
   const wanted = objectsToRestore(objects, (object, reason) => name(object, `Left out, because ${reason}`));
-  const items = await restoreClaimedVolumes(restore, await lookUp(client, wanted, errors), savedVolumes, errors);
+  const items = await restoreClaimedVolumes(restore, await findLiveObjects(client, wanted, errors), savedVolumes, errors);
   errors.push(...(await createObjects(items, reporter)));
   for (const { saved, existing } of items)
     for (const change of existing === undefined ? changesTo(saved) : ['Left unchanged, because they exist']) name(saved, change);

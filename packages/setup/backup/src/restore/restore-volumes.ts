@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { backupAnnotations, type Node, type Persisted, type PersistentVolume } from '@flotilla/api';
+import { backupAnnotations, isReady, type Node, type Persisted, type PersistentVolume } from '@flotilla/api';
 import { defined, errorMessage, sleep } from '@flotilla/base';
 import { backupFiles } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
-import { isReady, volumeTitle } from '../access/nodes.js';
+import { volumeTitle } from '../access/nodes.js';
 import type { SavedVolume } from '../archive/format.js';
 import { nodePollMs, uploadRetryMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';

@@ -7,7 +7,16 @@ import { Repository } from '../locations/repository.js';
 import type { Reporter } from '../reporter.js';
 import { shareOwnSchedule } from './own-schedule.js';
 import { publish, type Status, timeText, writeStatus } from './publish.js';
-import { begun, dueMs, ended, type Outcome, renewed, retryMs, type Schedule, type Settings } from './schedule.js';
+import {
+  type BackupOutcome,
+  beginAttempt,
+  dueMs,
+  finishAttempt,
+  renewAttempt,
+  retryMs,
+  type Schedule,
+  type Settings,
+} from './schedule.js';
 import { SharedSchedules } from './shared-schedules.js';
 
 interface Run {
@@ -30,7 +39,7 @@ export async function runSchedules(plane: ControlPlane, reporter: Reporter): Pro
     const nowMs = client.clock.wallMs();
     const schedule = await schedules.update(owner, (current) =>
       current?.settings !== undefined && dueMs(current, host) <= nowMs
-        ? begun(current, current.settings, host, nowMs)
+        ? beginAttempt(current, current.settings, host, nowMs)
         : undefined,
     );
     if (schedule?.settings !== undefined)
@@ -93,7 +102,7 @@ function keepLease({ plane, schedules, reporter, schedule }: Run): () => Promise
     cancel = client.clock.after(scheduleLeaseMs / 3, renew);
     renewal = schedules
       .update(schedule.owner, (current) =>
-        current?.attempt?.host === host ? renewed(current, host, client.clock.wallMs()) : undefined,
+        current?.attempt?.host === host ? renewAttempt(current, host, client.clock.wallMs()) : undefined,
       )
       .then(() => publish(plane, schedules))
       .catch((error: unknown) => reporter.warn(`failed to renew the schedule's lease: ${errorMessage(error)}`));
@@ -106,8 +115,8 @@ function keepLease({ plane, schedules, reporter, schedule }: Run): () => Promise
 }
 
 /** @returns the time of the next backup */
-async function end({ plane, schedules, schedule, settings }: Run, outcome: Outcome): Promise<number> {
-  const next = ended(schedule, settings, outcome, plane.client.clock.wallMs());
+async function end({ plane, schedules, schedule, settings }: Run, outcome: BackupOutcome): Promise<number> {
+  const next = finishAttempt(schedule, settings, outcome, plane.client.clock.wallMs());
   await schedules.update(schedule.owner, (current) => {
     if (current?.attempt?.host !== plane.host) return undefined;
     return isSame(current, schedule) ? next : { ...current, attempt: undefined };

@@ -10,7 +10,7 @@ import { Registry } from '../access/registry.js';
 import { scheduleLeaseMs, takeoverDelayMs } from '../limits.js';
 import { temporaryDirectory } from '../testing/fixtures.js';
 import { saveOwnSchedule, shareOwnSchedule } from './own-schedule.js';
-import { begun, dueMs, ended, type Outcome, type Schedule } from './schedule.js';
+import { type BackupOutcome, beginAttempt, dueMs, finishAttempt, type Schedule } from './schedule.js';
 import { SharedSchedules } from './shared-schedules.js';
 
 const hourMs = 3_600_000;
@@ -19,16 +19,16 @@ const fresh: Schedule = { owner: 'cp1', setAtMs: 0, nextMs: 0, settings };
 
 test('another control plane waits for the owner and for a running backup, and repeats an interrupted one once', () => {
   assert.deepEqual([dueMs(fresh, 'cp1'), dueMs(fresh, 'cp2')], [0, takeoverDelayMs]);
-  const first = begun(fresh, settings, 'cp1', 0);
+  const first = beginAttempt(fresh, settings, 'cp1', 0);
   const takeoverMs = dueMs(first, 'cp2');
   assert.equal(takeoverMs, scheduleLeaseMs + takeoverDelayMs);
-  assert.equal(dueMs(begun(first, settings, 'cp2', takeoverMs), 'cp1'), takeoverMs + hourMs);
+  assert.equal(dueMs(beginAttempt(first, settings, 'cp2', takeoverMs), 'cp1'), takeoverMs + hourMs);
 });
 
 test('failed backups are retried hourly and a partial one once, without moving the regular time', () => {
   let schedule = fresh;
-  const hours = (['failed', 'failed', 'partial', 'partial', 'partial', 'complete'] as Outcome[]).map((outcome) => {
-    schedule = ended(schedule, settings, outcome, schedule.nextMs + hourMs);
+  const hours = (['failed', 'failed', 'partial', 'partial', 'partial', 'complete'] as BackupOutcome[]).map((outcome) => {
+    schedule = finishAttempt(schedule, settings, outcome, schedule.nextMs + hourMs);
     return schedule.nextMs / hourMs;
   });
   assert.deepEqual(hours, [2, 4, 6, 24, 48, 72]);
@@ -58,7 +58,8 @@ test("a shared schedule is hidden from the API, from backups, from a snapshot's 
 test('only one of several control planes begins a backup', async (t) => {
   const { schedules } = controlPlane(t);
   await schedules.update('cp1', () => fresh);
-  const claim = (host: string) => schedules.update('cp1', (now) => (now?.attempt ? undefined : begun(fresh, settings, host, 0)));
+  const claim = (host: string) =>
+    schedules.update('cp1', (now) => (now?.attempt ? undefined : beginAttempt(fresh, settings, host, 0)));
   assert.equal((await Promise.all(['cp1', 'cp2', 'cp3'].map(claim))).filter(Boolean).length, 1);
 });
 

@@ -11,7 +11,7 @@ export interface Settings {
   readonly keep: number;
 }
 
-export type Outcome = 'complete' | 'partial' | 'failed';
+export type BackupOutcome = 'complete' | 'partial' | 'failed';
 
 /** A schedule and its progress. Times are in milliseconds since the Unix epoch. */
 export interface Schedule {
@@ -24,7 +24,7 @@ export interface Schedule {
   readonly nextMs: number;
   /** The backup in progress, which was interrupted if its lease has ended. */
   readonly attempt?: { readonly host: string; readonly leaseEndMs: number } | undefined;
-  readonly lastOutcome?: Outcome | undefined;
+  readonly lastOutcome?: BackupOutcome | undefined;
 }
 
 /** When a host may start the next backup. */
@@ -40,17 +40,17 @@ export function retryMs({ everyMs }: Settings): number {
  * Starts an attempt. An interrupted one is repeated immediately, but only once, so that a backup that crashes
  * does not pause pods again and again.
  */
-export function begun(schedule: Schedule, settings: Settings, host: string, nowMs: number): Schedule {
+export function beginAttempt(schedule: Schedule, settings: Settings, host: string, nowMs: number): Schedule {
   const nextMs = schedule.attempt === undefined ? schedule.nextMs : nowMs + retryMs(settings);
-  return renewed({ ...schedule, nextMs }, host, nowMs);
+  return renewAttempt({ ...schedule, nextMs }, host, nowMs);
 }
 
-export function renewed(schedule: Schedule, host: string, nowMs: number): Schedule {
+export function renewAttempt(schedule: Schedule, host: string, nowMs: number): Schedule {
   return { ...schedule, attempt: { host, leaseEndMs: nowMs + scheduleLeaseMs } };
 }
 
 /** Ends an attempt. A failed one is retried. So is a partial one, but only once, because its cause may last for weeks. */
-export function ended(schedule: Schedule, settings: Settings, outcome: Outcome, nowMs: number): Schedule {
+export function finishAttempt(schedule: Schedule, settings: Settings, outcome: BackupOutcome, nowMs: number): Schedule {
   const regularMs = nowMs + settings.everyMs - (Math.max(0, nowMs - schedule.setAtMs) % settings.everyMs);
   const isRetried = outcome === 'failed' || (outcome === 'partial' && schedule.lastOutcome !== 'partial');
   const nextMs = isRetried ? Math.min(regularMs, nowMs + retryMs(settings)) : regularMs;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Node, Persisted } from '@flotilla/api';
 import { ArchiveWriter } from '../archive/archive-writer.js';
-import { formatVersion, type Manifest, type Note, type Outline, sections } from '../archive/format.js';
+import { type BackupOmission, type BackupOutline, formatVersion, type Manifest, sections } from '../archive/format.js';
 import { jsonLine } from '../archive/json-lines.js';
 import type { Output } from '../locations/files.js';
 import type { Reporter } from '../reporter.js';
@@ -27,7 +27,7 @@ export function node(name: string, ready = 'True', ...taints: readonly string[])
 
 interface Parts {
   readonly manifest?: Partial<Manifest> & { readonly warnings?: readonly string[] };
-  readonly notes?: readonly Note[];
+  readonly notes?: readonly BackupOmission[];
   readonly store?: Readonly<Record<string, object | Buffer>>;
   readonly volume?: Buffer;
 }
@@ -66,10 +66,13 @@ export async function* streamOf(bytes: Buffer): AsyncGenerator<Buffer> {
 }
 
 /** What a destination calls to write a backup with this content. */
-export function writing(content: string | Buffer, notes: readonly Note[] = []): (output: Output) => Promise<Outline> {
+export function writing(
+  content: string | Buffer,
+  notes: readonly BackupOmission[] = [],
+): (output: Output) => Promise<BackupOutline> {
   return ({ sink }) => sink(Buffer.from(content)).then(() => ({ manifest: { volumes: [] } as never, notes }));
 }
 
-export function failing({ sink }: Output): Promise<Outline> {
+export function failing({ sink }: Output): Promise<BackupOutline> {
   return sink(Buffer.from('half')).then(() => Promise.reject(new Error('node lost')));
 }

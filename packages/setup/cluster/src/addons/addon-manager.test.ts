@@ -36,10 +36,10 @@ async function start(t: TestContext, saved: Pick<SavedCluster, 'cluster' | 'mach
    * Starts an add-on manager with fake health probes.
    * @returns a map in which the test sets each address's probe result; the default is `ready`
    */
-  const addManager = () => {
+  const addManager = (caPem = () => 'CA') => {
     const health = new Map<string, Health>();
     const probe = async (_: unknown, { address }: { readonly address: string }) => health.get(address) ?? 'ready';
-    stops.push(manageAddons(api.client(), saved, 'CA', { probe, close() {} }).stop);
+    stops.push(manageAddons(api.client(), saved, caPem, { probe, close() {} }).stop);
     return health;
   };
   const slices = client.resource(resourceTypes.endpointSlices);
@@ -83,6 +83,19 @@ test('add-on EndpointSlices and Endpoints track health probes, even if an older 
     await api.sleep(10_000);
     assert.deepEqual(api.requests.slice(before), []);
   });
+});
+
+test('an APIService that is deleted after a rotation is restored with the new CA', async (t) => {
+  const { client, addManager } = await start(t);
+  let ca = 'previous';
+  addManager(() => ca);
+  const name = 'v1beta1.metrics.k8s.io';
+  const services = client.resource(resourceTypes.apiServices);
+  const hasCa = async () => (await services.get(name)).spec?.caBundle === btoa(ca);
+  await eventually('it is created', hasCa);
+  ca = 'next';
+  await services.delete(name);
+  await eventually('it is restored', hasCa, 120_000);
 });
 
 test('a starting add-on process gets traffic only while no other is ready; the last endpoints stay if all probes time out', async (t) => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { EndpointSlice } from '@flotilla/api';
+import type { EndpointSlice, KubernetesObject } from '@flotilla/api';
 import { ApiClient, type ApiClientOptions, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import type { SavedCluster } from '../state-dir.js';
 import { kubeconfigNames } from '../topology/credential-names.js';
@@ -30,7 +30,7 @@ export async function startAddonManager(
   const servers = saved.specs.filter(({ component }) => component === 'apiserver').map(({ address }) => `https://${address}`);
   const connection = await loadKubeconfig(join(pki, kubeconfigNames.admin), { servers });
   const client = new ApiClient({ ...context, connection, userAgent: 'flotilla-addon-manager' });
-  const caPem = readCa(pki);
+  const caPem = () => readCa(pki); // a rotation changes it
   return manageAddons(client, saved, caPem, httpProber(caPem));
 }
 
@@ -38,7 +38,7 @@ export async function startAddonManager(
 export function manageAddons(
   client: ApiClient,
   { cluster, machine }: Pick<SavedCluster, 'cluster' | 'machine'>,
-  caPem: string,
+  caPem: () => string,
   prober: Prober,
 ): AddonManager {
   const informers = new InformerFactory(client);
@@ -48,10 +48,12 @@ export function manageAddons(
   const restorers: ObjectRestorer[] = [];
   const keepers: EndpointKeeper[] = [];
   for (const { name, manifest, service } of addons) {
-    const objects = addonObjects(manifest, cluster, caPem);
+    const generate = () => addonObjects(manifest, cluster, caPem());
+    const objects = generate();
     const template = objects.find((object): object is EndpointSlice => object.kind === 'EndpointSlice');
     const others = objects.filter((object) => object !== template);
-    restorers.push(new ObjectRestorer(client, informers, others, () => placement.isEnabled(name)));
+    const current = (object: KubernetesObject) => generate()[objects.indexOf(object)] ?? object;
+    restorers.push(new ObjectRestorer(client, informers, others, () => placement.isEnabled(name), current));
     if (service === undefined || template === undefined) continue;
     const members = () => placement.membersOf(name);
     keepers.push(new EndpointKeeper({ client, informers, prober, service, template, members }));

@@ -13,7 +13,7 @@ import { until } from '@flotilla/testing';
 import { addonNames } from '../topology/addon-names.js';
 import { namespaceCluster } from '../topology/cluster.js';
 import { kubeconfigNames } from '../topology/credential-names.js';
-import { applyAddons, introduceAddons, put } from './addons.js';
+import { applyAddons, applyAddonsWithRetry, createOrReplace } from './addons.js';
 
 const cluster = namespaceCluster({
   controlPlanes: 3,
@@ -49,7 +49,7 @@ function slice(name: string): EndpointSlice {
 
 test("applying the add-ons updates their endpoints' ports, and keeps the addresses and readiness", async (t) => {
   const { client, pki } = await start(t);
-  await put(client, slice('kube-dns'));
+  await createOrReplace(client, slice('kube-dns'));
   await applyAddons(client, cluster, pki, ['EndpointSlice']);
   const { metadata, subsets } = await client.resource(resourceTypes.endpoints).get('kube-dns', { namespace: 'kube-system' });
   assert.equal(metadata.labels?.['endpointslice.kubernetes.io/skip-mirror'], 'true');
@@ -69,7 +69,7 @@ test("disabling add-ons deletes their objects, except those that a user's replac
     return lists.flatMap(({ items }) => items.map(({ kind, metadata }) => `${kind}/${metadata.name}`));
   };
   await applyAddons(client, cluster, pki);
-  for (const name of ['kube-dns', 'gateway', 'metrics-server']) await put(client, slice(name));
+  for (const name of ['kube-dns', 'gateway', 'metrics-server']) await createOrReplace(client, slice(name));
   const selector = { 'k8s-app': 'kube-dns' };
   await client.resource(services).patch('kube-dns', { spec: { selector } }, { namespace: 'kube-system', type: 'merge' });
   const service = { namespace: 'monitoring', name: 'adapter' };
@@ -81,9 +81,10 @@ test("disabling add-ons deletes their objects, except those that a user's replac
   assert.equal((await client.resource(apiServices).get('v1beta1.metrics.k8s.io')).spec.service?.name, 'adapter');
 });
 
-test('an unavailable API is reported only after the startup period, however many attempts have failed', async (t) => {
+test('an unavailable or incomplete API is reported only after the startup period, however many attempts have failed', async (t) => {
   const { pki } = await start(t);
-  const api = createServer((_, response) => response.writeHead(503).end()).listen(0, '127.0.0.1');
+  let status = 503;
+  const api = createServer((_, response) => response.writeHead(status).end()).listen(0, '127.0.0.1');
   t.after(() => api.close());
   await once(api, 'listening');
   const kubeconfig = {
@@ -94,12 +95,14 @@ test('an unavailable API is reported only after the startup period, however many
   writeFileSync(join(pki, kubeconfigNames.admin), JSON.stringify(kubeconfig));
   const clock = new ManualClock();
   const warn = t.mock.fn();
-  void introduceAddons(cluster, pki, { ...silentLogger, warn }, clock);
+  void applyAddonsWithRetry(cluster, pki, { ...silentLogger, warn }, clock);
   const attemptAfter = (delayMs: number) => {
     clock.advance(delayMs);
     return until(() => clock.pending > 0);
   };
   for (let attempts = 0; attempts < 20; attempts++) await attemptAfter(5_000);
+  status = 404;
+  await attemptAfter(5_000);
   assert.equal(warn.mock.callCount(), 0);
   await attemptAfter(500_000);
   assert.equal(warn.mock.callCount(), 1);
@@ -122,9 +125,9 @@ test('an allocated cluster IP is an error only if another Service has it, not if
     throw statusErrors.invalid({ group: '', kind: 'Service' }, 'kube-dns', [cause]);
   });
   winner = 'other';
-  await assert.rejects(put(client, service('kube-dns', 53)), /already allocated/);
+  await assert.rejects(createOrReplace(client, service('kube-dns', 53)), /already allocated/);
   winner = 'kube-dns';
-  await put(client, service('kube-dns', 53));
+  await createOrReplace(client, service('kube-dns', 53));
   assert.equal((await services.get('kube-dns', { namespace: 'kube-system' })).spec.ports?.[0]?.port, 53);
 });
 

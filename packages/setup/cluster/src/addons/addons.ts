@@ -3,6 +3,7 @@ import {
   type APIService,
   type EndpointSlice,
   equalJson,
+  hasReason,
   type IngressClass,
   type KubernetesObject,
   type Service,
@@ -17,7 +18,7 @@ import type { Cluster } from '../topology/cluster.js';
 import { kubeconfigNames } from '../topology/credential-names.js';
 import { addonObjects, addons, hasSelector, isClass, readCa, resourceTypeOf } from './catalog.js';
 import { endpointsOf } from './endpoint-objects.js';
-import { find, lostRace, remove, write } from './objects.js';
+import { find, isWriteConflict, remove, write } from './objects.js';
 
 const retry = { baseMs: 500, maxMs: 5_000 } as const;
 /** How long the API may be unavailable while the hosts start. Compose's health checks allow the same time. */
@@ -40,7 +41,7 @@ export async function applyAddons(
   const caPem = readCa(pki);
   const isSelected = ({ kind }: KubernetesObject) => onlyKinds?.includes(kind) ?? true;
   for (const manifest of [dashboardManifest, ...(cluster.hasCloudController === true ? [cloudManifest] : [])])
-    for (const object of addonObjects(manifest, cluster, caPem).filter(isSelected)) await put(client, object);
+    for (const object of addonObjects(manifest, cluster, caPem).filter(isSelected)) await createOrReplace(client, object);
   for (const { name, manifest } of addons) {
     const objects = addonObjects(manifest, cluster, caPem);
     if (!hasAddon(cluster, name)) {
@@ -49,13 +50,13 @@ export async function applyAddons(
     }
     for (const object of (await notTakenOver(client, objects)).filter(isSelected)) {
       if (object.kind === 'EndpointSlice') await updatePorts(client, object as EndpointSlice);
-      else await put(client, object);
+      else await createOrReplace(client, object);
     }
   }
 }
 
 /** `applyAddons` for a host whose API server is still starting: retries until it succeeds. */
-export async function introduceAddons(
+export async function applyAddonsWithRetry(
   cluster: Cluster,
   pki: string,
   log: Logger = silentLogger,
@@ -68,7 +69,8 @@ export async function introduceAddons(
       await applyAddons(client, cluster, pki).finally(() => client.close());
       return;
     } catch (error) {
-      const isStarting = isTransientError(error) && clock.monotonicMs() < quietUntilMs;
+      // A new API server responds before it has created the system namespaces.
+      const isStarting = (isTransientError(error) || hasReason(error, 'NotFound')) && clock.monotonicMs() < quietUntilMs;
       if (!isStarting) log.warn({ err: error }, 'failed to apply the add-ons; retrying');
       await sleep(clock, backoffMs(failures + 1, retry, systemRandom));
     }
@@ -76,7 +78,7 @@ export async function introduceAddons(
 }
 
 /** Creates or replaces an object. It avoids a merge patch, which cannot distinguish two ports with the same number. */
-export async function put(client: ApiClient, object: KubernetesObject): Promise<void> {
+export async function createOrReplace(client: ApiClient, object: KubernetesObject): Promise<void> {
   await retryLostRaces(async () => {
     if (isClass(object) && (await client.resource(resourceTypeOf(object)).list()).items.length > 0) return;
     const current = await find(client, object);
@@ -90,7 +92,7 @@ async function retryLostRaces(attempt: () => Promise<void>): Promise<void> {
     try {
       return await attempt();
     } catch (error) {
-      if (!lostRace(error)) throw error;
+      if (!isWriteConflict(error)) throw error;
     }
   }
 }
@@ -102,7 +104,7 @@ async function updatePorts(client: ApiClient, template: EndpointSlice): Promise<
     if (current === undefined || equalJson(current.ports, template.ports)) return;
     const slice = { ...current, ports: template.ports ?? [] };
     await write(client, slice, current);
-    await put(client, endpointsOf(slice));
+    await createOrReplace(client, endpointsOf(slice));
   });
 }
 

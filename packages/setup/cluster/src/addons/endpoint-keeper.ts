@@ -4,9 +4,16 @@ import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
 import { type AddonService, addonNamespace, hasSelector } from './catalog.js';
 import { endpointsOf, isSameEndpoints, isSameSlice, type Member, readyAddresses, sliceOf } from './endpoint-objects.js';
 import { chooseReady, type Health, type Prober } from './health.js';
-import { overruledMs, probePeriodMs, readTimeoutMs, replacementGoneMs, syncRetryMs, writeTimeoutMs } from './limits.js';
+import {
+  endpointRemovalCooldownMs,
+  probePeriodMs,
+  readTimeoutMs,
+  replacementGoneMs,
+  syncRetryMs,
+  writeTimeoutMs,
+} from './limits.js';
 import { MemberProbes } from './member-probes.js';
-import { find, lostRace, remove, write } from './objects.js';
+import { find, isWriteConflict, remove, write } from './objects.js';
 
 export interface EndpointKeeperOptions {
   readonly client: ApiClient;
@@ -70,7 +77,7 @@ export class EndpointKeeper {
         await this.#wakeup.pause(clock, probePeriodMs, signal);
       } catch (error) {
         const failure = errorMessage(error);
-        if (!lostRace(error) && failure !== lastFailure && !signal.aborted)
+        if (!isWriteConflict(error) && failure !== lastFailure && !signal.aborted)
           log.warn({ service: this.#key, error: failure }, 'failed to update the endpoints of an add-on; retrying');
         await sleepUnlessAborted(clock, failure === lastFailure ? probePeriodMs : syncRetryMs, signal);
         lastFailure = failure;
@@ -171,14 +178,14 @@ export class EndpointKeeper {
   }
 
   /**
-   * The probe result to apply to an endpoint. It is undefined, which changes nothing, for `overruledMs` after
+   * The probe result to apply to an endpoint. It is undefined, which changes nothing, for `endpointRemovalCooldownMs` after
    * this control plane removed an endpoint that it cannot reach, if another control plane has restored it.
    */
   #verdictOn(address: string, before: ReadonlySet<string>): Health | undefined {
     const health = this.#probes.healthOf(address);
     if (health !== 'closed' && health !== 'silent') this.#removedAtMs.delete(address);
     const sinceRemovalMs = this.#options.client.clock.monotonicMs() - (this.#removedAtMs.get(address) ?? -Infinity);
-    return before.has(address) && sinceRemovalMs < overruledMs ? undefined : health;
+    return before.has(address) && sinceRemovalMs < endpointRemovalCooldownMs ? undefined : health;
   }
 
   /** A quorum read. If the API server does not respond, the next request goes to another one. */

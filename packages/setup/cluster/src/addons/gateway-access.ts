@@ -4,7 +4,7 @@ import { type ApiClient, type InformerFactory, OptionalKind } from '@flotilla/cl
 import { addonNamespace, resourceTypeOf } from './catalog.js';
 import { gatewayApiGroup, gatewayReferences, ingressReferences, type Reference, referringKinds } from './gateway-references.js';
 import { accessSettleMs, probePeriodMs, writeTimeoutMs } from './limits.js';
-import { lostRace, remove, write } from './objects.js';
+import { isWriteConflict, remove, write } from './objects.js';
 import type { Placement } from './placement.js';
 
 const apiGroup = 'rbac.authorization.k8s.io';
@@ -74,7 +74,7 @@ export function gatewayAccess(
       await reconcile(client, wanted.get(id), current.get(id)).catch((error: unknown) => {
         isStale = true;
         failures.set(id, errorMessage(error));
-        if (!lostRace(error) && !signal.aborted && previous.get(id) !== failures.get(id))
+        if (!isWriteConflict(error) && !signal.aborted && previous.get(id) !== failures.get(id))
           log.warn({ object: id, error: failures.get(id) }, "failed to update the gateways' permissions; retrying");
       });
   };

@@ -1,4 +1,4 @@
-import type { Ingress, IngressClass, KubernetesObject } from '@flotilla/api';
+import { gatewayControllerName, type Ingress, type IngressClass, ingressClassOf, type KubernetesObject } from '@flotilla/api';
 
 /** An object that the gateways need to read. */
 export interface Reference {
@@ -18,14 +18,15 @@ export const referringKinds = {
 type ListOf = (kind: keyof typeof referringKinds) => readonly KubernetesObject[];
 
 export const gatewayApiGroup = 'gateway.networking.k8s.io';
-const controllerName = 'flotilla.local/gateway';
 const secretAnnotations = ['auth-secret', 'auth-tls-secret'];
 
 /** The Secrets that Ingresses of the gateway's classes name. An Ingress cannot use those of another namespace. */
 export function ingressReferences(ingresses: readonly Ingress[], classes: readonly IngressClass[]): readonly Reference[] {
-  const own = new Set(classes.filter(({ spec }) => spec.controller === controllerName).map(({ metadata }) => metadata.name));
-  return ingresses.flatMap(({ metadata: { namespace = '', annotations = {} }, spec }) => {
-    if (!own.has(spec.ingressClassName ?? annotations['kubernetes.io/ingress.class'])) return [];
+  const own = new Set(
+    classes.filter(({ spec }) => spec.controller === gatewayControllerName).map(({ metadata }) => metadata.name),
+  );
+  const served = ingresses.filter((ingress) => own.has(ingressClassOf(ingress)));
+  return served.flatMap(({ metadata: { namespace = '', annotations = {} }, spec }) => {
     const annotated = secretAnnotations
       .map((name) => annotations[`nginx.ingress.kubernetes.io/${name}`]?.trim())
       .map((text) => (text?.startsWith(`${namespace}/`) ? text.slice(namespace.length + 1) : text));
@@ -36,7 +37,7 @@ export function ingressReferences(ingresses: readonly Ingress[], classes: readon
 
 /** The Secrets and ConfigMaps that Gateways of the gateway's classes use. Those of other namespaces need a ReferenceGrant. */
 export function gatewayReferences(list: ListOf): readonly Reference[] {
-  const classes = list('GatewayClass').filter((one) => valueAt(one, 'spec.controllerName') === controllerName);
+  const classes = list('GatewayClass').filter((one) => valueAt(one, 'spec.controllerName') === gatewayControllerName);
   const gateways = list('Gateway').filter((one) =>
     classes.some(({ metadata }) => metadata.name === valueAt(one, 'spec.gatewayClassName')),
   );

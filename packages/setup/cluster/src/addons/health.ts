@@ -1,5 +1,6 @@
 import { Agent as HttpAgent, get as httpGet } from 'node:http';
 import { Agent as HttpsAgent, get as httpsGet } from 'node:https';
+import { createSecureContext, type SecureContext } from 'node:tls';
 import type { AddonService } from './catalog.js';
 import type { Member } from './endpoint-objects.js';
 import { probeTimeoutMs } from './limits.js';
@@ -20,14 +21,23 @@ export interface Prober {
 }
 
 /** Probes over connections that are kept alive. */
-export function httpProber(caPem: string): Prober {
+export function httpProber(caPem: () => string): Prober {
   const plain = new HttpAgent({ keepAlive: true });
-  const secure = new HttpsAgent({ keepAlive: true, ca: caPem });
+  const secure = new HttpsAgent({ keepAlive: true });
+  let trust: { readonly ca: string; readonly secureContext: SecureContext } | undefined;
+  /** Parses each CA bundle once. `ca` stays among the options, because the agent pools connections by it. */
+  const currentTrust = () => {
+    const ca = caPem();
+    if (trust?.ca !== ca) trust = { ca, secureContext: createSecureContext({ ca }) };
+    return trust;
+  };
   const passes = ({ healthPort: port, serverName: servername }: AddonService, { address, outside }: Member, path: string) =>
     new Promise<boolean>((resolve, reject) => {
       const target = { host: outside ?? address, port, path, signal: AbortSignal.timeout(probeTimeoutMs) };
       const request =
-        servername === undefined ? httpGet({ ...target, agent: plain }) : httpsGet({ ...target, agent: secure, servername });
+        servername === undefined
+          ? httpGet({ ...target, agent: plain })
+          : httpsGet({ ...target, agent: secure, servername, ...currentTrust() });
       request.on('error', reject);
       request.on('response', (response) => resolve(response.resume().statusCode === 200));
     });

@@ -18,7 +18,7 @@ export const syncRetryMs = 250;
  * After a control plane removes an add-on endpoint and another restores it, the first does not remove it
  * again within this time.
  */
-export const overruledMs = 30_000;
+export const endpointRemovalCooldownMs = 30_000;
 /**
  * How long a user's replacement for an add-on may have no pods before the built-in one serves again. It
  * exceeds the gap during a rollout.

@@ -3,20 +3,29 @@ import { errorMessage, sleepUnlessAborted, Wakeup } from '@flotilla/base';
 import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
 import { isClass, resourceTypeOf } from './catalog.js';
 import { restoreDelayMs, restoreRetryMs, writeTimeoutMs } from './limits.js';
-import { find, lostRace, write } from './objects.js';
+import { find, isWriteConflict, write } from './objects.js';
 
 /** Recreates the objects of one add-on when they are deleted. It never changes one that exists. */
 export class ObjectRestorer {
   readonly #client: ApiClient;
   readonly #isEnabled: () => boolean;
+  readonly #current: (object: KubernetesObject) => KubernetesObject;
   readonly #watched: ReadonlyMap<KubernetesObject, Informer<KubernetesObject>>;
   readonly #wakeup = new Wakeup();
   /** The last error of each object, so that it is logged once. */
   readonly #failures = new Map<KubernetesObject, string>();
 
-  constructor(client: ApiClient, informers: InformerFactory, objects: readonly KubernetesObject[], isEnabled: () => boolean) {
+  /** @param current generates one of the objects again, because the CAs in it may have changed */
+  constructor(
+    client: ApiClient,
+    informers: InformerFactory,
+    objects: readonly KubernetesObject[],
+    isEnabled: () => boolean,
+    current: (object: KubernetesObject) => KubernetesObject,
+  ) {
     this.#client = client;
     this.#isEnabled = isEnabled;
+    this.#current = current;
     this.#watched = new Map(
       objects.map((object) => {
         const { name, namespace } = object.metadata;
@@ -45,12 +54,12 @@ export class ObjectRestorer {
     const signal = AbortSignal.timeout(writeTimeoutMs);
     try {
       if ((await find(client, object, signal)) !== undefined) return;
-      await write(client, object, undefined, signal);
+      await write(client, this.#current(object), undefined, signal);
       this.#failures.delete(object);
       client.log.info(described, 'created a missing object of an add-on');
     } catch (error) {
       const failure = errorMessage(error);
-      if (lostRace(error) || this.#failures.get(object) === failure) return;
+      if (isWriteConflict(error) || this.#failures.get(object) === failure) return;
       this.#failures.set(object, failure);
       client.log.warn({ ...described, error: failure }, 'failed to create a missing object of an add-on; retrying');
     }

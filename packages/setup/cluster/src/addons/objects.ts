@@ -54,6 +54,6 @@ export async function remove(client: ApiClient, object: Persisted, signal?: Abor
   }
 }
 
-export function lostRace(error: unknown): boolean {
+export function isWriteConflict(error: unknown): boolean {
   return hasReason(error, 'AlreadyExists', 'Conflict');
 }

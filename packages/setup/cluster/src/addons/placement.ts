@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { gatewayIdentity, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { gatewayIdentity, isReady, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Clock, compareText } from '@flotilla/base';
 import type { InformerFactory } from '@flotilla/client';
 import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
@@ -113,10 +113,6 @@ export function joinedHosts(cluster: Cluster, informers: InformerFactory): Hosts
 
 function ageOf({ metadata }: Persisted<Node>): string {
   return `${metadata.creationTimestamp} ${metadata.name}`;
-}
-
-function isReady(node: Node | undefined): boolean {
-  return node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 }
 
 function isLabelledControlPlane({ metadata }: Node): boolean {

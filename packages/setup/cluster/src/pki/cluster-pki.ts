@@ -6,20 +6,20 @@ import { gatewayIdentity, proxyIdentity } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { CertificateAuthority, type CertificateRequest, createSigningKey, type KeyPair } from '@flotilla/pki';
 import { ConfigError, certificatesIn } from '@flotilla/process';
-import { addressAt, parseCidr } from '../topology/addresses.js';
+import { serviceAddress } from '../topology/addresses.js';
 import { allHosts, apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
 import { certificateNames, keyFileNames, kubeconfigNames } from '../topology/credential-names.js';
 import { addonHosts } from '../topology/processes.js';
-import { inKubeconfig, isDue, userInKubeconfig } from './expiry.js';
+import { certificateInKubeconfig, needsRenewal, userInKubeconfig } from './expiry.js';
 import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
 import { ensureSharedSecrets } from './shared-secrets.js';
 import { writeKeyPair, writePrivate } from './write-private.js';
 
-export const authorityDays = 3_650;
+export const caValidityDays = 3_650;
 /**
  * A CA certificate is renewed at half its lifetime, so that clients' copies stay valid meanwhile.
  */
-const authorityRenewWithinDays = authorityDays / 2;
+const authorityRenewWithinDays = caValidityDays / 2;
 const certificateDays = 365;
 
 /**
@@ -91,7 +91,7 @@ function clusterCertificates(cluster: Cluster): Named[] {
   ];
   const shared = [
     ...serviceNames,
-    addressAt(parseCidr(cluster.serviceCidr), 1),
+    serviceAddress(cluster.serviceCidr, 1),
     cluster.apiHost,
     ...cluster.apiHosts,
     'localhost',
@@ -227,7 +227,7 @@ class Writer {
             );
           });
     if (known === undefined || known.validFromMs > this.#nowMs) {
-      const { authority, pair } = await CertificateAuthority.create(commonName, authorityDays, this.#nowMs);
+      const { authority, pair } = await CertificateAuthority.create(commonName, caValidityDays, this.#nowMs);
       this.#writePair(name, pair);
       return authority;
     }
@@ -235,7 +235,7 @@ class Writer {
     // An external CA is never renewed.
     const isOurs = known.commonName.split('@')[0] === commonName;
     if (!isOurs || known.validToMs - this.#nowMs > authorityRenewWithinDays * 86_400_000) return known;
-    const { authority, pair } = await known.renew(authorityDays, this.#nowMs);
+    const { authority, pair } = await known.renew(caValidityDays, this.#nowMs);
     const alsoTrusted = certificatesIn(existing?.cert ?? '').slice(1);
     this.#writePair(name, { ...pair, cert: [pair.cert, ...alsoTrusted].join('') });
     return authority;
@@ -253,7 +253,7 @@ class Writer {
     const userName = isForPeople ? `${administrator.commonName}${this.#suffix}` : name.replace(/\.conf$/, '');
     const caCert = readFileSync(join(this.#folder, `${certificateNames.ca}.crt`), 'utf8');
     const existing = this.#read(name) ?? '';
-    const cert = inKubeconfig(existing);
+    const cert = certificateInKubeconfig(existing);
     const cluster = this.#clusterName;
     const context = cluster === undefined ? `flotilla${this.#suffix}` : `${userName}@${cluster}`;
     const isCurrent =
@@ -277,7 +277,7 @@ class Writer {
     // A certificate that cannot be parsed is replaced.
     if (this.#all || (await authority.validUntilMs(cert, this.#nowMs).catch(() => undefined)) === undefined) return false;
     const { validFrom, validTo } = new X509Certificate(cert);
-    return !isDue({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }, this.#nowMs);
+    return !needsRenewal({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }, this.#nowMs);
   }
 
   #readPair(name: string): KeyPair | undefined {

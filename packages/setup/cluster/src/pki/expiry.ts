@@ -20,7 +20,7 @@ const dayMs = 86_400_000;
  */
 const renewWithinMsMax = 30 * dayMs;
 
-export function isDue(
+export function needsRenewal(
   { validFromMs, validUntilMs }: Pick<KnownCertificate, 'validFromMs' | 'validUntilMs'>,
   nowMs: number,
 ): boolean {
@@ -35,7 +35,7 @@ export function readCertificates(folder: string): KnownCertificate[] {
     .sort()
     .flatMap((name) => {
       const text = readFileSync(join(folder, name), 'utf8');
-      const pem = name.endsWith('.conf') ? inKubeconfig(text) : text;
+      const pem = name.endsWith('.conf') ? certificateInKubeconfig(text) : text;
       try {
         const cert = new X509Certificate(pem);
         const issuer = /^CN=(.*)$/m.exec(cert.issuer)?.[1] ?? '';
@@ -50,12 +50,12 @@ export function readCertificates(folder: string): KnownCertificate[] {
 }
 
 /** A kubeconfig's client certificate in PEM, or an empty string if it has none. */
-export function inKubeconfig(text: string): string {
+export function certificateInKubeconfig(text: string): string {
   return Buffer.from(valueInKubeconfig(text, 'client-certificate-data'), 'base64').toString();
 }
 
 /** The common name of a kubeconfig's client certificate, if it has one. */
 export function userInKubeconfig(text: string): string | undefined {
-  const pem = inKubeconfig(text);
+  const pem = certificateInKubeconfig(text);
   return pem === '' ? undefined : /^CN=(.*)$/m.exec(new X509Certificate(pem).subject)?.[1];
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CertificateAuthority, createSigningKey } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import { keyFileNames } from '../topology/credential-names.js';
-import { authorityDays } from './cluster-pki.js';
+import { caValidityDays } from './cluster-pki.js';
 
 /** A host replaces a CA that is not valid yet, so a new one must be valid also where the clock is behind. */
 const backdateMs = 86_400_000;
@@ -26,7 +26,7 @@ export async function createNextKeys(pki: string, cas: readonly string[], nowMs:
     // The subject is unique, because some TLS libraries look up an issuer by its name alone.
     const { authority, pair } = await CertificateAuthority.create(
       `flotilla-${name}@${Math.floor(nowMs)}`,
-      authorityDays,
+      caValidityDays,
       nowMs - backdateMs,
     );
     files[`${name}.key`] = pair.key;

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
+import { isDualStack } from './addresses.js';
 import { anyNodeAddress, type Host, loadbalancerHost, nodeAddresses } from './cluster.js';
-import { cert, key, numbered, storeMetricsPort } from './component-names.js';
+import { cert, key, numberedName, storeMetricsPort } from './component-names.js';
 import { certificateNames, kubeconfigNames } from './credential-names.js';
 import { componentPorts } from './ports.js';
 import { type Plan, type ProcessSpec, stages } from './process-spec.js';
@@ -21,18 +22,18 @@ export function dns({ cluster, paths }: Plan, host: Host, index?: number): Proce
     ...(paths.resolvConf === undefined || cluster.compose !== undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
   ];
   const health = { url: `http://${host.address}:${healthPort}`, path: '/health' };
-  return { name: numbered('dns', index), component: 'dns', host: host.name, args, address, health, stage: stages.helpers };
+  return { name: numberedName('dns', index), component: 'dns', host: host.name, args, address, health, stage: stages.helpers };
 }
 
 /** Makes an add-on's process run only where the add-on manager places it. */
-export function whenPlaced(spec: ProcessSpec, isDefault = false): ProcessSpec {
+export function withPlacement(spec: ProcessSpec, isDefault = false): ProcessSpec {
   return { ...spec, placement: { service: spec.component === 'dns' ? 'kube-dns' : spec.component, isDefault } };
 }
 
 /** Metrics for `kubectl top` and autoscalers, which API servers reach by a Service. */
 export function metrics({ paths }: Plan, host: Host, index = 0): ProcessSpec {
   // The first replica has no number, because scripts rely on the name `metrics`.
-  const name = index === 0 ? 'metrics' : numbered('metrics', index);
+  const name = index === 0 ? 'metrics' : numberedName('metrics', index);
   const address = `${host.address}:${addonPorts.metrics}`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.metrics)}`,
@@ -51,7 +52,7 @@ export function metrics({ paths }: Plan, host: Host, index = 0): ProcessSpec {
 }
 
 /** The Ingress controller, which clients reach through node ports. */
-export function gateway({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
+export function gateway({ cluster, paths, member }: Plan, host: Host, index?: number): ProcessSpec {
   const port = componentPorts.gatewayHttp;
   const healthPort = addonPorts.gatewayHealth;
   const published =
@@ -59,6 +60,8 @@ export function gateway({ cluster, paths }: Plan, host: Host, index?: number): P
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.nodeGateway(host.name))}`,
     '--granted-secrets=true',
+    // Nodes relay IPv6 clients, and masquerade those of a virtual IP or pool address.
+    ...(member !== undefined || isDualStack(cluster) ? ['--look-up-clients=true'] : []),
     `--bind-address=${host.address}`,
     `--http-port=${port}`,
     `--https-port=${componentPorts.gatewayHttps}`,
@@ -70,7 +73,15 @@ export function gateway({ cluster, paths }: Plan, host: Host, index?: number): P
   ];
   const health = { url: `http://${host.address}:${healthPort}`, path: '/healthz' };
   const address = `${host.address}:${port}`;
-  return { name: numbered('gateway', index), component: 'gateway', host: host.name, args, address, health, stage: stages.views };
+  return {
+    name: numberedName('gateway', index),
+    component: 'gateway',
+    host: host.name,
+    args,
+    address,
+    health,
+    stage: stages.views,
+  };
 }
 
 /**
@@ -80,7 +91,7 @@ export function gateway({ cluster, paths }: Plan, host: Host, index?: number): P
 export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): ProcessSpec {
   const [host, port] = address.split(':');
   const members = cluster.externalStore === undefined ? cluster.controlPlanes : [];
-  const urls = members.map((member, i) => `${numbered('store', i)}=http://${member.address}:${storeMetricsPort}`);
+  const urls = members.map((member, i) => `${numberedName('store', i)}=http://${member.address}:${storeMetricsPort}`);
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.dashboard)}`,
     `--bind-address=${host}`,
@@ -111,8 +122,8 @@ export function portForwarder({ cluster, paths }: Plan, always: readonly string[
   const address = `${bridge?.address}:${port}`;
   const health = { url: `http://${address}`, path: '/healthz' };
   return {
-    name: 'doors',
-    component: 'doors',
+    name: 'port-forwarder',
+    component: 'port-forwarder',
     host: bridge?.name ?? '',
     args,
     address,

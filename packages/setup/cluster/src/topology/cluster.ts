@@ -1,5 +1,5 @@
 import type { AddonName } from './addon-names.js';
-import { addressAt, parseCidr } from './addresses.js';
+import { addressAt, checkCidrs, parseCidr, serviceAddress } from './addresses.js';
 
 /** A host of the cluster, as named in certificates and flags. */
 export interface Host {
@@ -49,6 +49,7 @@ export interface Cluster {
   readonly adminUrl?: string;
   /** Additional names and addresses of the load balancer, for the API servers' certificates. */
   readonly apiHosts: readonly string[];
+  /** This and `serviceCidr` are an IPv4 CIDR, followed in a dual-stack cluster by a comma and an IPv6 CIDR. */
   readonly clusterCidr: string;
   readonly serviceCidr: string;
   readonly externalStore?: ExternalStore;
@@ -160,7 +161,7 @@ const dnsOffset = 10;
 export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
   const inside = parseCidr(hostsCidr);
   const outside = parseCidr(options.outsideCidr);
-  parseCidr(options.clusterCidr); // Reject an invalid cluster CIDR now, rather than when a component starts.
+  checkCidrs(['--cluster-cidr', options.clusterCidr], ['--service-cluster-ip-range', options.serviceCidr]);
   const half = outside.size / 2;
   const hosts = (prefix: string, count: number, first: number, outsideBase: number): Host[] =>
     Array.from({ length: count }, (_, i) => ({
@@ -180,7 +181,7 @@ export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
     serviceCidr: options.serviceCidr,
     loadBalancerAddresses: Array.from({ length: loadBalancersMax }, (_, i) => addressAt(outside, 2 * half - 256 + i + 1)),
     bridge: { name: 'hosts', address: addressAt(inside, firstOf.bridge), outside: addressAt(outside, half + 1) },
-    dnsAddress: addressAt(parseCidr(options.serviceCidr), dnsOffset),
+    dnsAddress: serviceAddress(options.serviceCidr, dnsOffset),
   };
 }
 

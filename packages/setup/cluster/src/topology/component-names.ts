@@ -14,6 +14,6 @@ export const key = (paths: Folder, name: string) => join(paths.pki, `${name}.key
  * Builds a process name such as `scheduler-2`.
  * @param index zero-based; undefined omits the number, for a machine that runs the component only once
  */
-export function numbered(component: string, index: number | undefined): string {
+export function numberedName(component: string, index: number | undefined): string {
   return index === undefined ? component : `${component}-${index + 1}`;
 }

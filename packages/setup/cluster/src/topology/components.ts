@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { isDualStack } from './addresses.js';
 import {
   type Cluster,
   defaultDnsDomain,
@@ -8,7 +9,7 @@ import {
   nodeAddresses,
   outsideAddress,
 } from './cluster.js';
-import { cert, key, numbered, storeMetricsPort } from './component-names.js';
+import { cert, key, numberedName, storeMetricsPort } from './component-names.js';
 import { certificateNames, kubeconfigNames } from './credential-names.js';
 import { encryptionArgs } from './encryption-args.js';
 import { componentPorts } from './ports.js';
@@ -39,7 +40,7 @@ export function store(
   host: Host,
   index?: number,
 ): ProcessSpec {
-  const name = numbered('store', index);
+  const name = numberedName('store', index);
   const clientUrl = `https://${host.address}:${componentPorts.storeClient}`;
   const peerUrl = storePeerUrl(host.address);
   const metricsUrl = `http://${host.address}:${storeMetricsPort}`;
@@ -167,7 +168,7 @@ export function apiserver({ cluster, paths, quiet, bindPort = apiserverPort }: P
   ];
   const address = `${host.address}:${bindPort}`;
   return {
-    name: numbered('apiserver', index),
+    name: numberedName('apiserver', index),
     component: 'apiserver',
     host: host.name,
     args,
@@ -239,7 +240,7 @@ export function scheduler({ paths }: Plan, host: Host, index?: number): ProcessS
   const args = [...electedArgs(paths, host, port, certName, kubeconfigNames.scheduler), ...tracingArgs(paths)];
   const address = `${host.address}:${port}`;
   return {
-    name: numbered('scheduler', index),
+    name: numberedName('scheduler', index),
     component: 'scheduler',
     host: host.name,
     args,
@@ -277,7 +278,7 @@ export function controllerManager({ cluster, paths }: Plan, host: Host, index?: 
     `--service-account-private-key-file=${join(paths.pki, 'sa.key')}`,
     `--reserved-serving-hosts=${reservedHosts(cluster).join(',')}`,
   ];
-  const name = numbered('controller-manager', index);
+  const name = numberedName('controller-manager', index);
   const address = `${host.address}:${port}`;
   return {
     name,
@@ -313,13 +314,13 @@ export const keepImagesFlag = '--image-gc-high-threshold=100';
 
 export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, host: Host, index?: number): ProcessSpec {
   const port = componentPorts.kubelet;
-  const name = numbered('kubelet', index);
+  const name = numberedName('kubelet', index);
   const podsRootDir = join(paths.data, name);
   const certName = certificateNames.kubelet(host.name);
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.kubelet(host.name))}`,
     `--hostname-override=${host.name}`,
-    `--node-ip=${host.address}`,
+    `--node-ip=${host.address}${isDualStack(cluster) ? ',::' : ''}`,
     `--address=${host.address}`,
     `--port=${port}`,
     `--tls-cert-file=${cert(paths, certName)}`,
@@ -364,7 +365,7 @@ function routedLoopbackArgs({ bridge, loadBalancerAddresses: [first] = [] }: Clu
   return bridge === undefined || first === undefined ? [] : [`--routed-loopback-cidr=${first.replace(/\d+$/, '0/24')}`];
 }
 
-export function proxy({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
+export function proxy({ cluster, paths, member }: Plan, host: Host, index?: number): ProcessSpec {
   const port = componentPorts.proxy;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.proxy(host.name))}`,
@@ -374,11 +375,12 @@ export function proxy({ cluster, paths }: Plan, host: Host, index?: number): Pro
     '--proxy-mode=auto',
     `--cluster-cidr=${cluster.clusterCidr}`,
     `--service-cluster-ip-range=${cluster.serviceCidr}`,
-    `--nodeport-addresses=${host.address}/32`,
+    `--nodeport-addresses=${host.address}/32${isDualStack(cluster) ? ',primary' : ''}`,
+    ...(member !== undefined || isDualStack(cluster) ? ['--gateway-ipv6=true'] : []),
   ];
   const address = `${host.address}:${port}`;
   return {
-    name: numbered('proxy', index),
+    name: numberedName('proxy', index),
     component: 'proxy',
     host: host.name,
     args,

@@ -29,7 +29,7 @@ test('processes use bridge addresses between hosts, and are published at loopbac
 
 test('the port forwarder listens on the reported address and the health check address of every process', () => {
   const doors =
-    spec('doors')
+    spec('port-forwarder')
       ?.args.find((arg) => arg.startsWith('--doors='))
       ?.slice('--doors='.length)
       .split(',') ?? [];
@@ -39,5 +39,5 @@ test('the port forwarder listens on the reported address and the health check ad
     assert.ok(outside.has(health.url.replace(/^https?:\/\//, '')), health.url);
   }
   assert.ok(doors.includes('127.0.0.1:7443=172.31.241.10:6443'));
-  assert.ok(spec('doors')?.args.includes('--nodes=127.20.1.1=172.31.241.21,127.20.2.1=172.31.241.22'));
+  assert.ok(spec('port-forwarder')?.args.includes('--nodes=127.20.1.1=172.31.241.21,127.20.2.1=172.31.241.22'));
 });

@@ -2,14 +2,14 @@ import type { Cluster } from './cluster.js';
 import type { ProcessSpec } from './process-spec.js';
 
 /** The ports on 127.0.0.1 that forward to the load balancer's host. */
-export interface OutsidePorts {
+export interface ForwardedPorts {
   readonly api: number;
   readonly stats: number;
   /** The dashboard's port; undefined if the dashboard is disabled. */
   readonly dashboard?: number | undefined;
 }
 
-export interface OutsideView {
+export interface ForwardedAddresses {
   /** The cluster's process specs, with their addresses replaced by the forwarded loopback addresses. */
   readonly specs: readonly ProcessSpec[];
   /** The required port forwards, as `outside=inside`: `127.11.1.1:2379=172.31.241.11:2379`. */
@@ -21,7 +21,7 @@ const freePortsFrom = 1_024;
 const movedBy = 10_000;
 
 /** Maps the addresses of processes inside a local cluster's network namespaces to loopback addresses of this machine. */
-export function outsideView(cluster: Cluster, specs: readonly ProcessSpec[], ports: OutsidePorts): OutsideView {
+export function forwardedAddresses(cluster: Cluster, specs: readonly ProcessSpec[], ports: ForwardedPorts): ForwardedAddresses {
   const hosts = [cluster.bridge, ...cluster.controlPlanes, ...cluster.nodes];
   const outsideOf = new Map(
     hosts.flatMap((host) => (host?.outside === undefined ? [] : [[host.address, host.outside] as const])),

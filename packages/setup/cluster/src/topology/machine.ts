@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { dns, gateway, metrics, whenPlaced } from './addon-components.js';
+import { dns, gateway, metrics, withPlacement } from './addon-components.js';
 import { type AddonName, hasAddon } from './addon-names.js';
-import { addressAt, parseCidr } from './addresses.js';
+import { serviceAddress } from './addresses.js';
 import { withCheckpoints } from './checkpoints.js';
 import type { Cluster, ExternalStore, Host } from './cluster.js';
 import {
@@ -22,6 +22,7 @@ import { isReplacedEncryptionArg } from './encryption-args.js';
 import { nodeBalancer, nodeBalancerUrl } from './node-balancer.js';
 import { nodeLoadBalancerArgs } from './node-load-balancer.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths, StoreMember } from './process-spec.js';
+import { type WireguardSettings, wireguardArgs } from './wireguard.js';
 
 /** Cluster-wide settings. `init` sets them, and joining machines read them from the cluster. */
 export interface ClusterSettings {
@@ -55,6 +56,8 @@ export interface ClusterSettings {
    * `hasNodeLoadBalancer` gives the effective value.
    */
   readonly nodeLoadBalancer?: boolean;
+  /** Absent in a cluster that has never used WireGuard. */
+  readonly wireguard?: WireguardSettings;
   /** Set by `init --disable`. */
   readonly disabledAddons?: readonly AddonName[];
 }
@@ -78,13 +81,13 @@ export interface Machine {
   readonly kubeletArgs: readonly string[];
   /** On a control plane that joined: its store member's name and initial cluster. */
   readonly member?: StoreMember;
-  readonly move?: Move | undefined;
+  readonly move?: PendingAddressChange | undefined;
   /** Set once `flotilla retire` has taken the machine out of its cluster. */
   readonly isRetired?: boolean;
 }
 
 /** A change of addresses that the store has not recorded yet. */
-export interface Move {
+export interface PendingAddressChange {
   /** The new addresses of other members, without which there is no quorum. */
   readonly peers: readonly Host[];
 }
@@ -106,7 +109,7 @@ export function splitEndpoint(endpoint: string, defaultPort = apiserverPort): { 
 }
 
 export function dnsAddressOf({ serviceSubnet }: Pick<ClusterSettings, 'serviceSubnet'>): string {
-  return addressAt(parseCidr(serviceSubnet), dnsOffset);
+  return serviceAddress(serviceSubnet, dnsOffset);
 }
 
 /**
@@ -158,9 +161,9 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   const cloud = pool === undefined ? [] : [() => cloudControllerManager(plan, host, pool)];
   const balancer = virtualIp === undefined ? [] : [() => balancerOf(plan, host, virtualIp)];
   const addons = [
-    ...(hasAddon(plan.cluster, 'dns') ? [machine.controlPlane ? dns : () => whenPlaced(dns(plan, host))] : []),
+    ...(hasAddon(plan.cluster, 'dns') ? [machine.controlPlane ? dns : () => withPlacement(dns(plan, host))] : []),
     ...(hasAddon(plan.cluster, 'metrics') && machine.controlPlane ? [metrics] : []),
-    ...(hasAddon(plan.cluster, 'gateway') ? [() => whenPlaced(gateway(plan, host))] : []),
+    ...(hasAddon(plan.cluster, 'gateway') ? [() => withPlacement(gateway(plan, host))] : []),
   ];
   const controlPlane = [apiserver, ...balancer, controllerManager, ...cloud, scheduler];
   const parts = [
@@ -187,9 +190,17 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       ...(pool === undefined ? [] : [`--reserved-serving-hosts=${pool.join(',')}`]),
     ],
     dns: machine.controlPlane ? [] : [...viaBalancer, `--client-cidrs=${settings.podSubnet}`],
-    // A virtual IP or pool address is on a control plane, which masquerades the connections that it forwards to a worker.
-    gateway: machine.controlPlane ? [] : [...viaBalancer, '--look-up-clients=true'],
-    proxy: [...viaBalancer, ...(settings.proxyConfiguration === undefined ? [] : [`--config=${proxyConfigFile(paths)}`])],
+    gateway: viaBalancer,
+    proxy: [
+      ...viaBalancer,
+      ...wireguardArgs(
+        settings.wireguard,
+        host.name,
+        [settings.controlPlaneEndpoint, ...(settings.externalStore?.endpoints ?? [])],
+        paths,
+      ),
+      ...(settings.proxyConfiguration === undefined ? [] : [`--config=${proxyConfigFile(paths)}`]),
+    ],
     kubelet: [
       ...viaBalancer,
       ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
@@ -229,7 +240,7 @@ export function storeSnapshotArgs({ data }: Pick<StatePaths, 'data'>): readonly 
   return [`--snapshot-schedule-interval=${snapshotEvery}`, `--snapshot-schedule-dir=${join(data, 'snapshots')}`];
 }
 
-export function movedPeerArgs(move: Move | undefined): readonly string[] {
+export function movedPeerArgs(move: PendingAddressChange | undefined): readonly string[] {
   return move?.peers.length ? [`--moved-peers=${move.peers.map(memberEntry).join(',')}`] : [];
 }
 

@@ -1,10 +1,10 @@
-import { dashboard, dns, gateway, metrics, portForwarder, serviceForwarder, whenPlaced } from './addon-components.js';
+import { dashboard, dns, gateway, metrics, portForwarder, serviceForwarder, withPlacement } from './addon-components.js';
 import { type AddonName, hasAddon } from './addon-names.js';
 import { withCheckpoints } from './checkpoints.js';
 import type { Cluster, Host } from './cluster.js';
 import { apiserver, controllerManager, keepImagesFlag, kubelet, loadbalancer, proxy, scheduler, store } from './components.js';
 import { isReplacedEncryptionArg } from './encryption-args.js';
-import { type OutsidePorts, outsideView } from './external-addresses.js';
+import { type ForwardedPorts, forwardedAddresses } from './external-addresses.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths } from './process-spec.js';
 
 /** Two replicas survive the loss of one host; more would only cost memory. */
@@ -52,7 +52,7 @@ export function namespaceProcesses(
   cluster: Cluster,
   paths: StatePaths,
   extraArgs: ExtraArgs,
-  ports: OutsidePorts,
+  ports: ForwardedPorts,
 ): ProcessSpec[] {
   const statsAddress = `${cluster.apiHost}:${inside.stats}`;
   const dashboardAddress = ports.dashboard === undefined ? '' : `${cluster.apiHost}:${inside.dashboard}`;
@@ -66,8 +66,11 @@ export function namespaceProcesses(
     quiet: true,
   };
   const planned = planProcesses(plan);
-  const always = [...outsideView(cluster, [portForwarder(plan, []), ...planned], ports).doors, ...formerDnsAddresses(cluster)];
-  return withExtraArgs(outsideView(cluster, [portForwarder(plan, always), ...planned], ports).specs, extraArgs);
+  const always = [
+    ...forwardedAddresses(cluster, [portForwarder(plan, []), ...planned], ports).doors,
+    ...formerDnsAddresses(cluster),
+  ];
+  return withExtraArgs(forwardedAddresses(cluster, [portForwarder(plan, always), ...planned], ports).specs, extraArgs);
 }
 
 /** Port forwards from the addresses that earlier releases printed for DNS, which they ran on control planes. */
@@ -128,7 +131,7 @@ function planAddons(plan: Plan): ProcessSpec[] {
     ...addonHosts(plan.cluster, 'dns').map((host, i) => dns(plan, host, i)),
     ...addonHosts(plan.cluster, 'metrics').map((host, i) => metrics(plan, host, i)),
     ...(gateways.length === 0 ? [] : plan.cluster.nodes).map((host, i) =>
-      whenPlaced(gateway(plan, host, i), gateways.includes(host)),
+      withPlacement(gateway(plan, host, i), gateways.includes(host)),
     ),
   ];
 }
@@ -137,5 +140,10 @@ function withExtraArgs(specs: readonly ProcessSpec[], extraArgs: ExtraArgs): Pro
   // A flag would override the threshold in the user's own KubeletConfiguration.
   const hasKubeletConfig = extraArgs.kubelet?.some((arg) => /^--config(-dir)?(=|$)/.test(arg));
   const isKept = (arg: string) => (!hasKubeletConfig || arg !== keepImagesFlag) && !isReplacedEncryptionArg(arg, extraArgs);
-  return specs.map((spec) => ({ ...spec, args: [...spec.args.filter(isKept), ...(extraArgs[spec.component] ?? [])] }));
+  // `doors` is an alias of `port-forwarder`.
+  const extra: ExtraArgs = {
+    ...extraArgs,
+    'port-forwarder': ['doors', 'port-forwarder'].flatMap((name) => extraArgs[name] ?? []),
+  };
+  return specs.map((spec) => ({ ...spec, args: [...spec.args.filter(isKept), ...(extra[spec.component] ?? [])] }));
 }

@@ -1,6 +1,6 @@
 import type { Cluster, Host } from './cluster.js';
 import { store, storePeerUrl } from './components.js';
-import { type Move, movedPeerArgs, storeSnapshotArgs } from './machine.js';
+import { movedPeerArgs, type PendingAddressChange, storeSnapshotArgs } from './machine.js';
 import type { ProcessSpec, StatePaths } from './process-spec.js';
 
 /** A machine that runs only a store member. */
@@ -10,7 +10,7 @@ export interface StoreHost {
   readonly members: readonly Host[];
   /** `existing` if the member was added to a running store. */
   readonly state: 'new' | 'existing';
-  readonly move?: Move | undefined;
+  readonly move?: PendingAddressChange | undefined;
 }
 
 /**

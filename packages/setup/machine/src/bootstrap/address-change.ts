@@ -17,14 +17,14 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { runRenewal } from '@flotilla/supervisor';
-import { findInterface, type NetworkFacts, ownAddress, readNetworkFacts } from '@flotilla/system';
+import { findInterface, type NetworkInfo, primaryAddress, readNetworkInfo } from '@flotilla/system';
 import { identityProblem } from '../preflight/probe-server.js';
 import type { Print } from '../steps/operation.js';
 import { saveMachine } from './configure-machine.js';
 import { nextRevision } from './endpoint-settings.js';
 import { moveHostsEntry } from './hosts-entry.js';
 
-export function hasAddress(wanted: string, { interfaces }: NetworkFacts = readNetworkFacts()): boolean {
+export function hasAddress(wanted: string, { interfaces }: NetworkInfo = readNetworkInfo()): boolean {
   return Object.values(interfaces).some((addresses = []) => addresses.some(({ address }) => address === wanted));
 }
 
@@ -34,9 +34,9 @@ export function hasAddress(wanted: string, { interfaces }: NetworkFacts = readNe
  */
 export async function followAddress(state: StateDir, saved: SavedCluster, print: Print): Promise<SavedCluster> {
   const host = (saved.machine ?? saved.storeHost)?.host;
-  const address = host && movedTo({ host, controlPlane: saved.machine?.controlPlane ?? true }, readNetworkFacts());
+  const address = host && movedTo({ host, controlPlane: saved.machine?.controlPlane ?? true }, readNetworkInfo());
   if (address === undefined || saved.machine?.isRetired === true) return saved;
-  await refuseCopy(state, saved);
+  await refuseClonedMachine(state, saved);
   print(`The address of this machine has changed from ${host?.address} to ${address}.`);
   await saveAddress(state, saved, address, [], print);
   return state.load() ?? saved;
@@ -48,15 +48,15 @@ export async function followAddress(state: StateDir, saved: SavedCluster, print:
  */
 export function movedTo(
   { host, controlPlane }: Pick<Machine, 'host' | 'controlPlane'>,
-  facts: NetworkFacts,
+  facts: NetworkInfo,
   inSubnetOf = (address: string): string | undefined => findInterface(address, undefined)?.address,
 ): string | undefined {
   if (hasAddress(host.address, facts)) return undefined;
-  return controlPlane ? inSubnetOf(host.address) : ownAddress(facts);
+  return controlPlane ? inSubnetOf(host.address) : primaryAddress(facts);
 }
 
 /** @throws ConfigError on a cloned VM, whose store member would otherwise vote under the original's identity */
-export async function refuseCopy(state: StateDir, { machine, storeHost }: SavedCluster): Promise<void> {
+export async function refuseClonedMachine(state: StateDir, { machine, storeHost }: SavedCluster): Promise<void> {
   const host = machine !== undefined && hasStoreMember(machine) ? machine.host : storeHost?.host;
   if (host === undefined || (await identityProblem(`${host.address}:2379`, host.name, cert(state, certificateNames.storeCa))))
     return;

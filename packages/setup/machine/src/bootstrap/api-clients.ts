@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { hasReason } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import { kubeconfigNames, type Machine, type StateDir } from '@flotilla/cluster';
@@ -46,8 +45,4 @@ export async function connectAsKubelet(state: StateDir, { host }: Machine): Prom
   return connect(
     await loadKubeconfig(join(state.pki, kubeconfigNames.kubelet(host.name)), servers.length > 0 ? { servers } : {}),
   );
-}
-
-export function ignoreNotFound(error: unknown): undefined {
-  if (!hasReason(error, 'NotFound')) throw error;
 }

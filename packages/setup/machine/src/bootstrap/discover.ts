@@ -1,10 +1,11 @@
+import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import { errorMessage, sleep } from '@flotilla/base';
 import { connectorOf, dial } from '@flotilla/http/dial';
 import { ConfigError, systemClock, withProgress } from '@flotilla/process';
 import { connectTcp } from '@flotilla/system';
 import { Agent, request } from 'undici';
 import type { BootstrapToken } from '../joining/bootstrap-token.js';
-import { type ClusterInfo, signatureBy, verifyClusterInfo } from '../joining/cluster-info.js';
+import { type ClusterInfo, pinnedCas, signatureBy, verifyClusterInfo } from '../joining/cluster-info.js';
 import { discoveryTimeoutMs, pollMs, signatureWaitMs, slowDiscoveryTimeoutMs } from '../limits.js';
 
 const path = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
@@ -28,10 +29,7 @@ interface Answer {
  */
 export async function discoverCluster(endpoint: string, token: BootstrapToken, pins: readonly string[]): Promise<Discovery> {
   await checkListening(endpoint);
-  const agent = new Agent({
-    connect: connectorOf((url) => dial(url, { tls: { rejectUnauthorized: false }, timeoutMs: slowDiscoveryTimeoutMs })),
-    headersTimeout: slowDiscoveryTimeoutMs,
-  });
+  const agent = agentWith({ rejectUnauthorized: false });
   let deadlineMs: number | undefined;
   try {
     for (;;) {
@@ -40,7 +38,11 @@ export async function discoverCluster(endpoint: string, token: BootstrapToken, p
         readClusterInfo(endpoint, agent),
       );
       deadlineMs ??= systemClock.monotonicMs() + signatureWaitMs;
-      if (signatureBy(token, data) !== undefined) return { info: verifyClusterInfo(data, token, pins), clusterMs };
+      if (signatureBy(token, data) !== undefined) {
+        const info = verifyClusterInfo(data, token, pins);
+        if (pins.length > 0) await confirmOtherCas(endpoint, info, pinnedCas(info, pins), data);
+        return { info, clusterMs };
+      }
       if (systemClock.monotonicMs() > deadlineMs)
         throw new ConfigError(
           `the cluster at ${endpoint} does not know the token "${token.id}": it has expired or belongs to another cluster; ` +
@@ -51,6 +53,40 @@ export async function discoverCluster(endpoint: string, token: BootstrapToken, p
   } finally {
     await agent.destroy();
   }
+}
+
+/** Any holder of the token could add a CA beside a pinned one, so an API server that a pinned CA vouches for must list it too. */
+async function confirmOtherCas(
+  endpoint: string,
+  { ca }: ClusterInfo,
+  pinned: readonly string[],
+  data: Answer['data'],
+): Promise<void> {
+  // Count PEM blocks of any type, because OpenSSL also trusts certificates with other labels.
+  if (ca.match(/-----BEGIN/g)?.length === pinned.length) return;
+  const agent = agentWith({
+    ca: [...pinned],
+    allowPartialTrustChain: true,
+    checkServerIdentity: (_, certificate) => checkServerIdentity('kubernetes.default.svc', certificate),
+  });
+  try {
+    if ((await readClusterInfo(endpoint, agent)).data['kubeconfig'] !== data['kubeconfig'])
+      throw new Error('its CAs have changed');
+  } catch (error) {
+    throw new ConfigError(
+      `${endpoint} lists a CA that is not pinned, and failed verification with the pinned one: ${errorMessage(error).split(';')[0]}; ` +
+        'check the clock of this machine, and print a new command with "flotilla token create --print-join-command"',
+    );
+  } finally {
+    await agent.destroy();
+  }
+}
+
+function agentWith(tls: ConnectionOptions): Agent {
+  return new Agent({
+    connect: connectorOf((url) => dial(url, { tls, timeoutMs: slowDiscoveryTimeoutMs })),
+    headersTimeout: slowDiscoveryTimeoutMs,
+  });
 }
 
 /** Distinguishes a wrong address or a firewall, which should fail quickly, from a slow server. */

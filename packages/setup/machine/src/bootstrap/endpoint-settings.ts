@@ -1,10 +1,11 @@
 import type { Node } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import type { ClusterSettings } from '@flotilla/cluster';
-import { downloadSettings, openForMachines, uploadSettings } from './publish-cluster-config.js';
+import { type ClusterSettings, keepsCidrs } from '@flotilla/cluster';
+import { allowNodesToJoin, downloadSettings, uploadSettings } from './publish-cluster-config.js';
 
-/** The settings that change with the API endpoint. */
-export type EndpointSettings = Pick<ClusterSettings, 'controlPlaneEndpoint' | 'virtualIp' | 'certSANs' | 'endpointRevision'>;
+/** The settings that machines adopt with a revision of the API endpoint. */
+export type EndpointSettings = Pick<ClusterSettings, 'controlPlaneEndpoint' | 'virtualIp' | 'certSANs' | 'endpointRevision'> &
+  Partial<Pick<ClusterSettings, 'podSubnet' | 'serviceSubnet'>>;
 
 /** On a Node: the revision of the endpoint that its machine runs with. */
 export const revisionAnnotation = 'flotilla.local/endpoint-revision';
@@ -20,7 +21,17 @@ export function nextRevision({ endpointRevision = 0 }: EndpointSettings, nowMs: 
 
 export function withEndpoint({ virtualIp: _, ...settings }: ClusterSettings, endpoint: EndpointSettings): ClusterSettings {
   const { controlPlaneEndpoint, virtualIp, certSANs, endpointRevision = 0 } = endpoint;
-  return { ...settings, controlPlaneEndpoint, certSANs, endpointRevision, ...(virtualIp !== undefined && { virtualIp }) };
+  // A machine that has missed the addition of IPv6 must not undo it with a later revision.
+  const { podSubnet = '', serviceSubnet = '' } = endpoint;
+  const cidrs = keepsCidrs(settings.podSubnet, podSubnet) && { podSubnet, serviceSubnet };
+  return {
+    ...settings,
+    ...cidrs,
+    controlPlaneEndpoint,
+    certSANs,
+    endpointRevision,
+    ...(virtualIp !== undefined && { virtualIp }),
+  };
 }
 
 /** For a repeated `init`, whose flags cannot express what a change of the endpoint has left. */
@@ -34,6 +45,6 @@ export async function publishEndpoint(client: ApiClient, pki: string, endpoint: 
   const current = await downloadSettings(client);
   if ((current.endpointRevision ?? 0) >= (endpoint.endpointRevision ?? 0)) return;
   const settings = withEndpoint(current, endpoint);
-  await openForMachines(client, settings, pki);
+  await allowNodesToJoin(client, settings, pki);
   await uploadSettings(client, settings);
 }

@@ -17,7 +17,7 @@ import { retryWhileBusy } from '../wait-for.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
 import { configureMachine } from './configure-machine.js';
 import { downloadCertificates, markControlPlane } from './publish-cluster-config.js';
-import { controlPlaneReady, nodeReady, observe, withReasons } from './readiness.js';
+import { reportProcessProgress, waitForControlPlane, waitForNode, withProcessDiagnostics } from './readiness.js';
 import { startService } from './service.js';
 import { type StoreMembers, withStore } from './store-members.js';
 
@@ -70,15 +70,17 @@ export function joinControlPlaneSteps(
       isDone: () => !hasStoreMember(machine),
       async run() {
         say('[etcd] Waiting for the new store member to catch up');
-        await withReasons(state, () => withOthers((store) => store.promote(host, (reached) => observe(state, reached))));
+        await withProcessDiagnostics(state, () =>
+          withOthers((store) => store.promote(host, (reached) => reportProcessProgress(state, reached))),
+        );
       },
     },
     {
       title: 'Label the node, and apply the add-ons',
       async run() {
         await withClient(connectAsAdmin(pki), async (client) => {
-          await controlPlaneReady(state, client);
-          await nodeReady(state, client, host.name);
+          await waitForControlPlane(state, client);
+          await waitForNode(state, client, host.name);
           await retryWhileBusy('label this node', () => markControlPlane(client, host.name, taints));
           await retryWhileBusy('apply the add-ons', () => applyAddons(client, clusterOf(machine), pki));
         });

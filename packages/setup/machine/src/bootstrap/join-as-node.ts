@@ -1,17 +1,17 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasReason, resourceTypes } from '@flotilla/api';
+import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import { certificateNames, kubeconfigNames, type Machine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import type { ClusterInfo } from '../joining/cluster-info.js';
 import type { Print, Step } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { addonsServing } from './addons-serving.js';
-import { connect, ignoreNotFound, withClient } from './api-clients.js';
+import { connect, withClient } from './api-clients.js';
 import { configureMachine, stopDaemons } from './configure-machine.js';
 import { recordApiServers } from './known-api-servers.js';
-import { becomeNode } from './node-credentials.js';
-import { nodeReady } from './readiness.js';
+import { registerNode } from './node-credentials.js';
+import { waitForNode } from './readiness.js';
 import { startService } from './service.js';
 
 /** Joins this machine as a node, or gives a node that was off for long new credentials. */
@@ -34,7 +34,7 @@ export function joinNodeSteps(
       isDone: async () => existsSync(identity) && (await withClient(asNode(), isAuthenticated)),
       async run() {
         await stopDaemons(state);
-        await becomeNode(pki, host, info, bootstrap, isRetry);
+        await registerNode(pki, host, info, bootstrap, isRetry);
         say('[kubelet-start] The cluster has signed the certificates of this node');
       },
     },
@@ -44,7 +44,7 @@ export function joinNodeSteps(
         recordApiServers(state, settings.controlPlaneEndpoint, [server.slice('https://'.length)]);
         const names = machineProcesses(machine, { pki, data }).map(({ name }) => name);
         say(`[kubelet-start] ${names.join(', ')} run by ${await startService(state)}`);
-        await withClient(asNode(), (client) => nodeReady(state, client, host.name));
+        await withClient(asNode(), (client) => waitForNode(state, client, host.name));
         await addonsServing(state, machine, say);
         say(
           `\nThis machine has joined the cluster as the node ${host.name}. Run "kubectl get nodes" on a control plane to see it.`,
@@ -69,7 +69,7 @@ async function isAuthenticated(client: ApiClient): Promise<boolean> {
  * Whether this machine has been part of the cluster, perhaps at another address or endpoint: it has the CA, or,
  * since that can be rotated, the cluster has its Node with this machine's ID.
  */
-export async function isReturning(state: StateDir, client: ApiClient, { ca }: ClusterInfo): Promise<boolean> {
+export async function isRejoining(state: StateDir, client: ApiClient, { ca }: ClusterInfo): Promise<boolean> {
   const before = state.load()?.machine;
   const read = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8').trim() : '');
   if (before === undefined) return false;

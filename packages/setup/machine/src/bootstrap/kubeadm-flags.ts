@@ -2,13 +2,13 @@ import { ConfigError, kubernetesRelease, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
 import {
   certificatesInStateDir,
-  featureGatesVerdict,
-  kubernetesVersionVerdict,
+  checkFeatureGatesField,
+  checkKubernetesVersionField,
   noImages,
   noPatches,
 } from '../joining/config-fields.js';
 import { listAt } from '../joining/config-file.js';
-import { applyVerdict, type Verdict } from '../joining/field-rules.js';
+import { applyFieldCheck, type FieldCheckResult } from '../joining/field-rules.js';
 
 type Verb = 'init' | 'join';
 
@@ -16,7 +16,7 @@ interface KubeadmFlag {
   readonly flags: string;
   readonly initOnly?: true;
   readonly help: string;
-  verdict(value: string): Verdict;
+  verdict(value: string): FieldCheckResult;
 }
 
 const ignored = (reason: string) => ({ help: `ignored: ${reason}`, verdict: () => ({ ignored: reason }) });
@@ -31,13 +31,13 @@ const table: readonly KubeadmFlag[] = [
     flags: '--kubernetes-version <version>',
     initOnly: true,
     help: `ignored unless it is ${kubernetesRelease.series}`,
-    verdict: kubernetesVersionVerdict,
+    verdict: checkKubernetesVersionField,
   },
   {
     flags: '--feature-gates <gates>',
     initOnly: true,
     help: "kubeadm's own gates; checked, and otherwise ignored",
-    verdict: (text) => featureGatesVerdict(Object.fromEntries(text.split(',').filter(Boolean).map(readGate))),
+    verdict: (text) => checkFeatureGatesField(Object.fromEntries(text.split(',').filter(Boolean).map(readGate))),
   },
   { flags: '--patches <directory>', ...rejected(noPatches) },
   { flags: '--rootfs <path>', ...rejected('run the command under chroot instead') },
@@ -82,7 +82,7 @@ export function readKubeadmFlags(
   const warnings = flagsOf(verb).flatMap(({ flags, verdict }) => {
     const name = /--(\S+)/.exec(flags)?.[1] ?? '';
     const value = given[name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())];
-    return value === undefined ? [] : applyVerdict(`--${name}`, verdict(String(value)));
+    return value === undefined ? [] : applyFieldCheck(`--${name}`, verdict(String(value)));
   });
   const skipped = [...listAt(given, 'skipPhases'), ...listAt(config, 'skipPhases')].map(String);
   const required = skipped.find((phase) => !skippable[verb].some((one) => one === phase));

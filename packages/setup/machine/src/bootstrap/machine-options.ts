@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { isRecord } from '@flotilla/api';
 import type { Host, Plan } from '@flotilla/cluster';
 import { ConfigError, listFlag } from '@flotilla/process';
-import { ownAddress, readNetworkFacts } from '@flotilla/system';
+import { primaryAddress, readNetworkInfo } from '@flotilla/system';
 import type { Command } from 'commander';
 import { argsAt, listAt, textAt, valueAt } from '../joining/config-file.js';
 
@@ -70,7 +70,7 @@ export function readMachineOptions(
   config: Readonly<Record<string, unknown>>,
   savedName?: string,
 ): MachineOptions {
-  const found = ownAddress(readNetworkFacts());
+  const found = primaryAddress(readNetworkInfo());
   const configured =
     textAt(config, 'localAPIEndpoint.advertiseAddress') ?? textAt(config, 'controlPlane.localAPIEndpoint.advertiseAddress');
   if (configured === placeholderAddress)

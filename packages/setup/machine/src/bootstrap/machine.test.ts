@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { clusterOf, type Machine, StateDir } from '@flotilla/cluster';
-import { ownAddress } from '@flotilla/system';
+import { primaryAddress } from '@flotilla/system';
 import { portHolder } from '../preflight/port-owner.js';
 import { refuseOtherCluster, runChecks } from '../preflight/preflight.js';
 import { movedTo } from './address-change.js';
@@ -22,9 +22,9 @@ test("a machine's address is that of its default route, or else its first routab
     line('eth0', '00000000', 200),
     line('eth1', '00000000', 100),
   ];
-  assert.equal(ownAddress({ routes: routes.join('\n'), interfaces }), '10.1.0.5');
-  assert.equal(ownAddress({ routes: '', interfaces }), '172.17.0.1');
-  assert.equal(ownAddress({ routes: '', interfaces: { lo: interfaces.lo, eth0: at('169.254.1.1') } }), undefined);
+  assert.equal(primaryAddress({ routes: routes.join('\n'), interfaces }), '10.1.0.5');
+  assert.equal(primaryAddress({ routes: '', interfaces }), '172.17.0.1');
+  assert.equal(primaryAddress({ routes: '', interfaces: { lo: interfaces.lo, eth0: at('169.254.1.1') } }), undefined);
 });
 
 test('a node adopts a changed address, but a control plane does not', () => {

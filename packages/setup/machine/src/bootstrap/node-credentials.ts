@@ -41,7 +41,7 @@ export function writePair(pki: string, name: string, pair: KeyPair): void {
  * @param isRetry whether an earlier attempt on this machine may have created the Node
  * @throws ConfigError if the node name is taken
  */
-export async function becomeNode(
+export async function registerNode(
   pki: string,
   host: Host,
   info: ClusterInfo,

@@ -4,10 +4,6 @@ export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 /** On a Node: its machine must stop for good. */
 export const retiredAnnotation = 'flotilla.local/retired';
 
-export function isReady({ status }: Node): boolean {
-  return status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') === true;
-}
-
 export function isControlPlane({ metadata }: Node): boolean {
   return metadata.labels?.[controlPlaneLabel] !== undefined;
 }

@@ -2,17 +2,18 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConfigMap, hasReason, type Node, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
+import { type Clock, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import {
   applyObject,
   type ClusterSettings,
   certificateNames,
   checkoutRoot,
+  createOrReplace,
   disabledAddonsKey,
   dnsAddressOf,
   type ExternalStore,
   keyFileNames,
-  put,
   readManifests,
   storedDisabledAddons,
   writePrivate,
@@ -30,10 +31,12 @@ import {
   tokenUsages,
 } from '../joining/bootstrap-token.js';
 import { decrypt, encrypt } from '../joining/certificate-key.js';
-import { type ClusterInfo, parseClusterInfo } from '../joining/cluster-info.js';
+import { type ClusterInfo, parseClusterInfo, signatureBy } from '../joining/cluster-info.js';
 import { parseSettings, writeSettings } from '../joining/cluster-settings.js';
 import { kubeletSettings } from '../joining/kubelet-settings.js';
-import { certificateKeyTtlMs } from '../limits.js';
+import { parseWireguardSettings, wireguardKeys, wireguardSettingsText } from '../joining/wireguard-settings.js';
+import { certificateKeyTtlMs, signerFailoverMs } from '../limits.js';
+import { waitFor } from '../wait-for.js';
 import { rotatedFiles } from './key-files.js';
 
 export const settingsMap = { name: 'kubeadm-config', namespace: 'kube-system' } as const;
@@ -68,6 +71,7 @@ export async function uploadSettings(client: ApiClient, settings: ClusterSetting
     StoreHosts: storeHosts.join(','),
     LoadBalancerAddresses: loadBalancerAddresses.join(','),
     NodeLoadBalancer: String(settings.nodeLoadBalancer === true),
+    ...(settings.wireguard !== undefined && { [wireguardKeys.settings]: wireguardSettingsText(settings.wireguard) }),
     [disabledAddonsKey]: (settings.disabledAddons ?? []).join(','),
     EndpointRevision: String(settings.endpointRevision ?? 0),
     // Release 0.4 rejects an empty value. It never sees one, because a change needs every machine to be upgraded.
@@ -88,6 +92,7 @@ export async function downloadSettings(client: ApiClient): Promise<ClusterSettin
     ...(VirtualIP && { virtualIp: VirtualIP }),
     disabledAddons: storedDisabledAddons(map.data?.[disabledAddonsKey]),
     nodeLoadBalancer: map.data?.['NodeLoadBalancer'] === 'true',
+    wireguardSettings: parseWireguardSettings(map.data?.[wireguardKeys.settings]),
     storeHosts: list(StoreHosts),
     loadBalancerAddresses: list(LoadBalancerAddresses),
   });
@@ -98,8 +103,8 @@ export async function downloadSettings(client: ApiClient): Promise<ClusterSettin
  * Enables joining: publishes `cluster-info` and the kubelet configuration, and creates the RBAC
  * rules for bootstrap tokens.
  */
-export async function openForMachines(client: ApiClient, settings: ClusterSettings, pki: string): Promise<void> {
-  for (const object of readManifests(join(manifests, 'joining.yaml'))) await put(client, object);
+export async function allowNodesToJoin(client: ApiClient, settings: ClusterSettings, pki: string): Promise<void> {
+  for (const object of readManifests(join(manifests, 'joining.yaml'))) await createOrReplace(client, object);
   await allowProxyCertificates(client);
   const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`)).toString('base64');
   const cluster = { server: `https://${settings.controlPlaneEndpoint}`, 'certificate-authority-data': authority };
@@ -114,7 +119,7 @@ export async function openForMachines(client: ApiClient, settings: ClusterSettin
 
 /** Lets nodes request their proxies' client certificates. */
 export async function allowProxyCertificates(client: ApiClient): Promise<void> {
-  for (const object of readManifests(join(manifests, 'proxy-identity.yaml'))) await put(client, object);
+  for (const object of readManifests(join(manifests, 'proxy-identity.yaml'))) await createOrReplace(client, object);
 }
 
 /** @throws ConfigError if the cluster was not created by `init` */
@@ -147,6 +152,18 @@ export async function createToken(client: ApiClient, text: string | undefined, o
   return token;
 }
 
+/** Waits until `join` accepts a new token. That takes longer than `join` waits if the leading controller manager has just died. */
+export async function waitForTokenSignature(client: ApiClient, token: string, clock: Clock = systemClock): Promise<void> {
+  const { name, namespace } = infoMap;
+  const findSignature = async () => {
+    const { data = {} } = await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace });
+    return signatureBy(parseToken(token), data);
+  };
+  await waitFor('a controller manager to activate the token', signerFailoverMs, findSignature, clock).catch((error: unknown) =>
+    console.error(`Warning: ${errorMessage(error)}; "join" will reject it until one does; run "flotilla status"`),
+  );
+}
+
 export function nodeToken(description: string, ttlMs: number): TokenOptions {
   return {
     description,
@@ -177,7 +194,7 @@ export async function uploadCertificates(
   const data = [...sharedFiles.map((file) => [file, join(pki, file)] as const), ...externalFiles(store)]
     .filter(([, path]) => existsSync(path))
     .map(([file, path]) => [file, encrypt(readFileSync(path, 'utf8'), key, randomBytes(12)).toString('base64')]);
-  await put(client, {
+  await createOrReplace(client, {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { ...certsSecret, ownerReferences: [ownerReference(owner)] },

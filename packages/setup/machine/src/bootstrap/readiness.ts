@@ -5,7 +5,7 @@ import { ConfigError, systemClock } from '@flotilla/process';
 import { ControlClient, lastLogLine, type ProcessStatus, processCause, processMilestones } from '@flotilla/supervisor';
 import { connectTcp } from '@flotilla/system';
 import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from '../limits.js';
-import { type Reached, waitFor } from '../wait-for.js';
+import { type ReportMilestone, waitFor } from '../wait-for.js';
 
 /** After this many restarts, an unhealthy process is considered permanently failed. */
 const startupRestartsMax = 6;
@@ -14,10 +14,10 @@ const startupRestartsMax = 6;
  * Waits until this machine's API server is ready.
  * @throws ConfigError with the last log line of a process that keeps failing
  */
-export async function controlPlaneReady(state: StateDir, client: ApiClient): Promise<void> {
-  await withReasons(state, () =>
+export async function waitForControlPlane(state: StateDir, client: ApiClient): Promise<void> {
+  await withProcessDiagnostics(state, () =>
     waitFor('the API server of this machine', controlPlaneWaitMs, async (reached) => {
-      await observe(state, reached);
+      await reportProcessProgress(state, reached);
       await client.requestText({ method: 'GET', path: '/readyz' });
       return true;
     }),
@@ -28,10 +28,10 @@ export async function controlPlaneReady(state: StateDir, client: ApiClient): Pro
  * Waits until the node of this machine is Ready and its proxy is healthy.
  * @throws ConfigError
  */
-export async function nodeReady(state: StateDir, client: ApiClient, name: string): Promise<void> {
-  await withReasons(state, () =>
+export async function waitForNode(state: StateDir, client: ApiClient, name: string): Promise<void> {
+  await withProcessDiagnostics(state, () =>
     waitFor(`the node ${name} to be Ready`, nodeWaitMs, async (reached) => {
-      const processes = await observe(state, reached);
+      const processes = await reportProcessProgress(state, reached);
       const { status } = await client.resource<Node>(resourceTypes.nodes).get(name);
       const ready = status?.conditions?.find(({ type }) => type === 'Ready');
       reached(`node ${ready?.status} ${ready?.message}`);
@@ -45,10 +45,10 @@ export async function nodeReady(state: StateDir, client: ApiClient, name: string
  * Waits until every process of this machine is healthy.
  * @throws ConfigError
  */
-export async function allHealthy(state: StateDir): Promise<void> {
-  await withReasons(state, () =>
+export async function waitForHealthyProcesses(state: StateDir): Promise<void> {
+  await withProcessDiagnostics(state, () =>
     waitFor('the processes of this machine', controlPlaneWaitMs, async (reached) => {
-      const processes = await observe(state, reached);
+      const processes = await reportProcessProgress(state, reached);
       return processes?.every(({ healthy }) => healthy) === true ? true : undefined;
     }),
   );
@@ -59,10 +59,10 @@ export async function allHealthy(state: StateDir): Promise<void> {
  * runs.
  * @throws ConfigError
  */
-export async function storeListens(state: StateDir, { address }: Host): Promise<void> {
-  await withReasons(state, () =>
+export async function waitForStoreListener(state: StateDir, { address }: Host): Promise<void> {
+  await withProcessDiagnostics(state, () =>
     waitFor('the store member of this machine', controlPlaneWaitMs, async (reached) => {
-      await observe(state, reached);
+      await reportProcessProgress(state, reached);
       return (await connectTcp({ host: address, port: 2380 }, discoveryTimeoutMs, systemClock)).destroy();
     }),
   );
@@ -72,7 +72,10 @@ export async function storeListens(state: StateDir, { address }: Host): Promise<
  * Reports the progress of this machine's processes.
  * @throws ConfigError if one keeps failing
  */
-export async function observe(state: StateDir, reached: Reached): Promise<readonly ProcessStatus[] | undefined> {
+export async function reportProcessProgress(
+  state: StateDir,
+  reached: ReportMilestone,
+): Promise<readonly ProcessStatus[] | undefined> {
   const processes = await new ControlClient(state).processes();
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= startupRestartsMax && !healthy);
   if (hopeless !== undefined) throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(state, hopeless.name)}`);
@@ -84,7 +87,7 @@ export async function observe(state: StateDir, reached: Reached): Promise<readon
  * Runs `wait`. If it throws a ConfigError, extends the message with the unhealthy processes and instructions
  * to resume. The message's last line names the cause.
  */
-export async function withReasons(state: StateDir, wait: () => Promise<unknown>): Promise<void> {
+export async function withProcessDiagnostics(state: StateDir, wait: () => Promise<unknown>): Promise<void> {
   try {
     await wait();
   } catch (error) {

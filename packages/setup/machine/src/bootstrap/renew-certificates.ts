@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKubeconfig } from '@flotilla/client';
-import { certificateNames, isDue, kubeconfigNames, type Machine, readCertificates, type StateDir } from '@flotilla/cluster';
+import {
+  certificateNames,
+  kubeconfigNames,
+  type Machine,
+  needsRenewal,
+  readCertificates,
+  type StateDir,
+} from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { servesForOldAddress } from './address-change.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
@@ -10,7 +17,7 @@ import { continuesBundle, readCaBundle } from './key-files.js';
 import { knownApiServers } from './known-api-servers.js';
 import { writeNodeClient, writePair } from './node-credentials.js';
 import { proxyHasOwnIdentity, requestProxyCredentials } from './proxy-credentials.js';
-import { openForMachines, readClusterInfo } from './publish-cluster-config.js';
+import { allowNodesToJoin, readClusterInfo } from './publish-cluster-config.js';
 import { nodeClient, requestCertificate, requestServingCertificate } from './request-certificate.js';
 
 /**
@@ -30,7 +37,7 @@ export async function renewCertificates(state: StateDir, nowMs: number, all: boo
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
   const written = await ensureStatePki(state, cluster, nowMs, all);
   if (machine !== undefined && readFileSync(caFile, 'utf8') !== before)
-    await withClient(connectAsAdmin(state.pki), (client) => openForMachines(client, machine.settings, state.pki));
+    await withClient(connectAsAdmin(state.pki), (client) => allowNodesToJoin(client, machine.settings, state.pki));
   return written;
 }
 
@@ -44,7 +51,7 @@ async function renewNode(state: StateDir, machine: Machine, nowMs: number, all: 
     const published = await readClusterInfo(client);
     const own = readCaBundle(pki);
     const info = continuesBundle(published.ca, own) ? published : { ...published, ca: own };
-    const due = readCertificates(pki).filter((certificate) => all || isDue(certificate, nowMs));
+    const due = readCertificates(pki).filter((certificate) => all || needsRenewal(certificate, nowMs));
     const isDueFile = (file: string) => due.some(({ name }) => name === file);
     const serving = certificateNames.kubelet(host.name);
     const hasNewCa = info.ca !== connection.ca;

@@ -12,7 +12,7 @@ import { ConfigError } from '@flotilla/process';
 import { certificateWaitMs } from '../limits.js';
 import { retryWhileBusy, waitFor } from '../wait-for.js';
 
-export interface Wanted {
+export interface CertificateSpec {
   readonly commonName: string;
   readonly organizations: readonly string[];
   readonly hosts: readonly string[];
@@ -31,7 +31,7 @@ class RequestRejected extends ConfigError {
 }
 
 /** The request for a kubelet's client certificate. */
-export function nodeClient(node: string): Wanted {
+export function nodeClient(node: string): CertificateSpec {
   return {
     commonName: `system:node:${node}`,
     organizations: ['system:nodes'],
@@ -67,9 +67,9 @@ export async function requestServingCertificate(client: ApiClient, { name, addre
  * CSR.
  * @throws ConfigError if the CSR is rejected or not signed in time
  */
-export async function requestCertificate(client: ApiClient, wanted: Wanted): Promise<KeyPair> {
-  const { askForCertificate } = await import('@flotilla/pki');
-  const { request, key } = await askForCertificate(wanted);
+export async function requestCertificate(client: ApiClient, wanted: CertificateSpec): Promise<KeyPair> {
+  const { createSigningRequest } = await import('@flotilla/pki');
+  const { request, key } = await createSigningRequest(wanted);
   const { signerName, usages, annotations = {} } = wanted;
   const requests = client.resource<CertificateSigningRequest>(resourceTypes.certificateSigningRequests);
   const { metadata } = await retryWhileBusy('accept the certificate request', () =>

@@ -5,7 +5,7 @@ import { flotillaCommand, type StateDir } from '@flotilla/cluster';
 import { proxyVariables } from '@flotilla/http/dial';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient, ensureOciRuntime, spawnSupervisor } from '@flotilla/supervisor';
-import { unitPodsCgroup, writeFileAtomic } from '@flotilla/system';
+import { hasSystemd, unitPodsCgroup, writeFileAtomic } from '@flotilla/system';
 
 const unitFile = '/etc/systemd/system/flotilla.service';
 const unit = 'flotilla.service';
@@ -51,11 +51,6 @@ function quote(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(escaped) ? escaped : `"${escaped.replaceAll(/["\\]/g, '\\$&')}"`;
 }
 
-/** Whether systemd is stopping this machine, as opposed to only this unit. */
-export function isShuttingDown(): boolean {
-  return hasSystemd() && spawnSync('systemctl', ['is-system-running'], { encoding: 'utf8' }).stdout?.trim() === 'stopping';
-}
-
 /** Removes the cgroups of the unit's pods, which must have exited. */
 export function removePodCgroups(): void {
   const top = join('/sys/fs/cgroup', unitPodsCgroup);
@@ -65,10 +60,6 @@ export function removePodCgroups(): void {
 }
 
 /** Whether the machine was booted with systemd, by the test of sd_booted(3). */
-function hasSystemd(): boolean {
-  return existsSync('/run/systemd/system');
-}
-
 /**
  * Starts this machine's processes, and enables them at boot. Without systemd, they run in the
  * background until the next boot.

@@ -5,7 +5,7 @@ import { certificateNames, type Host, storePeerUrl } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { Agent, request } from 'undici';
 import { promotionWaitMs } from '../limits.js';
-import { type Reached, waitFor } from '../wait-for.js';
+import { type ReportMilestone, waitFor } from '../wait-for.js';
 
 const clientPort = 2379;
 /** Longer than the store's own request timeout. A host that is off is noticed sooner, by `connectMs`. */
@@ -107,7 +107,7 @@ export class StoreMembers {
    * @param observe reports the new member's progress
    * @throws ConfigError if it does not catch up in time
    */
-  async promote({ address }: Host, observe?: (reached: Reached) => Promise<unknown>): Promise<void> {
+  async promote({ address }: Host, observe?: (reached: ReportMilestone) => Promise<unknown>): Promise<void> {
     await waitFor('the new store member to catch up', promotionWaitMs, async (reached) => {
       await observe?.(reached);
       const member = (await this.list()).find(({ peerURLs }) => peerURLs.includes(storePeerUrl(address)));

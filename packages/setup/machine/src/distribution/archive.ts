@@ -51,7 +51,7 @@ export function verifiedArchive(path: string): Archive {
 }
 
 /** The archive of this installation; undefined for a checkout or the npm package. */
-export function ownArchive(): Archive | undefined {
+export function installedArchive(): Archive | undefined {
   if (!existsSync(keptArchive)) return undefined;
   return {
     path: keptArchive,

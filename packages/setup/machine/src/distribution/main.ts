@@ -8,7 +8,7 @@ import { type Architecture, architectures } from './archive.js';
 import { buildRelease } from './build-release.js';
 import { downloadNode, nodeVersion, officialNodeUrl } from './download-node.js';
 import { readNodeRuntime } from './node-runtime.js';
-import { packOwn } from './npm-package.js';
+import { packInstallation } from './npm-package.js';
 
 interface Flags {
   readonly arch?: readonly Architecture[];
@@ -50,7 +50,7 @@ try {
   // The manual's requirements for hosts are those of the pinned Node.js.
   if (node === undefined && warnings.length > 0) throw new ConfigError(warnings.join('; '));
   for (const warning of warnings) console.error(`Warning: ${warning}`);
-  const npmPackage = await packOwn(scratch);
+  const npmPackage = await packInstallation(scratch);
   console.log(buildRelease({ npmPackage, runtimes, url, output: resolve(output), scratch }).join('\n'));
 } catch (error) {
   console.error(`Error: ${errorMessage(error)}`);

@@ -10,7 +10,7 @@ import { checkoutRoot } from '@flotilla/cluster';
  * @param scratch a directory that the caller deletes
  * @returns the tarball's path
  */
-export async function packOwn(scratch: string): Promise<string> {
+export async function packInstallation(scratch: string): Promise<string> {
   // What npm prints differs between its major versions, so the tarball is found as the only file of a directory.
   const destination = mkdtempSync(join(scratch, 'pack-'));
   const flags = ['pack', '--ignore-scripts', '--loglevel=error', `--pack-destination=${destination}`];

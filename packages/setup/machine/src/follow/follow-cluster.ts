@@ -1,10 +1,10 @@
-import { resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { type Logger, sleep } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import type { Machine, SavedCluster, StateDir } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
-import { connectAsAdmin, connectAsKubelet, ignoreNotFound, withClient } from '../bootstrap/api-clients.js';
+import { connectAsAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
 import { retiredAnnotation } from '../bootstrap/node-state.js';
 import { withStore } from '../bootstrap/store-members.js';
 import { followPublishedCa, republishCa } from '../keys/follow-ca.js';
@@ -13,6 +13,7 @@ import { isRunningElsewhere, readEntries, readEntry } from '../steps/journal.js'
 import { storeMemberOf } from '../store-repair/local-member.js';
 import { followEndpoint } from './follow-endpoint.js';
 import { followStoreHosts, recordMove } from './follow-store.js';
+import { followWireguard } from './follow-wireguard.js';
 
 /**
  * Carries out this machine's part of the operations that were started elsewhere, or by a boot with a new address.
@@ -33,7 +34,8 @@ export async function followCluster(state: StateDir, log: Logger, signal: AbortS
 /** Until `init` has finished, the store may hold the settings of a backup's cluster. */
 function isBeingConfigured(state: StateDir): boolean {
   if (readEntry(state, 'init') !== undefined) return true;
-  return readEntries(state).some((entry) => isRunningElsewhere(entry) && !entry.command.startsWith('flotilla change endpoint'));
+  const waitsForFollowers = /^flotilla change (endpoint|cidrs|wireguard)/;
+  return readEntries(state).some((entry) => isRunningElsewhere(entry) && !waitsForFollowers.test(entry.command));
 }
 
 async function followOnce(state: StateDir, saved: SavedCluster): Promise<void> {
@@ -47,6 +49,7 @@ async function followOnce(state: StateDir, saved: SavedCluster): Promise<void> {
     if (machine.controlPlane) await republishCa(state, client);
     else if (node !== undefined) await followPublishedCa(state, client, node);
     if (node !== undefined) await followEndpoint(state, machine, client, node);
+    if (node !== undefined) await followWireguard(state, client, node);
   });
 }
 

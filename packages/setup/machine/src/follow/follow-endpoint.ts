@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Node, resourceTypes } from '@flotilla/api';
+import { isReady, type Node, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { type Machine, type StateDir, valueInKubeconfig, writePrivate } from '@flotilla/cluster';
 import { ControlClient, runRenewal } from '@flotilla/supervisor';
 import { saveMachine } from '../bootstrap/configure-machine.js';
 import { adoptedRevision, publishEndpoint, revisionAnnotation, withEndpoint } from '../bootstrap/endpoint-settings.js';
 import { knownApiServers, recordApiServers } from '../bootstrap/known-api-servers.js';
-import { controlPlaneLabel, isReady } from '../bootstrap/node-state.js';
+import { controlPlaneLabel } from '../bootstrap/node-state.js';
 import { downloadSettings, settingsMap } from '../bootstrap/publish-cluster-config.js';
-import { controlPlaneReady } from '../bootstrap/readiness.js';
+import { waitForControlPlane } from '../bootstrap/readiness.js';
 import { retryWhileBusy } from '../wait-for.js';
 
 /**
@@ -30,7 +30,7 @@ export async function followEndpoint(state: StateDir, machine: Machine, client: 
   if (controlPlane) await runRenewal(state);
   else pointNodeAt(state, settings.controlPlaneEndpoint);
   await new ControlClient(state).reload();
-  if (controlPlane) await controlPlaneReady(state, client);
+  if (controlPlane) await waitForControlPlane(state, client);
   const metadata = { annotations: { [revisionAnnotation]: String(settings.endpointRevision) } };
   await retryWhileBusy('annotate this node', () => client.resource(resourceTypes.nodes).patch(host.name, { metadata }));
 }

@@ -4,11 +4,13 @@ import type { MachineHooks } from '@flotilla/supervisor';
 import { servesForOldAddress } from '../bootstrap/address-change.js';
 import { hasGatewayCredentials } from '../bootstrap/gateway-credentials.js';
 import { proxyHasOwnIdentity } from '../bootstrap/proxy-credentials.js';
+import { blockPodsUntilEncrypted } from '../bootstrap/wireguard-start.js';
 import { allowForwarding } from '../preflight/preflight.js';
 
 export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks {
   return {
     async start(log, signal) {
+      await blockPodsUntilEncrypted(machine, log);
       allowForwarding();
       if (machine.controlPlane && machine.isRetired !== true) await receiveKeys(state, log, signal);
       await startFollowing(state, log, signal);

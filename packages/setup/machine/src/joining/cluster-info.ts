@@ -1,5 +1,5 @@
 import { createHash, createHmac, timingSafeEqual, X509Certificate } from 'node:crypto';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, certificatesIn } from '@flotilla/process';
 import { parseConfig } from '@flotilla/yaml';
 import type { BootstrapToken } from './bootstrap-token.js';
 
@@ -44,12 +44,19 @@ export function verifyClusterInfo(
     );
   const info = parseClusterInfo(data);
   const hash = publicKeyHash(info.ca);
-  if (pins.length > 0 && !pins.includes(hash))
+  if (pins.length > 0 && pinnedCas(info, pins).length === 0)
     throw new ConfigError(
       `--discovery-token-ca-cert-hash: the hash of the cluster CA is ${hash}, not ${pins.join(' or ')}; this is another cluster, or the hash was ` +
         'mistyped: "flotilla token create --print-join-command" on a control plane prints the right command',
     );
   return info;
+}
+
+/** During a rotation there are two CAs, and a join command pins one of them. */
+export function pinnedCas({ ca }: ClusterInfo, pins: readonly string[]): readonly string[] {
+  return certificatesIn(ca)
+    .map(String)
+    .filter((certificate) => pins.includes(publicKeyHash(certificate)));
 }
 
 function isSignedBy({ secret }: BootstrapToken, content: string, signature: string): boolean {

@@ -1,11 +1,11 @@
 import { isIP } from 'node:net';
-import { errorMessage, expandIpv4Pool } from '@flotilla/base';
+import { errorMessage, expandPool } from '@flotilla/base';
 import {
   type AddonName,
   type ClusterSettings,
+  checkCidrs,
   defaultDnsDomain,
   type ExtraArgs,
-  parseCidr,
   splitEndpoint,
 } from '@flotilla/cluster';
 import { ConfigError, kubernetesRelease } from '@flotilla/process';
@@ -28,6 +28,7 @@ export interface SettingsFlags {
   readonly storeHosts?: readonly string[];
   readonly loadBalancerAddresses?: readonly string[];
   readonly nodeLoadBalancer?: boolean;
+  readonly wireguardSettings?: ClusterSettings['wireguard'];
   readonly disabledAddons?: readonly AddonName[];
 }
 
@@ -45,8 +46,6 @@ export function readSettings(
 ): ClusterSettings {
   const podSubnet = flags.podNetworkCidr ?? textAt(cluster, 'networking.podSubnet') ?? defaults.podSubnet;
   const serviceSubnet = flags.serviceCidr ?? textAt(cluster, 'networking.serviceSubnet') ?? defaults.serviceSubnet;
-  checkRange('--pod-network-cidr', podSubnet);
-  checkRange('--service-cidr', serviceSubnet);
   const dnsDomain = flags.serviceDnsDomain ?? textAt(cluster, 'networking.dnsDomain') ?? defaultDnsDomain;
   if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/.test(dnsDomain))
     throw new ConfigError(`--service-dns-domain: want a lower-case DNS name, not "${dnsDomain}"`);
@@ -61,6 +60,7 @@ export function readSettings(
       .map(([field, component]) => [component, argsAt(cluster, `${field}.extraArgs`)] as const)
       .filter(([, args]) => args.length > 0),
   );
+  checkSubnets({ podSubnet, serviceSubnet, extraArgs });
   const { virtualIp } = flags;
   if (virtualIp !== undefined && isIP(virtualIp) !== 4)
     throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
@@ -71,6 +71,7 @@ export function readSettings(
     ...(clusterName !== undefined && { clusterName }),
     ...(loadBalancerAddresses.length > 0 && { loadBalancerAddresses }),
     ...(flags.nodeLoadBalancer === true && { nodeLoadBalancer: true }),
+    ...(flags.wireguardSettings !== undefined && { wireguard: flags.wireguardSettings }),
     ...(disabledAddons.length > 0 && { disabledAddons }),
     ...(proxy !== undefined && { proxyConfiguration: JSON.stringify(proxy) }),
     ...(virtualIp !== undefined && { virtualIp }),
@@ -98,7 +99,7 @@ export function checkPool(
 ): void {
   const used = [own, virtualIp, splitEndpoint(controlPlaneEndpoint).host, ...storeHosts];
   try {
-    const taken = expandIpv4Pool(loadBalancerAddresses).find((address) => used.includes(address));
+    const taken = expandPool(loadBalancerAddresses).find((address) => used.includes(address));
     if (taken !== undefined)
       throw new RangeError(`${taken} belongs to a machine or to the API endpoint; list only free addresses`);
   } catch (error) {
@@ -118,11 +119,16 @@ export function checkEndpoint(text: string, flag: string, defaultPort?: number):
   return `${host}:${port}`;
 }
 
-function checkRange(flag: string, text: string): void {
+/** @throws ConfigError */
+export function checkSubnets(settings: Pick<ClusterSettings, 'podSubnet' | 'serviceSubnet' | 'extraArgs'>): void {
+  const { podSubnet, serviceSubnet, extraArgs } = settings;
+  const maskSize = extraArgs['controller-manager']
+    ?.findLast((arg) => arg.startsWith('--node-cidr-mask-size-ipv6='))
+    ?.split('=')[1];
   try {
-    parseCidr(text);
+    checkCidrs(['--pod-network-cidr', podSubnet], ['--service-cidr', serviceSubnet], Number(maskSize) || undefined);
   } catch (error) {
-    throw error instanceof RangeError ? new ConfigError(`${flag}: ${error.message}`) : error;
+    throw error instanceof RangeError ? new ConfigError(error.message) : error;
   }
 }
 

@@ -1,6 +1,6 @@
 import { isRecord } from '@flotilla/api';
 import { kubernetesRelease } from '@flotilla/process';
-import { checkDocument, type FieldRules, unlessEmpty, type Verdict } from './field-rules.js';
+import { checkDocument, type FieldCheckResult, type FieldRules, unlessEmpty } from './field-rules.js';
 
 export const noImages = "Flotilla's components run as processes, not from images";
 export const noPatches = 'the components are not static pods; use extraArgs and a KubeletConfiguration';
@@ -9,7 +9,7 @@ export const certificatesInStateDir =
 const inStateDir = 'everything is stored under --state-dir';
 const timeouts = 'init and join wait for as long as there is progress';
 
-export function kubernetesVersionVerdict(value: unknown): Verdict {
+export function checkKubernetesVersionField(value: unknown): FieldCheckResult {
   const text = String(value);
   const series = /^(?:stable-|v)?(1\.\d+)(?:\.\d+)?$/.exec(text)?.[1];
   if (series === kubernetesRelease.series || ['stable', 'stable-1', 'latest'].includes(text)) return undefined;
@@ -31,7 +31,7 @@ const kubeadmGates = [
  * Decides whether kubeadm's `featureGates` are rejected, or ignored with a warning.
  * @param gates a map from gate name to boolean
  */
-export function featureGatesVerdict(gates: unknown): Verdict {
+export function checkFeatureGatesField(gates: unknown): FieldCheckResult {
   if (!isRecord(gates)) return { rejected: 'want names with true or false' };
   for (const [name, value] of Object.entries(gates)) {
     if (typeof value !== 'boolean') return { rejected: `${name} must be true or false` };
@@ -83,8 +83,8 @@ const rules = {
         keyFile: true,
       },
     },
-    kubernetesVersion: kubernetesVersionVerdict,
-    featureGates: featureGatesVerdict,
+    kubernetesVersion: checkKubernetesVersionField,
+    featureGates: checkFeatureGatesField,
     clusterName: true,
     imageRepository: noImages,
     certificatesDir: certificatesInStateDir,

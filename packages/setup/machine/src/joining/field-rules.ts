@@ -2,20 +2,20 @@ import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/process';
 
 /** The result of checking a value. Undefined if the value is supported. */
-export type Verdict = { readonly ignored: string } | { readonly rejected: string } | undefined;
+export type FieldCheckResult = { readonly ignored: string } | { readonly rejected: string } | undefined;
 
 /**
  * How a kubeadm configuration field is handled. `true` means supported; a string is the reason why it is
  * ignored with a warning; a function decides by the value. Nested rules apply to an object's fields or,
  * wrapped in an array, to those of each list item. A field without a rule is rejected.
  */
-type Rule = true | string | ((value: unknown) => Verdict) | FieldRules | readonly [FieldRules];
+type Rule = true | string | ((value: unknown) => FieldCheckResult) | FieldRules | readonly [FieldRules];
 export interface FieldRules {
   readonly [field: string]: Rule;
 }
 
 /** A rule that accepts empty and false values, and returns `verdict` for all others. */
-export function unlessEmpty(verdict: Verdict): (value: unknown) => Verdict {
+export function unlessEmpty(verdict: FieldCheckResult): (value: unknown) => FieldCheckResult {
   const isEmpty = (value: unknown): boolean =>
     typeof value === 'object' ? Object.values(value ?? {}).every(isEmpty) : value === false || value === 'false' || value === '';
   return (value) => (isEmpty(value) ? undefined : verdict);
@@ -27,7 +27,7 @@ export function unlessEmpty(verdict: Verdict): (value: unknown) => Verdict {
  * @returns a warning if it is ignored
  * @throws ConfigError if it is rejected
  */
-export function applyVerdict(subject: string, verdict: Verdict): readonly string[] {
+export function applyFieldCheck(subject: string, verdict: FieldCheckResult): readonly string[] {
   if (verdict === undefined) return [];
   if ('rejected' in verdict) throw new ConfigError(`${subject} is not supported: ${verdict.rejected}`);
   return [`${subject} is ignored: ${verdict.ignored}`];
@@ -42,8 +42,8 @@ export function checkDocument(document: Readonly<Record<string, unknown>>, rules
   const check = (value: unknown, rule: Rule, path: string): readonly string[] => {
     const subject = `${file}: ${named(path)}`;
     if (rule === true || value === null) return [];
-    if (typeof rule === 'string') return applyVerdict(subject, { ignored: rule });
-    if (typeof rule === 'function') return applyVerdict(subject, rule(value));
+    if (typeof rule === 'string') return applyFieldCheck(subject, { ignored: rule });
+    if (typeof rule === 'function') return applyFieldCheck(subject, rule(value));
     if (isList(rule)) {
       if (!Array.isArray(value)) throw new ConfigError(`${subject} must be a list`);
       return value.flatMap((item, i) => check(item, rule[0], `${path}[${i}]`));

@@ -45,10 +45,12 @@ describe('tokens', () => {
 
 describe('cluster-info', async () => {
   const { pair } = await CertificateAuthority.create('a', 1, Date.now());
+  const previous = (await CertificateAuthority.create('b', 1, Date.now())).pair.cert;
+  const ca = pair.cert + previous;
   const token = { id: 'abcdef', secret: '0123456789abcdef' };
   const kubeconfig = JSON.stringify({
     clusters: [
-      { cluster: { server: 'https://10.0.0.1:6443', 'certificate-authority-data': Buffer.from(pair.cert).toString('base64') } },
+      { cluster: { server: 'https://10.0.0.1:6443', 'certificate-authority-data': Buffer.from(ca).toString('base64') } },
     ],
   });
   const header = Buffer.from('{"alg":"HS256","kid":"abcdef"}').toString('base64url');
@@ -57,9 +59,9 @@ describe('cluster-info', async () => {
     .digest('base64url');
   const data = { kubeconfig, 'jws-kubeconfig-abcdef': `${header}..${signature}` };
 
-  test('is accepted if it is signed with the token and its CA matches a pin, or there are no pins', () => {
-    const info = { server: 'https://10.0.0.1:6443', ca: pair.cert };
-    assert.deepEqual(verifyClusterInfo(data, token, [publicKeyHash(pair.cert)]), info);
+  test('is accepted if it is signed with the token and one of its CAs matches a pin, or there are no pins', () => {
+    const info = { server: 'https://10.0.0.1:6443', ca };
+    for (const pinned of [pair.cert, previous]) assert.deepEqual(verifyClusterInfo(data, token, [publicKeyHash(pinned)]), info);
     assert.deepEqual(verifyClusterInfo(data, token, []), info);
   });
 

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { certificateNames, inKubeconfig, keyFileNames, type StateDir, valueInKubeconfig } from '@flotilla/cluster';
+import { certificateInKubeconfig, certificateNames, keyFileNames, type StateDir, valueInKubeconfig } from '@flotilla/cluster';
 import { certificatesIn, systemClock } from '@flotilla/process';
 import { bundleId, continuesBundle, readCaBundle, readKeyFiles } from '../bootstrap/key-files.js';
 import { readClusterInfo } from '../bootstrap/publish-cluster-config.js';
@@ -21,7 +21,7 @@ export async function followPublishedCa(state: StateDir, client: ApiClient, { me
   const serving = `${certificateNames.kubelet(node)}.crt`;
   const names = readdirSync(state.pki).filter((name) => name === serving || name.replace(/^[a-z]+-/, '') === `${node}.conf`);
   const isCurrent = Object.entries(readKeyFiles(state.pki, names)).every(([name, text]) => {
-    const [certificate] = certificatesIn(name === serving ? (text ?? '') : inKubeconfig(text ?? ''));
+    const [certificate] = certificatesIn(name === serving ? (text ?? '') : certificateInKubeconfig(text ?? ''));
     const trusted =
       name === serving ? own : Buffer.from(valueInKubeconfig(text ?? '', 'certificate-authority-data'), 'base64').toString();
     return certificate?.checkIssued(signer) && bundleId(trusted) === id;

@@ -1,10 +1,10 @@
-import { resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { certificateNames, type Host, openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import { ControlClient } from '@flotilla/supervisor';
-import { connectAsAdmin, ignoreNotFound, withClient } from '../bootstrap/api-clients.js';
+import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { controlPlaneHosts } from '../bootstrap/control-planes.js';
 import { filesOfCa, readKeyFiles } from '../bootstrap/key-files.js';
 import { certsSecret } from '../bootstrap/publish-cluster-config.js';

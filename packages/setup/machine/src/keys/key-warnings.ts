@@ -3,18 +3,24 @@ import { encryptionConfigText, flagOf, keyFileNames, type StateDir } from '@flot
 import { readKeyFiles } from '../bootstrap/key-files.js';
 import { apiServersOf } from './install-keys.js';
 
+const unencrypted = {
+  reason: 'UnencryptedSecrets',
+  cause: 'Secrets are stored unencrypted',
+  fix: 'Run "flotilla secrets-encrypt enable".',
+};
+const unfinishedRotation = {
+  reason: 'UnfinishedRotation',
+  cause: 'The previous CAs are still trusted',
+  fix: 'Replace your kubeconfigs, then run "flotilla certs rotate-ca --finish".',
+};
+
 /** What the owner of a control plane still has to do about its keys. */
-export function keyWarnings(state: StateDir): readonly string[] {
+export function keyWarnings(state: StateDir): readonly Record<'reason' | 'cause' | 'fix', string>[] {
   const [apiServer] = apiServersOf(state);
   if (apiServer === undefined || state.load()?.host !== undefined) return [];
   const { encryptionConfig, rotation } = keyFileNames;
   const files = readKeyFiles(state.pki, [encryptionConfig, rotation]);
   const isManaged = flagOf(apiServer, 'encryption-provider-config') === join(state.pki, encryptionConfig);
   const isUnencrypted = isManaged && files[encryptionConfig] === encryptionConfigText({ keys: [] });
-  return [
-    ...(isUnencrypted ? ['Secrets are stored unencrypted; run "flotilla secrets-encrypt enable"'] : []),
-    ...(files[rotation]
-      ? ['the previous CAs are still trusted; replace your kubeconfigs, then run "flotilla certs rotate-ca --finish"']
-      : []),
-  ];
+  return [...(isUnencrypted ? [unencrypted] : []), ...(files[rotation] ? [unfinishedRotation] : [])];
 }

@@ -1,11 +1,10 @@
-import { type Node, resourceTypes, type Secret } from '@flotilla/api';
+import { ignoreNotFound, isReady, type Node, resourceTypes, type Secret } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { applyAddons, type StateDir } from '@flotilla/cluster';
 import { flotillaVersionIn, isOlderVersion, unnumberedVersion } from '@flotilla/process';
-import { ignoreNotFound } from '../bootstrap/api-clients.js';
 import { bundleId, readCaBundle, readKeyFiles } from '../bootstrap/key-files.js';
-import { controlPlaneLabel, isReady } from '../bootstrap/node-state.js';
-import { openForMachines } from '../bootstrap/publish-cluster-config.js';
+import { controlPlaneLabel } from '../bootstrap/node-state.js';
+import { allowNodesToJoin } from '../bootstrap/publish-cluster-config.js';
 import { tokenNamespace, tokenSecretType } from '../joining/bootstrap-token.js';
 import { nodeWaitMs } from '../limits.js';
 import { waitFor } from '../wait-for.js';
@@ -19,7 +18,7 @@ export const trustedCasAnnotation = 'flotilla.local/trusted-cas';
 export async function publishCa(state: StateDir, client: ApiClient): Promise<void> {
   const { cluster, machine } = loadKeyHolder(state);
   if (cluster.dnsAddress !== undefined) await applyAddons(client, cluster, state.pki, ['APIService']);
-  if (machine !== undefined) await openForMachines(client, machine.settings, state.pki);
+  if (machine !== undefined) await allowNodesToJoin(client, machine.settings, state.pki);
 }
 
 /** Deletes the join tokens, and has the controller manager issue the tokens in Secrets that a previous key signed again. */
@@ -43,7 +42,7 @@ export async function removePreviousCredentials(state: StateDir, client: ApiClie
 }
 
 /** The worker nodes that have not confirmed this machine's CAs. */
-export async function nodesBehind(state: StateDir): Promise<readonly Node[]> {
+export async function nodesWithStaleCas(state: StateDir): Promise<readonly Node[]> {
   if (loadKeyHolder(state).machine === undefined) return [];
   const id = bundleId(readCaBundle(state.pki));
   const labelSelector = `!${controlPlaneLabel}`;
@@ -52,11 +51,11 @@ export async function nodesBehind(state: StateDir): Promise<readonly Node[]> {
 }
 
 /** Waits for the nodes that can follow: those that are ready, and run neither an earlier release nor Kubernetes' kubelet. */
-export async function nodesFollowed(state: StateDir): Promise<void> {
+export async function waitForNodesToTrustCas(state: StateDir): Promise<void> {
   const canFollow = ({ status }: Node) =>
     !isOlderVersion(flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '') ?? unnumberedVersion, '0.5.0');
   await waitFor('nodes to renew their certificates', nodeWaitMs, async (reached) => {
-    const names = (await nodesBehind(state))
+    const names = (await nodesWithStaleCas(state))
       .filter(isReady)
       .filter(canFollow)
       .map(({ metadata }) => metadata.name);

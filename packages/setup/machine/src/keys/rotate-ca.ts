@@ -5,7 +5,7 @@ import { readClusterInfo } from '../bootstrap/publish-cluster-config.js';
 import type { Operation, Step } from '../steps/operation.js';
 import { apiServersOf } from './install-keys.js';
 import { checkKeyHolders, loadKeyHolder, shareKeys, withApi } from './key-holders.js';
-import { nodesBehind, nodesFollowed, publishCa, removePreviousCredentials } from './published-ca.js';
+import { nodesWithStaleCas, publishCa, removePreviousCredentials, waitForNodesToTrustCas } from './published-ca.js';
 import { dropPreviousKeys, type Phase, signsWithNextKeys, signWithNextKeys, trustNextKeys } from './rotation-phases.js';
 
 const name = 'rotate-ca';
@@ -55,7 +55,9 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
         machine === undefined || bundleId((await withApi(state, readClusterInfo)).ca) === bundleId(readCaBundle(state.pki));
       if (!signsWithNextKeys(files) || !isPublished || (abandoned !== undefined && machine === undefined))
         throw new ConfigError(`the new keys are not in use everywhere yet; run "${command}" again first`);
-      const behind = force ? [] : (await nodesBehind(state)).map(({ metadata }) => metadata.name);
+      // A node that has just joined or returned confirms the CAs within seconds.
+      if (!force) await waitForNodesToTrustCas(state);
+      const behind = force ? [] : (await nodesWithStaleCas(state)).map(({ metadata }) => metadata.name);
       if (behind.length > 0)
         throw new ConfigError(
           `these nodes still use the previous CA, and would be locked out: ${behind.join(', ')}; start or upgrade them, or pass --force and join them again later`,
@@ -78,7 +80,7 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
 function nodeSteps(state: StateDir): readonly Step[] {
   return [
     { title: 'Publish the CAs', run: () => withApi(state, (client) => publishCa(state, client)) },
-    { title: 'Wait until the nodes have renewed their certificates', run: () => nodesFollowed(state) },
+    { title: 'Wait until the nodes have renewed their certificates', run: () => waitForNodesToTrustCas(state) },
   ];
 }
 

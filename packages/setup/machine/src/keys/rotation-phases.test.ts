@@ -124,5 +124,5 @@ test('warns of unencrypted Secrets and of a rotation that is not finished', asyn
   assert.deepEqual(keyWarnings(state), []);
   writeFileSync(join(state.pki, 'encryption-config.yaml'), encryptionConfigText({ keys: [] }));
   writeFileSync(join(state.pki, 'rotation.json'), '{}');
-  assert.match(keyWarnings(state).join(), /secrets-encrypt enable.*rotate-ca --finish/);
+  assert.match(JSON.stringify(keyWarnings(state)), /secrets-encrypt enable.*rotate-ca --finish/);
 });

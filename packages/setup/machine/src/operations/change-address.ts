@@ -3,17 +3,19 @@ import { defined } from '@flotilla/base';
 import { cert, certificateNames, type Host, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
-import { ownAddress, readNetworkFacts } from '@flotilla/system';
-import { hasAddress, refuseCopy, saveAddress } from '../bootstrap/address-change.js';
+import { primaryAddress, readNetworkInfo } from '@flotilla/system';
+import { hasAddress, refuseClonedMachine, saveAddress } from '../bootstrap/address-change.js';
 import { saveMachine, stopDaemons } from '../bootstrap/configure-machine.js';
 import { startService } from '../bootstrap/service.js';
 import { readyMembers, withStore } from '../bootstrap/store-members.js';
 import { publishStoreHosts } from '../follow/follow-store.js';
+import { nodeWaitMs } from '../limits.js';
 import { identityProblem } from '../preflight/probe-server.js';
 import type { Operation, Print } from '../steps/operation.js';
 import { storeMemberOf } from '../store-repair/local-member.js';
+import { waitFor } from '../wait-for.js';
 import { loadMachine, refuseRetired } from './preconditions.js';
-import { machineWorks } from './start.js';
+import { waitForMachine } from './start.js';
 
 interface AddressRequest {
   /** Default: the current address if the machine still has it, or else that of the default route. */
@@ -34,7 +36,7 @@ export function changeAddress(
   if (saved === undefined || host === undefined)
     throw new ConfigError(`${state.root} was not created by "flotilla init", "join" or "init-store"; check --state-dir`);
   refuseRetired(saved.machine);
-  const address = wanted ?? (hasAddress(host.address) ? host.address : ownAddress(readNetworkFacts())) ?? '';
+  const address = wanted ?? (hasAddress(host.address) ? host.address : primaryAddress(readNetworkInfo())) ?? '';
   if (!isIPv4(address) || address.startsWith('127.') || !hasAddress(address) || address === saved.machine?.settings.virtualIp)
     throw new ConfigError(
       `"${address}" is not an IPv4 address that belongs to this machine; add it to a network interface first`,
@@ -48,7 +50,7 @@ export function changeAddress(
     name: 'address',
     command: `flotilla change address ${address}${peersFlag}`,
     async prepare(abandoned) {
-      if (!hasAddress(host.address)) await refuseCopy(state, saved);
+      if (!hasAddress(host.address)) await refuseClonedMachine(state, saved);
       const others = peers.filter(({ name }) => name !== member?.name);
       const moved = others.length > 0 && (await readyPeers()).length === 0 ? others : [];
       return { isNeeded: address !== host.address || moved.length > 0 || abandoned !== undefined, moved };
@@ -73,7 +75,7 @@ export function changeAddress(
         title: 'Start the daemons',
         async run() {
           await startService(state);
-          if (waits) await machineWorks(state, (line) => print(`[address] ${line}`));
+          if (waits) await waitForMachine(state, (line) => print(`[address] ${line}`));
         },
       },
     ],
@@ -106,8 +108,11 @@ export function changeStoreHosts(state: StateDir, storeHosts: readonly string[])
         title: `Restart the API server with the store at ${storeHosts.join(', ')}`,
         async run() {
           saveMachine(state, { ...machine, settings: { ...machine.settings, storeHosts } });
-          await new ControlClient(state).reload();
           await startService(state);
+          // A supervisor that is just starting may have read the old addresses, and would miss the reload.
+          const control = new ControlClient(state);
+          await waitFor('the supervisor', nodeWaitMs, () => control.supervisor());
+          await control.reload();
         },
       },
       { title: 'Publish the addresses', run: () => publishStoreHosts(state, storeHosts) },

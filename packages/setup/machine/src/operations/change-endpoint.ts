@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { isIPv4 } from 'node:net';
-import { type Node, resourceTypes } from '@flotilla/api';
+import { isReady, type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ClusterSettings, cert, certificateNames, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import { ConfigError, flotillaVersionIn, systemClock } from '@flotilla/process';
@@ -14,7 +14,7 @@ import {
   withEndpoint,
 } from '../bootstrap/endpoint-settings.js';
 import { recordApiServers } from '../bootstrap/known-api-servers.js';
-import { internalAddress, isControlPlane, isReady } from '../bootstrap/node-state.js';
+import { internalAddress, isControlPlane } from '../bootstrap/node-state.js';
 import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
 import { startService } from '../bootstrap/service.js';
 import { checkEndpoint, checkPool } from '../joining/cluster-settings.js';
@@ -68,7 +68,7 @@ function ofCluster(state: StateDir, endpoint: string, virtualIp: string | undefi
       },
       {
         title: 'Wait for every machine to adopt it, one control plane at a time',
-        run: () => machinesFollow(state, next, print),
+        run: () => waitForEndpointAdoption(state, next, print),
       },
       {
         title: `Check that the API responds at ${endpoint}`,
@@ -138,7 +138,7 @@ async function checkApiAt(state: StateDir, endpoint: string): Promise<void> {
     );
 }
 
-async function machinesFollow(state: StateDir, next: EndpointSettings, print: Print): Promise<void> {
+export async function waitForEndpointAdoption(state: StateDir, next: EndpointSettings, print: Print): Promise<void> {
   const isOurs = ({ status }: Node) => flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '') !== undefined;
   const skipped = await waitFor('the machines', nodeWaitMs, async (reached) => {
     const behind = (await listNodes(state)).filter((node) => adoptedRevision(node) < (next.endpointRevision ?? 0));

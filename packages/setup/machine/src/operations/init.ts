@@ -3,13 +3,13 @@ import { systemClock } from '@flotilla/process';
 import { asAdmin, connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { configureMachine } from '../bootstrap/configure-machine.js';
 import {
+  allowNodesToJoin,
   createToken,
   markControlPlane,
-  openForMachines,
   uploadCertificates,
   uploadSettings,
 } from '../bootstrap/publish-cluster-config.js';
-import { controlPlaneReady, nodeReady } from '../bootstrap/readiness.js';
+import { waitForControlPlane, waitForNode } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import type { TokenOptions } from '../joining/bootstrap-token.js';
 import type { Print, Step } from '../steps/operation.js';
@@ -41,7 +41,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
         const specs = await configureMachine(state, machine);
         print(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
         print('[wait-control-plane] Waiting for the API server');
-        await withClient(connectAsAdmin(pki), (client) => controlPlaneReady(state, client));
+        await withClient(connectAsAdmin(pki), (client) => waitForControlPlane(state, client));
       },
     },
     {
@@ -57,7 +57,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
     {
       title: 'Label the node',
       async run() {
-        await withClient(connectAsAdmin(pki), (client) => nodeReady(state, client, host.name));
+        await withClient(connectAsAdmin(pki), (client) => waitForNode(state, client, host.name));
         await asAdmin(pki, 'label this node', (client) => markControlPlane(client, host.name, taints));
         const tainted = taints.length > 0 ? `, with the taints [${taints.join(' ')}]` : '';
         print(`[mark-control-plane] The node ${host.name} is a control plane${tainted}`);
@@ -66,7 +66,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
     {
       title: 'Allow machines to join',
       async run() {
-        await asAdmin(pki, 'store the rules for joining', (client) => openForMachines(client, settings, pki));
+        await asAdmin(pki, 'store the rules for joining', (client) => allowNodesToJoin(client, settings, pki));
         for (const { token, options } of tokens)
           await asAdmin(pki, 'store a token', (client) => createToken(client, token, options));
         print(

@@ -1,6 +1,7 @@
 import {
   hardEffects,
   isMirror,
+  isReady,
   matchesRequiredNodes,
   matchesTerm,
   type Node,
@@ -10,7 +11,6 @@ import {
   untoleratedTaint,
 } from '@flotilla/api';
 import { ConfigError, flotillaVersionIn } from '@flotilla/process';
-import { isReady } from '../bootstrap/node-state.js';
 
 export interface RetireRequest {
   readonly node: string;

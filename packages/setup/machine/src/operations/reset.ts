@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { type Node, resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import {
   flotillaCommand,
@@ -12,7 +12,7 @@ import {
 } from '@flotilla/cluster';
 import { withProgress } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
-import { ignoreNotFound, withClient } from '../bootstrap/api-clients.js';
+import { withClient } from '../bootstrap/api-clients.js';
 import { controlPlaneHosts } from '../bootstrap/control-planes.js';
 import { removeHostsEntry } from '../bootstrap/hosts-entry.js';
 import { apiServerAddresses } from '../bootstrap/join-as-control-plane.js';

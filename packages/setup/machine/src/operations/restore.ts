@@ -1,7 +1,7 @@
 import type { StateDir } from '@flotilla/cluster';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { stopDaemons } from '../bootstrap/configure-machine.js';
-import { allHealthy, controlPlaneReady } from '../bootstrap/readiness.js';
+import { waitForControlPlane, waitForHealthyProcesses } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import { refuseUnreadableSnapshot } from '../keys/stored-secrets.js';
 import type { Print, Step } from '../steps/operation.js';
@@ -34,8 +34,8 @@ export async function restoreSteps(state: StateDir, snapshot: string, force: boo
       isDone: () => !isControlPlane,
       async run() {
         print(`[restore] Processes run by ${await startService(state)}`);
-        await withClient(connectAsAdmin(state.pki), (client) => controlPlaneReady(state, client));
-        await allHealthy(state);
+        await withClient(connectAsAdmin(state.pki), (client) => waitForControlPlane(state, client));
+        await waitForHealthyProcesses(state);
       },
     },
   ];

@@ -1,11 +1,11 @@
-import { hasReason, type Pod, resourceTypes } from '@flotilla/api';
+import { hasReason, ignoreNotFound, isReady, type Pod, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { hasStoreMember, type Machine, type StateDir } from '@flotilla/cluster';
 import { ConfigError, flotillaVersionIn } from '@flotilla/process';
-import { asAdmin, ignoreNotFound } from '../bootstrap/api-clients.js';
+import { asAdmin } from '../bootstrap/api-clients.js';
 import { apiServerAddresses } from '../bootstrap/join-as-control-plane.js';
-import { internalAddress, isReady, retiredAnnotation } from '../bootstrap/node-state.js';
+import { internalAddress, retiredAnnotation } from '../bootstrap/node-state.js';
 import { readyMembers, withStore } from '../bootstrap/store-members.js';
 import { drainWaitMs, nodeWaitMs } from '../limits.js';
 import { probePort } from '../preflight/probe-server.js';

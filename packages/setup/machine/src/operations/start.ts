@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { hasReason, resourceTypes } from '@flotilla/api';
+import { hasReason, isReady, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { kubeconfigNames, type Machine, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
@@ -7,8 +7,8 @@ import { followAddress, hasAddress } from '../bootstrap/address-change.js';
 import { asAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
 import { stopDaemons } from '../bootstrap/configure-machine.js';
 import { publishEndpoint } from '../bootstrap/endpoint-settings.js';
-import { internalAddress, isReady } from '../bootstrap/node-state.js';
-import { observe, withReasons } from '../bootstrap/readiness.js';
+import { internalAddress } from '../bootstrap/node-state.js';
+import { reportProcessProgress, withProcessDiagnostics } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import { recordMove } from '../follow/follow-store.js';
 import { nodeWaitMs } from '../limits.js';
@@ -26,7 +26,7 @@ export async function startMachine(state: StateDir, saved: SavedCluster, waits: 
   refuseRetired(saved.machine);
   if ((await followAddress(state, saved, console.error)) !== saved) await stopDaemons(state);
   print(`The processes of this machine are run by ${await startService(state)}.`);
-  if (waits) await machineWorks(state, console.error);
+  if (waits) await waitForMachine(state, console.error);
 }
 
 /** What keeps this machine from working until its owner acts, with the fix. */
@@ -47,13 +47,13 @@ export function machineProblem(state: StateDir, nowMs: number = systemClock.wall
  * because machines that are started one after another would otherwise wait for each other.
  * @throws ConfigError with the cause
  */
-export async function machineWorks(state: StateDir, warn: Print): Promise<void> {
+export async function waitForMachine(state: StateDir, warn: Print): Promise<void> {
   const problem = machineProblem(state);
   if (problem !== undefined) throw new ConfigError(problem);
   const saved = state.load();
-  await withReasons(state, () =>
+  await withProcessDiagnostics(state, () =>
     waitFor('this machine to work', nodeWaitMs, async (reached) => {
-      const processes = await observe(state, reached);
+      const processes = await reportProcessProgress(state, reached);
       if (processes === undefined || saved === undefined) return undefined;
       if (processes.some(({ component, healthy }) => component === 'store' && !healthy) && (await lacksPeers(saved, warn)))
         return true;

@@ -9,16 +9,19 @@ import {
   type StateDir,
   storeHostProcesses,
 } from '@flotilla/cluster';
-import { progressPrefix, withProgress } from '@flotilla/process';
-import { addonsServing } from '../bootstrap/addons-serving.js';
+import { progressPrefix, systemClock, withProgress } from '@flotilla/process';
+import { hasPredecessor, stopAllBut } from '@flotilla/supervisor';
+import { addonsServing, addonsWithoutFailover } from '../bootstrap/addons-serving.js';
 import { withClient } from '../bootstrap/api-clients.js';
 import { saveMachine, stopDaemons } from '../bootstrap/configure-machine.js';
 import { withCurrentAddons } from '../bootstrap/follow-addon-settings.js';
 import { allowProxyCertificates } from '../bootstrap/publish-cluster-config.js';
-import { allHealthy } from '../bootstrap/readiness.js';
-import { startService } from '../bootstrap/service.js';
+import { waitForHealthyProcesses, withProcessDiagnostics } from '../bootstrap/readiness.js';
+import { startService, stopService } from '../bootstrap/service.js';
+import { nodeWaitMs } from '../limits.js';
 import type { Print, Step } from '../steps/operation.js';
-import { versionReported } from '../upgrade/machine-versions.js';
+import { waitForReportedVersion } from '../upgrade/machine-versions.js';
+import { waitFor } from '../wait-for.js';
 
 /** Restarts this machine's daemons with the installed version. */
 export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print): readonly Step[] {
@@ -37,14 +40,15 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print)
       async run() {
         // Print the progress line first, because stopping the unit blocks the event loop.
         console.error(`${progressPrefix}Stopping the processes of this machine`);
-        await withProgress(() => 'Stopping processes', stopDaemons(state));
+        await withProgress(() => 'Stopping processes', stopForUpgrade(state));
       },
     },
     {
       title: 'Start the daemons',
       async run() {
         print(`[upgrade] Processes run by ${await startService(state)}`);
-        await allHealthy(state);
+        await waitForHealthyProcesses(state);
+        await predecessorsReplaced(state);
       },
     },
     {
@@ -58,12 +62,29 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print)
   ];
 }
 
+/** Stops the daemons. The cluster's only gateway or DNS server serves from its cache until its successor starts. */
+async function stopForUpgrade(state: StateDir): Promise<void> {
+  const { machine, specs = [] } = state.load() ?? {};
+  const sole = machine === undefined || state.loadSupervisor() === undefined ? [] : await addonsWithoutFailover(state, machine);
+  const kept = [...sole, ...specs.filter((spec) => hasPredecessor(state, spec))];
+  await (kept.length === 0 ? stopDaemons(state) : stopAllBut(state, kept, stopService, systemClock));
+}
+
+/** An add-on starts only once it has its credentials and its placement, which may be after the other daemons are healthy. */
+async function predecessorsReplaced(state: StateDir): Promise<void> {
+  for (const spec of state.load()?.specs ?? [])
+    await withProcessDiagnostics(state, () =>
+      waitFor(`the new ${spec.name} to start`, nodeWaitMs, async () => (hasPredecessor(state, spec) ? undefined : true)),
+    );
+  await waitForHealthyProcesses(state);
+}
+
 /** Updates the add-ons' permissions and endpoints; their Services keep the administrator's changes. */
 async function finishControlPlane(machine: Machine, pki: string): Promise<void> {
   const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
   await withClient(client, async () => {
     await allowProxyCertificates(client);
     await applyAddons(client, clusterOf(machine), pki, ['ClusterRole', 'ClusterRoleBinding', 'APIService', 'EndpointSlice']);
-    await versionReported(client, machine);
+    await waitForReportedVersion(client, machine);
   });
 }

@@ -1,8 +1,18 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { hasStoreMember, type Machine, type ProcessSpec, type StateDir, staticPodPath, tryListen } from '@flotilla/cluster';
+import {
+  hasStoreMember,
+  keepsCidrs,
+  type Machine,
+  type ProcessSpec,
+  type StateDir,
+  staticPodPath,
+  tryListen,
+} from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient, firewallPreflight, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
+import { ipv6Problem } from '@flotilla/system';
 import { portHolder } from './port-owner.js';
+import { wireguardProblem } from './wireguard-checks.js';
 
 /**
  * A preflight check. It has kubeadm's name, so that `--ignore-preflight-errors` in existing scripts
@@ -87,6 +97,8 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
       name: 'FileExisting-ip',
       problem: () => (isInstalled('ip') ? undefined : `ip not found in system path; ${installCommand(['iproute2'])}`),
     },
+    { name: 'IPv6', problem: () => (machine.settings.podSubnet.includes(':') ? ipv6Problem() : undefined) },
+    ...(machine.settings.wireguard?.enabled === true ? [{ name: 'WireGuard', problem: wireguardProblem }] : []),
     { name: 'Firewall', warning: true, problem: () => firewallPreflight(machine) },
     { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => (dryRun ? undefined : allowForwarding()) },
     {
@@ -169,10 +181,15 @@ export function refuseOtherCluster(state: StateDir, machine: Machine, isReturnin
   if (saved.storeHost !== undefined) throw other('contains a store member');
   if (before === undefined) throw other('contains a local cluster created by "flotilla up"');
   if (before.isRetired === true && before.controlPlane) throw other('contains a control plane that was retired');
-  const shape = ({ controlPlane, settings }: Machine) => [controlPlane, settings.podSubnet, settings.serviceSubnet].join(' ');
+  const keepsSubnets = (['podSubnet', 'serviceSubnet'] as const).every((key) =>
+    keepsCidrs(before.settings[key], machine.settings[key]),
+  );
   const what = before.controlPlane ? 'a control plane' : 'a node';
   const already = `shows that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address})`;
-  if (shape(before) === shape(machine)) {
+  if (before.controlPlane === machine.controlPlane && keepsSubnets) {
+    // A machine that was away may join again after its cluster has added IPv6.
+    if (!isReturning && before.settings.podSubnet !== machine.settings.podSubnet)
+      throw new ConfigError(`${state.root} ${already}; to add IPv6, run "flotilla change cidrs" on a control plane`);
     const advice = adviceFor(before, machine, isReturning);
     if (advice !== undefined) throw new ConfigError(`${state.root} ${already}; ${advice}`);
     if (hasStoreMember(before) !== hasStoreMember(machine))

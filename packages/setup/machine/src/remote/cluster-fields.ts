@@ -1,4 +1,4 @@
-import { kubernetesVersionVerdict, noImages } from '../joining/config-fields.js';
+import { checkKubernetesVersionField, noImages } from '../joining/config-fields.js';
 import { type FieldRules, unlessEmpty } from '../joining/field-rules.js';
 
 const each = (rule: FieldRules[string], ...fields: readonly string[]) => Object.fromEntries(fields.map((field) => [field, rule]));
@@ -30,7 +30,7 @@ export const clusterFields: FieldRules = {
       kubevip: { mode: (mode) => (mode === 'ARP' ? undefined : { rejected: 'the virtual IP is announced by ARP only' }) },
     },
     kubernetes: {
-      version: kubernetesVersionVerdict,
+      version: checkKubernetesVersionField,
       ...each(true, 'clusterName', 'dnsDomain', 'maxPods', 'nodeCidrMaskSize', 'apiserverCertExtraSans'),
       ...each(true, 'apiserverArgs', 'controllerManagerArgs', 'schedulerArgs'),
       autoRenewCerts: (value) => (value === 'true' ? undefined : { ignored: 'certificates are always renewed' }),
@@ -57,7 +57,7 @@ export const clusterFields: FieldRules = {
       ),
     },
     network: {
-      ...each(true, 'kubePodsCIDR', 'kubeServiceCIDR', 'loadBalancerAddresses', 'nodeLoadBalancer'),
+      ...each(true, 'kubePodsCIDR', 'kubeServiceCIDR', 'loadBalancerAddresses', 'nodeLoadBalancer', 'wireguard'),
       ...each(builtInNetwork, 'plugin', 'calico', 'flannel', 'kubeovn', 'hybridnet', 'multusCNI'),
     },
     registry: ignored("configure registries in containerd, or with the kubelet's --registries"),

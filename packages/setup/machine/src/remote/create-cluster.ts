@@ -7,7 +7,7 @@ import { refuseDowngrade, shellQuote } from '@flotilla/cluster';
 import { ConfigError, flotillaVersion } from '@flotilla/process';
 import { hostsEntryScript } from '../bootstrap/hosts-entry.js';
 import { joinConfiguration } from '../bootstrap/join-command.js';
-import { type Archive, ownArchive } from '../distribution/archive.js';
+import { type Archive, installedArchive } from '../distribution/archive.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { createStore } from './create-store.js';
 import { endpointFlags } from './init-plan.js';
@@ -137,7 +137,7 @@ async function installEverywhere(
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-package-'));
   const running: RemoteShell[] = [];
   try {
-    const archives = given.length > 0 ? given : [ownArchive()].filter((own) => own !== undefined);
+    const archives = given.length > 0 ? given : [installedArchive()].filter((own) => own !== undefined);
     const versions = archives.length > 0 ? archives.flatMap(({ version }) => version ?? []) : [flotillaVersion];
     await allOrFirstError(
       machines.shells.map(async ({ host }) => {

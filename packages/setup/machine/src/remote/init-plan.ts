@@ -47,6 +47,7 @@ export function readInitPlan(file: Fields, stores: readonly { readonly internalA
     'apiserver-cert-extra-sans': listAt(file, 'spec.kubernetes.apiserverCertExtraSans').join(','),
     'load-balancer-addresses': listAt(file, 'spec.network.loadBalancerAddresses').join(','),
     'node-load-balancer': textAt(file, 'spec.network.nodeLoadBalancer'),
+    wireguard: textAt(file, 'spec.network.wireguard'),
     'store-hosts': stores.map(({ internalAddress }) => internalAddress).join(','),
   };
   const extraArgs = (field: string, ...more: readonly string[]) => ({

@@ -1,6 +1,6 @@
 import { withProgress } from '@flotilla/process';
 import { sha256Of } from '../distribution/archive.js';
-import { packOwn } from '../distribution/npm-package.js';
+import { packInstallation } from '../distribution/npm-package.js';
 import { flotilla, type RemoteMachines } from './remote-machines.js';
 import type { RemoteShell } from './ssh.js';
 
@@ -17,7 +17,7 @@ export interface Installer {
 
 /** Installs this installation's npm package, on hosts that have Node.js. */
 export async function packageInstaller(machines: RemoteMachines, scratch: string): Promise<Installer> {
-  const file = await withProgress(() => 'Packing flotilla', packOwn(scratch));
+  const file = await withProgress(() => 'Packing flotilla', packInstallation(scratch));
   const digest = sha256Of(file).slice(0, 16);
   const install = async (shell: RemoteShell) => {
     await withProgress(() => `Installing flotilla on ${shell.host.name}`, installPackage(shell, file, digest));

@@ -37,7 +37,7 @@ export interface RunOptions {
   readonly dryRun?: boolean;
 }
 
-/** For tests: the process kills itself after the first run of each step, before that is recorded. */
+/** For tests: the process kills itself after the first run of each step, before that is recorded. Without a journal, after that many steps. */
 const killVariable = 'FLOTILLA_KILL_AFTER_STEPS';
 
 /**
@@ -56,10 +56,7 @@ export async function runOperation<Input>(
   const input = resumed === undefined ? await operation.prepare(unfinished) : resumed.input;
   const started = resumed?.started.slice(0, -1) ?? [];
   const pending = operation.steps(input).filter(({ title }) => !started.includes(title));
-  if (dryRun) {
-    for (const step of pending) if (!(await step.isDone?.())) print(`[dry-run] ${step.title}`);
-    return print('[dry-run] Nothing was changed');
-  }
+  if (dryRun) return printPlan(pending, print);
   const rival = readEntries(state).find(isRunningElsewhere);
   if (rival !== undefined)
     throw new ConfigError(`"${rival.command}" is running on this machine as process ${rival.owner?.pid}; wait until it ends`);
@@ -84,4 +81,18 @@ export async function runOperation<Input>(
 export function runSteps(state: StateDir, command: string, steps: readonly Step[], options: RunOptions): Promise<void> {
   const name = command.replaceAll(' ', '-');
   return runOperation(state, { name, command: `flotilla ${command}`, restarts: true, prepare() {}, steps: () => steps }, options);
+}
+
+/** Runs steps from the first one. They need no state directory, and do not wait for another operation. */
+export async function runWithoutJournal(steps: readonly Step[], { print, dryRun = false }: RunOptions): Promise<void> {
+  if (dryRun) return printPlan(steps, print);
+  for (const [i, step] of steps.entries()) {
+    if (!(await step.isDone?.())) await step.run();
+    if (process.env[killVariable] === String(i + 1)) process.kill(process.pid, 'SIGKILL');
+  }
+}
+
+async function printPlan(steps: readonly Step[], print: Print): Promise<void> {
+  for (const step of steps) if (!(await step.isDone?.())) print(`[dry-run] ${step.title}`);
+  print('[dry-run] Nothing was changed');
 }

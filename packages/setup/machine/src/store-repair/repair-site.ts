@@ -1,7 +1,7 @@
 import { ConfigError } from '@flotilla/base';
 import { flagOf, isMachine, outsideAddress, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
-import { withReasons } from '../bootstrap/readiness.js';
+import { withProcessDiagnostics } from '../bootstrap/readiness.js';
 import { StoreMembers } from '../bootstrap/store-members.js';
 import { promotionWaitMs } from '../limits.js';
 import { waitFor } from '../wait-for.js';
@@ -67,7 +67,7 @@ export class RepairSite {
       return;
     }
     const addresses = members.map(({ address }) => address);
-    await withReasons(this.state, () =>
+    await withProcessDiagnostics(this.state, () =>
       waitFor('the store to serve', promotionWaitMs, async () =>
         (await this.survey(addresses, (member) => member.check('readyz'))).size === addresses.length ? true : undefined,
       ),

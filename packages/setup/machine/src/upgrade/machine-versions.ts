@@ -19,7 +19,7 @@ import { nodeWaitMs } from '../limits.js';
 import type { Check } from '../preflight/preflight.js';
 import { getFromStore } from '../preflight/store-checks.js';
 import { waitFor } from '../wait-for.js';
-import { type MachineVersion, machinesBehind, roles } from './order.js';
+import { type MachineVersion, machinesToUpgradeFirst, roles } from './order.js';
 
 /** The machines that this one can see, in the order in which they are upgraded. Only a control plane sees the store hosts. */
 export async function machineVersions(state: StateDir, machine: Machine): Promise<readonly MachineVersion[]> {
@@ -41,7 +41,7 @@ export function upgradeOrderCheck(state: StateDir, machine: Machine, version: st
       } catch (error) {
         return `cannot read the control planes' versions: ${errorMessage(error)}; make the API reachable first`;
       }
-      const behind = machinesBehind(others, machine.controlPlane ? 'control plane' : 'node', version);
+      const behind = machinesToUpgradeFirst(others, machine.controlPlane ? 'control plane' : 'node', version);
       if (behind.length === 0) return undefined;
       const described = behind.map(
         ({ role, name, version, note }) => `${role} ${name} runs ${version ?? 'an unknown version'}${note && ` (${note})`}`,
@@ -69,7 +69,7 @@ export function joinVersionCheck(client: ApiClient, { controlPlane }: Machine): 
 }
 
 /** Waits until this machine's Node shows this version, which the next machine's check reads. */
-export async function versionReported(client: ApiClient, { host }: Machine): Promise<void> {
+export async function waitForReportedVersion(client: ApiClient, { host }: Machine): Promise<void> {
   await waitFor(`the node ${host.name} to report its version`, nodeWaitMs, async () => {
     const { items } = await client.resource<Node>(resourceTypes.nodes).list({ fieldSelector: `metadata.name=${host.name}` });
     return items.every(({ status }) => status?.nodeInfo?.kubeletVersion === kubernetesVersion) || undefined;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { machinesBehind, type Role } from './order.js';
+import { machinesToUpgradeFirst, type Role } from './order.js';
 
 test('a machine waits for the older and the silent machines of earlier roles only', () => {
   const machines = [
@@ -10,7 +10,7 @@ test('a machine waits for the older and the silent machines of earlier roles onl
     { name: 'c2', role: 'control plane', version: '0.4', note: '' },
     { name: 'n1', role: 'node', version: '0.3 or earlier', note: '' },
   ] as const;
-  const behind = (role: Role, version: string) => machinesBehind(machines, role, version).map(({ name }) => name);
+  const behind = (role: Role, version: string) => machinesToUpgradeFirst(machines, role, version).map(({ name }) => name);
   assert.deepEqual(behind('store host', '0.6.0'), []);
   assert.deepEqual(behind('control plane', '0.5.0'), ['s2']);
   assert.deepEqual(behind('control plane', '0.5.1'), ['s1', 's2']);

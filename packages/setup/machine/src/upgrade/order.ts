@@ -14,7 +14,11 @@ export interface MachineVersion {
 }
 
 /** The machines that must be upgraded before one with this role may run `version`. */
-export function machinesBehind(machines: readonly MachineVersion[], role: Role, version: string): readonly MachineVersion[] {
+export function machinesToUpgradeFirst(
+  machines: readonly MachineVersion[],
+  role: Role,
+  version: string,
+): readonly MachineVersion[] {
   return machines.filter(
     (other) =>
       roles.indexOf(other.role) < roles.indexOf(role) && (other.version === undefined || isOlderVersion(other.version, version)),

@@ -1,8 +1,14 @@
-import { type ClusterRoleBinding, type KubernetesObject, type Persisted, type RoleBinding, resourceTypes } from '@flotilla/api';
+import {
+  type ClusterRoleBinding,
+  ignoreNotFound,
+  type KubernetesObject,
+  type Persisted,
+  type RoleBinding,
+  resourceTypes,
+} from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { applyObject } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { ignoreNotFound } from '../bootstrap/api-clients.js';
 import type { Step } from '../steps/operation.js';
 
 /** A user is a ServiceAccount in this namespace. Unlike a certificate, its tokens stop working when it is deleted. */

@@ -5,6 +5,7 @@ import type { Problem } from '../system/problem.js';
 export interface ProxyReport {
   readonly services?: string;
   readonly policies?: string;
+  readonly wireguard?: Problem;
 }
 
 export interface CheckContext {

@@ -3,7 +3,7 @@ import type { CheckResult } from '../system/problem.js';
 import type { Check, CheckContext } from './check.js';
 import { images, isolation, resourceLimits, userIds } from './container-checks.js';
 import { firewall } from './firewall/index.js';
-import { connectionTracking, egress, networkPolicies, services } from './network-checks.js';
+import { connectionTracking, egress, ipv6, networkPolicies, services, wireguard } from './network-checks.js';
 
 /** All checks that `flotilla doctor` runs. `up`, `init`, `join` and `status` print their failures as warnings. */
 const checks: readonly Check[] = [
@@ -15,18 +15,20 @@ const checks: readonly Check[] = [
   networkPolicies,
   connectionTracking,
   egress,
+  ipv6,
   firewall,
+  wireguard,
 ];
 
 /**
  * Runs the checks that apply, starting now.
- * @returns a function that gives their results, running live checks again at each call
+ * @returns a function that gives their results. It runs live checks again, against the current configuration if it gets one
  */
-export function startChecks(context: CheckContext): () => Promise<readonly CheckResult[]> {
-  const runs = checks
-    .filter((check) => check.applies?.(context) ?? true)
-    .map((check) => ({ check, result: check.live ? undefined : runCheck(check, context) }));
-  return () => Promise.all(runs.map(({ check, result }) => result ?? runCheck(check, context)));
+export function startChecks(context: CheckContext): (saved?: CheckContext['saved']) => Promise<readonly CheckResult[]> {
+  const start = (check: Check, given: CheckContext) => ((check.applies?.(given) ?? true) ? [runCheck(check, given)] : []);
+  const runs = checks.map((check) => ({ check, results: check.live ? undefined : start(check, context) }));
+  return (saved = context.saved) =>
+    Promise.all(runs.flatMap(({ check, results }) => results ?? start(check, { ...context, saved })));
 }
 
 async function runCheck({ name, passed, degraded, run }: Check, context: CheckContext): Promise<CheckResult> {

@@ -1,21 +1,22 @@
 import { release } from 'node:os';
-import { flotillaCommand } from '@flotilla/cluster';
-import { Internet } from '../hosts/egress.js';
+import { flotillaCommand, isDualStack } from '@flotilla/cluster';
+import { ipv6Problem } from '@flotilla/system';
+import { InternetEgress } from '../hosts/egress.js';
 import { asRoot, installCommand } from '../system/install-command.js';
 import type { Problem } from '../system/problem.js';
-import { inOwnNetwork, runTrial } from '../system/try-command.js';
+import { inNetworkNamespace, runTrial } from '../system/try-command.js';
 import { isInstalled } from '../system/unshare-flags.js';
 import type { Check, CheckContext, ProxyReport } from './check.js';
 import { plainProcesses } from './container-checks.js';
 
 /** Finds out which features a Service proxy would report as degraded if it started now. */
 export async function tryProxy(): Promise<ProxyReport> {
-  const { output, error } = await runTrial(inOwnNetwork(...flotillaCommand, 'proxy', 'check'));
+  const { output, error } = await runTrial(inNetworkNamespace(...flotillaCommand, 'proxy', 'check'));
   // The cast is safe, because Flotilla's proxy printed this JSON.
   return error === undefined ? (JSON.parse(output) as ProxyReport) : { services: error, policies: error };
 }
 
-async function proxyProblem(context: CheckContext, feature: keyof ProxyReport): Promise<Problem | undefined> {
+async function proxyProblem(context: CheckContext, feature: 'services' | 'policies'): Promise<Problem | undefined> {
   if (context.hosts === 'loopback') return plainProcesses(context);
   const cause = (await context.proxyReports()).find((report) => report[feature] !== undefined)?.[feature];
   return cause === undefined ? undefined : { cause, fix: nftablesFix(cause) };
@@ -50,6 +51,15 @@ export const networkPolicies: Check = {
   run: (context) => proxyProblem(context, 'policies'),
 };
 
+export const wireguard: Check = {
+  name: 'wireguard',
+  passed: 'No WireGuard failure is reported',
+  degraded: 'Pod traffic between this node and others is blocked',
+  live: true,
+  applies: ({ saved }) => saved?.machine?.settings.wireguard?.enabled === true,
+  run: async (context) => (await context.proxyReports())[0]?.wireguard,
+};
+
 export const connectionTracking: Check = {
   name: 'conntrack',
   passed: 'UDP clients follow changes of endpoints',
@@ -57,8 +67,20 @@ export const connectionTracking: Check = {
   applies: ({ hosts }) => hosts !== 'loopback' && isInstalled('nft'),
   async run() {
     if (!isInstalled('conntrack')) return { cause: 'conntrack is not installed', fix: installCommand(['conntrack']) };
-    const { error } = await runTrial(inOwnNetwork('conntrack', '-L'));
+    const { error } = await runTrial(inNetworkNamespace('conntrack', '-L'));
     return error === undefined ? undefined : { cause: error, fix: asRoot('modprobe nf_conntrack_netlink') };
+  },
+};
+
+export const ipv6: Check = {
+  name: 'ipv6',
+  passed: 'Pods get IPv6 addresses',
+  degraded: 'The cluster is dual-stack, but pods on this machine get no IPv6 address',
+  live: true,
+  applies: ({ saved }) => saved?.machine !== undefined && isDualStack(saved.cluster),
+  async run() {
+    const [cause, fix = ''] = ipv6Problem()?.split('; ') ?? [];
+    return cause === undefined ? undefined : { cause, fix };
   },
 };
 
@@ -71,8 +93,8 @@ export const egress: Check = {
   degraded: 'Pods cannot reach networks outside the cluster',
   applies: ({ hosts }) => hosts !== 'loopback',
   async run({ hosts }) {
-    if (hosts === 'namespaces') return Internet.problem();
-    const cause = isInstalled('nft') ? (await runTrial(inOwnNetwork('nft', masquerade))).error : 'nft is not installed';
+    if (hosts === 'namespaces') return InternetEgress.problem();
+    const cause = isInstalled('nft') ? (await runTrial(inNetworkNamespace('nft', masquerade))).error : 'nft is not installed';
     return cause === undefined ? undefined : { cause, fix: nftablesFix(cause) };
   },
 };

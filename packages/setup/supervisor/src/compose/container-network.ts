@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
 import { defined } from '@flotilla/base';
 import { type Host, loadbalancerHost } from '@flotilla/cluster';
-import { type NetworkFaults, slowLine } from '../processes/fault-injection.js';
+import { type NetworkFaults, slowLinkQdisc } from '../processes/fault-injection.js';
 import { remoteControlPort } from './remote-control.js';
 
 const run = promisify(execFile);
@@ -18,7 +18,7 @@ export function containerNetwork({ name, address }: Host): NetworkFaults {
       await run('nft', [[`add ${table}`, `delete ${table}`, ...partition].join('\n')]);
     },
     async slowDown(_, slow) {
-      await run('tc', ['qdisc', slow ? 'replace' : 'del', 'dev', interfaceOf(address), 'root', ...(slow ? slowLine : [])]);
+      await run('tc', ['qdisc', slow ? 'replace' : 'del', 'dev', interfaceOf(address), 'root', ...(slow ? slowLinkQdisc : [])]);
     },
   };
 }

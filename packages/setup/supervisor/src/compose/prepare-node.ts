@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 
 const cgroupRoot = '/sys/fs/cgroup';
-/** The leaf cgroup for the container's own processes. `leaveRoomForGroups` recognizes it by name. */
+/** The leaf cgroup for the container's own processes. `prepareParentCgroup` recognizes it by name. */
 const leaf = `${cgroupRoot}/control`;
 const moveAttemptsMax = 10;
 

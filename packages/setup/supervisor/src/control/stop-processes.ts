@@ -3,7 +3,7 @@ import { sleep } from '@flotilla/base';
 import { isAlive, type StateDir, signalProcess } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { terminationSlackMs } from '../limits.js';
-import { endLeftovers } from '../processes/orphans.js';
+import { stopOrphanedProcesses } from '../processes/orphans.js';
 import { longestGraceMs, terminatingPods } from '../processes/terminating-pods.js';
 import { ControlClient } from './control-client.js';
 
@@ -29,6 +29,6 @@ export async function stopProcesses(state: StateDir): Promise<boolean> {
     }
   }
   // Stop orphaned processes too, because a supervisor that was killed leaves its processes and pods running.
-  const left = existsSync(state.pids) ? await endLeftovers(state.pids, systemClock) : 0;
+  const left = existsSync(state.pids) ? await stopOrphanedProcesses(state.pids, systemClock) : 0;
   return supervisor !== undefined || left > 0;
 }

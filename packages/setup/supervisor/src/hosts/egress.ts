@@ -8,7 +8,7 @@ import { writeFileAtomic } from '@flotilla/system';
 import { writePidFile } from '../processes/pid-file.js';
 import { asRoot, installCommand } from '../system/install-command.js';
 import type { Problem } from '../system/problem.js';
-import { inOwnNetwork, trialTimeoutMs } from '../system/try-command.js';
+import { inNetworkNamespace, trialTimeoutMs } from '../system/try-command.js';
 import { isInstalled } from '../system/unshare-flags.js';
 
 /**
@@ -55,7 +55,7 @@ function argsFor(pid: number): readonly string[] {
 }
 
 /** Provides internet egress for pods, if slirp4netns is installed. */
-export class Internet {
+export class InternetEgress {
   readonly #pidFile: string;
   readonly #log: Logger;
   #child: ChildProcess | undefined;
@@ -75,8 +75,8 @@ export class Internet {
    * @returns why it fails; undefined if it works
    */
   static async problem(): Promise<Problem | undefined> {
-    if (!Internet.available) return { cause: `${program} is not installed`, fix: installCommand([program]) };
-    const [unshare, ...args] = inOwnNetwork('sh', '-c', 'echo && exec cat');
+    if (!InternetEgress.available) return { cause: `${program} is not installed`, fix: installCommand([program]) };
+    const [unshare, ...args] = inNetworkNamespace('sh', '-c', 'echo && exec cat');
     const namespace = spawn(unshare, args, { stdio: ['pipe', 'pipe', 'ignore'] });
     await Promise.race([once(namespace.stdout, 'data'), once(namespace, 'exit')]);
     // slirp4netns and the process that holds the network namespace both exit when their standard input
@@ -105,7 +105,7 @@ export class Internet {
   /** Starts slirp4netns for the network namespace of `holder`. */
   connect(holder: ProcessIdentity): void {
     this.end();
-    if (!Internet.available) return;
+    if (!InternetEgress.available) return;
     const child = spawn(program, argsFor(holder.pid), { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#child = child;
     let problem = '';

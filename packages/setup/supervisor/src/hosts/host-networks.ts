@@ -1,6 +1,8 @@
 import type { Host } from '@flotilla/cluster';
 
-const prefixLength = 24;
+/** How a host's address in each family derives from its IPv4 address, and what follows it in `ip addr add`. */
+const ipv4 = { of: (address: string) => address, suffix: '/24' };
+const ipv6 = { of: (address: string) => address.replace(/.*\./, 'fdf1:31:241::'), suffix: '/64 nodad' };
 
 /** Commands for `ip -batch` that connect all hosts of a local cluster with one bridge. */
 export interface HostNetworks {
@@ -11,12 +13,15 @@ export interface HostNetworks {
 }
 
 /** @param gateway the bridge's address, which is the hosts' default gateway */
-export function hostNetworks(hosts: readonly Host[], gateway: string): HostNetworks {
+export function hostNetworks(hosts: readonly Host[], gateway: string, isDualStack = false): HostNetworks {
+  const families = isDualStack ? [ipv4, ipv6] : [ipv4];
+  const assign = (address: string, device: string) =>
+    families.map(({ of, suffix }) => `addr add ${of(address)}${suffix} dev ${device}`);
   return {
     bridge: [
       'link set lo up',
       'link add hosts type bridge',
-      `addr add ${gateway}/${prefixLength} dev hosts`,
+      ...assign(gateway, 'hosts'),
       'link set hosts up',
       ...hosts.map(({ name }) => `link set ${name} master hosts up`),
     ],
@@ -27,9 +32,9 @@ export function hostNetworks(hosts: readonly Host[], gateway: string): HostNetwo
           'link set lo up',
           // `netns 1` puts the veth peer in the network namespace of PID 1, where the bridge is.
           `link add eth0 type veth peer name ${name} netns 1`,
-          `addr add ${address}/${prefixLength} dev eth0`,
+          ...assign(address, 'eth0'),
           'link set eth0 up',
-          `route add default via ${gateway}`,
+          ...families.map(({ of }) => `route add default via ${of(gateway)}`),
         ],
       ]),
     ),

@@ -3,12 +3,12 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Clock, Logger } from '@flotilla/base';
-import { allHosts, type Cluster, type Host, loadbalancerHost, type StateDir } from '@flotilla/cluster';
+import { allHosts, type Cluster, type Host, isDualStack, loadbalancerHost, type StateDir } from '@flotilla/cluster';
 import { serveConnect } from '@flotilla/images';
-import { slowLine } from '../processes/fault-injection.js';
+import { slowLinkQdisc } from '../processes/fault-injection.js';
 import type { HostAccess } from '../processes/managed-process.js';
 import { relayToCollector } from './collector-relay.js';
-import { followResolvConf, Internet } from './egress.js';
+import { followResolvConf, InternetEgress } from './egress.js';
 import { EtcdRelay } from './etcd-relay.js';
 import { type HostNetworks, hostNetworks } from './host-networks.js';
 import { Namespaces } from './namespaces.js';
@@ -16,7 +16,7 @@ import { Namespaces } from './namespaces.js';
 interface Parts {
   readonly namespaces: Namespaces;
   readonly networks: HostNetworks;
-  readonly internet: Internet;
+  readonly internet: InternetEgress;
   /** A setup hook that runs each time the hosts' Linux namespaces have been created. */
   readonly prepare: () => Promise<void>;
   /** Functions that close the egress proxy and relays, and stop following the machine's resolver settings. */
@@ -31,7 +31,7 @@ export class NamespaceHosts implements HostAccess {
   readonly #prepare: Parts['prepare'];
   readonly #bridge: string;
   readonly #clock: Clock;
-  readonly #internet: Internet;
+  readonly #internet: InternetEgress;
   #making: Promise<void> | undefined;
 
   private constructor(parts: Parts, bridge: string, clock: Clock) {
@@ -54,10 +54,10 @@ export class NamespaceHosts implements HostAccess {
     const namespaces = new Namespaces(state.hosts);
     await namespaces.end(clock);
     rmSync(state.wayOut, { force: true }); // a killed supervisor may have left the egress proxy's socket file
-    const networks = hostNetworks(allHosts(cluster), bridge.address);
-    const internet = new Internet(join(state.pids, 'internet.pid'), log);
+    const networks = hostNetworks(allHosts(cluster), bridge.address, isDualStack(cluster));
+    const internet = new InternetEgress(join(state.pids, 'internet.pid'), log);
     const egressRelays: (() => unknown)[] = [await serveConnect(state.wayOut)];
-    if (Internet.available) egressRelays.push(followResolvConf(state.resolvConf, log));
+    if (InternetEgress.available) egressRelays.push(followResolvConf(state.resolvConf, log));
     else writeFileSync(state.resolvConf, '');
     const { tracingEndpoint } = cluster;
     if (tracingEndpoint !== undefined) egressRelays.push(await relayToCollector(state.collectorSocket, tracingEndpoint, clock));
@@ -89,7 +89,7 @@ export class NamespaceHosts implements HostAccess {
       await this.#run(where, [
         'tc',
         'qdisc',
-        ...(slow ? ['replace', 'dev', device, 'root', ...slowLine] : ['del', 'dev', device, 'root']),
+        ...(slow ? ['replace', 'dev', device, 'root', ...slowLinkQdisc] : ['del', 'dev', device, 'root']),
       ]);
   }
 

@@ -12,7 +12,7 @@ export type HostFault = (typeof hostFaults)[number];
  * A 1 Mbit/s token bucket. Excess packets are queued for up to 1 s and then dropped, so heartbeats
  * are not delayed while traffic is light.
  */
-export const slowLine = ['tbf', 'rate', '1mbit', 'burst', '16kb', 'latency', '1s'];
+export const slowLinkQdisc = ['tbf', 'rate', '1mbit', 'burst', '16kb', 'latency', '1s'];
 
 export type NetworkFaults = Pick<HostAccess, 'separable' | 'connect' | 'slowDown'>;
 

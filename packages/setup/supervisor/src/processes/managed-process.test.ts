@@ -7,9 +7,9 @@ import { silentLogger } from '@flotilla/base';
 import { identify, isAlive, type ProcessSpec, signalProcess } from '@flotilla/cluster';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { privileged, requires, until } from '@flotilla/testing';
-import { roleIn } from '../prober.js';
+import { roleFromMetrics } from '../prober.js';
 import { ManagedProcess } from './managed-process.js';
-import { endLeftovers } from './orphans.js';
+import { stopOrphanedProcesses } from './orphans.js';
 
 function manage(t: TestContext, script: string, entrance?: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
@@ -80,13 +80,13 @@ test('stops the processes that a previous supervisor left, and ignores a reused 
   writeFileSync(join(folder, 'other.pid'), JSON.stringify({ pid: process.pid, startTicks: 1 }));
   writeFileSync(join(folder, 'torn.pid'), '{"pid":');
   const pidFile = readFileSync(join(folder, 'p.pid'), 'utf8');
-  const ended = endLeftovers(folder, systemClock);
+  const ended = stopOrphanedProcesses(folder, systemClock);
   await managed.stop();
   assert.equal(await ended, 1);
   assert.equal(isAlive(JSON.parse(pidFile)), false);
 });
 
-test("roleIn reads a process's leader, follower or standby role from its metrics", () => {
+test("roleFromMetrics reads a process's leader, follower or standby role from its metrics", () => {
   for (const [component, metrics, role] of [
     ['store', 'etcd_server_is_leader 1\n', 'leader'],
     ['store', '# HELP etcd_server_is_leader x\netcd_server_is_leader 0\n', 'follower'],
@@ -94,7 +94,7 @@ test("roleIn reads a process's leader, follower or standby role from its metrics
     ['scheduler', 'leader_election_master_status{name="kube-scheduler"} 1\n', 'leader'],
     ['scheduler', 'leader_election_master_status{name="kube-scheduler"} 0\n', 'standby'],
   ] as const) {
-    assert.equal(roleIn(component, metrics), role, metrics);
+    assert.equal(roleFromMetrics(component, metrics), role, metrics);
   }
 });
 

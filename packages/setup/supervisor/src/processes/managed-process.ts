@@ -19,6 +19,8 @@ export interface ManagedProcessDeps {
   readonly hosts: HostAccess | undefined;
   /** Confines the daemons of a machine. */
   readonly sandboxes?: Sandboxes | undefined;
+  /** Runs before each start of a machine's daemon. */
+  beforeStart?(isWanted: () => boolean): Promise<void>;
   /** If undefined, the process writes to the supervisor's output. */
   readonly logFile: string | undefined;
   readonly pidFile: string;
@@ -151,6 +153,7 @@ export class ManagedProcess {
   }
 
   async #confine(sandboxes: Sandboxes): Promise<void> {
+    await this.#deps.beforeStart?.(() => this.#wanted);
     const sandbox = await sandboxes.open(this.spec);
     try {
       if (this.#wanted) this.#spawnChild(sandbox);

@@ -1,12 +1,16 @@
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type Clock, sleep } from '@flotilla/base';
 import { isAlive, type ProcessIdentity, readIdentity, signalProcess } from '@flotilla/cluster';
 import { stageProbeIntervalMs, stopGraceMs } from '../limits.js';
 
 /** Stops the processes that a killed supervisor left, by their PID files. Returns their number. */
-export async function endLeftovers(pidFolder: string, clock: Clock): Promise<number> {
-  const left = readPidFiles(pidFolder).filter(isAlive);
+export async function stopOrphanedProcesses(
+  pidFolder: string,
+  clock: Clock,
+  isSelected: (name: string) => boolean = () => true,
+): Promise<number> {
+  const left = readPidFiles(pidFolder, isSelected).filter(isAlive);
   for (const identity of left) signalProcess(identity, 'SIGTERM');
   const deadlineMs = clock.monotonicMs() + stopGraceMs;
   while (left.some(isAlive) && clock.monotonicMs() < deadlineMs) await sleep(clock, stageProbeIntervalMs);
@@ -14,7 +18,7 @@ export async function endLeftovers(pidFolder: string, clock: Clock): Promise<num
   return left.length;
 }
 
-function readPidFiles(folder: string): ProcessIdentity[] {
-  const files = readdirSync(folder).filter((file) => file.endsWith('.pid'));
+function readPidFiles(folder: string, isSelected: (name: string) => boolean): ProcessIdentity[] {
+  const files = readdirSync(folder).filter((file) => file.endsWith('.pid') && isSelected(basename(file, '.pid')));
   return files.map((file) => readIdentity(join(folder, file))).filter((identity) => identity !== undefined);
 }

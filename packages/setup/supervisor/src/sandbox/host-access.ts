@@ -44,7 +44,7 @@ export function isPublic(path: string, top: string): boolean {
  * @param code the directory with Flotilla's code
  * @param top the outermost mount that contains it. Directories above keep their modes.
  */
-export async function openCode(script: string, code: string, top: string): Promise<Problem | undefined> {
+export async function makeCodeReadable(script: string, code: string, top: string): Promise<Problem | undefined> {
   if (!isWithin(script, code) || isPublic(script, top)) return undefined;
   const parents: string[] = [];
   for (let path = code; isWithin(path, top); path = dirname(path)) parents.push(path);
@@ -57,7 +57,7 @@ export async function openCode(script: string, code: string, top: string): Promi
  * @param stateRoot a directory below this one is never shared with other programs
  * @returns why the user cannot have it. Nothing that the user can do leads to that, since it gets the daemon root.
  */
-export async function handOver(
+export async function createOwnedDirectory(
   { path, flag, isOwn }: OutputDirectory,
   id: number,
   stateRoot: string,

@@ -10,7 +10,7 @@ import { defined, silentLogger } from '@flotilla/base';
 import type { ProcessSpec } from '@flotilla/cluster';
 import { writeFileAtomic } from '@flotilla/system';
 import { eventually, fileRequires, privileged } from '@flotilla/testing';
-import { isPublic, openCode } from './host-access.js';
+import { isPublic, makeCodeReadable } from './host-access.js';
 import { Sandboxes } from './sandboxes.js';
 
 const { test } = fileRequires(privileged);
@@ -140,6 +140,6 @@ test('a daemon that cannot be confined runs as root with a warning, and takes no
 test('code that was installed with a strict umask becomes readable, but not the directory above it', async (t) => {
   const { root, write } = machine(t);
   const [script, code] = [write('packages/cli/main.js'), join(root, 'packages')];
-  assert.equal(await openCode(script, code, code), undefined);
+  assert.equal(await makeCodeReadable(script, code, code), undefined);
   assert.deepEqual([isPublic(script, code), isPublic(script, root)], [true, false]);
 });

@@ -6,7 +6,7 @@ import { type FileWatch, filePollIntervalMs, type SandboxPlan, sandboxVariable, 
 import type { CheckResult, Problem } from '../system/problem.js';
 import { runTrial } from '../system/try-command.js';
 import { type DaemonUser, daemonUser } from './daemon-users.js';
-import { handOver, isPublic, isWithin, openCode, systemFiles, systemMounts } from './host-access.js';
+import { createOwnedDirectory, isPublic, isWithin, makeCodeReadable, systemFiles, systemMounts } from './host-access.js';
 import { type NamedPaths, namedPaths, statOf } from './named-paths.js';
 import { PrivateRoot } from './private-root.js';
 
@@ -87,8 +87,8 @@ export class Sandboxes {
       if (mount !== undefined && !isPublic(path, mount))
         return { cause: `${path} is private, but in the system directory ${mount}`, fix: 'move it to /etc/kubernetes' };
     }
-    let problem = await openCode(flotillaCommand[1] ?? '', code, mountOf(code) ?? code);
-    for (const output of named.outputs) problem ??= await handOver(output, id, this.#state.root);
+    let problem = await makeCodeReadable(flotillaCommand[1] ?? '', code, mountOf(code) ?? code);
+    for (const output of named.outputs) problem ??= await createOwnedDirectory(output, id, this.#state.root);
     return problem;
   }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { installCommand } from './install-command.js';
-import { explain } from './namespace-support.js';
+import { explainNamespaceFailure } from './namespace-support.js';
 
 test('a failure to create Linux namespaces is reported with its cause and a fix', () => {
   for (const [error, settings, problem, remedy] of [
@@ -14,7 +14,7 @@ test('a failure to create Linux namespaces is reported with its cause and a fix'
     ['Error: Unknown device type.', {}, /device type/, /modprobe/],
     ['mount: /mnt: something else', {}, /^mount: \/mnt: something else$/, /docker compose/],
   ] as const) {
-    const found = explain(error, (name) => (settings as Record<string, string>)[name]);
+    const found = explainNamespaceFailure(error, (name) => (settings as Record<string, string>)[name]);
     assert.match(found.cause, problem);
     assert.match(found.fix, remedy);
   }

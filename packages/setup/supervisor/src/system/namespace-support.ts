@@ -23,14 +23,14 @@ const trial = [
  */
 export async function namespacesProblem(): Promise<Problem | undefined> {
   const { error } = await runTrial(['unshare', ...unshareFlags(), '/bin/sh', '-c', trial]);
-  return error === undefined ? undefined : explain(error, isRoot() ? () => undefined : readSysctl);
+  return error === undefined ? undefined : explainNamespaceFailure(error, isRoot() ? () => undefined : readSysctl);
 }
 
 /**
  * Finds the cause and fix of a failure to create Linux namespaces, checking the most likely causes first.
  * @param sysctl reads a file under /proc/sys; undefined if there is none
  */
-export function explain(error: string, sysctl: (name: string) => string | undefined): Problem {
+export function explainNamespaceFailure(error: string, sysctl: (name: string) => string | undefined): Problem {
   if (/ENOENT|not found/.test(error)) return { cause: error, fix: installCommand(['util-linux', 'iproute2', 'mount']) };
   if (sysctl('kernel/apparmor_restrict_unprivileged_userns') === '1')
     return {

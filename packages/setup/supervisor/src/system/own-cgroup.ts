@@ -30,7 +30,7 @@ export function ownCgroup(): readonly string[] {
  * @param isDelegated whether the cluster runs in a cgroup delegated by the session
  * @returns the warning, or undefined if it does not apply
  */
-export function endsAtLogout(
+export function logoutWarning(
   env: NodeJS.ProcessEnv = process.env,
   lingering = '/var/lib/systemd/linger',
   isDelegated: () => boolean = () => ownCgroup().length > 0,

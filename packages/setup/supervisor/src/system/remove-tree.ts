@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { ConfigError } from '@flotilla/process';
-import { asOwnRoot, needsOwnRoot } from './run-in-user-namespace.js';
+import { needsUserNamespace, runInUserNamespace } from './run-in-user-namespace.js';
 
 /**
  * Deletes a directory in which containers may have left files owned by other users.
@@ -9,7 +9,7 @@ import { asOwnRoot, needsOwnRoot } from './run-in-user-namespace.js';
 export async function removeTree(folder: string): Promise<void> {
   const mounted = foreignMountBelow(folder, readFileSync('/proc/self/mountinfo', 'utf8'));
   if (mounted !== undefined) throw new ConfigError(`${mounted} is still mounted; unmount it before ${folder} is deleted`);
-  if (needsOwnRoot()) await asOwnRoot(['rm', '-rf', '--one-file-system', '--', folder]);
+  if (needsUserNamespace()) await runInUserNamespace(['rm', '-rf', '--one-file-system', '--', folder]);
   // Unlike `fs.rm`, this deletes paths beyond PATH_MAX. It is imported lazily, because supervisors rarely need it.
   const runtimes = await import('@flotilla/runtimes');
   await runtimes.removeTree(folder);

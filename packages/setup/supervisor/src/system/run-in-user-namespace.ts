@@ -6,7 +6,7 @@ import { hasSubordinateIds, isRoot } from './unshare-flags.js';
 /**
  * Whether container files may belong to subordinate IDs, so managing them needs a user namespace.
  */
-export function needsOwnRoot(): boolean {
+export function needsUserNamespace(): boolean {
   return !isRoot() && hasSubordinateIds();
 }
 
@@ -14,7 +14,7 @@ export function needsOwnRoot(): boolean {
  * Runs a command as root of a user namespace with this user's subordinate IDs mapped.
  * @returns its exit code
  */
-export function asOwnRoot([file = '', ...args]: readonly string[]): Promise<number> {
+export function runInUserNamespace([file = '', ...args]: readonly string[]): Promise<number> {
   return new Promise((resolve, reject) => {
     const flags = ['--user', '--map-root-user', '--map-auto', '--'];
     const child = spawn('unshare', [...flags, file, ...args], { stdio: 'inherit' });
@@ -27,8 +27,8 @@ export function asOwnRoot([file = '', ...args]: readonly string[]): Promise<numb
  * Re-runs the current command line, with additional flags, as root of a user namespace that maps this user's
  * subordinate IDs.
  */
-export function rerunAsOwnRoot(...flags: readonly string[]): Promise<number> {
+export function rerunInUserNamespace(...flags: readonly string[]): Promise<number> {
   const args = process.argv.slice(2);
   args.splice(args.includes('--') ? args.indexOf('--') : args.length, 0, ...flags);
-  return asOwnRoot([...flotillaCommand, ...args]);
+  return runInUserNamespace([...flotillaCommand, ...args]);
 }

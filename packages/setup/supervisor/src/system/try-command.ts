@@ -22,6 +22,6 @@ export function runTrial([program = '', ...args]: readonly string[]): Promise<Tr
 }
 
 /** The command, wrapped so that it runs as root of an empty network namespace. */
-export function inOwnNetwork(...command: readonly string[]): readonly [string, ...string[]] {
+export function inNetworkNamespace(...command: readonly string[]): readonly [string, ...string[]] {
   return ['unshare', ...(isRoot() ? [] : ['--user', '--map-root-user']), '--net', '--', ...command];
 }

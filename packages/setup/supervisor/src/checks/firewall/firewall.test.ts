@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { privileged, program, requires } from '@flotilla/testing';
-import { inOwnNetwork, runTrial } from '../../system/try-command.js';
+import { inNetworkNamespace, runTrial } from '../../system/try-command.js';
 import { firewallProblem } from './index.js';
-import type { Needs } from './required-traffic.js';
+import { blockedByNftables } from './nftables.js';
+import type { RequiredTraffic } from './required-traffic.js';
 
-const needs: Needs = {
+const needs: RequiredTraffic = {
   ports: [
     { protocol: 'tcp', port: 6443 },
     { protocol: 'tcp', port: 10_250 },
@@ -19,7 +20,7 @@ const needs: Needs = {
 /** Runs `script` in a temporary network namespace, then runs the firewall check there. */
 function problemAfter(script: string) {
   return firewallProblem(needs, true, async (command) => {
-    const { output, error } = await runTrial(inOwnNetwork('sh', '-ec', `${script}\nexec "$@"`, '-', ...command));
+    const { output, error } = await runTrial(inNetworkNamespace('sh', '-ec', `${script}\nexec "$@"`, '-', ...command));
     assert.equal(error, undefined);
     return output;
   });
@@ -58,4 +59,14 @@ test('each firewall-cmd call makes one kind of change, because it rejects a mix'
   const calls = (await problemAfter(nftables('firewalld')))?.fix?.split(';') ?? [];
   assert.ok(calls.length > 1);
   for (const call of calls) assert.ok(new Set(call.match(/--(add|new)-[\w-]+/g)).size <= 1, call);
+});
+
+test('a firewall that forwards only IPv4 pods gets the commands for the IPv6 pod CIDR', () => {
+  const dualStack = { ports: [], nodeCidr: '', serviceCidr: '', podCidr: '10.244.0.0/16', podCidr6: 'fd00::/56' };
+  const listing =
+    '\tchain f {\ntype filter hook forward priority 0; policy drop;\nip saddr 10.244.0.0/16 accept\nip daddr 10.244.0.0/16 accept\n\t}';
+  const commands = (table: string) => blockedByNftables(table, listing, dualStack).commands.join();
+  assert.match(commands('inet own'), /^nft 'insert rule inet own f ip6 saddr fd00::\/56 accept'/);
+  assert.match(commands('inet firewalld'), /family=ipv6 destination address=fd00::\/56/);
+  assert.equal(commands('ip own'), '');
 });

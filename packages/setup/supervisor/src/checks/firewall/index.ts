@@ -6,7 +6,7 @@ import { isInstalled, isRoot } from '../../system/unshare-flags.js';
 import type { Check } from '../check.js';
 import { blockedByIptables } from './iptables.js';
 import { blockedByNftables } from './nftables.js';
-import { type Needs, needsOf, perProtocol } from './required-traffic.js';
+import { perProtocol, type RequiredTraffic, requiredTrafficOf } from './required-traffic.js';
 
 /** @returns the command's output; '' if it is missing or fails */
 type Read = (command: readonly [string, ...string[]]) => Promise<string>;
@@ -17,7 +17,11 @@ const readHost: Read = async (command) => (isInstalled(command[0]) ? (await runT
  * Finds cluster traffic that the host firewall blocks. It reads the rules, because sending real traffic would
  * need a second machine. A port counts as open if any source outside the cluster's CIDRs may use it.
  */
-export async function firewallProblem(needs: Needs, hasProxy: boolean, read: Read = readHost): Promise<Problem | undefined> {
+export async function firewallProblem(
+  needs: RequiredTraffic,
+  hasProxy: boolean,
+  read: Read = readHost,
+): Promise<Problem | undefined> {
   const [iptables, tables] = await Promise.all([read(['iptables', '-w', '5', '-S']), read(['nft', 'list', 'tables'])]);
   const all = [blockedByIptables(iptables, needs, hasProxy)];
   for (const [, family = '', name = ''] of tables.matchAll(/^table (ip|inet) (?!flotilla-)([\w.-]+)$/gm)) {
@@ -47,7 +51,7 @@ export async function firewallProblem(needs: Needs, hasProxy: boolean, read: Rea
  * rules, because the proxy is not running yet.
  */
 export async function firewallPreflight(machine: Machine): Promise<string | undefined> {
-  const problem = await firewallProblem(needsOf(machine), false);
+  const problem = await firewallProblem(requiredTrafficOf(machine), false);
   return problem && `${problem.cause}; run: ${problem.fix}`;
 }
 
@@ -57,5 +61,5 @@ export const firewall: Check = {
   degraded: 'The host firewall blocks cluster traffic',
   live: true,
   applies: ({ saved }) => saved?.machine !== undefined && isRoot(),
-  run: async ({ saved }) => saved?.machine && firewallProblem(needsOf(saved.machine), true),
+  run: async ({ saved }) => saved?.machine && firewallProblem(requiredTrafficOf(saved.machine), true),
 };

@@ -1,10 +1,10 @@
-import { type Blocked, listsPort, type Needs, type Port, perProtocol } from './required-traffic.js';
+import { type BlockedTraffic, listsPort, type Port, perProtocol, type RequiredTraffic } from './required-traffic.js';
 
 /**
  * Finds blocked cluster traffic in the output of `iptables -S`, which includes ufw's rules.
  * @param hasProxy true if the proxy should have added its forwarding rules by now
  */
-export function blockedByIptables(listing: string, needs: Needs, hasProxy: boolean): Blocked {
+export function blockedByIptables(listing: string, needs: RequiredTraffic, hasProxy: boolean): BlockedTraffic {
   const { nodeCidr, podCidr } = needs;
   const lines = listing.replace(/ -m comment --comment (?:"[^"]*"|\S+)/g, '').split('\n');
   const drops = (hook: string) => lines.some((line) => new RegExp(`^(?:-P ${hook}|-A ${hook} -j) (?:DROP|REJECT)`).test(line));
@@ -36,7 +36,7 @@ function rulesFrom(chain: string, lines: readonly string[]): readonly string[] {
   return rules.flatMap((rule) => [rule, ...(/^-j \S+$/.test(rule) ? rulesFrom(rule.slice(3), lines) : [])]);
 }
 
-function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr }: Needs): boolean {
+function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr }: RequiredTraffic): boolean {
   const option = (name: string) => new RegExp(`(?:^| )${name} (\\S+)`).exec(rule)?.[1];
   return (
     option('-j') === 'ACCEPT' &&

@@ -1,11 +1,12 @@
-import { type Blocked, listsPort, type Needs, type Port, perProtocol } from './required-traffic.js';
+import { familyOf } from '@flotilla/base';
+import { type BlockedTraffic, listsPort, type Port, perProtocol, type RequiredTraffic } from './required-traffic.js';
 
 /**
  * Finds blocked cluster traffic in the output of `nft list table`, for firewalld's table or an
  * administrator's own.
  * @param table the family and name, such as `inet firewalld`
  */
-export function blockedByNftables(table: string, listing: string, needs: Needs): Blocked {
+export function blockedByNftables(table: string, listing: string, needs: RequiredTraffic): BlockedTraffic {
   const chains = new Map(
     [...listing.matchAll(/^\tchain ([\w.-]+) \{\n(.*?)^\t\}/gms)].map(([, name = '', body = '']) => [
       name,
@@ -23,24 +24,26 @@ export function blockedByNftables(table: string, listing: string, needs: Needs):
   const inputRules = rulesFrom(input, chains);
   const forwardRules = rulesFrom(forward, chains);
   const ports = input === undefined ? [] : needs.ports.filter((port) => !inputRules.some((rule) => accepts(rule, port, needs)));
-  const forwards = (side: string) =>
-    forwardRules.some((rule) => rule.includes(`ip ${side} ${needs.podCidr} `) && acceptVerdict.test(rule));
-  const forwarding = forward !== undefined && !(forwards('saddr') && forwards('daddr')) && !forwardRules.includes('accept');
+  const matchesOf = (cidr: string) =>
+    ['saddr', 'daddr'].map((side) => `${familyOf(cidr) === 'IPv4' ? 'ip' : 'ip6'} ${side} ${cidr}`);
+  const forwards = (match: string) =>
+    forwardRules.some((rule) => rule === 'accept' || (rule.includes(`${match} `) && acceptVerdict.test(rule)));
+  const podCidrs = [needs.podCidr, ...(needs.podCidr6 !== undefined && table.startsWith('inet ') ? [needs.podCidr6] : [])];
+  const blocked = forward === undefined ? [] : podCidrs.filter((cidr) => !matchesOf(cidr).every(forwards));
+  const forwarding = blocked.length > 0;
   if (table === 'inet firewalld')
     return {
       firewall: 'firewalld',
       ports,
       forwarding,
-      commands: firewalldCommands(ports, forwarding, needs),
+      commands: firewalldCommands(ports, blocked, needs),
       isTemporary: false,
     };
   const insert = (chain: string | undefined, match: string) => `nft 'insert rule ${table} ${chain} ${match} accept'`;
   const commands = [
     ...perProtocol(ports, (protocol, list) => insert(input, `ip saddr ${needs.nodeCidr} ${protocol} dport { ${list} }`)),
     ...(ports.length > 0 ? [insert(input, 'ct status dnat')] : []),
-    ...(forwarding
-      ? [`ip saddr ${needs.podCidr}`, `ip daddr ${needs.podCidr}`, 'ct status dnat'].map((match) => insert(forward, match))
-      : []),
+    ...(forwarding ? [...blocked.flatMap(matchesOf), 'ct status dnat'].map((match) => insert(forward, match)) : []),
   ];
   return { firewall: `the nftables table "${table}"`, ports, forwarding, commands, isTemporary: true };
 }
@@ -55,7 +58,7 @@ function rulesFrom(chain: string | undefined, chains: ReadonlyMap<string, readon
   });
 }
 
-function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr }: Needs): boolean {
+function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr }: RequiredTraffic): boolean {
   if (
     !acceptVerdict.test(rule) ||
     rule.includes(podCidr) ||
@@ -68,14 +71,18 @@ function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr 
   return /^(?:(?:ip saddr|iifname|iif) (?:\{[^}]*\}|\S+) )*(?:counter )?accept/.test(rule);
 }
 
-function firewalldCommands(ports: readonly Port[], forwarding: boolean, { nodeCidr, podCidr }: Needs): readonly string[] {
+function firewalldCommands(
+  ports: readonly Port[],
+  podCidrs: readonly string[],
+  { nodeCidr }: RequiredTraffic,
+): readonly string[] {
   // Use firewalld policies, because they apply whichever zone the interface is in. Each item is a separate
   // call, because firewall-cmd takes one kind of change at a time.
   const policy = (name: string, egress: string, rules: readonly string[]) => [
     `--new-policy=${name}`,
     `--policy=${name} --add-ingress-zone=ANY`,
     `--policy=${name} --add-egress-zone=${egress}`,
-    `--policy=${name} ${rules.map((rule) => `--add-rich-rule='rule family=ipv4 ${rule} accept'`).join(' ')}`,
+    `--policy=${name} ${rules.map((rule) => `--add-rich-rule='rule family=${familyOf(rule).toLowerCase()} ${rule} accept'`).join(' ')}`,
   ];
   const openPorts = [
     '--new-service=flotilla',
@@ -83,10 +90,13 @@ function firewalldCommands(ports: readonly Port[], forwarding: boolean, { nodeCi
     ...policy('flotilla-in', 'HOST', [`source address=${nodeCidr} service name=flotilla`]),
   ];
   // firewalld applies a forwarding policy only between zones that have an interface or a source.
-  const forward = [
+  const forward = (podCidr: string) => [
     `--zone=trusted --add-source=${podCidr}`,
-    ...policy('flotilla-pods', 'ANY', [`source address=${podCidr}`, `destination address=${podCidr}`]),
+    ...policy(familyOf(podCidr) === 'IPv4' ? 'flotilla-pods' : 'flotilla-pods6', 'ANY', [
+      `source address=${podCidr}`,
+      `destination address=${podCidr}`,
+    ]),
   ];
-  const changes = [...(ports.length > 0 ? openPorts : []), ...(forwarding ? forward : [])];
+  const changes = [...(ports.length > 0 ? openPorts : []), ...podCidrs.flatMap(forward)];
   return [...changes.map((args) => `firewall-cmd --permanent ${args}`), 'firewall-cmd --reload'];
 }

@@ -1,6 +1,7 @@
 import { networkInterfaces } from 'node:os';
-import { cidrText, networkOf, parseCidr } from '@flotilla/base';
+import { cidrText, networkOf, parseCidr, splitCidrs } from '@flotilla/base';
 import { hasStoreMember, type Machine, splitEndpoint } from '@flotilla/cluster';
+import { wireguard } from '@flotilla/system';
 
 export interface Port {
   readonly protocol: 'tcp' | 'udp';
@@ -8,16 +9,17 @@ export interface Port {
 }
 
 /** The traffic that a machine's firewall must allow. */
-export interface Needs {
+export interface RequiredTraffic {
   /** Ports that the other machines connect to. */
   readonly ports: readonly Port[];
-  /** The subnet of this machine's address, or a placeholder where it has none. */
+  /** The subnet of this machine's address, or a placeholder where it has none or the others are likely outside it. */
   readonly nodeCidr: string;
   readonly podCidr: string;
+  readonly podCidr6?: string | undefined;
   readonly serviceCidr: string;
 }
 
-export function needsOf(machine: Machine): Needs {
+export function requiredTrafficOf(machine: Machine): RequiredTraffic {
   const { host, controlPlane, settings, bindPort = 6443 } = machine;
   const hasVip = controlPlane && settings.virtualIp !== undefined;
   const tcp = [
@@ -27,20 +29,22 @@ export function needsOf(machine: Machine): Needs {
     10_256, // the proxy's port, where gateways look up original client addresses
     ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : []),
   ];
-  const udp = [53, 8472, ...(hasVip ? [8682] : [])];
+  const udp = [53, settings.wireguard?.enabled === true ? wireguard.port : 8472, ...(hasVip ? [8682] : [])];
   const own =
     Object.values(networkInterfaces())
       .flat()
       .find((one) => one?.address === host.address)?.cidr ?? '';
-  const subnet = own.endsWith('/32') ? undefined : parseCidr(own);
+  const subnet = own.endsWith('/32') || settings.wireguard?.enabled === true ? undefined : parseCidr(own);
+  const [podCidr, podCidr6] = splitCidrs(settings.podSubnet);
   return {
     ports: [
       ...[...new Set(tcp)].map((port): Port => ({ protocol: 'tcp', port })),
       ...udp.map((port): Port => ({ protocol: 'udp', port })),
     ],
     nodeCidr: subnet === undefined ? 'NODE_CIDR' : cidrText(networkOf(subnet)),
-    podCidr: settings.podSubnet,
-    serviceCidr: settings.serviceSubnet,
+    podCidr,
+    podCidr6,
+    serviceCidr: splitCidrs(settings.serviceSubnet)[0],
   };
 }
 
@@ -63,7 +67,7 @@ export function perProtocol(ports: readonly Port[], format: (protocol: string, l
 }
 
 /** What one firewall blocks, and the commands that allow it. */
-export interface Blocked {
+export interface BlockedTraffic {
   readonly firewall: string;
   readonly ports: readonly Port[];
   readonly forwarding: boolean;

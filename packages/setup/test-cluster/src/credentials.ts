@@ -1,5 +1,5 @@
-import { users } from '@flotilla/cluster-sim/assembly';
 import { CertificateAuthority, createSigningKey, type KeyPair } from '@flotilla/pki';
+import { users } from './assembly.js';
 
 const validDays = 365;
 const loopback = ['localhost', '127.0.0.1'];

@@ -1,6 +1,6 @@
 import { type Node, type Pod, resourceTypes } from '@flotilla/api';
-import { type ApiAccess, runKubelet } from '@flotilla/cluster-sim/assembly';
-import { FakeDisk } from '@flotilla/kubelet/fake-node';
+import { HollowDisk } from '@flotilla/kubelet/embedded';
+import { type ApiAccess, runKubelet } from './assembly.js';
 import { Component, type Reporter } from './component.js';
 import type { PodFates } from './pod-fates.js';
 import { SimulatedRuntime } from './simulated-runtime.js';
@@ -25,7 +25,7 @@ export class SimulatedNode {
   readonly name: string;
   readonly runtime: SimulatedRuntime;
   readonly #options: NodeOptions;
-  readonly #disk = new FakeDisk();
+  readonly #disk = new HollowDisk();
   #kubelet: Component;
   #isFailed = false;
   #lastChange: Promise<void> = Promise.resolve();

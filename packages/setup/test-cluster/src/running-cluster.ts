@@ -3,16 +3,9 @@ import { setMaxListeners } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, type Wire } from '@flotilla/client';
-import {
-  type ApiAccess,
-  runApiServer,
-  runControllerManager,
-  runScheduler,
-  type User,
-  users,
-} from '@flotilla/cluster-sim/assembly';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { openLocal } from '@flotilla/store-client';
+import { type ApiAccess, runApiServer, runControllerManager, runScheduler, type User, users } from './assembly.js';
 import { ClusterFiles } from './cluster-files.js';
 import { Component, type Reporter } from './component.js';
 import type { Credentials } from './credentials.js';

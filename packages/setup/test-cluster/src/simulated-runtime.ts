@@ -1,19 +1,18 @@
 import type { Container, Pod, Probe } from '@flotilla/api';
-import { ScriptedRuntime } from '@flotilla/kubelet/fake-node';
+import { NetworkedHollowRuntime } from '@flotilla/kubelet/embedded';
 import { systemClock, systemRandom } from '@flotilla/process';
-import type { ContainerConfig, ContainerStatus, ExecResult } from '@flotilla/runtimes';
+import type { ContainerStatus, ExecResult } from '@flotilla/runtimes';
 import type { PodFates } from './pod-fates.js';
 import type { PodFate } from './types.js';
 
 /** A probe that the simulated runtime passes if the test has set the container to be ready. */
 const readinessProbe: Probe = { exec: { command: ['ready'] }, periodSeconds: 1, successThreshold: 1, failureThreshold: 1 };
-const addressesPerNode = 253;
 
 /**
- * A fake container runtime whose containers become ready, stay unready or exit as the test specifies with
+ * A hollow container runtime whose containers become ready, stay unready or exit as the test specifies with
  * `setPodFate`. It sets no timers.
  */
-export class SimulatedRuntime extends ScriptedRuntime {
+export class SimulatedRuntime extends NetworkedHollowRuntime {
   readonly #fates: PodFates;
   /** The node's pods, by UID. */
   readonly #pods = new Map<string, Pod>();
@@ -49,18 +48,9 @@ export class SimulatedRuntime extends ScriptedRuntime {
     }
   }
 
-  /** Creates the container without its command, which `ScriptedRuntime` could otherwise interpret as a simulation script. */
-  override createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
-    return super.createContainer(sandboxId, { ...config, command: [] });
-  }
-
   override async startContainer(id: string): Promise<void> {
     await super.startContainer(id);
     this.applyFates();
-  }
-
-  override async stopContainer(id: string): Promise<void> {
-    this.exit(id, 0);
   }
 
   override execSync = async (id: string): Promise<ExecResult> => {
@@ -68,16 +58,6 @@ export class SimulatedRuntime extends ScriptedRuntime {
     const isReady = container !== undefined && this.#fateOf(container) === 'ready';
     return { stdout: isReady ? '' : 'the test made this container unready', stderr: '', exitCode: isReady ? 0 : 1 };
   };
-
-  /** Allocates the next pod IP, skipping those of running pods. */
-  protected override nextAddress(): string {
-    const used = new Set([...this.state.sandboxes.values()].filter(({ state }) => state === 'SANDBOX_READY').map(({ ip }) => ip));
-    for (let attempt = 0; attempt < addressesPerNode; attempt++) {
-      const address = super.nextAddress();
-      if (!used.has(address)) return address;
-    }
-    throw new Error("the node's pod CIDR has no free address");
-  }
 
   #fateOf({ podUid, name }: ContainerStatus): PodFate {
     const pod = this.#pods.get(podUid);

@@ -1,0 +1,35 @@
+import { StateDir } from '@flotilla/cluster';
+import { changeWireguard, runOnControlPlane, runOperation, withRemoteCluster } from '@flotilla/machine';
+import { ConfigError, integerFlag } from '@flotilla/process';
+import { wireguard as tunnel } from '@flotilla/system';
+import type { Subcommand } from '../command.js';
+import { addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+
+const print = (line: string) => console.log(line);
+
+export const wireguard: Subcommand = {
+  name: 'wireguard',
+  arguments: '<state>',
+  description: 'Turn the encryption of traffic between nodes "on" or "off"; pods keep running',
+  options: (command) =>
+    void integerFlag(
+      addOperationFlags(command),
+      'mtu',
+      "the tunnel's MTU (default: from the nodes' interfaces, at most 1420)",
+      undefined,
+      tunnel.mtuRange,
+    ),
+  async run([word], given) {
+    const { stateDir, filename, mtu, dryRun } = given as unknown as OperationFlags & { readonly mtu?: number }; // The type matches the flags above.
+    if (word !== 'on' && word !== 'off') throw new ConfigError(`want "on" or "off", not "${word}"`);
+    if (word === 'off' && mtu !== undefined) throw new ConfigError('--mtu applies only to "on"');
+    if (filename === undefined) {
+      const state = new StateDir(stateDir);
+      await runOperation(state, changeWireguard(state, word === 'on', mtu, print), { print, dryRun });
+    } else {
+      const args = ['change', 'wireguard', word, ...forwardedFlags({ mtu: mtu?.toString(), 'dry-run': dryRun })];
+      await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args));
+    }
+    return 0;
+  },
+};

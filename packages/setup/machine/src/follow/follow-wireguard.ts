@@ -1,0 +1,53 @@
+import { type Node, resourceTypes, wireguardAnnotation } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import type { Machine, StateDir } from '@flotilla/cluster';
+import { ControlClient, firewallPreflight } from '@flotilla/supervisor';
+import { wireguard } from '@flotilla/system';
+import { saveMachine } from '../bootstrap/configure-machine.js';
+import { settingsMap } from '../bootstrap/publish-cluster-config.js';
+import {
+  parseWireguardSettings,
+  wireguardKeys,
+  wireguardProgress,
+  wireguardSettingsText,
+} from '../joining/wireguard-settings.js';
+import { wireguardProblem } from '../preflight/wireguard-checks.js';
+
+/** This machine's part of `flotilla change wireguard`. A control plane that is ahead of the cluster, as after a restore, updates it. */
+export async function followWireguard(state: StateDir, client: ApiClient, node: Node): Promise<void> {
+  const configMaps = client.resource(resourceTypes.configMaps);
+  const { data = {}, metadata } = await configMaps.get(settingsMap.name, settingsMap);
+  const machine = state.load()?.machine;
+  if (machine === undefined) return;
+  const { annotations = {} } = node.metadata;
+  const annotate = (changed: Readonly<Record<string, string | null>>) =>
+    client.resource(resourceTypes.nodes).patch(machine.host.name, { metadata: { annotations: changed } });
+  const published = parseWireguardSettings(data[wireguardKeys.settings]);
+  const own = machine.settings.wireguard;
+  if (own !== undefined && own.revision > (published?.revision ?? 0)) {
+    const patch = {
+      metadata: { resourceVersion: metadata.resourceVersion },
+      data: { [wireguardKeys.settings]: wireguardSettingsText(own) },
+    };
+    if (machine.controlPlane) await configMaps.patch(settingsMap.name, patch, settingsMap);
+  } else if (published !== undefined) {
+    const revision = String(published.revision);
+    const isBehind = published.revision !== own?.revision;
+    if (isBehind) saveMachine(state, { ...machine, settings: { ...machine.settings, wireguard: published } });
+    if (isBehind || annotations[wireguardProgress.revision] !== revision) {
+      await new ControlClient(state).reload();
+      await annotate({ [wireguardProgress.revision]: revision, ...(!published.enabled && { [wireguardAnnotation]: null }) });
+    }
+  }
+  const check = data[wireguardKeys.check];
+  if (check !== undefined && !annotations[wireguardProgress.check]?.startsWith(`${check} `))
+    await annotate({ [wireguardProgress.check]: `${check} ${(await wireguardProblem()) ?? (await blockedPort(machine)) ?? ''}` });
+}
+
+/** Only a control plane must accept connections, because it relays for the others. */
+async function blockedPort(machine: Machine): Promise<string | undefined> {
+  if (!machine.controlPlane) return undefined;
+  const settings = { ...machine.settings, wireguard: { enabled: true, revision: 0, apiPort: 0 } };
+  const problem = await firewallPreflight({ ...machine, settings });
+  return problem?.includes(String(wireguard.port)) ? problem : undefined;
+}
