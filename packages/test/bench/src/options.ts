@@ -37,7 +37,8 @@ export function matchingOption(known: readonly string[]): Option {
 export const secondsOption = (description: string): Option =>
   new Option('--seconds <number>', description).argParser(parsePositive).default(3);
 
-export const roundsOption = (): Option => integerOption('rounds', 'rounds, of which the median is reported', 3);
+export const roundsOption = (byDefault = 3): Option =>
+  integerOption('rounds', 'rounds, of which the median is reported', byDefault);
 
 export const outputOption = (): Option => new Option('-o, --output <format>', 'output format').choices(['json']);
 

@@ -1,10 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
 import { parseInteger } from '@flotilla/process';
-import { Command } from 'commander';
-import { clusterUsage } from './measuring/cluster-usage.js';
-import type { Figures } from './measuring/rounds.js';
-import { mebibyte } from './measuring/units.js';
+import type { Command } from 'commander';
+import { startLocalCluster } from '../servers/local-cluster.js';
+import { scoped } from '../support/cleanup.js';
+import { each } from '../support/each.js';
+import { benchmark } from './harness/benchmark.js';
+import { clusterUsage } from './harness/cluster-usage.js';
+import type { Report } from './harness/report.js';
+import type { Figures } from './harness/rounds.js';
+import { sumOf } from './harness/statistics.js';
+import { mebibyte } from './harness/units.js';
 import { PodTimer } from './node/pod-timer.js';
 
 const podsPerRound = 40;
@@ -14,63 +19,40 @@ const minuteMs = 60_000;
  * Measures the cluster's memory before and after pod churn, as proportional set size (PSS), so that shared
  * pages count once.
  */
-export const benchChurn: Command = new Command('churn')
+export const benchChurn: Command = benchmark('churn', measure)
   .description(`The default cluster's memory before and after creating and deleting pods, and after a rest`)
   .argument('[rounds]', `rounds of ${podsPerRound} pods`, (text) => parseInteger(text, { min: 1 }), 61)
-  .argument('[minutes]', 'duration of the rest', (text) => parseInteger(text, { min: 0 }), 10)
-  .action(measure);
+  .argument('[minutes]', 'duration of the rest', (text) => parseInteger(text, { min: 0 }), 10);
 
-async function measure(rounds: number, restMinutes: number): Promise<void> {
-  const cluster = await TestCluster.start({ hosts: 'namespaces', dashboard: true });
-  try {
-    const timer = new PodTimer(await cluster.client());
-    await timer.start();
-    await sleep(minuteMs);
-    const moments = [['at the start', sizes(cluster.stateDir)]] as [string, ReadonlyMap<string, number>][];
-    for (let round = 0; round < rounds; round++) await timer.run(podsPerRound);
-    moments.push([`after ${rounds} rounds of ${podsPerRound} pods`, sizes(cluster.stateDir)]);
-    await sleep(restMinutes * minuteMs);
-    moments.push([`${restMinutes} minutes later`, sizes(cluster.stateDir)]);
-    timer.stop();
-    const components = new Set(moments.flatMap(([, found]) => [...found.keys()]));
-    for (const [moment, found] of moments) console.log(`${moment}: ${total([...found.values()])} MiB`);
-    for (const component of [...components].sort()) {
-      console.log(
-        `${component.padEnd(24)} ${moments.map(([, found]) => total([found.get(component) ?? 0]).padStart(6)).join('')}`,
-      );
-    }
-  } finally {
-    await cluster.wipe();
-  }
+async function measure({ rounds, minutes }: Record<'rounds' | 'minutes', number>, report: Report): Promise<void> {
+  const cluster = await startLocalCluster({ hosts: 'namespaces', dashboard: true });
+  const timer = await PodTimer.start(await cluster.client());
+  const moments = {
+    'at the start': () => sleep(minuteMs),
+    [`after ${rounds} rounds of ${podsPerRound} pods`]: () => each(rounds, () => timer.run(podsPerRound), 1),
+    [`${minutes} minutes later`]: () => sleep(minutes * minuteMs),
+  };
+  await report.addTable(moments, 1, (reach) => reach().then(() => sizes(cluster.stateDir)));
 }
 
 /** Measures the default cluster's memory 30 s after 600 pods were created and deleted. */
 export async function measureMemory(): Promise<Figures> {
-  const cluster = await TestCluster.start({ hosts: 'namespaces', dashboard: true });
-  try {
-    const timer = new PodTimer(await cluster.client());
-    await timer.start();
+  const cluster = await startLocalCluster({ hosts: 'namespaces', dashboard: true });
+  await scoped(async () => {
+    const timer = await PodTimer.start(await cluster.client());
     for (let pods = 0; pods < 600; pods += podsPerRound) await timer.run(podsPerRound);
-    timer.stop();
-    await sleep(minuteMs / 2);
-    const found = sizes(cluster.stateDir);
-    const components = [...found].map(([name, bytes]) => [`PSS of ${name}, MiB`, bytes / mebibyte]);
-    return { 'PSS, MiB': Number(total([...found.values()])), ...Object.fromEntries(components) };
-  } finally {
-    await cluster.wipe();
-  }
+  });
+  await sleep(minuteMs / 2);
+  return sizes(cluster.stateDir);
 }
 
-/** The proportional set size (PSS) of each component, in bytes. */
-function sizes(stateDir: string): ReadonlyMap<string, number> {
+/** The proportional set size (PSS) of the cluster, and of each component. */
+function sizes(stateDir: string): Figures {
   const found = new Map<string, number>();
   for (const { name, pssBytes } of clusterUsage(stateDir).values()) {
     const [component = ''] = name.split(' ');
     found.set(component, (found.get(component) ?? 0) + pssBytes);
   }
-  return found;
-}
-
-function total(bytes: readonly number[]): string {
-  return (bytes.reduce((sum, size) => sum + size, 0) / mebibyte).toFixed(0);
+  const components = [...found].map(([name, bytes]) => [`PSS of ${name}, MiB`, bytes / mebibyte]);
+  return { 'PSS, MiB': Math.round(sumOf(...found.values()) / mebibyte), ...Object.fromEntries(components) };
 }

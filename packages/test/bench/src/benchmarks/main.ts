@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { runProgram } from '../support/cleanup.js';
 import { benchApiserver } from './apiserver/bench-apiserver.js';
 import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
@@ -16,6 +17,7 @@ import { benchStore } from './store/bench-store.js';
 import { benchUp } from './up.js';
 import { benchVersus } from './versus/bench-versus.js';
 import { benchWaiting } from './waiting.js';
+import { benchWireguard } from './wireguard.js';
 
 const benchmarks = [
   benchApiserver,
@@ -35,12 +37,11 @@ const benchmarks = [
   benchUp,
   benchVersus,
   benchWaiting,
+  benchWireguard,
 ];
 
 const program = new Command('pnpm bench').description(
   'Each benchmark prints a table; only "limits" and "host-loss" fail on a slow result.',
 );
 for (const benchmark of benchmarks) program.addCommand(benchmark);
-process.setMaxListeners(0); // every server of every round adds an exit handler
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // exit handlers stop what was started
-await program.parseAsync();
+await runProgram(() => program.parseAsync());

@@ -1,77 +1,59 @@
 import { loadavg } from 'node:os';
 import { kinds } from '@flotilla/api';
 import { findBrowser, startBrowser } from '@flotilla/e2e/harness/browser.js';
-import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
-import { Command } from 'commander';
-import type { Browser, BrowserContext, Page } from 'playwright-core';
-import { median } from './measuring/statistics.js';
+import type { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import type { Command } from 'commander';
+import type { BrowserContext, Page } from 'playwright-core';
+import { roundsOption } from '../options.js';
+import { startLocalCluster } from '../servers/local-cluster.js';
+import { defer, managed } from '../support/cleanup.js';
+import { each } from '../support/each.js';
+import { benchmark } from './harness/benchmark.js';
+import { subjectsOf } from './harness/builds.js';
+import type { Report } from './harness/report.js';
+import type { Figures } from './harness/rounds.js';
 
 const podCount = 10_000;
 const writers = 24;
-const rounds = 5;
 const frames = 200;
 /** Simulates fast scrolling with a mouse wheel. */
 const pixelsPerFrame = 300;
 
-interface Round {
-  readonly firstMs: number;
-  readonly allMs: number;
-  readonly firstCpuMs: number;
-  readonly frameCpuMs: number;
-}
-
-export const benchPage: Command = new Command('page')
+export const benchPage: Command = benchmark('page', benchList)
   .description('The dashboard in a browser without a cache: loading and scrolling a list of 10,000 pods')
-  .action(benchList);
+  .addOption(roundsOption(5));
 
-async function benchList(): Promise<void> {
+async function benchList({ rounds }: { readonly rounds: number }, report: Report): Promise<void> {
   const executable = findBrowser();
   if (executable === undefined) throw new Error('Chromium is not installed');
-  const cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 1, controlPlanes: 1, bare: true, dashboard: true });
-  let browser: Browser | undefined;
-  try {
-    await createPods(cluster);
-    browser = await startBrowser(executable);
-    const first = await browser.newContext();
-    const page = await first.newPage();
-    await page.goto(/^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
-    await page.getByRole('heading', { name: 'Overview' }).waitFor();
-    const signedIn = await first.storageState();
-    const { origin } = new URL(page.url());
-    await first.close();
-    const found: Round[] = [];
-    for (let i = 0; i < rounds; i++) {
-      const context = await browser.newContext({ storageState: signedIn, viewport: { width: 1280, height: 820 } });
-      found.push(await measure(context, `${origin}/list/core/v1/pods`));
-      await context.close();
-    }
-    const middle = (member: keyof Round) => median(found.map((round) => round[member])).toFixed(1);
-    console.log(`medians of ${rounds} rounds, load average ${loadavg()[0]?.toFixed(0)}`);
-    console.log(
-      `first rows after ${middle('firstMs')} ms, ${middle('firstCpuMs')} ms of CPU in the page; all after ${middle('allMs')} ms`,
-    );
-    console.log(`scrolling takes ${middle('frameCpuMs')} ms of CPU a frame`);
-  } finally {
-    await browser?.close();
-    await cluster.wipe();
-  }
+  const cluster = await startLocalCluster({ hosts: 'namespaces', nodes: 1, controlPlanes: 1, bare: true, dashboard: true });
+  await createPods(cluster);
+  const browser = await managed(startBrowser(executable), (started) => started.close());
+  const first = await browser.newContext();
+  const page = await first.newPage();
+  await page.goto(/^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
+  await page.getByRole('heading', { name: 'Overview' }).waitFor();
+  const signedIn = await first.storageState();
+  const { origin } = new URL(page.url());
+  await first.close();
+  await report.addTable(subjectsOf(), rounds, async () => {
+    const context = await browser.newContext({ storageState: signedIn, viewport: { width: 1280, height: 820 } });
+    defer(() => context.close());
+    return measure(context, `${origin}/list/core/v1/pods`);
+  });
+  report.note(`load average ${loadavg()[0]?.toFixed(0)}`);
 }
 
 /** Creates pods that no scheduler handles, so they exist only as API objects. */
 async function createPods(cluster: TestCluster): Promise<void> {
   const pods = (await cluster.client()).resource(kinds.pods);
-  let next = 0;
-  const write = async () => {
-    while (next < podCount) {
-      const name = `pod-${next++}`;
-      const spec = { schedulerName: 'nobody', containers: [{ name: 'main', image: 'none' }] };
-      await pods.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace: 'default' }, spec });
-    }
-  };
-  await Promise.all(Array.from({ length: writers }, write));
+  const spec = { schedulerName: 'nobody', containers: [{ name: 'main', image: 'none' }] };
+  const create = (i: number) =>
+    pods.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name: `pod-${i}`, namespace: 'default' }, spec });
+  await each(podCount, create, writers);
 }
 
-async function measure(context: BrowserContext, url: string): Promise<Round> {
+async function measure(context: BrowserContext, url: string): Promise<Figures> {
   const page = await context.newPage();
   const cpu = await cpuOf(context, page);
   const startMs = performance.now();
@@ -84,7 +66,12 @@ async function measure(context: BrowserContext, url: string): Promise<Round> {
   const allMs = performance.now() - startMs;
   const beforeMs = await cpu();
   await page.evaluate(scroll);
-  return { firstMs, allMs, firstCpuMs, frameCpuMs: ((await cpu()) - beforeMs) / frames };
+  return {
+    'first rows, ms': firstMs,
+    'first rows, CPU ms': firstCpuMs,
+    'all rows, ms': allMs,
+    'scrolling, CPU ms per frame': ((await cpu()) - beforeMs) / frames,
+  };
 }
 
 /**

@@ -1,56 +1,49 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import type { TestCluster } from '@flotilla/e2e/harness/cluster.js';
 import { parseInteger } from '@flotilla/process';
-import { Command } from 'commander';
-import { clusterUsage } from './measuring/cluster-usage.js';
-import { ticksPerSecond } from './measuring/process-usage.js';
+import type { Command } from 'commander';
+import { startLocalCluster } from '../servers/local-cluster.js';
+import { benchmark } from './harness/benchmark.js';
+import { subjectsOf } from './harness/builds.js';
+import { clusterUsage } from './harness/cluster-usage.js';
+import { ticksPerSecond } from './harness/process-usage.js';
+import type { Report } from './harness/report.js';
+import { summarize } from './harness/rounds.js';
+import { sumOf } from './harness/statistics.js';
+import { mebibyte } from './harness/units.js';
 
 /** Time for JIT compilation and for caches to reach their full size. */
 const settleMs = 60_000;
 const idleMs = 30_000;
 
-export const benchUp: Command = new Command('up')
+export const benchUp: Command = benchmark('up', measure)
   .description(`The time from "up" until the example responds; then the idle cluster's CPU and memory, pods included`)
-  .argument('[runs]', 'clusters to start', (text) => parseInteger(text, { min: 1 }), 5)
-  .action(measure);
+  .argument('[runs]', 'clusters to start', (text) => parseInteger(text, { min: 1 }), 5);
 
-async function measure(runs: number): Promise<void> {
-  const seconds: number[] = [];
-  for (let run = 1; run <= runs; run++) {
+function measure({ runs }: { readonly runs: number }, report: Report): Promise<void> {
+  let run = 0;
+  return report.addTable(subjectsOf(), runs, async () => {
     const beganMs = performance.now();
-    const cluster = await TestCluster.start({ hosts: 'namespaces' });
-    seconds.push((performance.now() - beganMs) / 1_000);
-    console.log(`run ${run}: ${seconds.at(-1)?.toFixed(1)} s`);
-    try {
-      if (run === runs) await measureIdle(cluster);
-    } finally {
-      await cluster.wipe();
-    }
-  }
-  seconds.sort((a, b) => a - b);
-  const median = seconds[Math.floor(seconds.length / 2)] ?? Number.NaN;
-  console.log(
-    `up to the example's answer: median ${median.toFixed(1)} s, ${seconds[0]?.toFixed(1)}–${seconds.at(-1)?.toFixed(1)} s`,
-  );
+    const cluster = await startLocalCluster({ hosts: 'namespaces' });
+    const seconds = (performance.now() - beganMs) / 1_000;
+    if (++run === runs) await measureIdle(cluster, report);
+    return { 'until the example responds, s': seconds };
+  });
 }
 
-async function measureIdle(cluster: TestCluster): Promise<void> {
+async function measureIdle({ stateDir }: TestCluster, report: Report): Promise<void> {
   await sleep(settleMs);
-  const before = clusterUsage(cluster.stateDir);
+  const before = clusterUsage(stateDir);
   await sleep(idleMs);
-  const after = clusterUsage(cluster.stateDir);
-  const rows = [...after].map(([pid, { name, ticks, rssBytes }]) => {
+  const rows = [...clusterUsage(stateDir)].map(([pid, { name, ticks, rssBytes }]) => {
     const percent = (((ticks - (before.get(pid)?.ticks ?? 0)) / ticksPerSecond) * 100_000) / idleMs;
-    return { name, percent, rssBytes };
+    return { measure: name, subject: 'idle', figures: { '% of a core': percent, MiB: rssBytes / mebibyte } };
   });
-  for (const { name, percent, rssBytes } of rows.sort((a, b) => b.percent - a.percent)) {
-    console.log(`${name.padEnd(24)} ${percent.toFixed(2).padStart(6)} % ${(rssBytes / 1_048_576).toFixed(0).padStart(5)} MiB`);
-  }
-  const total = rows.reduce((sum, row) => ({ percent: sum.percent + row.percent, rss: sum.rss + row.rssBytes }), {
-    percent: 0,
-    rss: 0,
+  for (const row of rows.sort((a, b) => b.figures['% of a core'] - a.figures['% of a core'])) report.add(row);
+  const all = rows.map(({ figures }) => figures);
+  report.add({
+    measure: `all ${rows.length} processes`,
+    subject: 'idle',
+    figures: summarize(all, { '% of a core': sumOf, MiB: sumOf }),
   });
-  console.log(
-    `idle: ${total.percent.toFixed(1)} % of one core, ${(total.rss / 1_048_576).toFixed(0)} MiB in ${rows.length} processes`,
-  );
 }

@@ -1,55 +1,45 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, existsSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import { output } from '@flotilla/e2e/harness/command.js';
-import { Command } from 'commander';
+import type { Command } from 'commander';
 import { namesOption, roundsOption } from '../options.js';
-import { clusterUsage } from './measuring/cluster-usage.js';
-import { ticksPerSecond } from './measuring/process-usage.js';
-import { type Figures, inTurns } from './measuring/rounds.js';
+import { managed, temporaryDirectory } from '../support/cleanup.js';
+import { benchmark } from './harness/benchmark.js';
+import { clusterUsage } from './harness/cluster-usage.js';
+import { ticksPerSecond } from './harness/process-usage.js';
+import type { Report } from './harness/report.js';
+import type { Figures } from './harness/rounds.js';
 
-const scenarios = ['clone', 'up', 'edit'] as const;
+const scenarios = { clone: measureClone, up: (tree: string) => measureUp(tree, 'scripts/flotilla', 'up'), edit: measureEdit };
 const editedModule = 'packages/node/kubelet/src/pod-model/admission';
 
-export const benchWaiting: Command = new Command('waiting')
+interface Flags {
+  readonly only: readonly string[];
+  readonly rounds: number;
+  readonly baseline?: string;
+}
+
+export const benchWaiting: Command = benchmark('waiting', compare)
   .description('What a user waits for: the first "scripts/up" of a clone, "up" from a built tree, and a unit test after an edit')
-  .addOption(namesOption('only', 'scenarios', scenarios))
+  .addOption(namesOption('only', 'scenarios', Object.keys(scenarios)))
   .addOption(roundsOption())
   .option('--baseline <directory>', 'a checkout of another version, to compare with')
   .addHelpText(
     'after',
     '\nMeasures a clone of the last commit of each checkout, built with the Node.js on PATH. Needs an idle machine.',
-  )
-  .action(compare);
+  );
 
-async function compare({
-  only,
-  rounds,
-  baseline,
-}: {
-  only: readonly string[];
-  rounds: number;
-  baseline?: string;
-}): Promise<void> {
-  const scratch = mkdtempSync(join(tmpdir(), 'flotilla-bench-'));
-  const sources = { flotilla: checkout, ...(baseline !== undefined && { baseline: resolve(baseline) }) };
-  const trees = Object.keys(sources).map((name) => join(scratch, name));
-  try {
-    for (const [name, source] of Object.entries(sources)) await installClone(source, join(scratch, name));
-    for (const name of scenarios.filter((one) => only.includes(one))) {
-      console.log(`## ${name}`);
-      if (name !== 'clone') for (const tree of trees) await runIn(tree, 'scripts/build');
-      const measure = { clone: measureClone, up: (tree: string) => measureUp(tree, 'scripts/flotilla', 'up'), edit: measureEdit }[
-        name
-      ];
-      await inTurns(Object.keys(sources), rounds, (subject) => measure(join(scratch, subject)));
-    }
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
+async function compare({ only, rounds, baseline }: Flags, report: Report): Promise<void> {
+  const trees: Record<string, string> = { flotilla: await installClone(checkout) };
+  if (baseline !== undefined) trees['baseline'] = await installClone(resolve(baseline));
+  for (const [name, measure] of Object.entries(scenarios).filter(([one]) => only.includes(one))) {
+    report.startSection(name);
+    if (name !== 'clone') for (const tree of Object.values(trees)) await runIn(tree, 'scripts/build');
+    await report.addTable(trees, rounds, measure);
   }
 }
 
@@ -57,12 +47,14 @@ function runIn(cwd: string, program: string, ...args: readonly string[]): Promis
   return output(program, args, { cwd, timeoutMs: 15 * 60_000 });
 }
 
-async function installClone(source: string, tree: string): Promise<void> {
+async function installClone(source: string): Promise<string> {
+  const tree = join(temporaryDirectory(), 'flotilla');
   await runIn(source, 'git', 'clone', '--quiet', '.', tree);
   // The copy saves downloading pnpm and the test tools again.
   if (existsSync(join(source, '.tools'))) await runIn(source, 'cp', '-a', '.tools', tree);
   await runIn(tree, 'scripts/pnpm', 'install', '--frozen-lockfile', '--prefer-offline');
   await runIn(tree, 'touch', 'node_modules/.modules.yaml');
+  return tree;
 }
 
 async function measureClone(tree: string): Promise<Figures> {
@@ -82,18 +74,15 @@ async function measureUp(cwd: string, program: string, ...args: readonly string[
   createInterface(child.stdout).on('line', (line) => {
     if (/:30080\/ responds/.test(line)) example = seconds();
   });
-  try {
-    const [code] = await once(child, 'close');
-    if (code !== 0) throw new Error(`${program} exited with ${code} in ${cwd}`);
-    const ticks = [...clusterUsage(stateDir).values()].reduce((sum, usage) => sum + usage.ticks, 0);
-    return {
-      'until the example responds, s': example,
-      'until `up` exits, s': seconds(),
-      "CPU time of the cluster's processes by then, s": ticks / ticksPerSecond,
-    };
-  } finally {
-    await runIn(cwd, 'scripts/flotilla', 'down', '--wipe', `--state-dir=${stateDir}`);
-  }
+  const wipe = () => runIn(cwd, 'scripts/flotilla', 'down', '--wipe', `--state-dir=${stateDir}`);
+  const [code] = await managed(once(child, 'close'), wipe);
+  if (code !== 0) throw new Error(`${program} exited with ${code} in ${cwd}`);
+  const ticks = [...clusterUsage(stateDir).values()].reduce((sum, usage) => sum + usage.ticks, 0);
+  return {
+    'until the example responds, s': example,
+    'until `up` exits, s': seconds(),
+    "CPU time of the cluster's processes by then, s": ticks / ticksPerSecond,
+  };
 }
 
 async function measureEdit(tree: string): Promise<Figures> {

@@ -50,6 +50,8 @@ export async function startCluster(plan: Plan, results: string): Promise<Cluster
   };
   await flotilla('image', 'load', plan.images);
   const size = [`--control-planes=${plan.controlPlanes}`, `--nodes=${plan.nodes}`];
+  if (plan.isDualStack)
+    size.push('--cluster-cidr=10.244.0.0/16,fd00:244::/56', '--service-cluster-ip-range=10.96.0.0/16,fd00:96::/112');
   await flotilla('up', ...size, '--hosts=namespaces', '--bare', '--no-dashboard', `--registries=${registries}`);
 
   const initPid = Number.parseInt(readFileSync(join(state, 'hosts/init'), 'utf8'), 10);

@@ -24,8 +24,18 @@ export const knownFailures: readonly KnownFailure[] = [
     reason: 'The nfs-provisioner image has no substitute.',
   },
   {
+    spec: '(default fs)] provisioning should provision storage with any volume data source',
+    class: 'substitute',
+    reason: 'The hello-populator and volume-data-source-validator images have no substitutes.',
+  },
+  {
     // The cases in which the resize restarts a container.
     spec: /Resize Container guaranteed qos .*\] (cpu & mem restart|cpu restart resizing cpu|mem restart resizing .*mem)/,
+    class: 'machine',
+    reason: 'Without CAP_SYS_RESOURCE, a Guaranteed container cannot get an oom_score_adj of -997.',
+  },
+  {
+    spec: /PLR guaranteed qos .*policy (cpu & mem restart .*resizing (?!pod-level)|cpu restart resizing (only pod-level )?cpu|mem restart resizing (only pod-level |cpu & )?mem)/,
     class: 'machine',
     reason: 'Without CAP_SYS_RESOURCE, a Guaranteed container cannot get an oom_score_adj of -997.',
   },

@@ -3,11 +3,11 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@flotilla/base';
 import { Command, Option } from 'commander';
-import { runInOwnMachine } from '../comparison/kubelets/own-machine.js';
 import { integerOption, namesOption, parseExpression } from '../options.js';
+import { runInOwnMachine } from '../support/own-machine.js';
 import { packImages } from './pack-images.js';
 import { Results } from './results.js';
-import { groups, narrow, needsCsiDriver, selectSpecs } from './selection.js';
+import { groups, narrow, needsCsiDriver, needsDualStack, selectSpecs } from './selection.js';
 import { substitutes } from './substitutes.js';
 import { Suite } from './suite.js';
 import { failsRun, summarize } from './verdict.js';
@@ -19,6 +19,7 @@ interface Flags {
   readonly skip?: RegExp;
   readonly rerun?: string;
   readonly list?: boolean;
+  readonly dualStack?: boolean;
   readonly controlPlanes: number;
   readonly nodes: number;
   readonly workers: number;
@@ -45,6 +46,7 @@ const command: Command = new Command('pnpm conformance')
   )
   .option('--focus <expression>', 'keep only the selected specs whose name matches', parseExpression)
   .option('--skip <expression>', 'omit the specs whose name matches', parseExpression)
+  .option('--dual-stack', 'give the cluster IPv6 too, even if no selected spec needs it')
   .option('--list', 'print the selected specs instead of running them')
   .addOption(integerOption('control-planes', 'control planes of the cluster', 3))
   .addOption(integerOption('nodes', 'nodes of the cluster; conformance needs two', 3))
@@ -96,6 +98,7 @@ async function run(flags: Flags): Promise<number> {
     suite: flags.suite,
     images,
     snapshots,
+    isDualStack: flags.dualStack ?? specs.some(needsDualStack),
     controlPlanes,
     nodes,
     workers,

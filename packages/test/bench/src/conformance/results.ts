@@ -11,6 +11,7 @@ export interface Plan extends SpecList {
   readonly images: string;
   /** The volume snapshot controller and the directory of its CRDs, for specs with a CSI driver. */
   readonly snapshots?: { readonly controller: string; readonly crds: string } | undefined;
+  readonly isDualStack?: boolean;
   readonly controlPlanes: number;
   readonly nodes: number;
   readonly workers: number;

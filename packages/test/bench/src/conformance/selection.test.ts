@@ -43,3 +43,9 @@ test('focus and skip narrow the selection', () => {
 test('serial and disruptive specs run alone', () => {
   assert.deepEqual(['a', 'a [Serial]', 'a [Disruptive]'].map(isSerial), [false, true, true]);
 });
+
+test('only dual-stack selects the specs that need IPv6', () => {
+  assert.deepEqual(selectSpecs(specs, { groups: ['dual-stack'] }), [
+    '[sig-network] denies [Feature:NetworkPolicy] [Feature:IPv6DualStack]',
+  ]);
+});

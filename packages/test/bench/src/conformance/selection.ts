@@ -14,9 +14,9 @@ const sigs = [
 
 /**
  * `other` selects the non-conformance specs of all SIGs; a SIG's name selects only its own.
- * Specs that deploy a CSI driver need more programs, so only `csi` selects them.
+ * Specs that deploy a CSI driver need more programs, so only `csi` selects them. Those of `dual-stack` need such a cluster.
  */
-export const groups: readonly string[] = ['conformance', 'other', 'csi', ...sigs];
+export const groups: readonly string[] = ['conformance', 'other', 'csi', 'dual-stack', ...sigs];
 
 /**
  * A `[Feature:…]` tag marks a spec that needs something of the cluster. These are the ones that a
@@ -36,6 +36,7 @@ const providedFeatures = new Set([
   'Ingress',
   'InPlacePodVerticalScaling',
   'MutatingAdmissionPolicy',
+  'IPv6DualStack',
   'NetworkPolicy',
   'NodeAuthorizer',
   'PodLevelResources',
@@ -80,6 +81,8 @@ export const isConformance = (spec: string): boolean => spec.includes('[Conforma
 
 export const needsCsiDriver = (spec: string): boolean => /CSI Mock|CSI Volumes|MutableCSINodeAllocatableCount/.test(spec);
 
+export const needsDualStack = (spec: string): boolean => spec.includes('[Feature:IPv6DualStack]');
+
 /** Whether the spec must have the cluster to itself. */
 export const isSerial = (spec: string): boolean => /\[(Serial|Disruptive)\]/.test(spec);
 
@@ -88,6 +91,7 @@ export function selectSpecs(specs: readonly string[], selection: Selection): str
   const inGroup = (spec: string) => {
     if (isConformance(spec)) return selection.groups.includes('conformance');
     if (!canRun(spec)) return false;
+    if (needsDualStack(spec)) return selection.groups.includes('dual-stack');
     return needsCsiDriver(spec) ? selection.groups.includes('csi') : chosenSigs.some((sig) => spec.startsWith(`[sig-${sig}]`));
   };
   return narrow(specs.filter(inGroup), selection);

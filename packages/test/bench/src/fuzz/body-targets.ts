@@ -13,7 +13,7 @@ import {
   resetFieldsOf,
   StatusError,
 } from '@flotilla/api';
-import { decodeBody, decodePatch } from '@flotilla/apiserver/internal/http/decode.js';
+import { decodeBody, decodePatch } from '@flotilla/apiserver/internal/encoding/decode.js';
 import type { Exchange } from '@flotilla/apiserver/internal/http/exchange.js';
 import { pick, type Random, randomInt } from '@flotilla/base';
 import type { Target } from './fuzz.js';

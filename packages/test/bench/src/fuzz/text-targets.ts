@@ -13,10 +13,10 @@ import {
   SelectorError,
   StatusError,
 } from '@flotilla/api';
-import { negotiate } from '@flotilla/apiserver/internal/http/negotiation.js';
-import { parseRequestInfo } from '@flotilla/apiserver/internal/http/request-info.js';
+import { negotiate } from '@flotilla/apiserver/internal/encoding/negotiation.js';
 import { parseContinue } from '@flotilla/apiserver/internal/registry/continue-token.js';
 import { parseRevision } from '@flotilla/apiserver/internal/registry/resource-version.js';
+import { parseRequestInfo } from '@flotilla/apiserver/internal/requests/request-info.js';
 import { pick, type Random } from '@flotilla/base';
 import { adapt, CelCompileError, CelCostError, CelError, celTypes, compile } from '@flotilla/cel';
 import type { Target } from './fuzz.js';

@@ -1,21 +1,21 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defined, silentLogger } from '@flotilla/base';
-import { ApiClient } from '@flotilla/client';
+import type { ApiClient } from '@flotilla/client';
 import { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
-import { systemClock, systemRandom } from '@flotilla/process';
 import { TestAuthority, type TestPair, type TestSubject } from '@flotilla/process/testing';
 import { flotillaBundle } from '@flotilla/testing';
 import { Client } from 'undici';
+import { managed } from '../support/cleanup.js';
+import { Daemon } from '../support/daemon.js';
+import { pollUntil } from '../support/poll.js';
+import { openClient } from './clients.js';
 import { requiredProgram, type Subject } from './programs.js';
 import type { Target } from './target.js';
+import { writeKubeconfig } from './write-kubeconfig.js';
 
 const address = '127.0.0.1';
-const startTimeoutMs = 60_000;
-const retryMs = 20;
+const polling = { pollMs: 20, timeoutMs: 60_000 };
 
 export interface ServerOptions {
   readonly subject?: Subject;
@@ -26,19 +26,18 @@ export interface ServerOptions {
   readonly bundle?: string;
 }
 
-/** One API server and its store, as separate processes. */
+/** One API server and its store, as separate processes that run until the scope ends. */
 export class ServerUnderTest {
   /** An admin bearer token, for clients that cannot present a certificate. */
   readonly token: string = randomUUID();
   readonly bundle: string;
   readonly #subject: Subject;
-  readonly #clients: ApiClient[] = [];
   readonly #store: StoreCluster;
   readonly #port: number;
   readonly #authority = new TestAuthority();
   readonly #server: TestPair;
   readonly #admin: TestPair;
-  #child: ChildProcess | undefined;
+  #daemon: Daemon | undefined;
 
   private constructor(subject: Subject, store: StoreCluster, bundle: string) {
     this.bundle = bundle;
@@ -48,26 +47,24 @@ export class ServerUnderTest {
     this.#server = this.#authority.issue({ commonName: 'kube-apiserver', hosts: [address] });
     this.#admin = this.#authority.issue({ commonName: 'admin', organizations: ['system:masters'] });
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
-    writeFileSync(this.#keyFile, privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    writeFileSync(this.serviceAccountKey, privateKey.export({ type: 'pkcs8', format: 'pem' }));
     writeFileSync(join(this.directory, 'tokens.csv'), `${this.token},admin,admin,system:masters\n`);
-    process.once('exit', () => this.#child?.kill('SIGKILL'));
   }
 
   static async start(options: ServerOptions = {}): Promise<ServerUnderTest> {
     const { subject = 'flotilla', storeMembers = 3, storeTls = false, bundle = flotillaBundle } = options;
     const program = subject === 'stock' ? 'etcd' : 'flotilla';
-    const server = new ServerUnderTest(
-      subject,
-      await StoreCluster.start({ program, members: storeMembers, tls: storeTls }),
-      bundle,
+    const store = await managed(StoreCluster.start({ program, members: storeMembers, tls: storeTls }), (started) =>
+      started.wipe(),
     );
+    const server = new ServerUnderTest(subject, store, bundle);
     await server.start();
     return server;
   }
 
   get target(): Target {
     const { cert, key } = this.#admin;
-    const pids = this.#child?.pid === undefined ? [] : [this.#child.pid];
+    const pids = this.#daemon === undefined ? [] : [this.#daemon.pid];
     return { host: address, port: this.#port, ca: this.#authority.pair.cert, cert, key, pids };
   }
 
@@ -80,18 +77,27 @@ export class ServerUnderTest {
     return [...this.target.pids, ...this.#store.pids];
   }
 
-  /** The server's temporary directory, which `wipe` deletes. */
+  /** The server's temporary directory. */
   get directory(): string {
     return this.#store.folder;
   }
 
-  /** An admin client; closed by `wipe`. */
-  client(): ApiClient {
+  /** An admin client. */
+  client(userAgent?: string): ApiClient {
     const { cert, key } = this.#admin;
-    const connection = { servers: [this.url], ca: this.#authority.pair.cert, cert, key };
-    const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger });
-    this.#clients.push(client);
-    return client;
+    return openClient({ servers: [this.url], ca: this.#authority.pair.cert, cert, key }, userAgent);
+  }
+
+  /** The path of an admin kubeconfig. */
+  get kubeconfig(): string {
+    const file = join(this.directory, 'kubeconfig');
+    if (!existsSync(file)) writeKubeconfig(file, this.target);
+    return file;
+  }
+
+  /** Starts a component of the same build as a client of this server; `command` is its name and flags. */
+  startComponent(command: readonly string[]): Daemon {
+    return new Daemon(process.execPath, [this.bundle, ...command, `--kubeconfig=${this.kubeconfig}`, '--log-level=warn']);
   }
 
   get caFiles(): Pick<TestPair, 'certFile' | 'keyFile'> {
@@ -110,39 +116,24 @@ export class ServerUnderTest {
 
   /** Path of the key that signs tokens of service accounts. */
   get serviceAccountKey(): string {
-    return this.#keyFile;
+    return join(this.directory, 'service-account.key');
   }
 
   /** @returns milliseconds from the start of the process until it reports ready */
   async start(): Promise<number> {
     const beganMs = performance.now();
-    const log = openSync(this.#logFile, 'a');
+    const log = join(this.directory, 'apiserver.log');
     const [program = '', ...args] =
       this.#subject === 'stock'
         ? [requiredProgram('kube-apiserver'), `--advertise-address=${address}`, '--endpoint-reconciler-type=none']
         : [process.execPath, this.bundle, 'apiserver', '--log-level=warn'];
-    this.#child = spawn(program, [...args, ...this.#flags()], {
-      stdio: ['ignore', log, log],
-    });
-    closeSync(log);
-    while (!(await this.#ready())) {
-      if (performance.now() - beganMs > startTimeoutMs || this.#child.exitCode !== null) throw new Error(this.#logTail());
-      await new Promise((resolve) => setTimeout(resolve, retryMs));
-    }
+    this.#daemon = new Daemon(program, [...args, ...this.#flags()], { log, signal: 'SIGKILL' });
+    await pollUntil('the API server is ready', () => this.#ready(), { ...polling, daemons: [this.#daemon] });
     return performance.now() - beganMs;
   }
 
   async stop(): Promise<void> {
-    const child = defined(this.#child, 'it was started');
-    const exited = once(child, 'exit');
-    child.kill('SIGTERM');
-    await exited;
-  }
-
-  async wipe(): Promise<void> {
-    await Promise.all(this.#clients.map((client) => client.close()));
-    this.#child?.kill('SIGKILL');
-    await this.#store.wipe();
+    await this.#daemon?.stop('SIGTERM');
   }
 
   async #ready(): Promise<boolean> {
@@ -157,18 +148,6 @@ export class ServerUnderTest {
     }
   }
 
-  get #keyFile(): string {
-    return join(this.#store.folder, 'service-account.key');
-  }
-
-  get #logFile(): string {
-    return join(this.#store.folder, 'apiserver.log');
-  }
-
-  #logTail(): string {
-    return `the API server did not become ready:\n${readFileSync(this.#logFile, 'utf8').slice(-2_000)}`;
-  }
-
   #flags(): readonly string[] {
     const { tls, caFile } = this.#store;
     return [
@@ -179,7 +158,7 @@ export class ServerUnderTest {
         ? []
         : [`--etcd-cafile=${caFile}`, `--etcd-certfile=${tls.certFile}`, `--etcd-keyfile=${tls.keyFile}`]),
       ...[`--tls-cert-file=${this.#server.certFile}`, `--tls-private-key-file=${this.#server.keyFile}`],
-      ...[`--service-account-signing-key-file=${this.#keyFile}`, `--service-account-key-file=${this.#keyFile}`],
+      ...[`--service-account-signing-key-file=${this.serviceAccountKey}`, `--service-account-key-file=${this.serviceAccountKey}`],
       ...[`--kubelet-client-certificate=${this.#admin.certFile}`, `--kubelet-client-key=${this.#admin.keyFile}`],
     ];
   }

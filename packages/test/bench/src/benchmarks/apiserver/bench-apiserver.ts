@@ -1,10 +1,12 @@
-import { Command, Option } from 'commander';
-import { integerOption, integersOption, namesOption, outputOption, roundsOption, secondsOption } from '../../options.js';
-import type { Subject } from '../../servers/programs.js';
+import { type Command, Option } from 'commander';
+import { integerOption, integersOption, namesOption, roundsOption, secondsOption } from '../../options.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
-import { processUsage } from '../measuring/process-usage.js';
-import { type Figures, inTurns } from '../measuring/rounds.js';
-import { mebibyte } from '../measuring/units.js';
+import { benchmark } from '../harness/benchmark.js';
+import { subjectsOf } from '../harness/builds.js';
+import { processUsage } from '../harness/process-usage.js';
+import type { Report } from '../harness/report.js';
+import type { Figures } from '../harness/rounds.js';
+import { mebibyte } from '../harness/units.js';
 import { fanOutMs } from './fan-out.js';
 import { type CredentialFlags, connectToRunning, type LoadTarget } from './load-target.js';
 import { PodLoad } from './pod-load.js';
@@ -18,10 +20,9 @@ interface Flags extends CredentialFlags {
   readonly seconds: number;
   readonly rounds: number;
   readonly stock?: true;
-  readonly output?: 'json';
 }
 
-export const benchApiserver: Command = new Command('apiserver')
+export const benchApiserver: Command = benchmark('apiserver', bench)
   .description('One API server on three store members: requests, watch fan-out and restart')
   .addOption(namesOption('only', 'scenarios between creating and deleting the pods', ['load', 'watchers', 'restart']))
   .addOption(integerOption('pods', 'pods to create, patch and delete', 5_000))
@@ -37,23 +38,15 @@ export const benchApiserver: Command = new Command('apiserver')
   .option('--ca <file>', 'CA certificate of that server')
   .option('--token <token>', 'bearer token for that server')
   .option('--cert <file>', 'client certificate, with which the benchmark creates a service account for its requests')
-  .option('--key <file>', 'key of the client certificate')
-  .addOption(outputOption())
-  .action(bench);
+  .option('--key <file>', 'key of the client certificate');
 
-async function bench(flags: Flags, command: Command): Promise<void> {
-  const { against, rounds, stock, output } = flags;
-  if (against !== undefined) {
-    const server = await connectToRunning(against, flags);
-    return inTurns(['other'], rounds, () => measure(server, flags), output).finally(() => server.client().close());
-  }
+async function bench(flags: Flags, report: Report, command: Command): Promise<void> {
+  const { against, rounds, stock } = flags;
+  if (against !== undefined)
+    return report.addTable({ other: await connectToRunning(against, flags) }, rounds, (server) => measure(server, flags));
   if (flags.ca ?? flags.token ?? flags.cert ?? flags.key)
     command.error('error: --ca, --token, --cert and --key require --against');
-  const measureNew = async (subject: Subject): Promise<Figures> => {
-    const server = await ServerUnderTest.start({ subject });
-    return measure(server, flags).finally(() => server.wipe());
-  };
-  return inTurns<Subject>(stock ? ['flotilla', 'stock'] : ['flotilla'], rounds, measureNew, output);
+  return report.addTable(subjectsOf(stock), rounds, async (subject) => measure(await ServerUnderTest.start({ subject }), flags));
 }
 
 async function measure(server: LoadTarget, { only, pods, restartPods, watchers, seconds }: Flags): Promise<Figures> {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { kinds } from '@flotilla/api';
-import { median } from '../measuring/statistics.js';
+import { median } from '../harness/statistics.js';
 import { benchNamespace as namespace } from './bench-pod.js';
 import type { LoadTarget } from './load-target.js';
 

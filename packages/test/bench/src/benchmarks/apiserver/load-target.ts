@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { kinds } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
-import { ApiClient } from '@flotilla/client';
-import { systemClock, systemRandom } from '@flotilla/process';
+import type { ApiClient } from '@flotilla/client';
+import { openClient } from '../../servers/clients.js';
 import type { Target } from '../../servers/target.js';
 import { createBenchNamespace, ignoreExisting, benchNamespace as namespace } from './bench-pod.js';
 
@@ -19,7 +18,7 @@ export interface LoadTarget {
 /** A bearer token, and paths of PEM files. */
 export type CredentialFlags = Readonly<Partial<Record<'token' | 'ca' | 'cert' | 'key', string>>>;
 
-/** Prepares the benchmark's namespace on a server that is already running. The caller closes `client()`. */
+/** Prepares the benchmark's namespace on a server that is already running. */
 export async function connectToRunning(url: string, { token, ca, cert, key }: CredentialFlags): Promise<LoadTarget> {
   const connection = {
     servers: [url],
@@ -28,7 +27,7 @@ export async function connectToRunning(url: string, { token, ca, cert, key }: Cr
     ...(cert && { cert: readFileSync(cert, 'utf8') }),
     ...(key && { key: readFileSync(key, 'utf8') }),
   };
-  const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger });
+  const client = openClient(connection);
   const { items } = await client.resource(kinds.pods).list({ namespace, limit: 1 });
   if (items.length > 0)
     throw new Error(`namespace "${namespace}" already has pods, which the benchmark would delete; move or delete them first`);

@@ -1,5 +1,5 @@
 import { kinds } from '@flotilla/api';
-import { type Load, type LoadFigures, successfulLoad } from '../measuring/h2load.js';
+import { type Load, type LoadFigures, successfulLoad } from '../harness/h2load.js';
 import { benchNamespace, benchPod, createBenchNamespace } from './bench-pod.js';
 import type { LoadTarget } from './load-target.js';
 

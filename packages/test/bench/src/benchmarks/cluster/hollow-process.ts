@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { defined } from '@flotilla/base';
+import { type Deployment, kinds, type PodSpec } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { Daemon } from '../../support/daemon.js';
+import { type Polling, pollUntil } from '../../support/poll.js';
 import type { HollowNodesSpec } from './hollow-nodes.js';
 
 const script = fileURLToPath(new URL('./hollow-nodes.js', import.meta.url));
@@ -10,27 +11,34 @@ const script = fileURLToPath(new URL('./hollow-nodes.js', import.meta.url));
  * Runs hollow nodes in a separate process, so that their resource usage is not counted as the
  * cluster's.
  */
-export class HollowProcess {
-  readonly #child: ChildProcess;
+export function startHollowNodes(spec: HollowNodesSpec): Daemon {
+  return new Daemon(process.execPath, [script, JSON.stringify(spec)]);
+}
 
-  constructor(spec: HollowNodesSpec) {
-    this.#child = spawn(process.execPath, [script, JSON.stringify(spec)], { stdio: ['ignore', 'ignore', 'inherit'] });
-    process.once('exit', () => this.#child.kill('SIGKILL'));
-  }
+export async function countSchedulableNodes(client: ApiClient): Promise<number> {
+  const { items } = await client.resource(kinds.nodes).list();
+  return items.filter(({ spec }) => (spec?.taints ?? []).length === 0).length;
+}
 
-  get pid(): number {
-    return defined(this.#child.pid, 'it was started');
-  }
+/** Creates a Deployment and waits until its status reports all pods ready. */
+export async function deployHollowPods(client: ApiClient, name: string, replicas: number, polling: Polling): Promise<void> {
+  const deployments = client.resource(kinds.deployments);
+  await deployments.create(hollowDeployment(name, replicas));
+  const isReady = async () => (await deployments.get(name, { namespace: 'default' })).status?.readyReplicas === replicas;
+  await pollUntil(`the pods of ${name} are ready`, isReady, polling);
+}
 
-  /** Whether the process has exited, so that callers stop waiting for its nodes. */
-  get hasEnded(): boolean {
-    return this.#child.exitCode !== null || this.#child.signalCode !== null;
-  }
+export const hollowPodSpec: PodSpec = {
+  containers: [{ name: 'main', image: 'hollow', resources: { requests: { cpu: '10m', memory: '10Mi' } } }],
+  automountServiceAccountToken: false,
+};
 
-  async stop(): Promise<void> {
-    if (this.hasEnded) return;
-    const exited = once(this.#child, 'exit');
-    this.#child.kill('SIGTERM');
-    await exited;
-  }
+function hollowDeployment(name: string, replicas: number): Deployment {
+  const labels = { app: name };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name, namespace: 'default' },
+    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: hollowPodSpec } },
+  };
 }

@@ -1,17 +1,21 @@
 import { kinds } from '@flotilla/api';
-import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
-import { Command, Option } from 'commander';
-import { integerOption, outputOption, roundsOption, secondsOption } from '../../options.js';
-import { each } from '../measuring/each.js';
-import { Report } from '../measuring/report.js';
-import { runGenerator } from '../measuring/run-generator.js';
-import { median } from '../measuring/statistics.js';
-import { mebibyte } from '../measuring/units.js';
-import { isInstalled, type ServerUnderTest, startCoredns, startOurs } from './servers.js';
-import { type DnsLoadResult, type LoadSpec, recordTypes } from './specs.js';
+import type { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { type Command, Option } from 'commander';
+import { integerOption, roundsOption, secondsOption } from '../../options.js';
+import { startLocalCluster } from '../../servers/local-cluster.js';
+import { callInProcess } from '../../support/call.js';
+import { managed } from '../../support/cleanup.js';
+import { each } from '../../support/each.js';
+import { benchmark } from '../harness/benchmark.js';
+import type { Report } from '../harness/report.js';
+import type { Figures } from '../harness/rounds.js';
+import { mebibyte } from '../harness/units.js';
+import { generateLoad } from './generate-load.js';
+import { isInstalled, startCoredns, startOurs } from './servers.js';
+import { type LoadSpec, recordTypes, type Target } from './specs.js';
 import { serveUpstream } from './upstream.js';
 
-const generator = new URL('./generator.js', import.meta.url);
+const generator = new URL('./generate-load.js', import.meta.url);
 const addresses = { upstream: '127.200.0.1', ours: '127.200.0.2', coredns: '127.200.0.3' };
 const upstreamPort = 5_300;
 /** The number of endpoints of the headless Service. */
@@ -21,37 +25,27 @@ type Load = Pick<LoadSpec, 'names' | 'type' | 'code' | 'clients'> & { readonly m
 
 interface BenchOptions extends Readonly<Record<'services' | 'rounds' | 'seconds', number>> {
   readonly coredns: string;
-  readonly output?: 'json';
 }
 
-export const benchDns: Command = new Command('dns')
+export const benchDns: Command = benchmark('dns', bench)
   .description('"flotilla dns" and CoreDNS, in turns, on the same cluster')
   .option('--coredns <program>', 'the CoreDNS to compare with, if it is installed', 'coredns')
   .addOption(integerOption('services', 'Services, queried round-robin', 1_000))
   .addOption(secondsOption('duration of each measurement, after a 1 s warm-up'))
   .addOption(roundsOption())
-  .addOption(new Option('--quick', 'a short run of every scenario').implies({ services: 50, seconds: 0.5, rounds: 1 }))
-  .addOption(outputOption())
-  .action(bench);
+  .addOption(new Option('--quick', 'a short run of every scenario').implies({ services: 50, seconds: 0.5, rounds: 1 }));
 
-async function bench(options: BenchOptions): Promise<void> {
-  const report = new Report(options.output === 'json');
-  const cluster = await TestCluster.start({ nodes: 1, controlPlanes: 1, bare: true });
-  const upstream = await serveUpstream(addresses.upstream, upstreamPort);
-  const servers: ServerUnderTest[] = [];
-  try {
-    await fill(cluster, options.services);
-    const forward = `${addresses.upstream}:${upstreamPort}`;
-    servers.push(await startOurs(cluster, addresses.ours, forward));
-    if (isInstalled(options.coredns)) servers.push(await startCoredns(options.coredns, cluster, addresses.coredns, forward));
-    else report.note(`${options.coredns} is not installed; measuring only Flotilla`);
-    for (const load of loadsOf(options)) await compare(load, servers, options, report);
-  } finally {
-    for (const server of servers) server.stop();
-    upstream.close();
-    await cluster.wipe();
-  }
-  report.end();
+async function bench(options: BenchOptions, report: Report): Promise<void> {
+  const cluster = await startLocalCluster({ nodes: 1, controlPlanes: 1, bare: true });
+  await managed(serveUpstream(addresses.upstream, upstreamPort), (upstream) => upstream.close());
+  await fill(cluster, options.services);
+  const forward = `${addresses.upstream}:${upstreamPort}`;
+  const servers: Record<string, Target> = { flotilla: await startOurs(cluster, addresses.ours, forward) };
+  if (isInstalled(options.coredns)) servers['CoreDNS'] = await startCoredns(options.coredns, cluster, addresses.coredns, forward);
+  else report.note(`${options.coredns} is not installed; measuring only Flotilla`);
+  const times = { warmUpMs: 1_000, measureMs: options.seconds * 1_000 };
+  for (const { measure, ...load } of loadsOf(options))
+    await report.addRows(measure, servers, options.rounds, (server) => measureLoad({ ...load, ...server, ...times }));
 }
 
 async function fill(cluster: TestCluster, count: number): Promise<void> {
@@ -89,33 +83,15 @@ function loadsOf({ services }: BenchOptions): readonly Load[] {
   ];
 }
 
-async function compare(
-  { measure, ...load }: Load,
-  servers: readonly ServerUnderTest[],
-  { rounds, seconds }: BenchOptions,
-  report: Report,
-): Promise<void> {
-  const results = new Map<string, DnsLoadResult[]>(servers.map(({ name }) => [name, []]));
-  for (let round = 0; round < rounds; round++) {
-    for (const { name, address, port, pids } of servers) {
-      const spec: LoadSpec = { ...load, address, port, pids, warmUpMs: 1_000, measureMs: seconds * 1_000 };
-      results.get(name)?.push(await runGenerator<DnsLoadResult>(generator, spec));
-    }
-  }
-  for (const [subject, all] of results) {
-    const middle = (figure: (result: DnsLoadResult) => number) => median(all.map(figure));
-    report.add({
-      measure,
-      subject,
-      figures: {
-        'answers/s': Math.round(middle(({ perSecond }) => perSecond)),
-        'p50 ms': middle(({ p50Ms }) => p50Ms),
-        'p99 ms': middle(({ p99Ms }) => p99Ms),
-        failed: middle(({ failures }) => failures),
-        'server µs/answer': middle(({ serverCpuUs }) => serverCpuUs),
-        'answer bytes': middle(({ answerBytes }) => answerBytes),
-        'server MiB': Math.round(middle(({ rssBytes }) => rssBytes) / mebibyte),
-      },
-    });
-  }
+async function measureLoad(spec: LoadSpec): Promise<Figures> {
+  const result = await callInProcess(generator, generateLoad, spec);
+  return {
+    'answers/s': Math.round(result.perSecond),
+    'p50 ms': result.p50Ms,
+    'p99 ms': result.p99Ms,
+    failed: result.failures,
+    'server µs/answer': result.serverCpuUs,
+    'answer bytes': result.answerBytes,
+    'server MiB': Math.round(result.rssBytes / mebibyte),
+  };
 }

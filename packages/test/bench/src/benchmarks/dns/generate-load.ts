@@ -1,9 +1,9 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { loadResult } from '../measuring/load-result.js';
-import { Latencies } from '../measuring/statistics.js';
-import { takeStock } from '../measuring/stock.js';
+import { loadResult } from '../harness/load-result.js';
+import { Latencies } from '../harness/statistics.js';
+import { takeStock } from '../harness/stock.js';
 import type { DnsLoadResult, LoadSpec } from './specs.js';
 
 /** Clients share sockets, as the threads of a process share its port; a server may spread load by port. */

@@ -1,17 +1,13 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestCluster } from '@flotilla/e2e/harness/cluster.js';
 import { eventually, flotillaBundle } from '@flotilla/testing';
+import { Daemon } from '../../support/daemon.js';
 import type { Target } from './specs.js';
 
 const port = 5_300;
-
-export interface ServerUnderTest extends Target {
-  readonly name: string;
-  stop(): void;
-}
 
 export function isInstalled(coredns: string): boolean {
   return spawnSync(coredns, ['-version']).status === 0;
@@ -21,14 +17,14 @@ export function isInstalled(coredns: string): boolean {
  * Starts `flotilla dns` against the test cluster.
  * @param upstream the upstream resolver's `address:port`
  */
-export function startOurs(cluster: TestCluster, address: string, upstream: string): Promise<ServerUnderTest> {
+export function startOurs(cluster: TestCluster, address: string, upstream: string): Promise<Target> {
   const flags = [`--kubeconfig=${cluster.kubeconfig}`, `--bind-address=${address}`, `--port=${port}`, `--upstream=${upstream}`];
   const program = flotillaBundle;
   return start('flotilla', process.execPath, [program, 'dns', ...flags], address, cluster);
 }
 
 /** CoreDNS as kubeadm sets it up. */
-export function startCoredns(program: string, cluster: TestCluster, address: string, upstream: string): Promise<ServerUnderTest> {
+export function startCoredns(program: string, cluster: TestCluster, address: string, upstream: string): Promise<Target> {
   const file = join(cluster.stateDir, 'Corefile');
   writeFileSync(
     file,
@@ -58,13 +54,10 @@ async function start(
   args: readonly string[],
   address: string,
   cluster: TestCluster,
-): Promise<ServerUnderTest> {
-  const log = openSync(join(cluster.stateDir, 'logs', `bench-${name}.log`), 'a');
-  const child: ChildProcess = spawn(program, args, { stdio: ['ignore', log, log] });
-  closeSync(log);
-  process.once('exit', () => child.kill('SIGKILL'));
+): Promise<Target> {
+  const { pid } = new Daemon(program, args, { log: join(cluster.stateDir, 'logs', `bench-${name}.log`) });
   const resolver = new Resolver({ timeout: 500, tries: 1 });
   resolver.setServers([`${address}:${port}`]);
   await eventually(`${name} answers`, () => resolver.resolve4('kubernetes.default.svc.cluster.local'));
-  return { name, address, port, pids: child.pid === undefined ? [] : [child.pid], stop: () => child.kill() };
+  return { address, port, pids: [pid] };
 }

@@ -1,35 +1,33 @@
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { defined } from '@flotilla/base';
+import { chmodSync } from 'node:fs';
 import { TestAuthority } from '@flotilla/process/testing';
-import { Command, Option } from 'commander';
-import { outputOption } from '../../options.js';
-import { baselineOption, bundlesOf } from '../measuring/builds.js';
-import { successfulLoad } from '../measuring/h2load.js';
-import { processUsage } from '../measuring/process-usage.js';
-import { type Figures, inTurns } from '../measuring/rounds.js';
-import { mebibyte } from '../measuring/units.js';
+import type { Command } from 'commander';
+import { roundsOption } from '../../options.js';
+import { temporaryDirectory } from '../../support/cleanup.js';
+import { benchmark } from '../harness/benchmark.js';
+import { baselineOption, bundlesOf } from '../harness/builds.js';
+import { successfulLoad } from '../harness/h2load.js';
+import { processUsage } from '../harness/process-usage.js';
+import type { Report } from '../harness/report.js';
+import { mebibyte } from '../harness/units.js';
 import { hasNginx, type Peer, site, startBackend, startGateway, startProxy } from './servers.js';
 
-const rounds = 3;
 const loads = [
   ['200 bytes, 64 connections', '/small', 64],
   ['200 bytes, 1 connection', '/small', 1],
   ['64 KiB, 16 connections', '/large', 16],
 ] as const;
 
-export const benchGateway: Command = new Command('gateway')
+export const benchGateway: Command = benchmark('gateway', compare)
   .description('"flotilla gateway" with 1 and 1,000 Ingresses, and nginx, as HTTPS proxies, in turns, in front of the same nginx')
   .addOption(baselineOption())
-  .addOption(outputOption())
-  .addOption(new Option('--json', 'the same as -o json').implies({ output: 'json' }))
-  .action(compare);
+  .addOption(roundsOption());
 
-async function compare({ baseline, output }: { readonly baseline?: string; readonly output?: 'json' }): Promise<void> {
+async function compare(
+  { baseline, rounds }: { readonly baseline?: string; readonly rounds: number },
+  report: Report,
+): Promise<void> {
   if (!hasNginx) throw new Error('nginx is not installed; it is both the backend and the peer');
-  const folder = mkdtempSync(join(tmpdir(), 'flotilla-bench-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryDirectory();
   chmodSync(folder, 0o755); // nginx's workers run as another user
   const authority = new TestAuthority();
   const certificate = authority.issue({ commonName: 'gateway', hosts: [site] });
@@ -46,8 +44,7 @@ async function compare({ baseline, output }: { readonly baseline?: string; reado
       );
   }
   peers.set('nginx', await startProxy(folder, certificate));
-  const measurePeer = async (name: string): Promise<Figures> => {
-    const { host, port, pids } = defined(peers.get(name), name);
+  await report.addTable(Object.fromEntries(peers), rounds, async ({ host, port, pids }) => {
     const figures: Record<string, number> = {};
     for (const [measure, path, connections] of loads) {
       const load = { urls: [`https://${host}:${port}${path}`], headers: { ':authority': site }, connections, pids };
@@ -56,7 +53,5 @@ async function compare({ baseline, output }: { readonly baseline?: string; reado
       Object.assign(figures, { [`${measure}, requests/s`]: perSecond, [`${measure}, CPU µs`]: cpuUs });
     }
     return { ...figures, 'RSS, MiB': Math.max(...pids.map((pid) => processUsage(pid).rssBytes)) / mebibyte };
-  };
-  await inTurns([...peers.keys()], rounds, measurePeer, output);
-  process.exit(0); // exit handlers stop the servers
+  });
 }

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -7,6 +7,8 @@ import { FakeCluster } from '@flotilla/client/testing';
 import { output } from '@flotilla/e2e/harness/command.js';
 import type { TestPair } from '@flotilla/process/testing';
 import { eventually } from '@flotilla/testing';
+import { managed } from '../../support/cleanup.js';
+import { Daemon } from '../../support/daemon.js';
 
 const backend = { host: '127.200.0.1', port: 8_000 } as const;
 const port = 8_443;
@@ -14,7 +16,6 @@ const port = 8_443;
 export const site = 'site-0.example.com';
 
 export interface Peer {
-  readonly name: string;
   readonly host: string;
   readonly port: number;
   readonly pids: readonly number[];
@@ -35,12 +36,7 @@ export async function startProxy(folder: string, { certFile, keyFile }: TestPair
   const upstream = `upstream pods { server ${backend.host}:${backend.port}; keepalive 64; }`;
   const tls = `listen ${host}:${port} ssl; ssl_certificate ${certFile}; ssl_certificate_key ${keyFile};`;
   const forward = 'location / { proxy_pass http://pods; proxy_http_version 1.1; proxy_set_header Connection ""; }';
-  return {
-    name: 'nginx',
-    host,
-    port,
-    pids: await startNginx(folder, 'proxy', `${upstream} server { ${tls} ${forward} }`, host, port),
-  };
+  return { host, port, pids: await startNginx(folder, 'proxy', `${upstream} server { ${tls} ${forward} }`, host, port) };
 }
 
 interface GatewayOptions {
@@ -56,7 +52,7 @@ export async function startGateway(
   { certFile, keyFile }: TestPair,
   { bundle, host, ingresses }: GatewayOptions,
 ): Promise<Peer> {
-  const cluster = await FakeCluster.start();
+  const cluster = await managed(FakeCluster.start(), (started) => started.stop());
   const { storage } = cluster;
   storage.create(kinds.ingressClasses, '', { metadata: { name: 'flotilla' }, spec: { controller: 'flotilla.local/gateway' } });
   storage.create(kinds.services, 'default', { metadata: { name: 'web' }, spec: { ports: [{ port: 80 }] } });
@@ -74,7 +70,7 @@ export async function startGateway(
   const kubeconfig = cluster.writeKubeconfig(mkdtempSync(join(folder, 'gateway-')));
   const flags = [`--kubeconfig=${kubeconfig}`, `--bind-address=${host}`, '--http-port=8080', `--https-port=${port}`];
   const tls = [`--tls-cert-file=${certFile}`, `--tls-private-key-file=${keyFile}`];
-  const child = start(process.execPath, [bundle, 'gateway', ...flags, ...tls]);
+  const { pid } = new Daemon(process.execPath, [bundle, 'gateway', ...flags, ...tls]);
   await listening(host, port);
   // Release 0.4, as a baseline, crashes unless its first HTTP/1.1 client sends a server name, which h2load does not.
   await output('curl', [
@@ -86,7 +82,7 @@ export async function startGateway(
     `${site}:${port}:${host}`,
     `https://${site}:${port}/`,
   ]);
-  return { name: 'flotilla', host, port, pids: [child.pid ?? 0] };
+  return { host, port, pids: [pid] };
 }
 
 /** @returns the PIDs of the nginx workers */
@@ -100,17 +96,11 @@ async function startNginx(folder: string, name: string, http: string, host: stri
     join(own, 'nginx.conf'),
     `daemon off; worker_processes 2; pid ${own}/pid; error_log ${own}/error; ${events} http { ${quiet} ${http} }`,
   );
-  const { pid = 0 } = start('nginx', ['-e', join(own, 'error'), '-c', join(own, 'nginx.conf')]);
+  const { pid } = new Daemon('nginx', ['-e', join(own, 'error'), '-c', join(own, 'nginx.conf')]);
   await listening(host, at);
   const workers = () => readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number);
   await eventually('nginx has started its workers', () => workers().length === 2);
   return workers();
-}
-
-function start(program: string, args: readonly string[]): ChildProcess {
-  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
-  process.once('exit', () => child.kill());
-  return child;
 }
 
 function listening(host: string, at: number): Promise<void> {

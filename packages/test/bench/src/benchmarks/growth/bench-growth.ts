@@ -1,16 +1,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '@flotilla/base';
 import { output } from '@flotilla/e2e/harness/command.js';
-import { Command } from 'commander';
-import { integerOption, namesOption, outputOption, roundsOption } from '../../options.js';
-import { DaemonUnderTest } from '../../servers/daemon-under-test.js';
+import type { Command } from 'commander';
+import { integerOption, namesOption, roundsOption } from '../../options.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
+import { defer, scoped } from '../../support/cleanup.js';
 import { createBenchNamespace } from '../apiserver/bench-pod.js';
-import { baselineOption, bundlesOf } from '../measuring/builds.js';
-import { exitedChildrenCpuMs, treeCpuMs } from '../measuring/process-usage.js';
-import { type Figures, inTurns } from '../measuring/rounds.js';
-import { median } from '../measuring/statistics.js';
-import { inOwnNetwork } from '../network/own-network.js';
+import { benchmark } from '../harness/benchmark.js';
+import { baselineOption, bundlesOf } from '../harness/builds.js';
+import { exitedChildrenCpuMs, treeCpuMs } from '../harness/process-usage.js';
+import type { Report } from '../harness/report.js';
+import type { Figures } from '../harness/rounds.js';
+import { median } from '../harness/statistics.js';
+import { enterOwnNetwork } from '../network/own-network.js';
 import { type Scenario, scenarios } from './scenarios.js';
 
 const factor = 10;
@@ -24,33 +26,27 @@ interface Flags {
   readonly pairs: number;
   readonly rounds: number;
   readonly baseline?: string;
-  readonly output?: 'json';
 }
 
-export const benchGrowth: Command = new Command('growth')
+export const benchGrowth: Command = benchmark('growth', measure)
   .description(
     `CPU time of one change at a usual size and at ${factor} times that; requires root, and runs in its own network namespace`,
   )
   .addOption(namesOption('only', 'scenarios', Object.keys(scenarios)))
   .addOption(integerOption('pairs', 'pairs of changes of each kind, such as a creation and a deletion', 10))
   .addOption(roundsOption())
-  .addOption(baselineOption())
-  .addOption(outputOption())
-  .action(({ only, pairs, rounds, baseline, output: format }: Flags) =>
-    inOwnNetwork(async () => {
-      const bundles = bundlesOf(baseline);
-      for (const name of only) {
-        const scenario = defined(scenarios[name], 'the option accepts only known names');
-        const measure = (subject: string) => atBothSizes(scenario, defined(bundles[subject], 'a known subject'), pairs);
-        await inTurns(Object.keys(bundles), rounds, measure, format);
-      }
-    }),
-  );
+  .addOption(baselineOption());
+
+async function measure({ only, pairs, rounds, baseline }: Flags, report: Report): Promise<void> {
+  await enterOwnNetwork();
+  for (const name of only)
+    await report.addTable(bundlesOf(baseline), rounds, (bundle) => atBothSizes(scenarios[name]!, bundle, pairs));
+}
 
 async function atBothSizes(scenario: Scenario, bundle: string, pairs: number): Promise<Figures> {
   const { usualSize, unit } = scenario;
-  const usual = await atSize(scenario, bundle, usualSize, pairs);
-  const large = await atSize(scenario, bundle, usualSize * factor, pairs);
+  const usual = await scoped(() => atSize(scenario, bundle, usualSize, pairs));
+  const large = await scoped(() => atSize(scenario, bundle, usualSize * factor, pairs));
   return Object.fromEntries(
     Object.entries(usual).flatMap(([name, value]) => {
       const grown = large[name] ?? Number.NaN;
@@ -67,33 +63,26 @@ async function atBothSizes(scenario: Scenario, bundle: string, pairs: number): P
 async function atSize(scenario: Scenario, bundle: string, size: number, pairs: number): Promise<Figures> {
   await output('nft', ['flush', 'ruleset']);
   const server = await ServerUnderTest.start({ bundle, storeMembers: 1 });
-  const daemons = scenario.daemons.map((command) => ({ name: command[0] ?? '', daemon: new DaemonUnderTest(server, command) }));
-  try {
-    const client = server.client();
-    await createBenchNamespace(client);
-    await scenario.populate(client, size);
-    for (const { daemon } of daemons) daemon.start();
-    const pids = new Map(daemons.map(({ name, daemon }) => [name, daemon.pid]));
-    pids.set('apiserver', defined(server.pids[0], 'the API server runs'));
-    await untilIdle([...pids.values()]);
-    const figures = { ...(await scenario.memory?.(client, pids)) };
-    for (const [title, change] of Object.entries(scenario.changes)) {
-      let index = 0;
-      const changeTwice = async () => {
-        for (const _ of [1, 2]) {
-          await change(client, index++, size);
-          await sleep(scenario.pauseMs);
-        }
-      };
-      for (let i = 0; i < warmUpPairs; i++) await changeTwice();
-      for (const [name, ms] of await cpuMsPerCall(pids, pairs, changeTwice)) figures[`${title}: ${name}, ms`] = ms / 2;
-    }
-    return figures;
-  } finally {
-    await Promise.all(daemons.map(({ daemon }) => daemon.stop()));
-    await server.stop();
-    await server.wipe();
+  defer(() => server.stop());
+  const client = server.client();
+  await createBenchNamespace(client);
+  await scenario.populate(client, size);
+  const pids = new Map(scenario.daemons.map((command) => [command[0] ?? '', server.startComponent(command).pid]));
+  pids.set('apiserver', defined(server.pids[0], 'the API server runs'));
+  await untilIdle([...pids.values()]);
+  const figures = { ...(await scenario.memory?.(client, pids)) };
+  for (const [title, change] of Object.entries(scenario.changes)) {
+    let index = 0;
+    const changeTwice = async () => {
+      for (const _ of [1, 2]) {
+        await change(client, index++, size);
+        await sleep(scenario.pauseMs);
+      }
+    };
+    for (let i = 0; i < warmUpPairs; i++) await changeTwice();
+    for (const [name, ms] of await cpuMsPerCall(pids, pairs, changeTwice)) figures[`${title}: ${name}, ms`] = ms / 2;
   }
+  return figures;
 }
 
 /**

@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { type CustomResourceDefinition, type Ingress, kinds, type Secret } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
+import { each } from '../../support/each.js';
 import { benchNamespace as namespace } from '../apiserver/bench-pod.js';
-import { each } from '../measuring/each.js';
-import { processUsage, rssRiseBytes } from '../measuring/process-usage.js';
-import { mebibyte } from '../measuring/units.js';
+import { processUsage, rssRiseBytes } from '../harness/process-usage.js';
+import { mebibyte } from '../harness/units.js';
 import * as network from '../network/objects.js';
 
 /** A number of objects of one kind, the daemons that watch them, and the changes whose cost should not depend on that number. */

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
 import { TestMachines } from '@flotilla/e2e/harness/machines.js';
+import { startLocalCluster } from '../../servers/local-cluster.js';
+import { managed } from '../../support/cleanup.js';
 
 export const faults = ['stop', 'cut', 'pause'] as const;
 export type Fault = (typeof faults)[number];
@@ -41,12 +42,11 @@ export interface LosableCluster {
    * @returns a function that reverts the fault
    */
   inject(fault: Fault, host: string, processes: readonly string[]): Promise<() => Promise<unknown>>;
-  end(): Promise<void>;
 }
 
 /** Starts the default cluster of `flotilla up`. In it, the `stop` fault shuts a host's processes down gracefully. */
 export async function startLocal(): Promise<LosableCluster> {
-  const cluster = await TestCluster.start({ hosts: 'namespaces', bare: true });
+  const cluster = await startLocalCluster({ hosts: 'namespaces', bare: true });
   const flotilla = async (command: string, ...args: readonly string[]) => {
     const { code, stderr } = await cluster.flotilla(command, ...args);
     if (code !== 0) throw new Error(`flotilla ${command} exited with ${code}: ${stderr}`);
@@ -60,27 +60,21 @@ export async function startLocal(): Promise<LosableCluster> {
       else await flotilla(`lab ${fault}`, ...(fault === 'cut' ? [host] : processes));
       return () => flotilla('lab undo');
     },
-    end: () => cluster.wipe(),
   };
 }
 
 /** Starts three control plane machines and two nodes. On them, the `stop` fault simulates a power cut. */
 export async function startMachines(directory: string, hasVirtualIp: boolean): Promise<LosableCluster> {
-  const machines = await TestMachines.start(...hostsOf.machines);
+  const machines = await managed(TestMachines.start(...hostsOf.machines), (started) => started.end());
   const shell = async (host: string, script: string) => (await machines.output(host, 'sh', '-c', script)).trim();
   const kubeconfig = join(directory, 'kubeconfig');
   const nodes = ['n1', 'n2'];
-  try {
-    await machines.connectThisNetwork();
-    const printed = await shell('cp1', `flotilla init${hasVirtualIp ? ' --virtual-ip=10.77.0.100' : ''}`);
-    const [joinControlPlane = '', joinNode = ''] = printed.split('\n').filter((line) => line.startsWith('  flotilla join '));
-    for (const host of ['cp2', 'cp3']) await shell(host, joinControlPlane);
-    await Promise.all(nodes.map((host) => shell(host, joinNode)));
-    writeFileSync(kubeconfig, await shell('cp1', 'cat /var/lib/flotilla/kubeconfig'));
-  } catch (error) {
-    await machines.end();
-    throw error;
-  }
+  await machines.connectThisNetwork();
+  const printed = await shell('cp1', `flotilla init${hasVirtualIp ? ' --virtual-ip=10.77.0.100' : ''}`);
+  const [joinControlPlane = '', joinNode = ''] = printed.split('\n').filter((line) => line.startsWith('  flotilla join '));
+  for (const host of ['cp2', 'cp3']) await shell(host, joinControlPlane);
+  await Promise.all(nodes.map((host) => shell(host, joinNode)));
+  writeFileSync(kubeconfig, await shell('cp1', 'cat /var/lib/flotilla/kubeconfig'));
   const statusOf = async (host: string) => parseStatus((await machines.run(host, ['flotilla', 'status', '-o', 'json'])).stdout);
   return {
     kubeconfig,
@@ -99,7 +93,6 @@ export async function startMachines(directory: string, hasVirtualIp: boolean): P
           return () => shell(host, 'flotilla lab undo');
       }
     },
-    end: () => machines.end(),
   };
 }
 

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { resourceTypes } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
-import { ApiClient, loadKubeconfig } from '@flotilla/client';
+import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import {
   interruptionLimitMs,
   interruptionSeconds,
@@ -13,9 +12,9 @@ import {
   recordDelayMs,
   unsteadyProbes,
 } from '@flotilla/e2e/harness/pod-client.js';
-import { systemClock, systemRandom } from '@flotilla/process';
 import { eventually } from '@flotilla/testing';
-import type { Row } from '../measuring/report.js';
+import { openClient } from '../../servers/clients.js';
+import type { Row } from '../harness/rounds.js';
 import type { Fault, HostProcess, LosableCluster } from './clusters.js';
 
 /** How long the clients are observed after the tolerated interruption (`interruptionLimitMs`) has passed. */
@@ -24,7 +23,7 @@ const recoveryMs = 240_000;
 const deletionMs = 60_000;
 const requestMs = 10_000;
 
-export interface Outcome {
+interface Outcome {
   readonly row: Row;
   readonly violations: readonly string[];
 }
@@ -36,44 +35,39 @@ export async function runTrial(cluster: LosableCluster, witness: string, fault: 
   const servers = processes
     .filter((process) => process.component === 'apiserver' && process.host !== host)
     .map(({ address }) => `https://${address}`);
-  const connection = await loadKubeconfig(cluster.kubeconfig, { servers });
-  const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger });
-  try {
-    await eventually('the cluster has recovered', () => checkSteady(cluster, client, witness), recoveryMs, 500);
-    const namespace = `${fault}-${host}`;
-    await client
-      .resource(resourceTypes.namespaces)
-      .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace }, spec: {} });
+  const client = openClient(await loadKubeconfig(cluster.kubeconfig, { servers }));
+  await eventually('the cluster has recovered', () => checkSteady(cluster, client, witness), recoveryMs, 500);
+  const namespace = `${fault}-${host}`;
+  await client
+    .resource(resourceTypes.namespaces)
+    .create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace }, spec: {} });
 
-    const faultMs = Date.now();
-    const undo = await cluster.inject(
-      fault,
-      host,
-      own.map(({ name }) => name),
-    );
-    await sleep(Math.max(0, faultMs + interruptionLimitMs - Date.now()));
-    // Skip the Namespace deletion while the load balancer is down, because a local cluster's controllers
-    // reach the API only through it.
-    const canDelete = host !== 'loadbalancer';
-    const [deletedMs] = await Promise.all([canDelete ? deleteNamespace(client, namespace) : Number.NaN, sleep(observedMs)]);
-    const endMs = Date.now() - recordDelayMs;
-    const clients = cluster.nodes.filter((node) => node !== host);
-    const results = readResults(witness, clients, faultMs).filter(({ startedMs }) => startedMs < endMs);
-    await undo();
+  const faultMs = Date.now();
+  const undo = await cluster.inject(
+    fault,
+    host,
+    own.map(({ name }) => name),
+  );
+  await sleep(Math.max(0, faultMs + interruptionLimitMs - Date.now()));
+  // Skip the Namespace deletion while the load balancer is down, because a local cluster's controllers
+  // reach the API only through it.
+  const canDelete = host !== 'loadbalancer';
+  const [deletedMs] = await Promise.all([canDelete ? deleteNamespace(client, namespace) : Number.NaN, sleep(observedMs)]);
+  const endMs = Date.now() - recordDelayMs;
+  const clients = cluster.nodes.filter((node) => node !== host);
+  const results = readResults(witness, clients, faultMs).filter(({ startedMs }) => startedMs < endMs);
+  await undo();
 
-    const late = results.filter(({ startedMs }) => startedMs > faultMs + interruptionLimitMs);
-    const judged = probes.filter((probe) => probe !== 'service' || !cluster.nodes.includes(host));
-    const violations = [
-      ...clients.flatMap((node) => judged.flatMap((probe) => describeFailures(late, node, probe))),
-      ...(canDelete && Number.isNaN(deletedMs) ? ['the namespace was not deleted'] : []),
-    ];
-    const led = own.filter(({ role }) => role === 'leader').map(({ component }) => component);
-    const subject = [...(led.includes('store') ? ['store'] : []), ...(led.includes('controller-manager') ? ['controllers'] : [])];
-    const figures = { ...interruptionSeconds(results, faultMs), 'namespace gone': (deletedMs - faultMs) / 1_000 };
-    return { row: { measure: `${fault} ${host}`, subject: subject.join('+'), figures }, violations };
-  } finally {
-    await client.close();
-  }
+  const late = results.filter(({ startedMs }) => startedMs > faultMs + interruptionLimitMs);
+  const judged = probes.filter((probe) => probe !== 'service' || !cluster.nodes.includes(host));
+  const violations = [
+    ...clients.flatMap((node) => judged.flatMap((probe) => describeFailures(late, node, probe))),
+    ...(canDelete && Number.isNaN(deletedMs) ? ['the namespace was not deleted'] : []),
+  ];
+  const led = own.filter(({ role }) => role === 'leader').map(({ component }) => component);
+  const subject = [...(led.includes('store') ? ['store'] : []), ...(led.includes('controller-manager') ? ['controllers'] : [])];
+  const figures = { ...interruptionSeconds(results, faultMs), 'namespace gone': (deletedMs - faultMs) / 1_000 };
+  return { row: { measure: `${fault} ${host}`, subject: subject.join('+'), figures }, violations };
 }
 
 function describeFailures(results: readonly ProbeResult[], node: string, probe: Probe): readonly string[] {

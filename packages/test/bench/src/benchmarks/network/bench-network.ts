@@ -1,22 +1,24 @@
 import { once } from 'node:events';
-import { connect, createServer, type Server } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { output } from '@flotilla/e2e/harness/command.js';
-import { Command } from 'commander';
-import { integerOption, outputOption } from '../../options.js';
-import { DaemonUnderTest } from '../../servers/daemon-under-test.js';
+import type { Command } from 'commander';
+import { integerOption } from '../../options.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
+import { defer } from '../../support/cleanup.js';
+import type { Daemon } from '../../support/daemon.js';
+import { each } from '../../support/each.js';
 import { createBenchNamespace } from '../apiserver/bench-pod.js';
-import { each } from '../measuring/each.js';
-import { processUsage } from '../measuring/process-usage.js';
-import { Report } from '../measuring/report.js';
-import { Latencies } from '../measuring/statistics.js';
-import { mebibyte } from '../measuring/units.js';
+import { benchmark } from '../harness/benchmark.js';
+import { processUsage } from '../harness/process-usage.js';
+import type { Report } from '../harness/report.js';
+import { Latencies } from '../harness/statistics.js';
+import { mebibyte } from '../harness/units.js';
 import { KernelWatch } from './kernel-watch.js';
 import * as objects from './objects.js';
-import { inOwnNetwork } from './own-network.js';
+import { enterOwnNetwork } from './own-network.js';
 
 const fewServices = 10;
 const connections = 5_000;
@@ -34,62 +36,49 @@ interface Sizes {
   readonly changes: number;
 }
 
-export const benchNetwork: Command = new Command('network')
+export const benchNetwork: Command = benchmark('network', measure)
   .description('Services and NetworkPolicies in the kernel; requires root, and runs in its own network namespace')
   .addOption(integerOption('services', `Services with ${objects.endpointsPerService} endpoints each`, 5_000, fewServices))
   .addOption(integerOption('policies', 'policies, over five times as many pods', 200))
-  .addOption(integerOption('changes', 'changes of an endpoint, and of a policy', 200))
-  .addOption(outputOption())
-  .action((flags: Sizes & { readonly output?: 'json' }) =>
-    inOwnNetwork(async () => {
-      const report = new Report(flags.output === 'json');
-      await measure(flags, report);
-      report.end();
-    }),
-  );
+  .addOption(integerOption('changes', 'changes of an endpoint, and of a policy', 200));
 
 async function measure(sizes: Sizes, report: Report): Promise<void> {
+  await enterOwnNetwork();
   const pods = createServer((socket) => socket.end().on('error', () => {}));
   pods.listen(objects.podPort, '0.0.0.0');
   await once(pods, 'listening');
+  defer(() => pods.close());
   const server = await ServerUnderTest.start();
-  const proxy = new DaemonUnderTest(server, objects.proxyCommand);
   const kernel = new KernelWatch();
   const client = server.client();
-  try {
-    await createBenchNamespace(client);
-    await benchServices(client, proxy, kernel, sizes, report);
-    await benchPolicies(client, proxy, kernel, sizes, report);
-  } finally {
-    kernel.close();
-    await proxy.stop();
-    await server.wipe();
-    await end(pods);
-  }
+  await createBenchNamespace(client);
+  const proxy = await benchServices(client, server, kernel, sizes, report);
+  await benchPolicies(client, proxy, kernel, sizes, report);
 }
 
+/** @returns the proxy, which keeps running */
 async function benchServices(
   client: ApiClient,
-  proxy: DaemonUnderTest,
+  server: ServerUnderTest,
   kernel: KernelWatch,
   { services, changes }: Sizes,
   report: Report,
-): Promise<void> {
+): Promise<Daemon> {
   const create = (first: number, last: number) =>
     each(last - first, async (i) => {
       await client.resource(kinds.services).create(objects.benchService(first + i));
       await client.resource(kinds.endpointSlices).create(objects.benchSlice(first + i));
     });
   await create(0, fewServices);
-  proxy.start();
+  const firstProxy = server.startComponent(objects.proxyCommand);
   await answered(fewServices - 1);
   report.add(await firstPackets(fewServices));
-  await proxy.stop();
+  await firstProxy.stop();
 
   await create(fewServices, services);
   await output('nft', ['flush', 'ruleset']);
   const beganMs = performance.now();
-  proxy.start();
+  const proxy = server.startComponent(objects.proxyCommand);
   await answered(services - 1);
   const readyMs = Math.round(performance.now() - beganMs);
   report.add(await firstPackets(services));
@@ -102,11 +91,12 @@ async function benchServices(
   const slices = client.resource(kinds.endpointSlices);
   const change = (i: number) => slices.update(objects.benchSlice((i * 7) % services, i + 1));
   report.add({ measure: 'an endpoint changed', subject, figures: await timeChanges(changes, change, kernel) });
+  return proxy;
 }
 
 async function benchPolicies(
   client: ApiClient,
-  proxy: DaemonUnderTest,
+  proxy: Daemon,
   kernel: KernelWatch,
   { policies, changes }: Sizes,
   report: Report,
@@ -186,9 +176,4 @@ async function timeConnect(host: string, port: number, timeout = 1_000): Promise
   const tookMs = performance.now() - beganMs;
   socket.resume().end();
   return tookMs;
-}
-
-async function end(server: Server): Promise<void> {
-  server.close();
-  await once(server, 'close');
 }

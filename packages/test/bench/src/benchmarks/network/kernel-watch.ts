@@ -1,14 +1,14 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { defer } from '../../support/cleanup.js';
 
 /** Observes each nftables transaction in this network namespace as it commits. */
 export class KernelWatch {
-  readonly #monitor: ChildProcess;
   readonly #waiting = new Set<(atMs: number) => void>();
 
   constructor() {
     const monitor = spawn('nft', ['monitor'], { stdio: ['ignore', 'pipe', 'ignore'] });
-    this.#monitor = monitor;
+    defer(() => monitor.kill());
     createInterface({ input: monitor.stdout }).on('line', (line) => {
       if (!line.startsWith('# new generation')) return;
       for (const tell of this.#waiting) tell(performance.now());
@@ -19,9 +19,5 @@ export class KernelWatch {
   /** Resolves with the `performance.now()` time at which the next nftables transaction is seen. */
   next(): Promise<number> {
     return new Promise((resolve) => this.#waiting.add(resolve));
-  }
-
-  close(): void {
-    this.#monitor.kill();
   }
 }

@@ -1,26 +1,11 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { output } from '@flotilla/e2e/harness/command.js';
+import { enterNamespaces } from '../harness/namespaces.js';
 import { podRange } from './objects.js';
 
-const insideVariable = 'FLOTILLA_BENCH_NETWORK';
-
-/**
- * Runs this program again in a new network namespace, and calls `work` there. The whole pod CIDR is routed locally, so that one
- * server responds for every endpoint.
- */
-export async function inOwnNetwork(work: () => Promise<void>): Promise<void> {
-  if (process.env[insideVariable] === undefined) {
-    const child = spawn('unshare', ['--net', ...process.argv], {
-      stdio: 'inherit',
-      env: { ...process.env, [insideVariable]: '1' },
-    });
-    const [code] = await once(child, 'exit');
-    process.exitCode = code ?? 1;
-    return;
-  }
+/** Enters a new network namespace in which the whole pod CIDR is local, so that one server responds for every endpoint. */
+export async function enterOwnNetwork(): Promise<void> {
+  await enterNamespaces();
   const commands = [
-    'link set lo up',
     'link add eth0 type veth peer name eth1',
     'addr add 192.0.2.1/24 dev eth0',
     'link set eth0 up',
@@ -29,5 +14,4 @@ export async function inOwnNetwork(work: () => Promise<void>): Promise<void> {
     `route add local ${podRange} dev lo`,
   ];
   await output('ip', ['-batch', '-'], { stdin: commands.join('\n') });
-  await work();
 }

@@ -1,14 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { flotillaBundle } from '@flotilla/testing';
-import { Command } from 'commander';
-import { runInOwnMachine } from '../../comparison/kubelets/own-machine.js';
-import { integerOption, outputOption, roundsOption } from '../../options.js';
-import { baselineOption, bundlesOf } from '../measuring/builds.js';
-import { type Figures, inTurns } from '../measuring/rounds.js';
-import type { IdleNodePlan } from './measure-idle-node.js';
+import { resolve } from 'node:path';
+import type { Command } from 'commander';
+import { integerOption, roundsOption } from '../../options.js';
+import { callInMachine } from '../../support/call.js';
+import { benchmark } from '../harness/benchmark.js';
+import { baselineOption } from '../harness/builds.js';
+import type { Report } from '../harness/report.js';
+import { measureIdleNode } from './measure-idle-node.js';
+import { withLogDirectory } from './sandboxed-node.js';
 
 interface Flags {
   readonly pods: number;
@@ -16,35 +14,22 @@ interface Flags {
   readonly rounds: number;
   readonly kubelet?: string;
   readonly baseline?: string;
-  readonly output?: 'json';
 }
 
-export const benchIdleNode: Command = new Command('idle-node')
+export const benchIdleNode: Command = benchmark('idle-node', measure)
   .description('CPU time and API requests of a node whose pods do nothing; requires root')
   .addOption(integerOption('pods', 'pods, each with a ConfigMap and a service account token', 100))
   .addOption(integerOption('minutes', 'length of the measurement', 1))
   .option('--kubelet <path>', 'also measure this stock kubelet on containerd')
   .addOption(baselineOption())
-  .addOption(roundsOption())
-  .addOption(outputOption())
-  .action(({ pods, minutes, rounds, kubelet, baseline, output }: Flags) => {
-    const bundles = bundlesOf(baseline);
-    const planOf = (subject: string) => ({
-      pods,
-      minutes,
-      bundle: bundles[subject] ?? flotillaBundle,
-      ...(subject === 'stock' && { kubelet: resolve(kubelet ?? '') }),
-    });
-    const subjects = [...Object.keys(bundles), ...(kubelet === undefined ? [] : ['stock'])];
-    return inTurns(subjects, rounds, (subject) => measure(planOf(subject)), output);
-  });
+  .addOption(roundsOption());
 
-async function measure(plan: Omit<IdleNodePlan, 'folder'>): Promise<Figures> {
-  const folder = mkdtempSync(join(tmpdir(), 'flotilla-bench-'));
-  const program = fileURLToPath(new URL('measure-idle-node.js', import.meta.url));
-  const code = await runInOwnMachine(program, [JSON.stringify({ ...plan, folder })]);
-  if (code !== 0) throw new Error(`measuring the idle node failed; see the logs in ${folder}`);
-  const figures = JSON.parse(readFileSync(join(folder, 'figures.json'), 'utf8'));
-  rmSync(folder, { recursive: true });
-  return figures;
+function measure({ pods, minutes, rounds, kubelet, baseline }: Flags, report: Report): Promise<void> {
+  const module = new URL('./measure-idle-node.js', import.meta.url);
+  const nodes: Record<string, { bundle?: string; kubelet?: string }> = { flotilla: {} };
+  if (baseline !== undefined) nodes['baseline'] = { bundle: baseline };
+  if (kubelet !== undefined) nodes['stock'] = { kubelet: resolve(kubelet) };
+  return report.addTable(nodes, rounds, (node) =>
+    withLogDirectory((folder) => callInMachine(module, measureIdleNode, { ...node, pods, minutes, folder })),
+  );
 }

@@ -1,26 +1,19 @@
-// Measures an idle node inside a test machine, and writes `figures.json` into the plan's folder. Usage:
-// `measure-idle-node.js MACHINE PLAN`, both as JSON.
-
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { eventually } from '@flotilla/testing';
-import { nodeName } from '../../comparison/kubelets/node-under-test.js';
-import { withOneNodeCluster } from '../../comparison/kubelets/one-node-cluster.js';
-import { each } from '../measuring/each.js';
-import { treeCpuMs } from '../measuring/process-usage.js';
-import type { Figures } from '../measuring/rounds.js';
+import { nodeName } from '../../comparisons/kubelets/node-under-test.js';
+import type { ClusterOptions } from '../../comparisons/kubelets/one-node-cluster.js';
+import { each } from '../../support/each.js';
+import type { OwnMachine } from '../../support/own-machine.js';
+import { treeCpuMs } from '../harness/process-usage.js';
+import type { Figures } from '../harness/rounds.js';
 import { PodTimer } from './pod-timer.js';
+import { withSandboxedNode } from './sandboxed-node.js';
 
-export interface IdleNodePlan {
+interface IdleNodePlan extends ClusterOptions {
   readonly pods: number;
   readonly minutes: number;
-  readonly bundle: string;
-  /** The path of the stock kubelet; absent for Flotilla's. */
-  readonly kubelet?: string;
-  readonly folder: string;
 }
 
 /** Covers the first periodic sync of every pod. */
@@ -29,27 +22,23 @@ const settleMs = 75_000;
 const scrapeMs = 15_000;
 const namespace = 'default';
 
-const [, , machine = '', planText = ''] = process.argv;
-const { pods, minutes, bundle, kubelet, folder }: IdleNodePlan = JSON.parse(planText);
-const figures = await withOneNodeCluster({ machine: JSON.parse(machine), kubelet, bundle, folder }, async ({ client }, place) => {
-  await eventually('pods can be created', () => client.resource(kinds.serviceAccounts).get('default', { namespace }));
-  await each(pods, (i) => {
-    const metadata = { namespace, name: `settings-${i}` };
-    return client.resource(kinds.configMaps).create({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { level: 'info' } });
+export function measureIdleNode({ pods, minutes, ...options }: IdleNodePlan, machine: OwnMachine): Promise<Figures> {
+  return withSandboxedNode(options, machine, async (client, image) => {
+    await each(pods, (i) => {
+      const metadata = { namespace, name: `settings-${i}` };
+      return client.resource(kinds.configMaps).create({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { level: 'info' } });
+    });
+    const timer = await PodTimer.start(client, image);
+    await timer.run(1); // pulls the image
+    return timer.whileRunning(
+      pods,
+      () => measure(client, minutes),
+      (i) => ({ configMap: { name: `settings-${i}` } }),
+    );
   });
-  const timer = new PodTimer(client, `${place.registry}/waits:1`);
-  await timer.start();
-  await timer.run(1); // pulls the image
-  return timer.whileRunning(
-    pods,
-    () => measure(client),
-    (i) => ({ configMap: { name: `settings-${i}` } }),
-  );
-});
-writeFileSync(join(folder, 'figures.json'), JSON.stringify(figures));
-process.exit(0); // the node's programs stop with their machine
+}
 
-async function measure(client: ApiClient): Promise<Figures> {
+async function measure(client: ApiClient, minutes: number): Promise<Figures> {
   const scrape = async (durationMs: number) => {
     for (let ms = 0; ms < durationMs; ms += scrapeMs)
       await Promise.all([
@@ -67,7 +56,7 @@ async function measure(client: ApiClient): Promise<Figures> {
   };
 }
 
-/** The kubelet, its runtime and the containers: the machine's processes without this program and the control plane. */
+/** The kubelet, its runtime, the containers, and the API server, whose flags name the kubelet and which serves its reads. */
 function nodeCpuMs(): number {
   const childrenOf = (pid: number) =>
     readdirSync(`/proc/${pid}/task`).flatMap(

@@ -1,9 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { ApiClient } from '@flotilla/client';
-import { pssBytes } from '../measuring/process-usage.js';
-import type { Row } from '../measuring/report.js';
-import { Latencies } from '../measuring/statistics.js';
+import type { ClusterOptions } from '../../comparisons/kubelets/one-node-cluster.js';
+import type { OwnMachine } from '../../support/own-machine.js';
+import { pssBytes } from '../harness/process-usage.js';
+import type { Row } from '../harness/rounds.js';
+import { Latencies } from '../harness/statistics.js';
 import { PodTimer } from './pod-timer.js';
+import { withSandboxedNode } from './sandboxed-node.js';
 
 const sizes = { full: { singles: 20, batches: 5 }, quick: { singles: 3, batches: 1 } } as const;
 const batchSize = 30;
@@ -24,26 +27,30 @@ export async function measureNode(
   image: string,
   size: keyof typeof sizes,
 ): Promise<readonly Row[]> {
-  const node = new PodTimer(client, image);
+  const node = await PodTimer.start(client, image);
   const time = async (rounds: number, count: number) => {
     const latencies = new Latencies();
     for (let i = 0; i < rounds; i++) for (const ms of await node.run(count)) latencies.add(ms);
     return latencies.quantiles();
   };
-  await node.start();
-  try {
-    await node.run(1); // pulls the image and loads code
-    const earlier = new Set(readdirSync('/proc'));
-    const memory = () =>
-      Object.fromEntries(Object.entries(helpers).map(([name, pattern]) => [name, pssKiB(pattern, earlier) / batchSize]));
-    return [
-      { measure: 'one pod until Running, ms', subject, figures: await time(sizes[size].singles, 1) },
-      { measure: `${batchSize} pods at once, ms`, subject, figures: await time(sizes[size].batches, batchSize) },
-      { measure: 'memory per container, KiB', subject, figures: await node.whileRunning(batchSize, memory) },
-    ];
-  } finally {
-    node.stop();
-  }
+  await node.run(1); // pulls the image and loads code
+  const earlier = new Set(readdirSync('/proc'));
+  const memory = () =>
+    Object.fromEntries(Object.entries(helpers).map(([name, pattern]) => [name, pssKiB(pattern, earlier) / batchSize]));
+  return [
+    { measure: 'one pod until Running, ms', subject, figures: await time(sizes[size].singles, 1) },
+    { measure: `${batchSize} pods at once, ms`, subject, figures: await time(sizes[size].batches, batchSize) },
+    { measure: 'memory per container, KiB', subject, figures: await node.whileRunning(batchSize, memory) },
+  ];
+}
+
+export function measureSandboxedNode(
+  plan: ClusterOptions & { readonly size: keyof typeof sizes },
+  machine: OwnMachine,
+): Promise<readonly Row[]> {
+  return withSandboxedNode(plan, machine, (client, image) =>
+    measureNode(client, plan.kubelet ? 'stock' : 'builtin', image, plan.size),
+  );
 }
 
 function pssKiB(commandLine: RegExp, skipped: ReadonlySet<string>): number {

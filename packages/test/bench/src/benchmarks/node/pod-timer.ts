@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds, type Pod, type Volume } from '@flotilla/api';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
+import { startInformers } from '../../support/informers.js';
+import { pollUntil } from '../../support/poll.js';
 
-const timeoutMs = 180_000;
-const pollMs = 50;
+const polling = { pollMs: 50, timeoutMs: 180_000 };
 
 /** Returns the source of the volume that the pod with this index mounts. */
 type VolumeOf = (index: number) => Omit<Volume, 'name'>;
@@ -12,17 +12,22 @@ type VolumeOf = (index: number) => Omit<Volume, 'name'>;
 export class PodTimer {
   readonly #client: ApiClient;
   readonly #image: string;
-  readonly #stop = new AbortController();
   readonly #running = new Map<string, number>();
   readonly #gone = new Set<string>();
   #next = 0;
 
-  constructor(client: ApiClient, image = 'flotilla/pause') {
+  private constructor(client: ApiClient, image: string) {
     this.#image = image;
     this.#client = client;
   }
 
-  async start(): Promise<void> {
+  static async start(client: ApiClient, image = 'flotilla/pause'): Promise<PodTimer> {
+    const timer = new PodTimer(client, image);
+    await timer.#watch();
+    return timer;
+  }
+
+  async #watch(): Promise<void> {
     const factory = new InformerFactory(this.#client);
     const pods = factory.informer(kinds.pods);
     const see = ({ metadata: { name = '' }, status }: Pod) => {
@@ -33,12 +38,7 @@ export class PodTimer {
       updated: (_before, pod) => see(pod),
       deleted: ({ metadata }) => void this.#gone.add(metadata.name ?? ''),
     });
-    void factory.run(this.#stop.signal).catch(() => {});
-    await pods.synced(this.#stop.signal);
-  }
-
-  stop(): void {
-    this.#stop.abort();
+    await startInformers(factory);
   }
 
   /**
@@ -78,21 +78,12 @@ export class PodTimer {
         } as Pod),
       ),
     );
-    await untilAll(names, this.#running, 'Running');
+    await pollUntil('all pods are Running', () => names.every((name) => this.#running.has(name)), polling);
     return { names, beganMs };
   }
 
   async #delete(names: readonly string[]): Promise<void> {
     await Promise.all(names.map((name) => this.#client.resource(kinds.pods).delete(name, { namespace: 'default' })));
-    await untilAll(names, this.#gone, 'deleted');
-  }
-}
-
-/** Polls at a fixed interval. `eventually` polls rapidly at first, which would take CPU time from the starting pod. */
-async function untilAll(names: readonly string[], seen: { has(name: string): boolean }, state: string): Promise<void> {
-  const deadlineMs = performance.now() + timeoutMs;
-  while (!names.every((name) => seen.has(name))) {
-    if (performance.now() > deadlineMs) throw new Error(`not all pods were ${state} within ${timeoutMs} ms`);
-    await sleep(pollMs);
+    await pollUntil('all pods are deleted', () => names.every((name) => this.#gone.has(name)), polling);
   }
 }

@@ -1,25 +1,19 @@
 import { makeNode, makePod, SimulatedCluster } from '@flotilla/scheduler/testing';
-import { Command } from 'commander';
-import { integerOption, namesOption, outputOption } from '../../options.js';
-import { Report } from '../measuring/report.js';
-import { median } from '../measuring/statistics.js';
-import { costBetween, takeStock } from '../measuring/stock.js';
+import type { Command } from 'commander';
+import { integerOption, namesOption } from '../../options.js';
+import { benchmark } from '../harness/benchmark.js';
+import type { Report } from '../harness/report.js';
+import type { Figures } from '../harness/rounds.js';
+import { costBetween, takeStock } from '../harness/stock.js';
 import { benchEndToEnd } from './end-to-end.js';
 import { allocatable, requests, shapeOf, type Workload, workloads, zoneLabel, zones } from './workloads.js';
 
 interface Flags extends Readonly<Record<'nodes' | 'pods' | 'serverNodes' | 'serverPods' | 'runs', number>> {
   readonly only: readonly string[];
   readonly peer?: string;
-  readonly output?: 'json';
 }
 
-interface Result {
-  readonly perSecond: number;
-  /** CPU time of all threads per pod, which depends little on other load on the machine. */
-  readonly cpuUs: number;
-}
-
-export const benchScheduler: Command = new Command('scheduler')
+export const benchScheduler: Command = benchmark('scheduler', bench)
   .description('Pods scheduled per second: in-process against a fake cluster, then as a daemon against an API server')
   .addOption(namesOption('only', 'workloads', Object.keys(workloads)))
   .addOption(integerOption('runs', 'runs, of which the median is reported', 5))
@@ -27,32 +21,20 @@ export const benchScheduler: Command = new Command('scheduler')
   .addOption(integerOption('pods', 'its pods', 10_000))
   .addOption(integerOption('server-nodes', 'nodes on the API server; 0 skips it', 1_000, 0))
   .addOption(integerOption('server-pods', 'its pods', 5_000))
-  .option('--peer <file>', 'also measure this kube-scheduler')
-  .addOption(outputOption())
-  .action(bench);
+  .option('--peer <file>', 'also measure this kube-scheduler');
 
-async function bench({ only, runs, nodes, pods, serverNodes, serverPods, peer, output }: Flags): Promise<void> {
-  const report = new Report(output === 'json');
+async function bench({ only, runs, nodes, pods, serverNodes, serverPods, peer }: Flags, report: Report): Promise<void> {
   for (const [measure, spec] of Object.entries(workloads)) {
     if (nodes === 0 || !only.includes(measure)) continue;
     await placeAll(nodes, pods, spec); // JIT warm-up
-    const results: Result[] = [];
-    for (let run = 0; run < runs; run++) results.push(await placeAll(nodes, pods, spec));
-    const rates = results.map(({ perSecond }) => perSecond);
-    const figures = {
-      'pods/s': median(rates),
-      lowest: Math.min(...rates),
-      highest: Math.max(...rates),
-      'CPU µs/pod': median(results.map(({ cpuUs }) => cpuUs)),
-    };
-    report.add({ measure, subject: `${nodes} nodes`, figures });
+    const extremes = { lowest: Math.min, highest: Math.max };
+    await report.addRows(measure, { [`${nodes} nodes`]: nodes }, runs, () => placeAll(nodes, pods, spec), extremes);
   }
   if (serverNodes > 0) await benchEndToEnd({ nodes: serverNodes, pods: serverPods, runs, only, peer }, report);
-  report.end();
 }
 
 /** Measures from when all pods are queued until the last is bound. */
-async function placeAll(nodes: number, count: number, workload: Workload): Promise<Result> {
+async function placeAll(nodes: number, count: number, workload: Workload): Promise<Figures> {
   const cluster = new SimulatedCluster();
   for (let i = 0; i < nodes; i++) {
     const labels = { [zoneLabel]: `z${i % zones}` };
@@ -67,8 +49,8 @@ async function placeAll(nodes: number, count: number, workload: Workload): Promi
   }
   const after = takeStock([]);
   await cluster.stop();
-  return {
-    perSecond: Math.round((count * 1_000) / (after.atMs - before.atMs)),
-    cpuUs: Math.round(costBetween(before, after, count).generatorCpuUs),
-  };
+  const rate = Math.round((count * 1_000) / (after.atMs - before.atMs));
+  // The CPU time of all threads depends little on other load on the machine.
+  const cpuUs = Math.round(costBetween(before, after, count).generatorCpuUs);
+  return { 'pods/s': rate, lowest: rate, highest: rate, 'CPU µs/pod': cpuUs };
 }

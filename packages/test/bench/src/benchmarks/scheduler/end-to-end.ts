@@ -1,19 +1,15 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds, type Pod } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
-import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
-import { systemClock, systemRandom } from '@flotilla/process';
+import { type ApiClient, InformerFactory } from '@flotilla/client';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
-import { writeKubeconfig } from '../../servers/write-kubeconfig.js';
+import type { Daemon } from '../../support/daemon.js';
+import { each } from '../../support/each.js';
+import { startInformers } from '../../support/informers.js';
+import { pollUntil } from '../../support/poll.js';
 import { createBenchNamespace, benchNamespace as namespace } from '../apiserver/bench-pod.js';
-import { each } from '../measuring/each.js';
-import { processUsage } from '../measuring/process-usage.js';
-import type { Report } from '../measuring/report.js';
-import { median } from '../measuring/statistics.js';
-import { SchedulerProcess } from './scheduler-process.js';
+import { meterCpu } from '../harness/process-usage.js';
+import type { Report } from '../harness/report.js';
+import { type Figures, inTurns } from '../harness/rounds.js';
+import { startScheduler } from './scheduler-process.js';
 import { allocatable, requests, shapeOf, type Workload, workloads, zoneLabel, zones } from './workloads.js';
 
 export interface EndToEndOptions {
@@ -25,12 +21,6 @@ export interface EndToEndOptions {
   readonly peer: string | undefined;
 }
 
-interface Result {
-  readonly perSecond: number;
-  readonly schedulerUs: number;
-  readonly serverUs: number;
-}
-
 const pollMs = 20;
 const timeoutMs = 300_000;
 
@@ -39,44 +29,19 @@ const timeoutMs = 300_000;
  * kube-scheduler.
  */
 export async function benchEndToEnd(options: EndToEndOptions, report: Report): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'flotilla-scheduling-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true })); // also cleans up after an interrupt
   const server = await ServerUnderTest.start();
-  const kubeconfig = join(folder, 'kubeconfig');
-  writeKubeconfig(kubeconfig, server.target);
-  const connection = await loadKubeconfig(kubeconfig);
-  const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger, userAgent: 'bench' });
+  const client = server.client('bench');
   const bound = new BoundPods(client);
-  try {
-    await prepare(client, options.nodes);
-    await bound.start();
-    const peers = { flotilla: undefined, ...(options.peer !== undefined && { 'kube-scheduler': options.peer }) };
-    const [serverPid = 0] = server.target.pids;
-    for (const [measure, workload] of Object.entries(workloads)) {
-      if (!options.only.includes(measure)) continue;
-      const results = new Map<string, Result[]>(Object.keys(peers).map((subject) => [subject, []]));
-      for (let run = 0; run <= options.runs; run++) {
-        for (const [subject, peer] of Object.entries(peers)) {
-          const scheduler = new SchedulerProcess(kubeconfig, peer);
-          const result = await schedule(client, bound, options.pods, workload, [scheduler.pid, serverPid]);
-          await scheduler.stop();
-          if (run > 0) results.get(subject)?.push(result); // the first run warms up the server
-        }
-      }
-      for (const [subject, all] of results) {
-        const middle = (figure: (result: Result) => number) => Math.round(median(all.map(figure)));
-        const figures = {
-          'pods/s': middle(({ perSecond }) => perSecond),
-          'scheduler µs/pod': middle(({ schedulerUs }) => schedulerUs),
-          'server µs/pod': middle(({ serverUs }) => serverUs),
-        };
-        report.add({ measure: `${measure}, end to end`, subject, figures });
-      }
-    }
-  } finally {
-    bound.stop();
-    await client.close();
-    await server.wipe();
+  await prepare(client, options.nodes);
+  await bound.start();
+  const peers = { flotilla: undefined, ...(options.peer !== undefined && { 'kube-scheduler': options.peer }) };
+  const [serverPid = 0] = server.target.pids;
+  for (const [measure, workload] of Object.entries(workloads)) {
+    if (!options.only.includes(measure)) continue;
+    const run = (peer: string | undefined) =>
+      schedule(client, bound, options.pods, workload, startScheduler(server, peer), serverPid);
+    await inTurns(Object.values(peers), 1, run); // warms up the server
+    await report.addRows(`${measure}, end to end`, peers, options.runs, run);
   }
 }
 
@@ -97,8 +62,11 @@ async function schedule(
   bound: BoundPods,
   count: number,
   workload: Workload,
-  pids: readonly [number, number],
-): Promise<Result> {
+  scheduler: Daemon,
+  serverPid: number,
+): Promise<Figures> {
+  const reach = (size: number) =>
+    pollUntil(`${size} pods have a node`, () => bound.names.size === size, { pollMs, timeoutMs, daemons: [scheduler] });
   const create = (index: number, name: string) => {
     const { labels, spec } = shapeOf(index, workload);
     const containers = [{ name: 'c', image: 'i', resources: { requests } }];
@@ -106,24 +74,22 @@ async function schedule(
     return client.resource(kinds.pods).create({ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, ...spec } });
   };
   await create(0, 'first');
-  await bound.reach(1); // the first binding shows that the scheduler is running and its caches are synced
-  const used = () => pids.map((pid) => processUsage(pid).cpuMs);
-  const before = used();
+  await reach(1); // the first binding shows that the scheduler is running and its caches are synced
+  const used = meterCpu(new Map(Object.entries({ scheduler: scheduler.pid, server: serverPid })));
   const beganMs = performance.now();
   await each(count, (i) => create(i, `p${i}`));
-  await bound.reach(count + 1);
+  await reach(count + 1);
   const tookMs = bound.lastMs - beganMs;
-  const [schedulerUs = 0, serverUs = 0] = used().map((ms, i) => ((ms - (before[i] ?? 0)) * 1_000) / count);
+  const costs = used().map(([name, ms]) => [`${name} µs/pod`, Math.round((ms * 1_000) / count)]);
   await client.resource(kinds.pods).deleteCollection({ namespace, gracePeriodSeconds: 0 });
-  await bound.reach(0);
-  return { perSecond: (count * 1_000) / tookMs, schedulerUs, serverUs };
+  await reach(0);
+  return { 'pods/s': Math.round((count * 1_000) / tookMs), ...Object.fromEntries(costs) };
 }
 
 /** Counts pods that have a node. */
 class BoundPods {
   readonly #client: ApiClient;
-  readonly #stop = new AbortController();
-  readonly #names = new Set<string>();
+  readonly names = new Set<string>();
   /** When the latest bound pod was seen, by `performance.now()`. */
   lastMs = 0;
 
@@ -135,28 +101,15 @@ class BoundPods {
     const factory = new InformerFactory(this.#client);
     const pods = factory.informer(kinds.pods);
     const see = ({ metadata: { name = '' }, spec }: Pod) => {
-      if ((spec.nodeName ?? '') === '' || this.#names.has(name)) return;
-      this.#names.add(name);
+      if ((spec.nodeName ?? '') === '' || this.names.has(name)) return;
+      this.names.add(name);
       this.lastMs = performance.now();
     };
     pods.addHandler({
       added: see,
       updated: (_before, pod) => see(pod),
-      deleted: ({ metadata }) => void this.#names.delete(metadata.name ?? ''),
+      deleted: ({ metadata }) => void this.names.delete(metadata.name ?? ''),
     });
-    void factory.run(this.#stop.signal).catch(() => {});
-    await pods.synced(this.#stop.signal);
-  }
-
-  async reach(count: number): Promise<void> {
-    const untilMs = performance.now() + timeoutMs;
-    while (this.#names.size !== count) {
-      if (performance.now() > untilMs) throw new Error(`${this.#names.size} pods have a node, not ${count}`);
-      await sleep(pollMs);
-    }
-  }
-
-  stop(): void {
-    this.#stop.abort();
+    await startInformers(factory);
   }
 }

@@ -1,43 +1,15 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { defined } from '@flotilla/base';
-import { flotillaBundle } from '@flotilla/testing';
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import type { ServerUnderTest } from '../../servers/server-under-test.js';
+import { Daemon } from '../../support/daemon.js';
 
-/** A scheduler process: Flotilla's, or a given kube-scheduler binary. */
-export class SchedulerProcess {
-  readonly #child: ChildProcess;
-  readonly #kill = () => void this.#child.kill('SIGKILL');
-  /** Fails on an unexpected exit, since the benchmark would otherwise wait forever for bindings. */
-  readonly #ended = (code: number | null) => {
-    throw new Error(`${this.#child.spawnfile} exited unexpectedly with ${code}`);
-  };
-
-  /** @param peer the path of a kube-scheduler; undefined for Flotilla's scheduler */
-  constructor(kubeconfig: string, peer: string | undefined) {
-    const common = [`--kubeconfig=${kubeconfig}`, '--leader-elect=false'];
-    // Raise kube-scheduler's client rate limit, which is 50 requests per second by default.
-    const limits = ['--kube-api-qps=5000', '--kube-api-burst=5000', ...(peer === undefined ? [] : flagsOfOld(peer))];
-    const ours = [flotillaBundle, 'scheduler', ...common, '--secure-port=0', '--log-level=warn'];
-    const args = peer === undefined ? ours : [...common, ...limits, '--secure-port=0'];
-    this.#child = spawn(peer ?? process.execPath, args, {
-      stdio: ['ignore', 'ignore', peer === undefined ? 'inherit' : 'ignore'],
-    });
-    process.once('exit', this.#kill);
-    this.#child.once('exit', this.#ended);
-  }
-
-  get pid(): number {
-    return defined(this.#child.pid, 'it was started');
-  }
-
-  async stop(): Promise<void> {
-    process.off('exit', this.#kill);
-    this.#child.off('exit', this.#ended);
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
-    const exited = once(this.#child, 'exit');
-    this.#child.kill('SIGTERM');
-    await exited;
-  }
+/** @param peer the path of a kube-scheduler; undefined for Flotilla's scheduler */
+export function startScheduler(server: ServerUnderTest, peer: string | undefined): Daemon {
+  const common = ['--leader-elect=false', '--secure-port=0'];
+  if (peer === undefined) return server.startComponent(['scheduler', ...common]);
+  // Raise kube-scheduler's client rate limit, which is 50 requests per second by default.
+  const flags = [`--kubeconfig=${server.kubeconfig}`, '--kube-api-qps=5000', '--kube-api-burst=5000', ...flagsOfOld(peer)];
+  return new Daemon(peer, [...common, ...flags], { log: join(server.directory, 'scheduler.log') });
 }
 
 /**

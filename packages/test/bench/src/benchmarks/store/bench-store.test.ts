@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { output } from '@flotilla/e2e/harness/command.js';
 import { fileRequires, longRun } from '@flotilla/testing';
-import type { Row } from '../measuring/report.js';
+import type { Row } from '../harness/rounds.js';
 
 const { test } = fileRequires(longRun);
 

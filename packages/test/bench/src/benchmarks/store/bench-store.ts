@@ -1,7 +1,8 @@
 import { etcdInstalled } from '@flotilla/e2e/harness/store-cluster.js';
-import { Command, Option } from 'commander';
-import { integerOption, integersOption, namesOption, outputOption, roundsOption, secondsOption } from '../../options.js';
-import { Report } from '../measuring/report.js';
+import { type Command, Option } from 'commander';
+import { integerOption, integersOption, namesOption, roundsOption, secondsOption } from '../../options.js';
+import { benchmark } from '../harness/benchmark.js';
+import type { Report } from '../harness/report.js';
 import { benchCheckPerf } from './check-perf.js';
 import { faceNames } from './faces/face.js';
 import { benchFailover } from './failover-scenario.js';
@@ -29,10 +30,9 @@ interface Flags extends Pick<BenchOptions, 'faces' | 'clients' | 'keys' | 'loads
   readonly values: readonly number[];
   readonly tls?: true;
   readonly quick?: true;
-  readonly output?: 'json';
 }
 
-export const benchStore: Command = new Command('store')
+export const benchStore: Command = benchmark('store', bench)
   .description("Flotilla's store and etcd, with three members each, synced writes, and the same keys and values")
   .addOption(namesOption('only', 'scenarios', Object.keys(scenarios)).default(byDefault, 'all but check-perf'))
   .addOption(namesOption('loads', 'loads of check-perf', ['s', 'm', 'l', 'xl']).default(['l'], 'l'))
@@ -45,11 +45,9 @@ export const benchStore: Command = new Command('store')
   .addOption(secondsOption('duration of each measurement, after a 1 s warm-up'))
   .addOption(roundsOption())
   .option('--tls', 'mutual TLS on all ports')
-  .addOption(new Option('--quick', 'one short round').implies({ clients: [1, 64], values: [256], rounds: 1, seconds: 0.5 }))
-  .addOption(outputOption())
-  .action(bench);
+  .addOption(new Option('--quick', 'one short round').implies({ clients: [1, 64], values: [256], rounds: 1, seconds: 0.5 }));
 
-async function bench({ only, against, conns, values, tls, quick, output, ...flags }: Flags): Promise<void> {
+async function bench({ only, against, conns, values, tls, quick, ...flags }: Flags, report: Report): Promise<void> {
   const options: BenchOptions = {
     ...flags,
     programs: against === 'etcd' && etcdInstalled() ? ['flotilla', 'etcd'] : ['flotilla'],
@@ -61,7 +59,5 @@ async function bench({ only, against, conns, values, tls, quick, output, ...flag
     settle: !quick,
     tls: tls === true,
   };
-  const report = new Report(output === 'json');
   for (const name of only) await scenarios[name](options, report);
-  report.end();
 }

@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
-import type { Report } from '../measuring/report.js';
-import { median } from '../measuring/statistics.js';
+import type { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
+import type { Report } from '../harness/report.js';
+import type { Figures } from '../harness/rounds.js';
+import { sumOf } from '../harness/statistics.js';
 import type { FaceName } from './faces/face.js';
 import { failoverPrefix } from './generate-failover.js';
 import type { BenchOptions } from './options.js';
-import { largeQuotaFlags, runGenerator, targetOf } from './running.js';
+import { runGenerator, type StoreSubject, startStore, storeSubjects, targetOf } from './running.js';
 import type { FailoverResult } from './specs.js';
 
 const killAfterMs = 2_000;
@@ -17,37 +18,18 @@ const clients = 64;
  * acknowledged writes.
  */
 export async function benchFailover(options: BenchOptions, report: Report): Promise<void> {
-  const subjects = options.programs.flatMap((program) =>
-    options.faces
-      .filter((face) => face === 'grpc' || (face === 'native' && program === 'flotilla'))
-      .map((face) => ({ program, face, found: [] as Found[] })),
-  );
-  for (let round = 0; round < options.rounds; round++) {
-    for (const { program, face, found } of subjects) {
-      const cluster = await StoreCluster.start({ program, tls: options.tls, flags: largeQuotaFlags });
-      try {
-        found.push(await killLeader(cluster, face));
-      } finally {
-        await cluster.wipe();
-      }
-    }
-  }
-  for (const { program, face, found } of subjects) {
-    report.add({ measure: `leader killed, ${clients} clients`, subject: `${program} ${face}`, figures: figures(found) });
-  }
+  const measure = async ({ program, face }: StoreSubject) => killLeader(await startStore(program, options.tls), face);
+  const aggregates = { 'worst gap ms': Math.max, 'acknowledged and lost': sumOf };
+  await report.addRows(`leader killed, ${clients} clients`, storeSubjects(options, 'json'), options.rounds, measure, aggregates);
 }
 
-interface Found extends FailoverResult {
-  readonly lost: number;
-}
-
-async function killLeader(cluster: StoreCluster, face: FaceName): Promise<Found> {
+async function killLeader(cluster: StoreCluster, face: FaceName): Promise<Figures> {
   const leader = await cluster.leader();
   const target = await targetOf(cluster, face, 3);
   const running = runGenerator<FailoverResult>({ kind: 'failover', ...target, clients, durationMs });
   await Promise.race([sleep(killAfterMs), running]);
   await leader.kill('SIGKILL');
-  const result = await running;
+  const { acknowledged, failures, longestGapMs } = await running;
   const survivor = cluster.members.find((member) => member !== leader)!;
   const prefix = Buffer.from(failoverPrefix);
   // `0` follows `/` in ASCII, so the range covers exactly the keys with the prefix
@@ -59,15 +41,11 @@ async function killLeader(cluster: StoreCluster, face: FaceName): Promise<Found>
   });
   const kvs = (answer['kvs'] ?? []) as { readonly key: string }[]; // The cast follows etcd's RangeResponse.
   const present = new Set(kvs.map(({ key }) => Buffer.from(key, 'base64').toString()));
-  return { ...result, lost: result.acknowledged.filter((key) => !present.has(key)).length };
-}
-
-function figures(found: readonly Found[]): Readonly<Record<string, number>> {
   return {
-    'longest gap ms': Math.round(median(found.map(({ longestGapMs }) => longestGapMs))),
-    'worst gap ms': Math.round(Math.max(...found.map(({ longestGapMs }) => longestGapMs))),
-    acknowledged: median(found.map(({ acknowledged }) => acknowledged.length)),
-    failed: median(found.map(({ failures }) => failures)),
-    'acknowledged and lost': found.reduce((sum, { lost }) => sum + lost, 0),
+    'longest gap ms': Math.round(longestGapMs),
+    'worst gap ms': Math.round(longestGapMs),
+    acknowledged: acknowledged.length,
+    failed: failures,
+    'acknowledged and lost': acknowledged.filter((key) => !present.has(key)).length,
   };
 }

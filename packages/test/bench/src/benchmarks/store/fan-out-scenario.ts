@@ -1,10 +1,10 @@
-import { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
-import type { Report } from '../measuring/report.js';
-import { median } from '../measuring/statistics.js';
-import { mebibyte } from '../measuring/units.js';
+import { scoped } from '../../support/cleanup.js';
+import type { Report } from '../harness/report.js';
+import type { Figures } from '../harness/rounds.js';
+import { mebibyte } from '../harness/units.js';
 import type { BenchOptions } from './options.js';
-import { largeQuotaFlags, runGenerator, targetOf } from './running.js';
-import type { FanOutResult, FanOutSpec } from './specs.js';
+import { runGenerator, type StoreSubject, startStores, storeSubjects, targetOf } from './running.js';
+import type { FanOutResult } from './specs.js';
 
 const connections = 10;
 /**
@@ -19,54 +19,26 @@ const windows = [1, 16];
  * Measures the delivery of puts to all watchers of one prefix, with 100 watchers per connection.
  */
 export async function benchFanOut(options: BenchOptions, report: Report): Promise<void> {
-  const { programs, tls } = options;
-  for (const window of windows) {
-    const clusters: StoreCluster[] = [];
-    try {
-      for (const program of programs) clusters.push(await StoreCluster.start({ program, tls, flags: largeQuotaFlags }));
-      const specs = (await Promise.all(clusters.map((cluster) => specsOf(cluster, window, options)))).flat();
-      const results = specs.map((): FanOutResult[] => []);
-      for (let round = 0; round < options.rounds; round++) {
-        for (const [i, { spec }] of specs.entries()) results[i]!.push(await runGenerator<FanOutResult>(spec));
-      }
-      for (const [i, { subject }] of specs.entries()) {
-        const measure = `${options.watchers} watchers, ${window} at once`;
-        report.add({ measure, subject, figures: figures(results[i]!) });
-      }
-    } finally {
-      for (const cluster of clusters) await cluster.wipe();
-    }
-  }
+  const { watchers, rounds } = options;
+  for (const window of windows)
+    await scoped(async () => {
+      const clusters = await startStores(options);
+      const load = { kind: 'fan-out', watchers, warmUpEvents: watchers * warmUpShare, events: watchers, window } as const;
+      const measure = async ({ program, face }: StoreSubject) =>
+        figures(await runGenerator({ ...load, ...(await targetOf(clusters.get(program)!, face, connections)) }));
+      await report.addRows(`${watchers} watchers, ${window} at once`, storeSubjects(options, 'json'), rounds, measure);
+    });
 }
 
-async function specsOf(cluster: StoreCluster, window: number, { watchers, faces }: BenchOptions) {
-  const served = faces.filter((face) => face === 'grpc' || (face === 'native' && cluster.program !== 'etcd'));
-  return Promise.all(
-    served.map(async (face) => {
-      const target = await targetOf(cluster, face, connections);
-      const spec: FanOutSpec = {
-        kind: 'fan-out',
-        ...target,
-        watchers,
-        warmUpEvents: watchers * warmUpShare,
-        events: watchers,
-        window,
-      };
-      return { subject: `${cluster.program} ${face}`, spec };
-    }),
-  );
-}
-
-/** The median of each metric across the benchmark's repetitions. An event counts once for each watcher that receives it. */
-function figures(results: readonly FanOutResult[]): Readonly<Record<string, number>> {
-  const over = (figure: (result: FanOutResult) => number) => median(results.map(figure));
+/** An event counts once for each watcher that receives it. */
+function figures(result: FanOutResult): Figures {
   return {
-    'events/s': Math.round(over(({ perSecond }) => perSecond)),
-    'p50 ms': over(({ p50Ms }) => p50Ms),
-    'p99 ms': over(({ p99Ms }) => p99Ms),
-    'p99.9 ms': over(({ p999Ms }) => p999Ms),
-    'member µs/event': over(({ serverCpuUs }) => serverCpuUs),
-    'client µs/event': over(({ generatorCpuUs }) => generatorCpuUs),
-    'member MiB': Math.round(over(({ rssBytes }) => rssBytes) / mebibyte),
+    'events/s': Math.round(result.perSecond),
+    'p50 ms': result.p50Ms,
+    'p99 ms': result.p99Ms,
+    'p99.9 ms': result.p999Ms,
+    'member µs/event': result.serverCpuUs,
+    'client µs/event': result.generatorCpuUs,
+    'member MiB': Math.round(result.rssBytes / mebibyte),
   };
 }

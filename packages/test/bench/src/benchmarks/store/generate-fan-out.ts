@@ -1,5 +1,5 @@
-import { Latencies } from '../measuring/statistics.js';
-import { costBetween, takeStock } from '../measuring/stock.js';
+import { Latencies } from '../harness/statistics.js';
+import { costBetween, takeStock } from '../harness/stock.js';
 import type { Face } from './faces/face.js';
 import type { FanOutResult, FanOutSpec } from './specs.js';
 

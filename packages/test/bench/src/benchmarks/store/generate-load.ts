@@ -1,8 +1,8 @@
 import { randomFillSync } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type LoadResult, loadResult } from '../measuring/load-result.js';
-import { Latencies } from '../measuring/statistics.js';
-import { takeStock } from '../measuring/stock.js';
+import { type LoadResult, loadResult } from '../harness/load-result.js';
+import { Latencies } from '../harness/statistics.js';
+import { takeStock } from '../harness/stock.js';
 import type { Face } from './faces/face.js';
 import { benchKey, type LoadSpec } from './specs.js';
 

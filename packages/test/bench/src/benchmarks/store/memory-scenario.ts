@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { output } from '@flotilla/e2e/harness/command.js';
-import { StoreCluster, type StoreMember } from '@flotilla/e2e/harness/store-cluster.js';
+import type { StoreCluster, StoreMember } from '@flotilla/e2e/harness/store-cluster.js';
 import { eventually } from '@flotilla/testing';
-import { processUsage } from '../measuring/process-usage.js';
-import type { Report } from '../measuring/report.js';
-import { median } from '../measuring/statistics.js';
-import { mebibyte } from '../measuring/units.js';
+import { processUsage } from '../harness/process-usage.js';
+import type { Report } from '../harness/report.js';
+import { median } from '../harness/statistics.js';
+import { mebibyte } from '../harness/units.js';
 import type { BenchOptions } from './options.js';
-import { fill, largeQuotaFlags } from './running.js';
+import { fill, startStore } from './running.js';
 import { benchKey } from './specs.js';
 
 const valueBytes = 1_024;
@@ -20,33 +20,26 @@ const settleMs = 10_000;
  */
 export async function benchMemory(options: BenchOptions, report: Report): Promise<void> {
   const { programs, memoryKeys: keys } = options;
-  for (const program of programs) {
-    const cluster = await StoreCluster.start({ program, tls: options.tls, flags: largeQuotaFlags });
-    try {
-      await sleep(options.settle ? settleMs : 0);
-      const idle = largest(cluster);
-      await fill(cluster, keys, valueBytes);
-      await sleep(options.settle ? settleMs : 0);
-      const full = largest(cluster);
-      const restarts: number[] = [];
-      for (let round = 0; round < options.rounds; round++) restarts.push(await restartFollower(cluster));
-      const all = await restartAll(cluster);
-      report.add({
-        measure: `${keys} × ${valueBytes} B`,
-        subject: program,
-        figures: {
-          'idle MiB': idle,
-          'full MiB': full,
-          'restarted MiB': largest(cluster),
-          'disk MiB': (await diskBytes(cluster)) / 3 / mebibyte,
-          'one restarted s': median(restarts) / 1_000,
-          'all restarted s': all / 1_000,
-        },
-      });
-    } finally {
-      await cluster.wipe();
-    }
-  }
+  const subjects = Object.fromEntries(programs.map((program) => [program, program]));
+  await report.addRows(`${keys} × ${valueBytes} B`, subjects, 1, async (program) => {
+    const cluster = await startStore(program, options.tls);
+    await sleep(options.settle ? settleMs : 0);
+    const idle = largest(cluster);
+    await fill(cluster, keys, valueBytes);
+    await sleep(options.settle ? settleMs : 0);
+    const full = largest(cluster);
+    const restarts: number[] = [];
+    for (let round = 0; round < options.rounds; round++) restarts.push(await restartFollower(cluster));
+    const all = await restartAll(cluster);
+    return {
+      'idle MiB': idle,
+      'full MiB': full,
+      'restarted MiB': largest(cluster),
+      'disk MiB': (await diskBytes(cluster)) / 3 / mebibyte,
+      'one restarted s': median(restarts) / 1_000,
+      'all restarted s': all / 1_000,
+    };
+  });
 }
 
 /** The resident size of the largest member, MiB. */

@@ -1,17 +1,44 @@
-import type { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
-import type { LoadResult } from '../measuring/load-result.js';
-import { runGenerator as runGeneratorOf } from '../measuring/run-generator.js';
-import { mebibyte } from '../measuring/units.js';
+import { StoreCluster, type StoreProgram } from '@flotilla/e2e/harness/store-cluster.js';
+import { callInProcess } from '../../support/call.js';
+import { managed } from '../../support/cleanup.js';
+import type { LoadResult } from '../harness/load-result.js';
+import { mebibyte } from '../harness/units.js';
 import type { FaceName } from './faces/face.js';
+import { generate } from './generator.js';
+import type { BenchOptions } from './options.js';
 import type { GeneratorSpec } from './specs.js';
 
 /** Raises the backend quota so that it does not stop a benchmark. */
-export const largeQuotaFlags = [`--quota-backend-bytes=${8 * 1_024 * mebibyte}`];
+const largeQuotaFlags = [`--quota-backend-bytes=${8 * 1_024 * mebibyte}`];
 
 const generator = new URL('./generator.js', import.meta.url);
 
+/** @returns the generator's result, whose type depends on the kind of `spec` */
 export function runGenerator<Result>(spec: GeneratorSpec): Promise<Result> {
-  return runGeneratorOf(generator, spec);
+  return callInProcess(generator, generate, spec) as Promise<Result>;
+}
+
+/** Starts three members, which run until the scope ends. */
+export function startStore(program: StoreProgram, tls: boolean): Promise<StoreCluster> {
+  return managed(StoreCluster.start({ program, tls, flags: largeQuotaFlags }), (cluster) => cluster.wipe());
+}
+
+export async function startStores({ programs, tls }: BenchOptions): Promise<ReadonlyMap<StoreProgram, StoreCluster>> {
+  const clusters = new Map<StoreProgram, StoreCluster>();
+  for (const program of programs) clusters.set(program, await startStore(program, tls));
+  return clusters;
+}
+
+export interface StoreSubject {
+  readonly program: StoreProgram;
+  readonly face: FaceName;
+}
+
+/** Each selected program with each selected protocol that it serves, by title. */
+export function storeSubjects({ programs, faces }: BenchOptions, skipped?: FaceName): Record<string, StoreSubject> {
+  const pairs = programs.flatMap((program) => faces.map((face) => ({ program, face })));
+  const served = pairs.filter(({ program, face }) => face !== skipped && (face !== 'native' || program !== 'etcd'));
+  return Object.fromEntries(served.map((subject) => [`${subject.program} ${subject.face}`, subject]));
 }
 
 /**

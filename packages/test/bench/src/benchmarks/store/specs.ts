@@ -1,7 +1,7 @@
-import type { LoadResult } from '../measuring/load-result.js';
+import type { LoadResult } from '../harness/load-result.js';
 import type { Credentials, FaceName } from './faces/face.js';
 
-/** The workload of a load generator process, passed as its JSON argument. */
+/** The workload of a load generator process. */
 export type GeneratorSpec = LoadSpec | FanOutSpec | FailoverSpec;
 
 interface Target {

@@ -1,8 +1,11 @@
-import { Command } from 'commander';
+import type { Command } from 'commander';
 import { integersOption, namesOption, roundsOption } from '../../options.js';
 import type { Subject } from '../../servers/programs.js';
 import { measureMemory } from '../churn.js';
-import { type Figures, inTurns } from '../measuring/rounds.js';
+import { benchmark } from '../harness/benchmark.js';
+import { subjectsOf } from '../harness/builds.js';
+import type { Report } from '../harness/report.js';
+import type { Figures } from '../harness/rounds.js';
 import { measureCheckPerf } from '../store/check-perf.js';
 import { measureDeployment, measureIdle } from './control-plane.js';
 import { measureFlood } from './flood.js';
@@ -19,7 +22,7 @@ interface Flags {
   readonly stock: boolean;
 }
 
-export const benchVersus: Command = new Command('versus')
+export const benchVersus: Command = benchmark('versus', compare)
   .description('Flotilla and stock Kubernetes in turns, on fresh processes, with the same clients')
   .addOption(namesOption('only', 'scenarios', scenarios))
   .addOption(roundsOption())
@@ -28,25 +31,23 @@ export const benchVersus: Command = new Command('versus')
   .addHelpText(
     'after',
     '\nNeeds h2load, kubectl, etcd, etcdctl, kube-apiserver, kube-controller-manager and kube-scheduler on PATH, and an idle machine.',
-  )
-  .action(compare);
+  );
 
-async function compare({ only, rounds, nodes, stock }: Flags): Promise<void> {
-  const subjects: readonly Subject[] = stock ? ['flotilla', 'stock'] : ['flotilla'];
-  const both = (measure: (subject: Subject) => Promise<Figures>) => () => inTurns(subjects, rounds, measure);
+async function compare({ only, rounds, nodes, stock }: Flags, report: Report): Promise<void> {
+  const both = (measure: (subject: Subject) => Promise<Figures>) => () => report.addTable(subjectsOf(stock), rounds, measure);
   const run: Record<(typeof scenarios)[number], () => Promise<void>> = {
     start: both(measureStart),
     requests: both(measureRequests),
     deployment: both(measureDeployment),
     'check-perf': both((subject) => measureCheckPerf(subject === 'stock' ? 'etcd' : 'flotilla', 'l', true)),
     idle: both(measureIdle),
-    scale: () => inTurns(['flotilla'], rounds, measureScale),
-    flood: () => inTurns(['flotilla'], rounds, measureFlood),
-    memory: () => inTurns(['flotilla'], rounds, measureMemory),
+    scale: () => report.addTable(subjectsOf(), rounds, measureScale),
+    flood: () => report.addTable(subjectsOf(), rounds, measureFlood),
+    memory: () => report.addTable(subjectsOf(), rounds, measureMemory),
     large: both((subject) => measureLargeCluster(subject, nodes)),
   };
   for (const name of scenarios.filter((one) => only.includes(one))) {
-    console.log(`## ${name}`);
+    report.startSection(name);
     await run[name]();
   }
 }

@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds } from '@flotilla/api';
-import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import type { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { startLocalCluster } from '../../servers/local-cluster.js';
 import { benchPod } from '../apiserver/bench-pod.js';
-import { h2load, successfulLoad } from '../measuring/h2load.js';
-import { processUsage } from '../measuring/process-usage.js';
-import type { Figures } from '../measuring/rounds.js';
-import { mebibyte } from '../measuring/units.js';
+import { h2load, successfulLoad } from '../harness/h2load.js';
+import { processUsage } from '../harness/process-usage.js';
+import type { Figures } from '../harness/rounds.js';
+import { mebibyte } from '../harness/units.js';
 
 const seconds = 30;
 const pods = 2_000;
@@ -13,40 +14,36 @@ const sampleMs = 500;
 
 /** A service account keeps 2,000 LISTs and 2,000 creates in flight against a cluster with three control planes and three nodes. */
 export async function measureFlood(): Promise<Figures> {
-  const cluster = await TestCluster.start({ bare: true });
-  try {
-    await cluster.kubectl(['create', 'serviceaccount', 'flood']);
-    await cluster.kubectl(['create', 'rolebinding', 'flood', '--clusterrole=edit', '--serviceaccount=default:flood']);
-    const token = (await cluster.kubectl(['create', 'token', 'flood'])).trim();
-    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-    const url = (resource: string) => [`${cluster.apiUrl}/api/v1/namespaces/default/${resource}`];
-    const post = (resource: string, object: object) => ({ urls: url(resource), method: 'POST', body: JSON.stringify(object) });
-    const pod = { ...benchPod, spec: { ...benchPod.spec, schedulerName: 'none' } };
-    await successfulLoad({ ...post('pods', pod), headers, connections: 4, streams: 4, until: { requests: pods }, pids: [] });
-    const configMap = {
-      apiVersion: 'v1',
-      kind: 'ConfigMap',
-      metadata: { generateName: 'flood-' },
-      data: { a: 'x'.repeat(1_000) },
-    };
-    const flood = { headers, connections: 20, streams: 100, until: { seconds }, pids: [] };
-    const [observed, ...loads] = await Promise.all([
-      observe(cluster),
-      h2load({ ...flood, urls: url('pods') }),
-      h2load({ ...flood, ...post('configmaps', configMap) }),
-    ]);
-    const count = (matches: (status: number) => boolean) =>
-      loads.flatMap(({ statuses }) => [...statuses]).reduce((sum, [status, n]) => sum + (matches(status) ? n : 0), 0);
-    const succeeded = (status: number) => status >= 200 && status < 300;
-    return {
-      'responses 2xx': count(succeeded),
-      'responses 429': count((status) => status === 429),
-      'other responses': count((status) => status !== 429 && !succeeded(status)),
-      ...observed,
-    };
-  } finally {
-    await cluster.wipe();
-  }
+  const cluster = await startLocalCluster({ bare: true });
+  await cluster.kubectl(['create', 'serviceaccount', 'flood']);
+  await cluster.kubectl(['create', 'rolebinding', 'flood', '--clusterrole=edit', '--serviceaccount=default:flood']);
+  const token = (await cluster.kubectl(['create', 'token', 'flood'])).trim();
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+  const url = (resource: string) => [`${cluster.apiUrl}/api/v1/namespaces/default/${resource}`];
+  const post = (resource: string, object: object) => ({ urls: url(resource), method: 'POST', body: JSON.stringify(object) });
+  const pod = { ...benchPod, spec: { ...benchPod.spec, schedulerName: 'none' } };
+  await successfulLoad({ ...post('pods', pod), headers, connections: 4, streams: 4, until: { requests: pods }, pids: [] });
+  const configMap = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { generateName: 'flood-' },
+    data: { a: 'x'.repeat(1_000) },
+  };
+  const flood = { headers, connections: 20, streams: 100, until: { seconds }, pids: [] };
+  const [observed, ...loads] = await Promise.all([
+    observe(cluster),
+    h2load({ ...flood, urls: url('pods') }),
+    h2load({ ...flood, ...post('configmaps', configMap) }),
+  ]);
+  const count = (matches: (status: number) => boolean) =>
+    loads.flatMap(({ statuses }) => [...statuses]).reduce((sum, [status, n]) => sum + (matches(status) ? n : 0), 0);
+  const succeeded = (status: number) => status >= 200 && status < 300;
+  return {
+    'responses 2xx': count(succeeded),
+    'responses 429': count((status) => status === 429),
+    'other responses': count((status) => status !== 429 && !succeeded(status)),
+    ...observed,
+  };
 }
 
 /** Samples the Leases and the API servers' memory while the flood lasts. */

@@ -3,10 +3,13 @@ import { kinds, type Node } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
 import type { Subject } from '../../servers/programs.js';
-import { hollowDeployment } from '../cluster/bench-cluster.js';
-import { HollowProcess } from '../cluster/hollow-process.js';
-import type { Figures } from '../measuring/rounds.js';
-import { type ControlPlane, cpuMs, withControlPlane } from './control-plane.js';
+import { scoped } from '../../support/cleanup.js';
+import { startInformers } from '../../support/informers.js';
+import { type Polling, pollUntil } from '../../support/poll.js';
+import { countSchedulableNodes, deployHollowPods, startHollowNodes } from '../cluster/hollow-process.js';
+import { meterCpu } from '../harness/process-usage.js';
+import type { Figures } from '../harness/rounds.js';
+import { startControlPlane } from './control-plane.js';
 import { meetsSlos, steadyChurn } from './steady-churn.js';
 
 const podsPerNode = 30;
@@ -20,106 +23,59 @@ const settleMs = 10_000;
  * Grows a cluster to each of `sizes` nodes, with 30 pods per node, and measures latencies under steady pod churn. The cluster
  * stops growing when a component exits, as it does on losing its leader Lease, or when nodes or pods do not become ready.
  */
-export function measureLargeCluster(subject: Subject, sizes: readonly number[]): Promise<Figures> {
-  return withControlPlane(subject, async (controlPlane) => {
-    const cluster = new GrowingCluster(controlPlane);
-    const figures: Record<string, number> = {};
-    let largest = 0;
-    try {
-      for (const size of [...new Set(sizes)].sort((a, b) => a - b)) {
-        const growingMs = performance.now();
-        await cluster.growTo(size);
-        figures[`${size} nodes: growth from the previous size, s`] = (performance.now() - growingMs) / 1_000;
-        await sleep(settleMs);
-        const before = cpuMs(cluster.pids);
-        const startMs = performance.now();
-        const result = await steadyChurn(cluster.client, `churn-${size}`);
-        cluster.checkProcesses();
-        figures[`${size} nodes: p99 of writes, ms`] = result.writeMs;
-        figures[`${size} nodes: p99 of GET, ms`] = result.getMs;
-        figures[`${size} nodes: p99 of pod start, ms`] = result.podStartMs;
-        figures[`${size} nodes: nodes that have lost their Lease`] = cluster.lostNodes.size;
-        for (const [name, ms] of cpuMs(cluster.pids))
-          figures[`${size} nodes: ${name}, % of a core`] = ((ms - before.get(name)!) * 100) / (performance.now() - startMs);
-        console.error(`${subject}, ${size} nodes: ${JSON.stringify(result)}`);
-        if (meetsSlos(result)) largest = size;
-      }
-    } catch (error) {
-      console.error(`Warning: the ${subject} cluster stopped growing: ${errorMessage(error)}`);
-    } finally {
-      await cluster.stop();
+export async function measureLargeCluster(subject: Subject, sizes: readonly number[]): Promise<Figures> {
+  const { server, loops, pids: components } = await startControlPlane(subject);
+  const client = server.client();
+  const pids = new Map(components);
+  const daemons = [...loops];
+  const lostNodes = await watchLostNodes(client);
+  let first = 0;
+  const figures: Record<string, number> = {};
+  let largest = 0;
+  try {
+    for (const size of [...new Set(sizes)].sort((a, b) => a - b)) {
+      const growingMs = performance.now();
+      const hollow = startHollowNodes({ ca: server.caFiles, server: server.url, first, count: size - first });
+      daemons.push(hollow);
+      pids.set(`hollow nodes ${first + 1} to ${size}`, hollow.pid);
+      await fillNodes(client, first, size, { pollMs, timeoutMs: stepTimeoutMs, daemons });
+      first = size;
+      figures[`${size} nodes: growth from the previous size, s`] = (performance.now() - growingMs) / 1_000;
+      await sleep(settleMs);
+      const used = meterCpu(pids);
+      const startMs = performance.now();
+      const result = await scoped(() => steadyChurn(client, `churn-${size}`));
+      for (const daemon of daemons) daemon.check();
+      figures[`${size} nodes: p99 of writes, ms`] = result.writeMs;
+      figures[`${size} nodes: p99 of GET, ms`] = result.getMs;
+      figures[`${size} nodes: p99 of pod start, ms`] = result.podStartMs;
+      figures[`${size} nodes: nodes that have lost their Lease`] = lostNodes.size;
+      for (const [name, ms] of used())
+        figures[`${size} nodes: ${name}, % of a core`] = (ms * 100) / (performance.now() - startMs);
+      console.error(`${subject}, ${size} nodes: ${JSON.stringify(result)}`);
+      if (meetsSlos(result)) largest = size;
     }
-    return { 'largest size within the SLOs, nodes': largest, ...figures };
-  });
+  } catch (error) {
+    console.error(`Warning: the ${subject} cluster stopped growing: ${errorMessage(error)}`);
+  }
+  return { 'largest size within the SLOs, nodes': largest, ...figures };
 }
 
-class GrowingCluster {
-  readonly client: ApiClient;
-  /** The PID of each control plane component and hollow node process, by name. */
-  readonly pids: Map<string, number>;
-  /** The names of the nodes whose Ready condition has been Unknown, because their Lease was not renewed in time. */
-  readonly lostNodes = new Set<string>();
-  readonly #stopWatching = new AbortController();
-  readonly #watching: Promise<void>;
-  readonly #controlPlane: ControlPlane;
-  readonly #hollow: HollowProcess[] = [];
-  #nodes = 0;
+/** Waits for the nodes that grow the cluster from `first` to `size`, and starts their share of pods. */
+async function fillNodes(client: ApiClient, first: number, size: number, polling: Polling): Promise<void> {
+  await pollUntil(`${size} nodes are schedulable`, async () => (await countSchedulableNodes(client)) === size, polling);
+  for (let pods = first * podsPerNode; pods < size * podsPerNode; pods += podsPerDeployment)
+    await deployHollowPods(client, `web-${pods}`, Math.min(podsPerDeployment, size * podsPerNode - pods), polling);
+}
 
-  constructor(controlPlane: ControlPlane) {
-    this.client = controlPlane.server.client();
-    this.pids = new Map(controlPlane.pids);
-    this.#controlPlane = controlPlane;
-    const factory = new InformerFactory(this.client);
-    factory.informer(kinds.nodes).addHandler({ updated: (_before, node) => this.#observe(node) });
-    this.#watching = factory.run(this.#stopWatching.signal);
-  }
-
-  async growTo(size: number): Promise<void> {
-    const { server } = this.#controlPlane;
-    const first = this.#nodes;
-    const hollow = new HollowProcess({ ca: server.caFiles, server: server.url, first, count: size - first });
-    this.#hollow.push(hollow);
-    this.pids.set(`hollow nodes ${first + 1} to ${size}`, hollow.pid);
-    this.#nodes = size;
-    await this.#until(`${size} nodes are schedulable`, async () => {
-      const { items } = await this.client.resource(kinds.nodes).list();
-      return items.filter(({ spec }) => (spec?.taints ?? []).length === 0).length === size;
-    });
-    const deployments = this.client.resource(kinds.deployments);
-    for (let pods = first * podsPerNode; pods < size * podsPerNode; pods += podsPerDeployment) {
-      const name = `web-${pods}`;
-      const replicas = Math.min(podsPerDeployment, size * podsPerNode - pods);
-      await deployments.create(hollowDeployment(name, replicas));
-      await this.#until(`${pods + replicas} pods are ready`, async () => {
-        const { status } = await deployments.get(name, { namespace: 'default' });
-        return status?.readyReplicas === replicas;
-      });
-    }
-  }
-
-  /** @throws Error if the scheduler, the controller manager or a hollow node process has exited */
-  checkProcesses(): void {
-    this.#controlPlane.loops.check();
-    if (this.#hollow.some(({ hasEnded }) => hasEnded)) throw new Error('a hollow node process exited');
-  }
-
-  async stop(): Promise<void> {
-    this.#stopWatching.abort();
-    await this.#watching;
-    await Promise.all(this.#hollow.map((hollow) => hollow.stop()));
-  }
-
-  #observe({ metadata, status }: Node): void {
-    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-    if (ready?.status === 'Unknown') this.lostNodes.add(metadata.name ?? '');
-  }
-
-  async #until(description: string, holds: () => Promise<boolean>): Promise<void> {
-    const deadlineMs = performance.now() + stepTimeoutMs;
-    while (!(await holds())) {
-      this.checkProcesses();
-      if (performance.now() > deadlineMs) throw new Error(`timed out waiting until ${description}`);
-      await sleep(pollMs);
-    }
-  }
+/** Collects the names of the nodes whose Ready condition becomes Unknown, because their Lease was not renewed in time. */
+async function watchLostNodes(client: ApiClient): Promise<ReadonlySet<string>> {
+  const lost = new Set<string>();
+  const updated = (_before: Node, { metadata, status }: Node) => {
+    if (status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'Unknown') lost.add(metadata.name ?? '');
+  };
+  const factory = new InformerFactory(client);
+  factory.informer(kinds.nodes).addHandler({ updated });
+  await startInformers(factory);
+  return lost;
 }

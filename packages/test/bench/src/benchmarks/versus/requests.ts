@@ -1,66 +1,54 @@
 import type { Subject } from '../../servers/programs.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
 import { PodLoad } from '../apiserver/pod-load.js';
-import type { LoadFigures } from '../measuring/h2load.js';
-import { processUsage } from '../measuring/process-usage.js';
-import type { Figures } from '../measuring/rounds.js';
-import { mebibyte } from '../measuring/units.js';
+import type { LoadFigures } from '../harness/h2load.js';
+import { processUsage } from '../harness/process-usage.js';
+import type { Figures } from '../harness/rounds.js';
+import { mebibyte } from '../harness/units.js';
 
 const pods = 3_000;
 const readSeconds = 3;
 
 /** Creates, patches and deletes 3,000 pods three times on fresh processes. The first time is cold, the third warm. */
-export function measureRequests(subject: Subject): Promise<Figures> {
-  return withServer(subject, async (load) => {
-    const figures: Record<string, number> = {};
-    for (const phase of ['cold', 'warm-up', 'warm']) {
-      const record = (verb: string, { perSecond, cpuUs }: LoadFigures) => {
-        if (phase === 'warm-up') return;
-        figures[`${verb}, ${phase}, requests/s`] = perSecond;
-        figures[`${verb}, ${phase}, CPU µs`] = cpuUs;
-      };
-      record('create', await load.create(pods));
-      const names = await load.names();
-      record('patch', await load.patch(names));
-      if (phase === 'warm') {
-        record('GET', await load.get(names, readSeconds));
-        record('LIST', await load.list(readSeconds));
-      }
-      record('delete', await load.delete(names));
+export async function measureRequests(subject: Subject): Promise<Figures> {
+  const server = await ServerUnderTest.start({ subject, storeMembers: 1, storeTls: true });
+  const load = await PodLoad.prepare(server);
+  const figures: Record<string, number> = {};
+  for (const phase of ['cold', 'warm-up', 'warm']) {
+    const record = (verb: string, { perSecond, cpuUs }: LoadFigures) => {
+      if (phase === 'warm-up') return;
+      figures[`${verb}, ${phase}, requests/s`] = perSecond;
+      figures[`${verb}, ${phase}, CPU µs`] = cpuUs;
+    };
+    record('create', await load.create(pods));
+    const names = await load.names();
+    record('patch', await load.patch(names));
+    if (phase === 'warm') {
+      record('GET', await load.get(names, readSeconds));
+      record('LIST', await load.list(readSeconds));
     }
-    return figures;
-  });
+    record('delete', await load.delete(names));
+  }
+  return figures;
 }
 
 /** Measures the cost of 3,000 pod creates and patches, and the memory in use, as the number of stored pods grows. */
-export function measureScale(subject: Subject): Promise<Figures> {
-  return withServer(subject, async (load, server) => {
-    for (let warmUp = 0; warmUp < 2; warmUp++) {
-      await load.create(pods);
-      await load.patch(await load.names());
-      await load.delete(await load.names());
-    }
-    const figures: Record<string, number> = {};
-    let stored = 0;
-    for (const size of [pods, 5 * pods, 10 * pods]) {
-      if (size - pods > stored) await load.create(size - pods - stored);
-      figures[`create up to ${size} pods, CPU µs`] = (await load.create(pods)).cpuUs;
-      stored = size;
-      figures[`patch among ${size} pods, CPU µs`] = (await load.patch((await load.names()).slice(0, pods))).cpuUs;
-      figures[`RSS with ${size} pods, MiB`] = server.pids.reduce((sum, pid) => sum + processUsage(pid).rssBytes, 0) / mebibyte;
-    }
-    return figures;
-  });
-}
-
-async function withServer(
-  subject: Subject,
-  measure: (load: PodLoad, server: ServerUnderTest) => Promise<Figures>,
-): Promise<Figures> {
+export async function measureScale(subject: Subject): Promise<Figures> {
   const server = await ServerUnderTest.start({ subject, storeMembers: 1, storeTls: true });
-  try {
-    return await measure(await PodLoad.prepare(server), server);
-  } finally {
-    await server.wipe();
+  const load = await PodLoad.prepare(server);
+  for (let warmUp = 0; warmUp < 2; warmUp++) {
+    await load.create(pods);
+    await load.patch(await load.names());
+    await load.delete(await load.names());
   }
+  const figures: Record<string, number> = {};
+  let stored = 0;
+  for (const size of [pods, 5 * pods, 10 * pods]) {
+    if (size - pods > stored) await load.create(size - pods - stored);
+    figures[`create up to ${size} pods, CPU µs`] = (await load.create(pods)).cpuUs;
+    stored = size;
+    figures[`patch among ${size} pods, CPU µs`] = (await load.patch((await load.names()).slice(0, pods))).cpuUs;
+    figures[`RSS with ${size} pods, MiB`] = server.pids.reduce((sum, pid) => sum + processUsage(pid).rssBytes, 0) / mebibyte;
+  }
+  return figures;
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import type { Subject } from '../../servers/programs.js';
 import { ServerUnderTest } from '../../servers/server-under-test.js';
-import type { Figures } from '../measuring/rounds.js';
+import { defer } from '../../support/cleanup.js';
+import type { Figures } from '../harness/rounds.js';
 
 const script = `const { startCluster } = await import(process.argv[1]);
 const cluster = await startCluster({ nodes: 2 });
@@ -17,22 +18,15 @@ await cluster.stop();`;
  */
 export async function measureStart(subject: Subject): Promise<Figures> {
   const startMs = performance.now();
-  const cleanUp = subject === 'stock' ? await startStock() : await startTestCluster();
-  const seconds = (performance.now() - startMs) / 1_000;
-  await cleanUp();
-  return { 'until ready, s': seconds };
+  await (subject === 'stock' ? ServerUnderTest.start({ subject, storeMembers: 1 }) : startTestCluster());
+  return { 'until ready, s': (performance.now() - startMs) / 1_000 };
 }
 
-async function startStock(): Promise<() => Promise<unknown>> {
-  const server = await ServerUnderTest.start({ subject: 'stock', storeMembers: 1 });
-  return () => server.wipe();
-}
-
-async function startTestCluster(): Promise<() => Promise<unknown>> {
+async function startTestCluster(): Promise<void> {
   const args = ['--input-type=module', '--eval', script, join(checkout, 'packages/cli/bundle/testing.js')];
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
   const exited = once(child, 'exit');
   const [first] = await Promise.race([once(child, 'message'), exited]);
   if (first !== 'ready') throw new Error(`the test cluster exited with ${first} before it was ready`);
-  return () => exited;
+  defer(() => exited);
 }

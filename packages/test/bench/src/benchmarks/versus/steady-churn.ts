@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds, type Pod } from '@flotilla/api';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
-import { hollowPodSpec } from '../cluster/bench-cluster.js';
-import { Latencies } from '../measuring/statistics.js';
+import { startInformers } from '../../support/informers.js';
+import { hollowPodSpec } from '../cluster/hollow-process.js';
+import { Latencies } from '../harness/statistics.js';
 
 const podsPerSecond = 10;
 const seconds = 30;
@@ -44,19 +45,12 @@ export async function steadyChurn(client: ApiClient, prefix: string): Promise<Ch
     await timed(writes, pods.delete(name, { namespace }));
   };
 
-  const stop = new AbortController();
   const factory = new InformerFactory(client);
   const informer = factory.informer(kinds.pods, { namespace });
   informer.addHandler({ added: observe, updated: (_before, pod) => observe(pod) });
-  const watching = factory.run(stop.signal);
-  try {
-    await informer.synced(AbortSignal.timeout(timeoutMs));
-    const delaysMs = Array.from({ length: podsPerSecond * seconds }, (_, index) => (index * 1_000) / podsPerSecond);
-    await Promise.all(delaysMs.map((delayMs, index) => sleep(delayMs).then(() => cycle(`${prefix}-${index}`))));
-  } finally {
-    stop.abort();
-    await watching;
-  }
+  await startInformers(factory);
+  const delaysMs = Array.from({ length: podsPerSecond * seconds }, (_, index) => (index * 1_000) / podsPerSecond);
+  await Promise.all(delaysMs.map((delayMs, index) => sleep(delayMs).then(() => cycle(`${prefix}-${index}`))));
   return { writeMs: writes.quantiles().p99Ms, getMs: gets.quantiles().p99Ms, podStartMs: starts.quantiles().p99Ms };
 }
 

@@ -1,0 +1,7 @@
+import { type ClusterOptions, TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { managed } from '../support/cleanup.js';
+
+/** Runs `flotilla up`; the cluster is wiped when the scope ends. */
+export function startLocalCluster(options: ClusterOptions): Promise<TestCluster> {
+  return managed(TestCluster.start(options), (cluster) => cluster.wipe());
+}
