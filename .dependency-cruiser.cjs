@@ -32,28 +32,27 @@ const directoryLayers = {
     ['columns', 'openapi', 'pods'],
     ['pod-security', 'warnings'],
     ['kinds'],
-    ['custom', 'quota'],
+    ['conventions', 'custom', 'quota'],
     ['strategy'],
   ],
 
   apiserver: [
-    ['catalogue', 'storage'],
+    ['catalogue', 'health', 'storage'],
     ['requests'],
-    ['services', 'webhooks'],
-    ['http'],
-    ['auth', 'tracing'],
+    ['field-validation', 'http', 'services', 'webhooks'],
+    ['protobuf', 'request-limits', 'tracing'],
+    ['encoding', 'forwarding'],
+    ['kubelet-client', 'request-options'],
+    ['auth'],
     ['admission', 'aggregation', 'audit', 'bootstrap', 'crd'],
-    ['flow-control', 'registry'],
-    ['component-statuses', 'serving', 'subresources'],
+    ['discovery', 'flow-control', 'listener', 'metrics', 'registry'],
+    ['component-statuses', 'subresources', 'watch'],
+    ['serving'],
   ],
 
   backup: [['access', 'archive'], ['locations'], ['create', 'restore'], ['schedule']],
 
-  bench: [
-    ['fuzz', 'servers'],
-    ['api-comparison', 'comparison'],
-    ['benchmarks', 'conformance'],
-  ],
+  bench: [['support'], ['fuzz', 'servers'], ['comparisons'], ['benchmarks', 'conformance']],
 
   cel: [['libraries'], ['estimate']],
 
@@ -61,7 +60,7 @@ const directoryLayers = {
 
   cluster: [['topology'], ['addons', 'pki'], ['manifests']],
 
-  'cluster-sim': [['assembly', 'faults'], ['checks'], ['workload']],
+  'cluster-sim': [['faults'], ['checks'], ['workload']],
 
   machine: [
     ['distribution', 'joining', 'preflight', 'steps'],
@@ -81,30 +80,46 @@ const directoryLayers = {
 
   gateway: [['forward'], ['access'], ['connections', 'routing'], ['tls'], ['gateway-api', 'ingress'], ['l4', 'ownership']],
 
-  images: [['credentials', 'layers'], ['files', 'registry'], ['store'], ['own', 'transfer']],
+  images: [['credentials', 'garbage-collection', 'layers'], ['files', 'registry'], ['store'], ['own', 'transfer']],
 
   kubelet: [
     ['configuration', 'credentials', 'logs', 'tracing'],
-    ['pod-model'],
-    ['metrics', 'status', 'volumes'],
-    ['backup', 'node', 'probes', 'static-pods'],
+    ['certificates', 'pod-model'],
+    ['images', 'metrics', 'network', 'status', 'volumes'],
+    ['backup', 'devices', 'node', 'probes', 'static-pods'],
     ['pods'],
-    ['eviction', 'server', 'shutdown'],
+    ['eviction', 'hollow', 'server', 'shutdown'],
   ],
 
   loadbalancer: [['haproxy', 'virtual-ip'], ['keepalived']],
 
   mvcc: [['codec'], ['auth']],
 
-  proxy: [['kernel-table', 'plan'], ['policies', 'routes', 'service-health'], ['dataplane'], ['host']],
+  process: [['logging', 'metrics', 'native', 'reloading'], ['memory', 'version'], ['flags'], ['tls'], ['serving']],
+
+  proxy: [['kernel-table', 'plan'], ['policies', 'routes', 'service-health'], ['dataplane', 'wireguard'], ['host']],
 
   runtimes: [['pinned'], ['local'], ['builtin', 'cri', 'process']],
+
+  scheduler: [['config'], ['extenders']],
 
   scheduling: [['cache', 'storage'], ['framework'], ['plugins']],
 
   sim: [['checkers'], ['raft']],
 
-  store: [['node'], ['corruption', 'snapshot'], ['server'], ['simulation']],
+  store: [
+    ['database', 'disk'],
+    ['wal'],
+    ['membership'],
+    ['transport'],
+    ['storage'],
+    ['admission'],
+    ['corruption', 'node'],
+    ['bootstrap'],
+    ['snapshot'],
+    ['server'],
+    ['simulation'],
+  ],
 
   'store-client': [['contract', 'failover', 'local'], ['etcd', 'native'], ['detect']],
 
@@ -191,12 +206,12 @@ module.exports = {
     {
       name: 'no-testing-imports',
       severity: 'error',
-      comment: 'production code imports no test utilities',
+      comment: 'production code imports no test utilities, and no package in test/',
       from: {
         path: '^packages/',
-        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/[^/]+/(e2e|sim|cluster-sim|test-cluster|bench)/',
+        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/test/',
       },
-      to: { path: '^packages/.*/testing/' },
+      to: { path: '^packages/test/|^packages/.*/testing/' },
     },
   ],
   options: {

@@ -3,7 +3,8 @@ import { StatusError } from '@flotilla/api';
 import { type Clock, pick } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { LeadershipLostError } from '@flotilla/controller-kit';
-import { FakeDisk, ScriptedRuntime } from '@flotilla/kubelet/fake-node';
+import { HollowDisk } from '@flotilla/kubelet/embedded';
+import { ScriptedRuntime } from '@flotilla/kubelet/scripted-runtime';
 import { Host } from '@flotilla/sim';
 import { type KeyValueStore, openLocal, StoreError } from '@flotilla/store-client';
 import {
@@ -14,7 +15,7 @@ import {
   runScheduler,
   type User,
   users,
-} from './assembly/components.js';
+} from '@flotilla/test-cluster/assembly';
 import { type Machine, PodChecker } from './checks/pod-checker.js';
 import { StoredObjects } from './checks/stored-objects.js';
 import { discardingEvents } from './faults/event-sink.js';
@@ -97,7 +98,7 @@ export class SimCluster {
     this.machines = numbered('node', pick(random, [1, 2, 2])).map((name) => ({
       name,
       runtime: new ScriptedRuntime(clock, random),
-      disk: new FakeDisk(),
+      disk: new HollowDisk(),
     }));
     this.checker = new PodChecker(world, this.objects, this.machines);
     const all = [users.admin, users.scheduler, users.controllerManager, ...this.machines.map(({ name }) => users.node(name))];

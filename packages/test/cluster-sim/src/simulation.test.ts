@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { longRun, requires } from '@flotilla/testing';
 import type { Machine } from './checks/pod-checker.js';
+import { drillNames } from './drills.js';
 import { simulate } from './simulation.js';
 
 for (const seed of [1, 2, 3]) {
@@ -9,6 +10,12 @@ for (const seed of [1, 2, 3]) {
     const { violation, faults } = await simulate({ seed });
     assert.equal(violation, undefined);
     assert.ok(faults.size > 0, 'no fault was injected');
+  });
+}
+
+for (const drill of drillNames) {
+  test(`drill: ${drill}`, requires(longRun), async () => {
+    assert.equal((await simulate({ seed: 1, durationMs: 1, drill })).violation, undefined);
   });
 }
 

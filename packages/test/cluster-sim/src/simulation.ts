@@ -18,6 +18,8 @@ export interface SimulationOptions {
   readonly durationMs?: number;
   /** Virtual time within which the cluster must converge after the last fault. */
   readonly convergenceMs?: number;
+  /** The drill to run. By default, the seed chooses it. */
+  readonly drill?: string;
   /** Called before anything starts. Tests plant bugs here. */
   prepare?(cluster: SimCluster): void;
 }
@@ -103,6 +105,6 @@ async function play(world: World, cluster: SimCluster, options: SimulationOption
   await runFor(Math.max(plan.quietAtMs - queue.nowMs, 0) + stepMs);
   await converge(convergenceMs);
   if (trace.violation !== undefined) return;
-  await runDrill(world, cluster, runFor);
+  await runDrill(world, cluster, runFor, options.drill);
   await converge(convergenceMs);
 }

@@ -75,7 +75,7 @@ describe('the dashboard in a real browser', () => {
   const host = (name: string) => page.getByRole('article', { name: `Host ${name}` });
 
   test('the sign-in link that flotilla up prints works only once', async () => {
-    const link = /^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '';
+    const link = /^Dashboard +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '';
     await page.goto(link);
     await page.getByText('No problems found.').waitFor();
     assert.equal(new URL(page.url()).pathname, '/');

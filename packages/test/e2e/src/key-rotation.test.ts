@@ -17,9 +17,8 @@ async function start(...names: readonly string[]): Promise<void> {
   machines = site.machines;
 }
 
-/** Runs a script in the shared directory. kubectl uses the machine's own API server. */
-const sh = (machine: string, script: string) =>
-  site.sh(machine, `cd ${site.shared}; KUBECONFIG=${state}/pki/admin.conf; ${script}`);
+/** Runs a script whose kubectl uses the machine's own API server. */
+const sh = (machine: string, script: string) => site.sh(machine, `KUBECONFIG=${state}/pki/admin.conf; ${script}`);
 const soon = (machine: string, script: string) => eventually(script, () => sh(machine, script), 120_000, 2_000);
 
 /** Checks that a dry run changes no key. Then kills the command after each step, and checks `invariant` each time. */

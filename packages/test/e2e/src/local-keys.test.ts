@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, isolatedNetwork, longRun, program, releaseRun, requires } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, longRun, program, releaseRun, requires } from '@flotilla/testing';
 import { flotilla } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { docsBlock } from './harness/readme.js';
@@ -13,7 +13,7 @@ const { afterEach, beforeEach, test } = fileRequires(longRun, isolatedNetwork, p
 const up = 'up --bare --nodes=1 --control-planes=1 --hosts=loopback';
 const createSecret = 'kubectl create secret generic s --from-literal=k=a-long-password';
 const stored = Buffer.from('a-long-password').toString('base64');
-const manual = (text: string) => docsBlock('packages/docs/operations.md', text).trim().split('\n');
+const manual = (page: string, text: string) => docsBlock(`packages/docs/${page}.md`, text).trim().split('\n');
 let cwd: string;
 
 async function sh(script: string): Promise<string> {
@@ -41,11 +41,13 @@ beforeEach(() => {
 });
 afterEach(() => sh('flotilla down --wipe').finally(() => rmSync(cwd, { recursive: true })));
 
-test("a new cluster encrypts Secrets, and the manual's commands revoke a user and rotate the keys", async () => {
-  await sh(`flotilla ${up}; ${createSecret}; cp $KUBECONFIG old`);
+test("a new cluster applies its manifests and encrypts Secrets, and the manual's commands revoke a user and rotate the keys", async () => {
+  await sh(`mkdir -p state/manifests; ${createSecret} --dry-run=client -o yaml >state/manifests/secret.yaml`);
+  await sh(`flotilla ${up}; cp $KUBECONFIG old`);
+  await eventually('the manifest is applied', hasSecret, 60_000, 1_000);
   assert.equal(await snapshotShowsSecret('snapshot'), false);
 
-  const [create = '', list = '', revoke = ''] = manual('user create');
+  const [create = '', list = '', revoke = ''] = manual('users', 'user create');
   const asAlice = (args: string) => sh(`kubectl --kubeconfig=alice.kubeconfig ${args}`);
   assert.match(await sh(`${create} --dry-run; ${list}`), /^No users/);
   assert.match(await sh(`${create}; ${revoke} --dry-run; ${list}`), /alice +edit +default +2/);
@@ -54,10 +56,11 @@ test("a new cluster encrypts Secrets, and the manual's commands revoke a user an
   await sh(`${revoke}; flotilla user create alice --role=view`);
   await assert.rejects(asAlice('get pods'), /must be logged in/);
 
-  assert.match(await sh(manual('secrets-encrypt enable').join('\n')), /KEY +SECRETS\nflotilla-\w+ +\d+\n$/);
-  const [rotate = '', finish = ''] = manual('certs rotate-ca');
+  assert.match(await sh(manual('encryption', 'secrets-encrypt enable').join('\n')), /KEY +SECRETS\nflotilla-\w+ +\d+\n$/);
+  const [rotate = '', finish = ''] = manual('operations', 'certs rotate-ca');
   await assert.rejects(sh(finish), /no rotation is in progress/);
-  await sh(`${rotate}; kubectl --kubeconfig=old get nodes; flotilla backup create backup; ${finish}`);
+  assert.match(await sh(`${rotate}; flotilla why -o json`), /UnfinishedRotation/);
+  await sh(`kubectl --kubeconfig=old get nodes; flotilla backup create backup; ${finish}`);
   await assert.rejects(sh('kubectl --kubeconfig=old get nodes'), /must be logged in/);
   await hasSecret();
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { eventually, fileRequires, longRun, program, releaseRun } from '@flotilla/testing';
+import { fileRequires, longRun, program, releaseRun } from '@flotilla/testing';
 import { manual, Site } from './harness/operations.js';
 import { machineHosts } from './harness/requirements.js';
 
@@ -11,12 +11,8 @@ describe('operations complete although they are killed at each step', { timeout:
     site = await Site.start('cp1', 'cp2', 'n1');
   });
   after(() => site?.end());
-  const shows = (name: string, script: string, pattern: RegExp) =>
-    eventually(script, async () => assert.match(await site.sh(name, script), pattern), 120_000, 2_000);
-  const hasData = (name: string) => shows(name, 'kubectl exec db-0 -- cat /data/kept', /^precious$/m);
-  // A machine may share /etc with the host, so the record goes into a private copy.
-  const addDnsRecord = (name: string) =>
-    site.sh(name, 'cp /etc/hosts /run/hosts; echo 10.77.0.32 api.example.com >>/run/hosts; mount --bind /run/hosts /etc/hosts');
+  const hasData = (name: string) => site.soon(name, 'kubectl exec db-0 -- cat /data/kept', /^precious$/m);
+  const addDnsRecord = (name: string) => site.addDnsRecord(name, '10.77.0.32');
   const members = (name: string) => site.sh(name, 'eval "$(flotilla env)"; etcdctl member list');
 
   test('init and join', async () => {
@@ -33,7 +29,7 @@ describe('operations complete although they are killed at each step', { timeout:
     assert.match(await site.sh('cp1', 'flotilla start'), /run "flotilla change endpoint 10\.77\.0\.21:6443"/);
     assert.match(await members('cp1'), /cp1, https:\/\/10\.77\.0\.21:2380/);
     await site.killedAtEachStep('n1', manual('change endpoint 10.0.0.21'));
-    await shows('n1', 'grep server /var/lib/flotilla/pki/kubelet-n1.conf', /10\.77\.0\.21/);
+    await site.soon('n1', 'grep server /var/lib/flotilla/pki/kubelet-n1.conf', /10\.77\.0\.21/);
     await hasData('cp1');
   });
 
@@ -62,7 +58,7 @@ describe('operations complete although they are killed at each step', { timeout:
     await site.machines.reboot('cp2', '10.77.0.32');
     await site.overSsh({ 'control-plane': ['cp1', 'cp2'], worker: ['n1'] }, manual('change address -f'));
     await hasData('cp2');
-    await shows('cp2', 'eval "$(flotilla env)"; etcdctl member list | grep -c "0.3[12]:2380"', /^2$/m);
+    await site.soon('cp2', 'eval "$(flotilla env)"; etcdctl member list | grep -c "0.3[12]:2380"', /^2$/m);
   });
 
   test('the endpoint becomes a DNS name, over SSH, and the virtual IP is released', async () => {
@@ -88,7 +84,7 @@ describe('operations complete although they are killed at each step', { timeout:
     await addDnsRecord('n1');
     await site.expireCertificates('n1', 'cp2');
     await assert.rejects(site.sh('n1', 'flotilla start'), /certificate of this node expired.*keeps the volumes/);
-    await shows('cp2', 'kubectl get node n1', /NotReady/);
+    await site.soon('cp2', 'kubectl get node n1', /NotReady/);
     await assert.rejects(site.sh('cp2', 'flotilla retire n1'), /data-db-0\) cannot move, because the node is not ready/);
     await site.killedAtEachStep('n1', await site.joinCommand('cp2', 'node'));
     await hasData('cp2');

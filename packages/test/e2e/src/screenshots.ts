@@ -20,7 +20,7 @@ try {
   await cluster.kubectl(['expose', 'pod', 'shop', '--port=80', '--target-port=8080']);
   await cluster.kubectl(['create', 'ingress', 'shop', '--rule=shop.localhost/*=shop:80']);
   const page = await browser.newPage({ viewport: { width: 1360, height: 800 }, deviceScaleFactor: 1 });
-  await page.goto(/^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
+  await page.goto(/^Dashboard +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '');
   await page.getByRole('heading', { name: /does not exist/ }).waitFor();
   await page.getByRole('button', { name: /Raft leader/ }).waitFor();
   await page.getByLabel('CPU requested').first().waitFor();

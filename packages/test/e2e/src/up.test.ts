@@ -237,7 +237,7 @@ describe('flotilla up failures', () => {
     for (const [flag, message] of [
       ['--nodes=0', 'Error: --nodes: want an integer from 1 to 200\n'],
       ['--control-planes=2', 'Error: --control-planes: want an odd number; an even number tolerates no additional failures\n'],
-      ['--cluster-cidr=10.0.0.1/16', 'Error: 10.0.0.1/16 has host bits set; use the network address\n'],
+      ['--cluster-cidr=10.0.0.1/16', 'Error: --cluster-cidr: 10.0.0.1/16 has host bits set; use the network address\n'],
     ] as const) {
       const { code, stderr } = await run(flotilla, ['up', `--state-dir=${await folder()}`, flag]);
       assert.deepEqual([code, stderr], [1, message]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { markdownPages, proseOf } from './markdown.js';
@@ -34,3 +34,14 @@ test('every relative link in the docs leads to an existing file and heading', ()
     [],
   );
 });
+
+for (const directory of ['packages/docs', 'packages/docs/measurements'])
+  test(`the index of ${directory} links to each of its pages`, () => {
+    const index = join(checkout, directory, 'README.md');
+    const pages = markdownPages().filter((page) => dirname(page) === dirname(index) && page !== index);
+    assert.ok(pages.length > 10);
+    assert.deepEqual(
+      pages.filter((page) => !proseOf(index).includes(`](${basename(page)})`)),
+      [],
+    );
+  });

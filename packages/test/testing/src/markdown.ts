@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 const checkout = fileURLToPath(new URL('../../../..', import.meta.url));
 const fencedBlock = /^ *```.*?^ *```/gms;
 
-/** The paths of the README, the manual and the packages' READMEs. */
+/** The paths of the README, the security policy, the manual and the packages' READMEs. */
 export function markdownPages(): string[] {
-  return [join(checkout, 'README.md'), ...pagesIn(join(checkout, 'packages'))];
+  return [join(checkout, 'README.md'), ...['.github', 'packages'].flatMap((dir) => pagesIn(join(checkout, dir)))];
 }
 
 /** A page without its fenced blocks. */

@@ -37,7 +37,7 @@ const rules: readonly (readonly [rule: string, pattern: RegExp, example: string,
     [
       'addons/gateway/src/forward/upgrade.ts',
       'addons/gateway/src/servers.ts',
-      'control-plane/apiserver/src/http/server.ts',
+      'control-plane/apiserver/src/listener/server.ts',
       'control-plane/store/src/server/listener.ts',
       'lib/http/src/divert-http2.ts',
       'lib/http/src/upgrade-response.ts',

@@ -57,9 +57,9 @@ export const slowTier = '"scripts/test all" (slow)';
 /** Marks a slow test. Only the default `scripts/test` run skips it. */
 export const longRun: Requirement = () => (process.env['FLOTILLA_TEST_QUICK'] === '1' ? slowTier : undefined);
 
-/** For a test that is too slow even for `scripts/test all`. Combine it with `longRun`. */
+/** For a test that is too slow even for `scripts/test all`. */
 export const releaseRun: Requirement = () =>
-  process.env['FLOTILLA_TEST_SKIP_RELEASE'] === '1' ? '"scripts/test release"' : undefined;
+  process.env['FLOTILLA_TEST_SKIP_RELEASE'] === '1' ? '"scripts/test release"' : longRun();
 
 /** For a test that changes anything outside the checkout and the temp directory, such as users or firewall rules. */
 export const systemChanges: Requirement = () =>

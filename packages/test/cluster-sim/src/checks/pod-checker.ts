@@ -1,6 +1,7 @@
 import type { Container, Persisted, Pod } from '@flotilla/api';
 import { podIsReady, podIsTerminal } from '@flotilla/controller-kit';
-import type { FakeDisk, ScriptedRuntime } from '@flotilla/kubelet/fake-node';
+import type { HollowDisk } from '@flotilla/kubelet/embedded';
+import type { ScriptedRuntime } from '@flotilla/kubelet/scripted-runtime';
 import type { ContainerStatus } from '@flotilla/runtimes';
 import type { World } from '../faults/fault-plan.js';
 import type { StoredObjects } from './stored-objects.js';
@@ -9,7 +10,7 @@ import type { StoredObjects } from './stored-objects.js';
 export interface Machine {
   readonly name: string;
   readonly runtime: ScriptedRuntime;
-  readonly disk: FakeDisk;
+  readonly disk: HollowDisk;
 }
 
 /** The kubelet's attempts to stop one container. */

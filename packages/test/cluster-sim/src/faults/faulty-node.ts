@@ -1,4 +1,4 @@
-import type { FakeDisk } from '@flotilla/kubelet/fake-node';
+import type { HollowDisk } from '@flotilla/kubelet/embedded';
 import { type ContainerRuntime, RuntimeError } from '@flotilla/runtimes';
 import type { World } from './fault-plan.js';
 import { faultyCall } from './faulty-call.js';
@@ -21,7 +21,7 @@ export function faultyRuntime(world: World, kubelet: Life, runtime: ContainerRun
 }
 
 /** A kubelet's view of its volumes. Mounts and unmounts can fail or hang. */
-export function faultyDisk(world: World, kubelet: Life, disk: FakeDisk): FakeDisk {
+export function faultyDisk(world: World, kubelet: Life, disk: HollowDisk): HollowDisk {
   return withFaults(world, kubelet, 'disk', disk, { list: () => disk.list() }, () => {});
 }
 

@@ -1,6 +1,6 @@
 import { type Container, type PodSpec, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { pick, type Random, randomInt } from '@flotilla/base';
-import { type Script, scriptCommand } from '@flotilla/kubelet/fake-node';
+import { type Script, scriptCommand } from '@flotilla/kubelet/scripted-runtime';
 
 /** A workload in the simulation, such as a Deployment. `name` is both the object's name and its pods' `app` label. */
 export interface Workload {

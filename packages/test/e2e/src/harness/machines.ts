@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -23,6 +23,9 @@ interface Holder {
 }
 
 const gateway = '10.77.0.1';
+const packedName = 'checkout.tgz';
+/** Compressing takes long on a busy machine. */
+const npmMs = 300_000;
 
 /** Runs "$@" in the cgroup $0 of every v1 hierarchy. All machines have the same paths, so their kubelets would otherwise share cgroups. */
 const inOwnCgroup = `
@@ -67,6 +70,7 @@ export class TestMachines {
 
   static async start(...names: readonly string[]): Promise<TestMachines> {
     const folder = await mkdtemp(join(tmpdir(), 'flotilla-machines-'));
+    await pack(folder);
     await install(folder);
     const bridge = await hold(['unshare', '--net', '--fork', '--kill-child', 'sleep', 'infinity']);
     const inBridge = ['nsenter', `--target=${bridge.pid}`, '--net', '--'];
@@ -85,6 +89,16 @@ export class TestMachines {
   /** The path of the installed package on every machine. */
   get package(): string {
     return `${this.#folder}/installed/lib/node_modules/flotilla`;
+  }
+
+  /** The first process of a machine, which identifies its namespaces. */
+  pid(name: string): number {
+    return this.#find(name).holder.pid;
+  }
+
+  /** Replaces the package on every machine, by default with that of the checkout. */
+  install(tarball?: string): Promise<void> {
+    return install(this.#folder, tarball);
   }
 
   address(name: string): string {
@@ -274,14 +288,20 @@ export class TestMachines {
   }
 }
 
-/** Packs the package and installs it from the tarball, as a user does. */
-async function install(folder: string): Promise<void> {
-  const timeoutMs = 300_000; // compressing takes long on a busy machine
+async function pack(folder: string): Promise<void> {
   const [{ filename }] = JSON.parse(
-    await output('npm', ['pack', '--ignore-scripts', '--json', `--pack-destination=${folder}`], { cwd: checkout, timeoutMs }),
+    await output('npm', ['pack', '--ignore-scripts', '--json', `--pack-destination=${folder}`], {
+      cwd: checkout,
+      timeoutMs: npmMs,
+    }),
   ) as [{ readonly filename: string }];
+  renameSync(join(folder, filename), join(folder, packedName));
+}
+
+/** Installs a package from its tarball, as a user does. */
+async function install(folder: string, tarball = join(folder, packedName)): Promise<void> {
   const flags = ['--global', `--prefix=${folder}/installed`, '--offline', '--no-audit', '--no-fund'];
-  await output('npm', ['install', ...flags, join(folder, filename)], { timeoutMs });
+  await output('npm', ['install', ...flags, tarball], { timeoutMs: npmMs });
 }
 
 async function boot(folder: string, bridge: Holder, name: string, address: string): Promise<Machine> {

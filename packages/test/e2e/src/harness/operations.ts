@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { eventually } from '@flotilla/testing';
 import { TestMachines } from './machines.js';
-import { docsBlock } from './readme.js';
+import { docsBlock, docsBlocks } from './readme.js';
 
 const pki = '/var/lib/flotilla/pki';
 const commandMs = 900_000;
@@ -51,10 +52,21 @@ for file in *.conf; do
 done
 sleep 1`;
 
-/** The command of the operations page that contains `text`, with the addresses of the test network. */
+/** The commands of the pages on operations, encryption and users, with the addresses of the test network. */
+export function manualCommands(): readonly string[] {
+  return [
+    ...docsBlocks('packages/docs/operations.md'),
+    ...docsBlocks('packages/docs/encryption.md'),
+    docsBlock('packages/docs/users.md', 'user create'),
+  ]
+    .flatMap((block) => block.trim().split('\n'))
+    .map((line) => line.replace(/ +#.*/, '').replaceAll('10.0.0.', '10.77.0.'));
+}
+
+/** The shortest command of those pages that contains `text`. */
 export function manual(text: string): string {
-  const lines = docsBlock('packages/docs/operations.md', text).split('\n');
-  return (lines.find((line) => line.includes(text)) ?? '').replace(/ +#.*/, '').replaceAll('10.0.0.', '10.77.0.');
+  const matching = manualCommands().filter((command) => command.includes(text.replaceAll('10.0.0.', '10.77.0.')));
+  return matching.sort((a, b) => a.length - b.length)[0] ?? assert.fail(`the manual has no command with "${text}"`);
 }
 
 /** Machines, and what their administrator does with them. */
@@ -76,12 +88,28 @@ export class Site {
     rmSync(this.shared, { recursive: true });
   }
 
-  /** @returns standard output and standard error, which a rejection has too */
+  /**
+   * Runs a script in the shared directory.
+   * @returns standard output and standard error, which a rejection has too
+   */
   async sh(name: string, script: string): Promise<string> {
-    const command = ['env', 'KUBECONFIG=/var/lib/flotilla/kubeconfig', 'sh', '-ec', `exec 2>&1; ${script}`];
+    const command = ['env', 'KUBECONFIG=/var/lib/flotilla/kubeconfig', 'sh', '-ec', `exec 2>&1; cd ${this.shared}; ${script}`];
     const { code, stdout } = await this.machines.run(name, command, commandMs);
     if (code !== 0) throw new Error(`${script} on ${name} exited with ${code}\n${stdout}`);
     return stdout;
+  }
+
+  /** Repeats a script until it succeeds, and its output matches. */
+  async soon(name: string, script: string, pattern = /^/): Promise<void> {
+    await eventually(script, async () => assert.match(await this.sh(name, script), pattern), 180_000, 2_000);
+  }
+
+  /** Resolves api.example.com on a machine until it reboots. It may share /etc with the host, so the record goes into a copy. */
+  async addDnsRecord(name: string, address: string): Promise<void> {
+    await this.sh(
+      name,
+      `cp /etc/hosts /run/hosts; echo ${address} api.example.com >>/run/hosts; mount --bind /run/hosts /etc/hosts`,
+    );
   }
 
   /** Runs an operation again and again, killed after one more step each time, until it completes. */

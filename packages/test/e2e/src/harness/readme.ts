@@ -6,10 +6,14 @@ import { output } from './command.js';
 
 const defaultApiUrl = 'https://127.0.0.1:6443';
 
+/** @returns the code blocks of a Markdown page */
+export function docsBlocks(page: string): readonly string[] {
+  return [...readFileSync(join(checkout, page), 'utf8').matchAll(/^```\w+\n(.*?)^```$/gms)].map(([, code = '']) => code);
+}
+
 /** @returns the first code block of a Markdown page that contains `text` */
 export function docsBlock(page: string, text: string): string {
-  const blocks = [...readFileSync(join(checkout, page), 'utf8').matchAll(/^```\w+\n(.*?)^```$/gms)];
-  return blocks.find(([block]) => block.includes(text))?.[1] ?? assert.fail(`${page} has no code block with "${text}"`);
+  return docsBlocks(page).find((block) => block.includes(text)) ?? assert.fail(`${page} has no code block with "${text}"`);
 }
 
 /**

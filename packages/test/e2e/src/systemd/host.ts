@@ -33,6 +33,8 @@ export const bridge = { name: 'machines0', network: '10.78.0', address: '10.78.0
  * this machine, which may also be busy.
  */
 export const slowMs = 10 * 60_000;
+/** The timeout for a command in a VM, where `join` loads five daemons on one emulated core that other tests compete for. */
+const emulatedCommandMs = 2 * slowMs;
 
 /** A machine that boots systemd and is reached by SSH. */
 export class SystemdHost {
@@ -116,7 +118,8 @@ export class SystemdHost {
       'ServerAliveInterval=30',
     ];
     const flags = ['-F', 'none', '-i', this.#settings.sshKey, ...settings.map((setting) => `-o${setting}`)];
-    return run('ssh', [...flags, `root@${this.address}`, script], { timeoutMs: slowMs });
+    const timeoutMs = this.#settings.kind === 'container' ? slowMs : emulatedCommandMs;
+    return run('ssh', [...flags, `root@${this.address}`, script], { timeoutMs });
   }
 
   /**

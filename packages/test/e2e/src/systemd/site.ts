@@ -10,8 +10,8 @@ import type { Fleet } from './fleet.js';
 import type { SystemdHost } from './host.js';
 
 /** Resolves a Service's name for each request, and then responds with the client's address. */
-const program = `require('http').createServer((request, response) =>
-  new (require('dns').Resolver)({ timeout: 5000, tries: 1 }).resolve4('kubernetes.default.svc.cluster.local', (error) =>
+const program = (tries: number) => `require('http').createServer((request, response) =>
+  new (require('dns').Resolver)({ timeout: 5000, tries: ${tries} }).resolve4('kubernetes.default.svc.cluster.local', (error) =>
     response.writeHead(error ? 500 : 200).end(error ? error.message : request.headers['x-real-ip']))).listen(8080);
 process.on('SIGTERM', () => process.exit())`;
 
@@ -28,8 +28,11 @@ export interface Site {
   failuresDuring(action: () => Promise<unknown>): Promise<readonly string[]>;
 }
 
-/** Creates an HTTPS site that needs cluster DNS. Its pod runs on the node, and requests enter there. */
-export async function createSite(fleet: Fleet, node: SystemdHost): Promise<Site> {
+/**
+ * Creates an HTTPS site that needs cluster DNS. Its pod runs on the node, and requests enter there.
+ * @param dnsTries how many times the pod sends a query that gets no response
+ */
+export async function createSite(fleet: Fleet, node: SystemdHost, dnsTries = 1): Promise<Site> {
   const name = `site-${node.name}`;
   const host = `${name}.example`;
   const file = join(dirname(fleet.kubeconfig), name);
@@ -38,7 +41,7 @@ export async function createSite(fleet: Fleet, node: SystemdHost): Promise<Site>
   await fleet.kubectl('create', 'secret', 'tls', name, `--cert=${file}.crt`, `--key=${file}.key`);
   await fleet.runPod(name, node, {
     image: 'flotilla/hello',
-    command: ['node', '-e', program],
+    command: ['node', '-e', program(dnsTries)],
     resources: { requests: { cpu: '500m' } },
   });
   await fleet.kubectl('expose', `pod/${name}`, '--port=8080');
@@ -46,7 +49,7 @@ export async function createSite(fleet: Fleet, node: SystemdHost): Promise<Site>
   const options = { host: node.address, port: 443, headers: { host }, ca: readFileSync(`${file}.crt`), agent: false };
   const request = () =>
     new Promise<string>((resolve, reject) => {
-      get({ ...options, signal: AbortSignal.timeout(20_000) }, (response) => {
+      get({ ...options, signal: AbortSignal.timeout(dnsTries * 20_000) }, (response) => {
         text(response).then((body) => (response.statusCode === 200 ? resolve(body) : reject(new Error(body))), reject);
       }).on('error', reject);
     });

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { flotillaVersion, systemClock, systemRandom } from '@flotilla/process';
-import { eventually, fileRequires, longRun, program, releaseRun, requires } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, releaseRun, requires } from '@flotilla/testing';
 import { AcknowledgedWriter } from '../harness/acknowledged-writer.js';
 import { releasedPackage, releaseInHistory } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
-import { bridge, type SystemdHost, slowMs } from './host.js';
+import { bridge, type SystemdHost } from './host.js';
 import { createSite, placedOn, type Site } from './site.js';
 
 const { after, before, describe, test } = fileRequires(longRun, ...systemdHosts);
@@ -186,42 +186,4 @@ describe('machines with systemd', () => {
       assert.match(printed, /Cause: conntrack is not installed\n +Fix: +apt install conntrack/);
     });
   }
-
-  test(
-    'a VM joins, enforces limits with cgroup v2, and recovers from a power cut',
-    requires(releaseRun, program('qemu-system-x86_64')),
-    async () => {
-      const [controlPlane, vm] = await Promise.all([fleet.add('container', 'cp'), fleet.add('vm', 'vm')]);
-      await controlPlane.output('flotilla init');
-      await fleet.administerThrough(controlPlane);
-      // Disable periodic writeback, so that from here on only data that Flotilla syncs survives the power cut.
-      await vm.output('sync; sysctl vm.dirty_writeback_centisecs=0; mount -o remount,noauto_da_alloc /');
-      await vm.output(await controlPlane.output(joinCommand));
-      await fleet.kubectl('create', 'configmap', 'settings', '--from-literal=key=value');
-      const files =
-        '/settings/key /sys/fs/cgroup/memory.max /var/run/secrets/kubernetes.io/serviceaccount/ca.crt /proc/sys/kernel/random/boot_id';
-      const container = {
-        command: ['sh', '-c', `for file in ${files}; do read -r line <$file; echo "$line"; done; exec sleep 9999`],
-        resources: { limits: { memory: '64Mi' } },
-        volumeMounts: [{ name: 'settings', mountPath: '/settings' }],
-      };
-      await fleet.runPod('app', vm, container, { volumes: [{ name: 'settings', configMap: { name: 'settings' } }] });
-      const seesItsFiles = async () => {
-        const expected = `value\n67108864\n-----BEGIN CERTIFICATE-----\n${await vm.output('cat /proc/sys/kernel/random/boot_id')}\n`;
-        await eventually(
-          'the pod sees its files',
-          async () => assert.equal(await fleet.kubectl('logs', 'app'), expected),
-          slowMs,
-          3 * pollMs,
-        );
-      };
-      await seesItsFiles();
-      // commit the file system's journal, so that after the power cut files exist but lack their unsynced
-      // content
-      await vm.output('touch /committed && sync /committed');
-      await vm.cutPower();
-      await vm.boot();
-      await seesItsFiles();
-    },
-  );
 });

@@ -38,9 +38,16 @@ const longest =
 
 /** Whether an end-to-end file runs several control planes or machines. */
 export function hasLargeCluster(path: string): boolean {
-  return /\/(systemd|install|arm64|soak|compose|up|machine-faults|faults|machines|high-availability|dashboard|create-cluster|store-repair)\.test\.ts$/.test(
-    path,
+  return (
+    /\/(systemd|install|arm64|soak|compose|up|machine-faults|faults|machines|high-availability|dashboard|create-cluster|store-repair|wireguard|tutorial-\w+)\.test\.ts$/.test(
+      path,
+    ) || runsOperations(path)
   );
+}
+
+/** Whether an end-to-end file takes several machines through a long series of operations. */
+export function runsOperations(path: string): boolean {
+  return /\/e2e\/src\/(operations|operations-drill|store-hosts-drill|key-rotation)\.test\.ts$/.test(path);
 }
 
 /** Whether an end-to-end file builds a root file system or an image before it starts a cluster. These take longest of all. */

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { findProgram } from '../find-program.js';
-import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd } from './batches.js';
+import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd, runsOperations } from './batches.js';
 import { build, needsBundle } from './build.js';
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
 import { installSystemTools, linkUnpackedTools, unpackTools } from './debian-tools.js';
@@ -80,7 +80,7 @@ function batchTask(batch: Batch, suffix: string, options: Omit<RunOptions, 'time
   const [first = ''] = batch;
   const label = (batch.length === 1 ? first : `${first} and ${batch.length - 1} more`) + suffix;
   const files = new Map(batch.map((file) => [join(checkout, compiledPath(file)), file + suffix]));
-  const timeoutMs = buildsSystem(first) ? longBatchTimeoutMs : batchTimeoutMs;
+  const timeoutMs = buildsSystem(first) || runsOperations(first) ? longBatchTimeoutMs : batchTimeoutMs;
   const run = async () => {
     const { tests, ...rest } = await runFile([...files.keys()], { ...options, timeoutMs });
     return { ...rest, results: groupByFile(tests, files, label, options.title !== undefined) };

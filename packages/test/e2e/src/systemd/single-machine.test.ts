@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { fileRequires, program, releaseRun } from '@flotilla/testing';
+import { releasedPackage, releaseInHistory } from './artifacts.js';
+import { Fleet, systemdHosts } from './fleet.js';
+import { createSite } from './site.js';
+
+const release = 'e8d1eb9a';
+const { test } = fileRequires(releaseRun, ...systemdHosts, program('openssl'), releaseInHistory(release));
+
+test('a site that needs DNS serves while its only machine is upgraded under systemd', async (t) => {
+  const fleet = new Fleet();
+  t.after(() => fleet.end());
+  await fleet.start();
+  const host = await fleet.add('container', 'only', await releasedPackage(release));
+  await host.output('flotilla init --schedulable');
+  await fleet.administerThrough(host);
+  const site = await createSite(fleet, host, 3);
+  await host.install(fleet.package);
+
+  assert.deepEqual(await site.failuresDuring(() => host.output('flotilla upgrade apply')), []);
+  const replacements = await host.output('journalctl -u flotilla -o cat | grep "replaced the process"');
+  t.diagnostic(replacements);
+  assert.equal(replacements.split('\n').length, 2);
+  await host.output('flotilla status');
+});
