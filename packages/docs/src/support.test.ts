@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import { apiVersionOf, definitions } from '@flotilla/api';
 import {
   allPlugins,
-  inactive,
-  missing,
-  onByDefault,
+  defaultPluginNames,
+  inactivePluginNames,
   type PluginOptions,
+  unsupportedPluginNames,
 } from '@flotilla/apiserver/internal/admission/plugins/plugins.js';
 import { reviews } from '@flotilla/apiserver/internal/auth/reviews/reviews.js';
 import { daemon as apiserver } from '@flotilla/apiserver/main';
@@ -51,10 +51,10 @@ function admission(): string {
   return table(
     ['Status', 'Plugins'],
     [
-      ['On by default, in this order', code(names.filter((name) => onByDefault.has(name)))],
-      ['Off by default', code(names.filter((name) => !onByDefault.has(name)))],
-      ['Accepted; without effect, as in Kubernetes with its default feature gates', code(inactive)],
-      ['Not implemented; enabling one is an error', code(missing)],
+      ['On by default, in this order', code(names.filter((name) => defaultPluginNames.has(name)))],
+      ['Off by default', code(names.filter((name) => !defaultPluginNames.has(name)))],
+      ['Accepted; without effect, as in Kubernetes with its default feature gates', code(inactivePluginNames)],
+      ['Not implemented; enabling one is an error', code(unsupportedPluginNames)],
     ],
   );
 }
