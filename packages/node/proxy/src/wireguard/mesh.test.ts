@@ -144,7 +144,8 @@ describe('a WireGuard mesh with strict reverse path filters: cp and near share a
   });
 
   test('a restarted proxy keeps the key and the endpoint behind NAT', async () => {
-    const state = () => cp.sh('wg show flotilla.wg public-key; wg show flotilla.wg endpoints');
+    // wireguard-go lists its peers in random order.
+    const state = () => cp.sh('wg show flotilla.wg public-key; wg show flotilla.wg endpoints | sort');
     const earlier = await state();
     await new Mesh(cp.options).sync(meshNodes(nodes), []);
     assert.equal(await state(), earlier);
