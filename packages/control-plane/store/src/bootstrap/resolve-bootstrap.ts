@@ -113,6 +113,7 @@ async function replaceSelf({ request, membersFile, fetch, clock, log, signal }: 
     );
   log.warn({}, 'the data directory is empty, but the cluster already exists; replacing this member');
   let reason = '';
+  let hasWarned = false;
   for (
     const endMs = clock.monotonicMs() + replaceWaitMs;
     clock.monotonicMs() < endMs;
@@ -121,7 +122,12 @@ async function replaceSelf({ request, membersFile, fetch, clock, log, signal }: 
     const { answers, failures } = await queryPeers(request.askUrls, fetch);
     const [answer] = answers;
     reason = answer === undefined ? failures.join('; ') : 'the other members have no leader';
-    if (answer?.cluster.hasLeader !== true) continue;
+    if (answer?.cluster.hasLeader !== true) {
+      // `flotilla status` shows the latest warning, which hides the error that ended the previous wait.
+      if (!hasWarned) log.warn({}, noQuorumText(reason));
+      hasWarned = true;
+      continue;
+    }
     const query = new URLSearchParams({ peerURLs: request.ownPeerUrls.join(), id: ownEntry(answer.cluster, request)?.id ?? '' });
     try {
       // The cast is safe, because members respond with this type at that path.
@@ -131,7 +137,9 @@ async function replaceSelf({ request, membersFile, fetch, clock, log, signal }: 
       reason = errorMessage(error);
     }
   }
-  throw new ConfigError(
-    `this member has lost its data, and cannot be replaced without a quorum (${reason}); start the other members, or run "flotilla recover" on the host with the newest data`,
-  );
+  throw new ConfigError(noQuorumText(reason));
+}
+
+function noQuorumText(reason: string): string {
+  return `this member has lost its data, and cannot be replaced without a quorum (${reason}); start the other members, or run "flotilla recover" on the host with the newest data`;
 }

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { ManualClock, silentLogger } from '@flotilla/base';
+import { replaceRetryMs, replaceWaitMs } from '../limits.js';
+import { resolveBootstrap } from './resolve-bootstrap.js';
+
+test('an emptied member without a quorum names the fix while it waits, and again when it gives up', async () => {
+  const clock = new ManualClock();
+  const warnings: string[] = [];
+  const fix = /without a quorum \(the other members have no leader\).*flotilla recover/;
+  const resolving = resolveBootstrap({
+    request: { name: 'a', ownPeerUrls: ['https://a:2380'], askUrls: ['https://b:2380'], founding: undefined },
+    isManaged: true,
+    membersFile: 'members.json',
+    fetch: async () => ({ clusterId: '1', members: [], hasLeader: false }),
+    clock,
+    log: { ...silentLogger, warn: (_, message) => void warnings.push(message) },
+  });
+  const rejected = assert.rejects(resolving, fix);
+  for (let ms = 0; ms < replaceWaitMs; ms += replaceRetryMs) {
+    await setImmediate();
+    assert.match(warnings.at(-1)!, fix);
+    clock.advance(replaceRetryMs);
+  }
+  await rejected;
+  assert.equal(warnings.length, 2);
+});
