@@ -82,7 +82,7 @@ export { metricsText } from './metrics/metrics-text.js';
 export { Buckets, type Labels, readHistogram } from './metrics/read-histogram.js';
 export { restClientMetrics } from './metrics/rest-client-metrics.js';
 export { workQueueMetrics } from './metrics/work-queue-metrics.js';
-export { enterSandbox, type SandboxPlan, sandboxVariable } from './native/enter-sandbox.js';
+export { enterSandbox, type SandboxPlan, sandboxEnvironment } from './native/enter-sandbox.js';
 export { type Koffi, loadKoffi } from './native/load-koffi.js';
 export { machineCode } from './native/machine-code.js';
 export { feedWatchdog, notifyReady } from './native/notify-ready.js';

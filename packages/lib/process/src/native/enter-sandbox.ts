@@ -3,7 +3,8 @@ import { getSystemErrorName } from 'node:util';
 import { loadKoffi } from './load-koffi.js';
 
 /** The environment variable in which a supervisor passes a `SandboxPlan`, as JSON. */
-export const sandboxVariable = 'FLOTILLA_SANDBOX';
+const sandboxVariable = 'FLOTILLA_SANDBOX';
+const ioUringVariable = 'UV_USE_IO_URING';
 
 /** The numbers of capabilities(7). */
 const capabilityNumbers = { NET_BIND_SERVICE: 10, NET_ADMIN: 12, NET_RAW: 13 } as const;
@@ -17,6 +18,11 @@ export interface SandboxPlan {
   readonly cwd: string;
   /** Paths of the host that are mounted at the same path below `root`. The mount points must exist. */
   readonly mounts: readonly string[];
+}
+
+/** The environment of a process that is to enter a sandbox. libuv's io_uring thread would go on opening files as root. */
+export function sandboxEnvironment(plan: SandboxPlan): Readonly<Record<string, string>> {
+  return { [sandboxVariable]: JSON.stringify(plan), [ioUringVariable]: '0' };
 }
 
 const msBindRecursive = 0x5000;
@@ -35,6 +41,8 @@ export async function enterSandbox(): Promise<void> {
   const text = process.env[sandboxVariable];
   if (text === undefined) return;
   delete process.env[sandboxVariable];
+  if (process.env[ioUringVariable] !== '0')
+    throw new Error(`failed to enter the sandbox: io_uring may keep root's access; start the process with ${ioUringVariable}=0`);
   const { id, capabilities, root, cwd, mounts }: SandboxPlan = JSON.parse(text);
   const koffi = await loadKoffi();
   const libc = koffi.load(null);
@@ -58,9 +66,11 @@ export async function enterSandbox(): Promise<void> {
   // Only the main thread keeps capabilities; it is the one that binds ports and starts programs.
   const prctl = checked('int prctl(int, ulong, ulong, ulong, ulong)');
   prctl(prSetKeepCaps, 1, 0, 0, 0);
-  process.setgroups?.([]);
-  process.setgid?.(id);
-  process.setuid?.(id);
+  // Node.js that links the system's libuv, as Debian's does, cannot tell that io_uring is off and refuses process.setuid().
+  // The C library changes every thread.
+  checked('int setgroups(size_t, void *)')(0, null);
+  checked('int setgid(uint)')(id);
+  checked('int setuid(uint)')(id);
   const numbers = capabilities.map((name) => capabilityNumbers[name]);
   const mask = numbers.reduce((bits, number) => bits | (1 << number), 0);
   checked('int capset(void *, void *)')(new Uint32Array([capabilityVersion3, 0]), new Uint32Array([mask, mask, mask, 0, 0, 0]));

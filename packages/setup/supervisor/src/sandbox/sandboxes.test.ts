@@ -18,12 +18,15 @@ const { test } = fileRequires(privileged);
 /** A daemon that enters its sandbox, and then performs the operations that the test sends. */
 const daemon = `
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { enterSandbox } from '${import.meta.resolve('@flotilla/process')}';
+// Debian's Node.js refuses these.
+process.setgroups = process.setgid = process.setuid = () => { throw new Error('io_uring may be enabled'); };
 await enterSandbox();
 const operations = {
   read: async (path) => readFileSync(path, 'utf8'),
+  list: async (path) => readdirSync(path).join(),
   write: async (path) => writeFileSync(path, 'written') ?? 'written',
   connect: async (path) => String(await once(connect(path), 'data')),
 };
@@ -51,10 +54,13 @@ function machine(t: TestContext) {
     async start(component: string, ...args: readonly string[]) {
       const { prefix, env, close } = defined(await open(component, ...args), JSON.stringify(sandboxes.checks()));
       const [program = '', ...rest] = [...prefix, process.execPath, '--input-type=module', '--eval', daemon];
-      const child = spawn(program, rest, { env: { ...process.env, ...env }, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+      const child = spawn(program, rest, {
+        env: { ...process.env, UV_USE_IO_URING: '1', ...env },
+        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      });
       stops.push(() => child.kill('SIGKILL'), close);
       assert.equal((await Promise.race([once(child, 'message'), once(child, 'exit')]))[0], 'ready');
-      return async (operation: 'read' | 'write' | 'connect', path: string): Promise<string> => {
+      return async (operation: 'read' | 'list' | 'write' | 'connect', path: string): Promise<string> => {
         child.send([operation, path]);
         return (await once(child, 'message'))[0];
       };
@@ -69,6 +75,8 @@ test('a daemon has its own user, and reads only the files that its flags name', 
   const status = await gateway('read', '/proc/self/status');
   for (const line of [/^Uid:(\t60909){4}$/m, /^Gid:(\t60909){4}$/m, /^Groups:\s*$/m, /^CapPrm:\t0+400$/m, /^NoNewPrivs:\t1$/m])
     assert.match(status, line);
+  for (const thread of (await gateway('list', '/proc/self/task')).split(','))
+    assert.match(await gateway('read', `/proc/self/task/${thread}/status`), /^Uid:(\t60909){4}\nGid:(\t60909){4}$/m);
   assert.equal(await gateway('read', own), 'pki/gateway.key');
   assert.equal(await gateway('read', ca), 'ENOENT');
   assert.equal(await gateway('write', own), 'EACCES');

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Cancel, Logger } from '@flotilla/base';
 import { checkoutRoot, flotillaCommand, type ProcessSpec, type StateDir } from '@flotilla/cluster';
-import { type FileWatch, filePollIntervalMs, type SandboxPlan, sandboxVariable, watchFiles } from '@flotilla/process';
+import { type FileWatch, filePollIntervalMs, type SandboxPlan, sandboxEnvironment, watchFiles } from '@flotilla/process';
 import type { CheckResult, Problem } from '../system/problem.js';
 import { runTrial } from '../system/try-command.js';
 import { type DaemonUser, daemonUser } from './daemon-users.js';
@@ -59,7 +59,7 @@ export class Sandboxes {
     root.addFile('/etc/passwd', Buffer.from(`flotilla-${spec.component}:x:${user.id}:${user.id}::/:/bin/false\n`));
     const plan: SandboxPlan = { ...user, root: root.path, cwd: process.cwd(), mounts };
     const close = this.#keepMirrored(root, named, () => namedPaths(args), mounts);
-    return { prefix: [...prefix, '--'], env: { [sandboxVariable]: JSON.stringify(plan) }, close };
+    return { prefix: [...prefix, '--'], env: sandboxEnvironment(plan), close };
   }
 
   /** A warning for each daemon that should not run as root, but does. */
