@@ -15,7 +15,7 @@ test('an emptied member without a quorum names the fix while it waits, and again
     membersFile: 'members.json',
     fetch: async () => ({ clusterId: '1', members: [], hasLeader: false }),
     clock,
-    log: { ...silentLogger, warn: (_, message) => void warnings.push(message) },
+    log: { ...silentLogger, warn: (_, message = '') => void warnings.push(message) },
   });
   const rejected = assert.rejects(resolving, fix);
   for (let ms = 0; ms < replaceWaitMs; ms += replaceRetryMs) {
