@@ -75,6 +75,7 @@ test("containerd gets a plugin's devices and mounts, and never starts a containe
   node.assignRange('10.199.4.0/24');
   await writeFile(join(node.rootDir, 'firmware'), 'v1\n');
   const plugin = await new FakeDevicePlugin(t, 'ab').register(node.rootDir);
+  await until(() => node.node()?.status?.allocatable?.[stick] === '2');
   plugin.extras = {
     devices: [{ hostPath: '/dev/zero', containerPath: '/dev/stick', permissions: 'rw' }],
     mounts: [{ hostPath: '/var/lib/kubelet/firmware', containerPath: '/firmware', readOnly: true }],
