@@ -140,6 +140,8 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
   serving('a node returns with expired certificates, and joins again', async () => {
     await site.expireCertificates('n1', 'cp1');
     await assert.rejects(site.sh('n1', manual('flotilla start')), /certificate of this node expired/);
+    // A token cannot take over a Ready node, and this one has been off for seconds instead of months.
+    await site.soon('cp1', 'kubectl get node n1', /NotReady/);
     await site.sh('n1', await site.sh('cp3', manual('--print-join-command')));
     await servesAt('n1');
   });
