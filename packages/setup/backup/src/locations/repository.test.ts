@@ -36,7 +36,8 @@ async function setUp(t: TestContext) {
   const lockWith = async (...args: string[]) => {
     const child = spawn('restic', ['--no-cache', ...args], { env });
     t.after(() => child.kill('SIGKILL'));
-    await until(() => files('locks').length > 0);
+    // restic writes a lock under a temporary name, which other processes ignore.
+    await until(() => files('locks').some((file) => !file.includes('-tmp-')));
     return child;
   };
   return { settings, repository, reports, files, contents, restic, lockWith };
