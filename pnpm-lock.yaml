@@ -1485,6 +1485,9 @@ importers:
       '@flotilla/store-client':
         specifier: workspace:*
         version: link:../../lib/store-client
+      '@flotilla/system':
+        specifier: workspace:*
+        version: link:../../lib/system
       '@flotilla/testing':
         specifier: workspace:*
         version: link:../testing

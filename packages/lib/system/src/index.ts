@@ -11,6 +11,7 @@ export { connectTcp, connectTimeoutError, connectToHost } from './connect-tcp.js
 export { isDiskFull } from './disk-full.js';
 export { interfacesWith, ipv6Problem, stableIpv6Addresses } from './ipv6.js';
 export { enableIpv6Forwarding } from './ipv6-forwarding.js';
+export { isWritable } from './is-writable.js';
 export {
   addAddress,
   announceAddress,

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock } from '@flotilla/process';
 import { feature, longRun, program, until } from '@flotilla/testing';
@@ -10,13 +11,14 @@ import { readMounts } from '../mount-table.js';
 import { StopDeadline } from '../runtime.js';
 import { stopAllContainers } from '../stop-all.js';
 import { logTexts, pod, run, shell, untilLog, untilState } from '../testing/runtime-contract.js';
+import { cgroupNameOf, removeCgroups } from './cgroups.js';
 import { kernelAtLeast } from './oci/host.js';
 import { deviceSuite } from './testing/device-suite.js';
 import { fullDiskSuite } from './testing/full-disk-suite.js';
 import { mountSuite } from './testing/mount-suite.js';
 import { ociSuite } from './testing/oci-suite.js';
 import { processSuite } from './testing/process-suite.js';
-import { openSubject, outputWith, testEngine } from './testing/subject.js';
+import { cgroups, openSubject, outputWith, testEngine } from './testing/subject.js';
 import { userNamespaceSuite } from './testing/user-namespace-suite.js';
 
 const test = testEngine('runc', program('runc'));
@@ -158,6 +160,31 @@ test("killing a container's supervising parent process also kills the container,
     [],
   );
 });
+
+const unified = '/sys/fs/cgroup/unified';
+
+test(
+  "a removed pod leaves no cgroup in the v2 hierarchy of a hybrid host, when the kubelet runs in a service's cgroup",
+  async (subject, t) => {
+    const own = join(unified, /^0::(.*)$/m.exec(await readFile('/proc/self/cgroup', 'utf8'))?.[1] ?? '');
+    const service = await mkdtemp(join(own, 'service-'));
+    await writeFile(join(service, 'cgroup.procs'), '0');
+    t.after(async () => {
+      await writeFile(join(own, 'cgroup.procs'), '0');
+      removeCgroups([service]);
+    });
+    const runtime = await subject.reopen();
+    await run({ runtime }, shell(subject, 'sleep 600'));
+    const node = cgroupNameOf(join(subject.dir, 'runtimes/builtin'));
+    const homes = [unified, service].map((base) => join(base, node)).filter(existsSync);
+    const podCgroups = () => execFileSync('find', [...homes, '-name', 'poduid-a'], { encoding: 'utf8' });
+    assert.notEqual(podCgroups(), '');
+    for (const { id } of await runtime.listPodSandboxes()) await runtime.removePodSandbox(id);
+    assert.equal(podCgroups(), '');
+  },
+  cgroups,
+  feature('hybrid cgroups', existsSync(join(unified, 'cgroup.procs'))),
+);
 
 test('adopts a running container that an older release started without an OCI bundle', async (subject, t) => {
   const sandbox = await subject.runtime.runPodSandbox(pod('a'));

@@ -70,6 +70,19 @@ test('cgroup v1 gets one directory per hierarchy, and none without hierarchies',
   assert.equal(openKubepodsCgroup('pods', { root: await tree(t, { 'proc/self/cgroup': '' }) }), undefined);
 });
 
+test('on a hybrid host, kubepods is at the top of the v2 hierarchy, where runc creates its containers', async (t) => {
+  const service = 'system.slice/flotilla.service';
+  const root = await tree(t, {
+    'proc/self/cgroup': `4:memory:/${service}\n0::/${service}\n`,
+    [`sys/fs/cgroup/memory/${service}/tasks`]: '',
+    [`sys/fs/cgroup/unified/${service}/cgroup.procs`]: '',
+  });
+  assert.deepEqual(openKubepodsCgroup('pods', { root })?.folders, [
+    join(root, 'sys/fs/cgroup/memory', service, 'pods/kubepods'),
+    join(root, 'sys/fs/cgroup/unified/pods/kubepods'),
+  ]);
+});
+
 test('usage is CPU time and the working set, on cgroup v1 and v2', async (t) => {
   const root = await tree(t, {
     'two/memory.current': '1000\n',

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { accessSync, constants, existsSync, readdirSync, rmdirSync } from 'node:fs';
+import { existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { prepareParentCgroup } from '@flotilla/system';
+import { isWritable, prepareParentCgroup } from '@flotilla/system';
 import { readText } from '../local/container-files.js';
 import { createCgroup, enableControllers, type PodsCgroup } from '../pod-cgroups.js';
 
@@ -51,12 +51,14 @@ function openV1(mounted: string, membership: string, path: string, fromRoot: boo
   const hierarchies = [...membership.matchAll(/^\d+:(?:name=)?([^:\n]*):(.*)$/gm)].flatMap(([, names = '', own = '']) => {
     const controllers = names.split(',');
     const top = join(mounted, controllers[0] || 'unified');
+    // In the v2 hierarchy of a hybrid host, runc too resolves relative paths from the top. The pod cgroups
+    // that it creates there must be those that are removed with the pods.
+    const isFromTop = fromRoot || (names === '' && isWritable(top));
     // Use the top of the hierarchy if this process's cgroup path is not in it: inside a container, the mount
     // starts at the container's own cgroup.
-    return existsSync(top) ? [{ controllers, base: !fromRoot && existsSync(join(top, own)) ? join(top, own) : top }] : [];
+    return existsSync(top) ? [{ controllers, base: !isFromTop && existsSync(join(top, own)) ? join(top, own) : top }] : [];
   });
-  if (hierarchies.length === 0) return undefined;
-  for (const { base } of hierarchies) accessSync(base, constants.W_OK);
+  if (hierarchies.length === 0 || !hierarchies.every(({ base }) => isWritable(base))) return undefined;
   const folders = hierarchies.map(({ base }) => join(base, path));
   for (const folder of folders) createCgroup(folder);
   const swap = folders.some((folder) => existsSync(join(folder, 'memory.memsw.limit_in_bytes'))) ? ['swap'] : [];

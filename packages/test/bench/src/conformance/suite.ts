@@ -1,20 +1,10 @@
 import { execFile } from 'node:child_process';
-import {
-  accessSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { ConfigError } from '@flotilla/base';
 import { digestOf } from '@flotilla/images/testing';
+import { isWritable } from '@flotilla/system';
 import { findProgram } from '@flotilla/testing';
 import { parseReport, type SpecList } from './ginkgo-report.js';
 
@@ -90,13 +80,4 @@ export class Suite {
 export function fileVersion(path: string): string {
   const { size, mtimeMs } = statSync(path);
   return `${path} ${size} ${mtimeMs}`;
-}
-
-function isWritable(directory: string): boolean {
-  try {
-    accessSync(directory, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -84,6 +84,7 @@ export const expectedSkips: readonly string[] = [
   '"scripts/test release"',
   'cgroup v1',
   'cgroup v2',
+  'hybrid cgroups',
   'br_netfilter',
   'a block device',
   'loop devices',
