@@ -23,6 +23,7 @@ interface Holder {
 }
 
 const gateway = '10.77.0.1';
+const unifiedCgroups = '/sys/fs/cgroup/unified';
 const packedName = 'checkout.tgz';
 /** Compressing takes long on a busy machine. */
 const npmMs = 300_000;
@@ -310,8 +311,11 @@ async function boot(folder: string, bridge: Holder, name: string, address: strin
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
   // a private /var/log, because kubelets write /var/log/pods
   const logs = `mkdir -p ${folder}/${name}/log; mount --bind ${folder}/${name}/log /var/log`;
+  // On a hybrid host, pods are at the top of the v2 hierarchy, so make the machine's own cgroup its top.
+  const own = `${unifiedCgroups}$(sed -n 's/^0:://p' /proc/self/cgroup)/${basename(folder)}-${name}`;
+  const cgroups = `[ ! -d ${unifiedCgroups} ] || { mkdir -p "${own}"; mount --bind "${own}" ${unifiedCgroups}; }`;
   // with SIGCHLD ignored, this PID 1 leaves no zombies
-  const script = `hostname ${name}; ${mounts}; ${logs}; exec env --ignore-signal=CHLD sleep infinity`;
+  const script = `hostname ${name}; ${mounts}; ${logs}; ${cgroups}; exec env --ignore-signal=CHLD sleep infinity`;
   const holder = await hold([...inBridge, 'unshare', ...namespaces, 'sh', '-c', script]);
   // Delete any old veth link first, because the kernel removes those of a powered-off machine asynchronously.
   const link = `link add ${name} type veth peer name eth0 netns ${holder.pid}`;

@@ -16,13 +16,12 @@ export async function startS3(machines: TestMachines, machine: string, directory
   const config = join(directory, 's3.json');
   const actions = ['Admin', 'Read', 'Write', 'List'];
   writeFileSync(config, JSON.stringify({ identities: [{ name: 'drill', credentials: [credentials], actions }] }));
-  const flags = `-dir=/var/lib -ip=${address} -master.volumeSizeLimitMB=64 -volume.max=32 -s3 -s3.config=${config}`;
-  await machines.output(
-    machine,
-    'sh',
-    '-ec',
-    `setsid weed server -master.telemetry=false ${flags} </dev/null >/run/weed.log 2>&1 &`,
-  );
+  const flags = `-dir=/var/lib -ip=${address} -master.volumeSizeLimitMB=64 -volume.max=32 -s3 -s3.config=/run/s3.json`;
+  // SeaweedFS' parts connect through sockets with fixed names in /tmp, which concurrent tests must not share.
+  // A private /tmp may hide the program and its configuration, so copy them first.
+  const script = `cp "$(command -v weed)" ${config} /run; mount -t tmpfs tmpfs /tmp
+    setsid /run/weed server -master.telemetry=false ${flags} </dev/null >/run/weed.log 2>&1 &`;
+  await machines.output(machine, 'unshare', '--mount', 'sh', '-ec', script);
   await eventually('S3 responds', () => machines.output(machine, 'curl', '-s', `http://${address}:8333/`), startMs);
   return {
     repository: `s3:http://${address}:8333/backups`,
