@@ -1,4 +1,4 @@
-import type { Metrics } from '@flotilla/process';
+import { type Metrics, readGauge } from '@flotilla/process';
 import { Gauge } from 'prom-client';
 import type { BackendStats, Stats } from './stats.js';
 
@@ -6,14 +6,7 @@ import type { BackendStats, Stats } from './stats.js';
 export function registerStats(metrics: Metrics, read: () => Stats): void {
   const registers = [metrics.registry];
   const total = (name: string, help: string, value: (stats: Stats) => number) =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        this.set(value(read()));
-      },
-    });
+    readGauge(registers, name, help, () => value(read()));
   const perBackend = (name: string, help: string, value: (backend: BackendStats) => number) =>
     new Gauge({
       name,

@@ -80,6 +80,7 @@ export { collectWhenQuiet } from './memory/idle-gc.js';
 export { createMetrics, leaderGauge, type Metrics } from './metrics/metrics.js';
 export { metricsText } from './metrics/metrics-text.js';
 export { Buckets, type Labels, readHistogram } from './metrics/read-histogram.js';
+export { readCounter, readGauge } from './metrics/read-metrics.js';
 export { restClientMetrics } from './metrics/rest-client-metrics.js';
 export { workQueueMetrics } from './metrics/work-queue-metrics.js';
 export { enterSandbox, type SandboxPlan, sandboxEnvironment } from './native/enter-sandbox.js';

@@ -1,5 +1,5 @@
 import type { Clock } from '@flotilla/base';
-import { Buckets, type Metrics, readHistogram, registerBuildInfo } from '@flotilla/process';
+import { Buckets, type Metrics, readGauge, readHistogram, registerBuildInfo } from '@flotilla/process';
 import { Counter, exponentialBuckets, Gauge } from 'prom-client';
 import type { DataPlane } from './dataplane/data-plane.js';
 import type { Proxier } from './proxier.js';
@@ -47,27 +47,24 @@ export function registerMetrics(
   dataPlane: Pick<DataPlane, 'servesServiceRange'>,
 ): void {
   registerBuildInfo(metrics);
-  const gauge = (name: string, help: string, value: () => number) =>
-    new Gauge({
-      name,
-      help,
-      registers: [metrics.registry],
-      collect() {
-        this.set(value());
-      },
-    });
+  const registers = [metrics.registry];
   new Gauge({
     name: 'kubeproxy_sync_proxy_rules_no_local_endpoints_total',
     help: 'Number of Service ports with a Local traffic policy whose endpoints are all on other nodes.',
     labelNames: ['traffic_policy'],
-    registers: [metrics.registry],
+    registers,
     collect() {
       for (const [policy, count] of Object.entries(proxier.stats.withoutLocalEndpoints)) this.labels(policy).set(count);
     },
   });
-  gauge('kubeproxy_sync_proxy_rules_total', 'Number of rules in the last sync.', () => proxier.stats.rules);
-  gauge('kubeproxy_sync_proxy_rules_failed', 'Number of rules that failed in the last sync.', () => proxier.stats.failed);
-  gauge('kubeproxy_serves_service_range', '1 if this process serves the Service CIDR on its host.', () =>
+  readGauge(registers, 'kubeproxy_sync_proxy_rules_total', 'Number of rules in the last sync.', () => proxier.stats.rules);
+  readGauge(
+    registers,
+    'kubeproxy_sync_proxy_rules_failed',
+    'Number of rules that failed in the last sync.',
+    () => proxier.stats.failed,
+  );
+  readGauge(registers, 'kubeproxy_serves_service_range', '1 if this process serves the Service CIDR on its host.', () =>
     dataPlane.servesServiceRange ? 1 : 0,
   );
 }

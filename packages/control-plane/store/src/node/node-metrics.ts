@@ -1,4 +1,4 @@
-import type { Metrics } from '@flotilla/process';
+import { type Metrics, readCounter, readGauge } from '@flotilla/process';
 import { noNode } from '@flotilla/raft';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import type { StateMachine } from '../member.js';
@@ -10,69 +10,89 @@ const fsyncBucketsSeconds = [0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.
 /** Registers the member's metrics under etcd's names. Values are read at scrape time. */
 export function registerNodeMetrics<S extends StateMachine<unknown>>(metrics: Metrics, member: MemberNode<S>): void {
   const registers = [metrics.registry];
-  const gauge = (name: string, help: string, read: () => number) =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      collect() {
-        this.set(read());
-      },
-    });
-  const counter = (name: string, help: string, read: () => number) =>
-    new Counter({
-      name,
-      help,
-      registers,
-      collect() {
-        this.reset();
-        this.inc(read());
-      },
-    });
   const status = () => member.status();
-  gauge('etcd_server_has_leader', 'Whether or not a leader exists. 1 is existence, 0 is not.', () =>
+  readGauge(registers, 'etcd_server_has_leader', 'Whether or not a leader exists. 1 is existence, 0 is not.', () =>
     status().leader === noNode ? 0 : 1,
   );
-  gauge('etcd_server_is_leader', 'Whether or not this member is a leader. 1 if is, 0 otherwise.', () =>
+  readGauge(registers, 'etcd_server_is_leader', 'Whether or not this member is a leader. 1 if is, 0 otherwise.', () =>
     status().leader === member.id ? 1 : 0,
   );
-  gauge('etcd_server_is_learner', 'Whether or not this member is a learner. 1 if is, 0 otherwise.', () =>
+  readGauge(registers, 'etcd_server_is_learner', 'Whether or not this member is a learner. 1 if is, 0 otherwise.', () =>
     status().isLearner ? 1 : 0,
   );
-  counter('etcd_server_leader_changes_seen_total', 'The number of leader changes seen.', () => member.leadership.changes);
-  gauge('etcd_server_proposals_committed_total', 'The total number of consensus proposals committed.', () => status().raftIndex);
-  gauge(
+  readCounter(
+    registers,
+    'etcd_server_leader_changes_seen_total',
+    'The number of leader changes seen.',
+    () => member.leadership.changes,
+  );
+  readGauge(
+    registers,
+    'etcd_server_proposals_committed_total',
+    'The total number of consensus proposals committed.',
+    () => status().raftIndex,
+  );
+  readGauge(
+    registers,
     'etcd_server_proposals_applied_total',
     'The total number of consensus proposals applied.',
     () => status().raftAppliedIndex,
   );
-  gauge('etcd_server_proposals_pending', 'The current number of pending proposals to commit.', () => member.proposals.size);
-  counter('etcd_server_proposals_failed_total', 'The total number of failed proposals seen.', () => member.proposals.failed);
-  registerFailureMetrics(member, gauge, counter);
+  readGauge(
+    registers,
+    'etcd_server_proposals_pending',
+    'The current number of pending proposals to commit.',
+    () => member.proposals.size,
+  );
+  readCounter(
+    registers,
+    'etcd_server_proposals_failed_total',
+    'The total number of failed proposals seen.',
+    () => member.proposals.failed,
+  );
+  registerFailureMetrics(registers, member);
   registerDisk(registers, member);
   registerPeers(registers, member);
   registerRaft(registers, member);
 }
 
-type Register = (name: string, help: string, read: () => number) => void;
-
-function registerFailureMetrics<S extends StateMachine<unknown>>(
-  member: MemberNode<S>,
-  gauge: Register,
-  counter: Register,
-): void {
+function registerFailureMetrics<S extends StateMachine<unknown>>(registers: Metrics['registry'][], member: MemberNode<S>): void {
   const { counts, reads, driver } = member;
-  counter('etcd_server_slow_apply_total', 'The total number of slow apply requests.', () => member.entries.slowApplies);
-  counter(
+  readCounter(
+    registers,
+    'etcd_server_slow_apply_total',
+    'The total number of slow apply requests.',
+    () => member.entries.slowApplies,
+  );
+  readCounter(
+    registers,
     'etcd_server_heartbeat_send_failures_total',
     'The total number of leader heartbeat send failures.',
     () => counts.heartbeatSendFailures,
   );
-  counter('etcd_server_read_indexes_failed_total', 'The total number of failed read indexes seen.', () => reads.failed);
-  counter('etcd_server_slow_read_indexes_total', 'The total number of pending read indexes not in sync.', () => reads.slow);
-  counter('etcd_server_learner_promote_successes', 'The total number of learner promotions here.', () => counts.promotions);
-  gauge('etcd_server_snapshot_apply_in_progress_total', '1 if the server is applying the incoming snapshot. 0 if none.', () =>
-    driver.staged === undefined ? 0 : 1,
+  readCounter(
+    registers,
+    'etcd_server_read_indexes_failed_total',
+    'The total number of failed read indexes seen.',
+    () => reads.failed,
+  );
+  readCounter(
+    registers,
+    'etcd_server_slow_read_indexes_total',
+    'The total number of pending read indexes not in sync.',
+    () => reads.slow,
+  );
+  readCounter(
+    registers,
+    'etcd_server_learner_promote_successes',
+    'The total number of learner promotions here.',
+    () => counts.promotions,
+  );
+  readGauge(
+    registers,
+    'etcd_server_snapshot_apply_in_progress_total',
+    '1 if the server is applying the incoming snapshot. 0 if none.',
+    () => (driver.staged === undefined ? 0 : 1),
   );
 }
 
@@ -82,14 +102,7 @@ function registerDisk<S extends StateMachine<unknown>>(registers: Metrics['regis
   const state = seconds('etcd_disk_backend_commit_duration_seconds', 'The latency distributions of commit called by backend.');
   member.disk.onWrite = (took) => log.observe(took);
   member.disk.onFlush = (took) => state.observe(took);
-  new Gauge({
-    name: 'etcd_disk_wal_write_bytes_total',
-    help: 'Total number of bytes written in WAL.',
-    registers,
-    collect() {
-      this.set(member.logBytesWritten);
-    },
-  });
+  readGauge(registers, 'etcd_disk_wal_write_bytes_total', 'Total number of bytes written in WAL.', () => member.logBytesWritten);
 }
 
 function registerPeers<S extends StateMachine<unknown>>(registers: Metrics['registry'][], member: MemberNode<S>): void {

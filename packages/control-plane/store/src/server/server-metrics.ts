@@ -1,5 +1,5 @@
 import type { MvccStore } from '@flotilla/mvcc';
-import type { Metrics } from '@flotilla/process';
+import { type Metrics, readCounter, readGauge } from '@flotilla/process';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import type { Member } from '../member.js';
 import { formatId } from '../membership/ids.js';
@@ -34,14 +34,14 @@ export function registerServerMetrics(metrics: Metrics, member: Member<MvccStore
   registerStore(registers, member.store);
   const grpcTraffic = { sentBytes: 0, receivedBytes: 0 };
   const traffic = (direction: 'sent' | 'received', help: string) =>
-    counter(registers, `etcd_network_client_grpc_${direction}_bytes_total`, help, () => grpcTraffic[`${direction}Bytes`]);
+    readCounter(registers, `etcd_network_client_grpc_${direction}_bytes_total`, help, () => grpcTraffic[`${direction}Bytes`]);
   traffic('sent', 'The total number of bytes sent to grpc clients.');
   traffic('received', 'The total number of bytes received from grpc clients.');
   const count = (name: string, help: string) => new Counter({ name, help, registers });
   const seconds = (name: string, help: string, first: number) =>
     new Histogram({ name, help, registers, buckets: Array.from({ length: 13 }, (_, i) => first * 2 ** i) });
   const calls = new CallMetrics(metrics);
-  gauge(registers, 'etcd_debugging_mvcc_watch_stream_total', 'Total number of watch streams.', () =>
+  readGauge(registers, 'etcd_debugging_mvcc_watch_stream_total', 'Total number of watch streams.', () =>
     calls.inFlight('etcdserverpb.Watch/Watch'),
   );
   return {
@@ -97,9 +97,9 @@ function registerInfoGauges(registers: Registers, member: Member<MvccStore>, quo
   fact('etcd_server_version', 'Which version of etcd’s API is served. 1 for its label.', 'server_version', etcdVersion);
   const minor = clusterVersion.replace(/\.\d+$/, '');
   fact('etcd_cluster_version', 'Which version of etcd’s API the cluster serves. 1 for its label.', 'cluster_version', minor);
-  gauge(registers, 'etcd_server_quota_backend_bytes', 'Current backend storage quota size in bytes.', () => quotaBytes);
+  readGauge(registers, 'etcd_server_quota_backend_bytes', 'Current backend storage quota size in bytes.', () => quotaBytes);
   for (const prefix of ['etcd_mvcc', 'etcd_debugging_mvcc']) {
-    gauge(registers, `${prefix}_db_total_size_in_bytes`, 'Total size of the database in bytes.', () => databaseBytes(member));
+    readGauge(registers, `${prefix}_db_total_size_in_bytes`, 'Total size of the database in bytes.', () => databaseBytes(member));
   }
   new Gauge({
     name: 'etcd_debugging_server_alarms',
@@ -137,12 +137,12 @@ function registerStore(registers: Registers, store: MvccStore): void {
       () => watches().lagging + watches().blocked,
     ],
   ];
-  for (const [name, help, read] of gauges) gauge(registers, name, help, read);
+  for (const [name, help, read] of gauges) readGauge(registers, name, help, read);
   for (const prefix of ['etcd_mvcc', 'etcd_debugging_mvcc']) {
-    counter(registers, `${prefix}_range_total`, 'Total number of ranges seen by this member.', () => counts.ranges);
-    counter(registers, `${prefix}_put_total`, 'Total number of puts seen by this member.', () => counts.puts);
-    counter(registers, `${prefix}_delete_total`, 'Total number of deletes seen by this member.', () => counts.deletes);
-    counter(registers, `${prefix}_txn_total`, 'Total number of txns seen by this member.', () => counts.txns);
+    readCounter(registers, `${prefix}_range_total`, 'Total number of ranges seen by this member.', () => counts.ranges);
+    readCounter(registers, `${prefix}_put_total`, 'Total number of puts seen by this member.', () => counts.puts);
+    readCounter(registers, `${prefix}_delete_total`, 'Total number of deletes seen by this member.', () => counts.deletes);
+    readCounter(registers, `${prefix}_txn_total`, 'Total number of txns seen by this member.', () => counts.txns);
   }
   const counters: readonly (readonly [name: string, help: string, read: Read])[] = [
     ['etcd_debugging_mvcc_events_total', 'Total number of events sent by this member.', () => counts.events],
@@ -152,30 +152,7 @@ function registerStore(registers: Registers, store: MvccStore): void {
     ['etcd_debugging_lease_revoked_total', 'The total number of revoked leases.', () => counts.leasesRevoked],
     ['etcd_debugging_server_lease_expired_total', 'The total number of expired leases.', () => counts.leasesExpired],
   ];
-  for (const [name, help, read] of counters) counter(registers, name, help, read);
-}
-
-function gauge(registers: Registers, name: string, help: string, read: Read): void {
-  new Gauge({
-    name,
-    help,
-    registers,
-    collect() {
-      this.set(read());
-    },
-  });
-}
-
-function counter(registers: Registers, name: string, help: string, read: Read): void {
-  new Counter({
-    name,
-    help,
-    registers,
-    collect() {
-      this.reset();
-      this.inc(read());
-    },
-  });
+  for (const [name, help, read] of counters) readCounter(registers, name, help, read);
 }
 
 /**

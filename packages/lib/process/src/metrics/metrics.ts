@@ -1,5 +1,6 @@
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Gauge, Registry } from 'prom-client';
 import { registerProcMetrics } from './proc-metrics.js';
+import { readCounter, readGauge } from './read-metrics.js';
 import { registerRuntime } from './runtime-metrics.js';
 
 /**
@@ -14,31 +15,16 @@ export function createMetrics(): Metrics {
   const registry = new Registry();
   const registers = [registry];
   const startSeconds = Date.now() / 1_000 - process.uptime();
-  new Gauge({
-    name: 'process_start_time_seconds',
-    help: 'Start time of the process since unix epoch in seconds.',
+  readGauge(
     registers,
-    collect() {
-      this.set(startSeconds);
-    },
-  });
-  new Gauge({
-    name: 'process_resident_memory_bytes',
-    help: 'Resident memory size in bytes.',
-    registers,
-    collect() {
-      this.set(process.memoryUsage.rss());
-    },
-  });
-  new Counter({
-    name: 'process_cpu_seconds_total',
-    help: 'Total user and system CPU time spent in seconds.',
-    registers,
-    collect() {
-      const { user, system } = process.cpuUsage();
-      this.reset();
-      this.inc((user + system) / 1e6);
-    },
+    'process_start_time_seconds',
+    'Start time of the process since unix epoch in seconds.',
+    () => startSeconds,
+  );
+  readGauge(registers, 'process_resident_memory_bytes', 'Resident memory size in bytes.', () => process.memoryUsage.rss());
+  readCounter(registers, 'process_cpu_seconds_total', 'Total user and system CPU time spent in seconds.', () => {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1e6;
   });
   registerProcMetrics(registers);
   registerRuntime(registers);
