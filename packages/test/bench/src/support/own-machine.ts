@@ -119,6 +119,8 @@ function makeGroup(controller: string, name: string): void {
 
 function preparation({ address, folder, cgroup }: OwnMachine, groups: readonly string[]): string {
   const lines = groups.map((group) => `echo 0 > ${group}${cgroup}/cgroup.procs`);
+  // On a hybrid host, pods are at the top of the v2 hierarchy, so make the sandbox's cgroup its top.
+  for (const group of groups) if (basename(group) === 'unified') lines.push(`mount --bind ${group}${cgroup} ${group}`);
   const bind = (name: string, over: string) => lines.push(`mount --bind ${join(folder, name)} ${over}`);
   for (const [name, value] of Object.entries(kernelSettings)) {
     const file = join('kernel', name.replaceAll('/', '.'));
