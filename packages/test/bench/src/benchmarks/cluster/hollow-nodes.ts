@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,6 +27,7 @@ const joiningMax = 10;
 /** This program runs many hollow kubelets in one process until it is stopped. */
 const spec = JSON.parse(process.argv[2] ?? '') as HollowNodesSpec;
 const stop = new AbortController();
+setMaxListeners(0, stop.signal); // every node adds abort listeners
 const folder = mkdtempSync(join(tmpdir(), 'flotilla-hollow-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 const authority = new TestAuthority();

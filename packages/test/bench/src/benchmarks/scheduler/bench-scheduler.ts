@@ -6,7 +6,7 @@ import type { Report } from '../harness/report.js';
 import type { Figures } from '../harness/rounds.js';
 import { costBetween, takeStock } from '../harness/stock.js';
 import { benchEndToEnd } from './end-to-end.js';
-import { allocatable, requests, shapeOf, type Workload, workloads, zoneLabel, zones } from './workloads.js';
+import { allocatable, nodesNeeded, requests, shapeOf, type Workload, workloads, zoneLabel, zones } from './workloads.js';
 
 interface Flags extends Readonly<Record<'nodes' | 'pods' | 'serverNodes' | 'serverPods' | 'runs', number>> {
   readonly only: readonly string[];
@@ -23,7 +23,13 @@ export const benchScheduler: Command = benchmark('scheduler', bench)
   .addOption(integerOption('server-pods', 'its pods', 5_000))
   .option('--peer <file>', 'also measure this kube-scheduler');
 
-async function bench({ only, runs, nodes, pods, serverNodes, serverPods, peer }: Flags, report: Report): Promise<void> {
+async function bench(flags: Flags, report: Report, command: Command): Promise<void> {
+  const { only, runs, nodes, pods, serverNodes, serverPods, peer } = flags;
+  for (const workload of only) {
+    const needed = nodesNeeded(workload, serverPods + 1); // one more pod shows that the scheduler has started
+    if (serverNodes > 0 && serverNodes < needed)
+      command.error(`error: the pods of "${workload}" do not fit on ${serverNodes} nodes; pass --server-nodes ${needed} or more`);
+  }
   for (const [measure, spec] of Object.entries(workloads)) {
     if (nodes === 0 || !only.includes(measure)) continue;
     await placeAll(nodes, pods, spec); // JIT warm-up

@@ -29,6 +29,14 @@ export const workloads: Readonly<Record<string, Workload>> = {
 export const requests = { cpu: '100m', memory: '100Mi' };
 export const allocatable = { cpu: '32', memory: '64Gi', pods: '110' };
 
+/** The fewest nodes on which all pods of a workload fit. Pods of a group with anti-affinity need a node each. */
+export function nodesNeeded(workload: string, pods: number): number {
+  return Math.max(
+    Math.ceil(pods / Number(allocatable.pods)),
+    workload === 'anti-affinity' ? Math.min(pods, podsPerGroup + 1) : 0,
+  );
+}
+
 /** @returns a pod's labels and the spec fields from its workload */
 export function shapeOf(index: number, workload: Workload): { labels: Record<string, string>; spec: Partial<PodSpec> } {
   const group = Math.floor(index / podsPerGroup);
