@@ -61,7 +61,11 @@ x-node: &node
   <<: *host
   # Nodes create namespaces, mounts and routes for pods. Docker's seccomp profile denies pivot_root regardless of capabilities, and its
   # AppArmor profile denies all mounts.
-  cap_add: [NET_ADMIN, SYS_ADMIN]
+  cap_add:
+    - NET_ADMIN
+    - SYS_ADMIN
+    # To enter a container that runs as another user: exec, probes, hooks and `kubectl debug`.
+    - SYS_PTRACE
   security_opt: [seccomp=unconfined, apparmor=unconfined]
   sysctls: { net.ipv4.ip_forward: 1 }
   depends_on:
