@@ -153,6 +153,7 @@ export class BuiltinRuntime extends LocalRuntime {
       await createSandboxFiles(this.#sandboxDir(record.id), record);
       const holder = await startNamespaceHolder(config, {
         idCount: host.idCount,
+        rootless: host.rootless,
         holdsPids: config.shareProcesses && engine === 'fallback',
       });
       this.sandboxes.update(record.id, { holder });

@@ -11,6 +11,8 @@ export interface KubepodsCgroup extends PodsCgroup {
   readonly path: string;
   /** The usable controllers, plus `swap` if the kernel accounts for it. */
   readonly controllers: readonly string[];
+  /** cgroup v1: the node may use only some devices, as in a container. The kernel then rejects a rule that allows all. */
+  readonly hasDeviceAllowlist?: boolean;
 }
 
 interface HomeOptions {
@@ -62,7 +64,9 @@ function openV1(mounted: string, membership: string, path: string, fromRoot: boo
   const folders = hierarchies.map(({ base }) => join(base, path));
   for (const folder of folders) createCgroup(folder);
   const swap = folders.some((folder) => existsSync(join(folder, 'memory.memsw.limit_in_bytes'))) ? ['swap'] : [];
-  return { version: 1, folders, path, controllers: [...hierarchies.flatMap(({ controllers }) => controllers), ...swap] };
+  const controllers = [...hierarchies.flatMap((hierarchy) => hierarchy.controllers), ...swap];
+  const hasDeviceAllowlist = folders.some((folder) => /^[bc] /m.test(readText(join(folder, 'devices.list'))));
+  return { version: 1, folders, path, controllers, ...(hasDeviceAllowlist && { hasDeviceAllowlist }) };
 }
 
 function openV2(mounted: string, base: string, path: string): KubepodsCgroup {

@@ -12,6 +12,7 @@ interface HolderOptions {
   readonly holdsPids: boolean;
   /** How many group IDs exist on the node. */
   readonly idCount: number;
+  readonly rootless: boolean;
 }
 
 /**
@@ -20,7 +21,7 @@ interface HolderOptions {
  */
 export async function startNamespaceHolder(
   config: PodSandboxConfig,
-  { holdsPids, idCount }: HolderOptions,
+  { holdsPids, idCount, rootless }: HolderOptions,
 ): Promise<ProcessIdentity> {
   const { hostAddress, hostIpc, hostname, userNamespace } = config;
   const flags = [
@@ -52,11 +53,20 @@ export async function startNamespaceHolder(
   const started = await Promise.race([ready, ended]);
   if (user !== undefined) closeSync(user);
   const identity = started && child.pid !== undefined ? identify(child.pid) : undefined;
-  if (identity === undefined) throw new RuntimeError(`failed to set up the pod's namespaces: ${problem.trim()}`);
+  if (identity === undefined)
+    throw new RuntimeError(`failed to set up the pod's namespaces: ${problem.trim()}${sysctlHint(problem, rootless)}`);
   child.stdout.destroy();
   child.stderr.destroy();
   child.unref();
   return identity;
+}
+
+/** Explains a sysctl that is missing or read-only, as opposed to one with an invalid value. */
+function sysctlHint(problem: string, rootless: boolean): string {
+  if (!/\/proc\/sys\/\S+: (Permission denied|Directory nonexistent|No such file)/.test(problem)) return '';
+  return rootless
+    ? '; the kernel does not let a pod on a rootless node set this sysctl; remove it, or run the node as root'
+    : '; the kernel does not let a pod set this sysctl; remove it, or set it on the machine';
 }
 
 /**

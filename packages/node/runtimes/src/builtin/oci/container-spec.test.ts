@@ -89,3 +89,27 @@ test("the pod's environment overrides the image's, and the error for a NUL byte 
   assert.deepEqual(withValue('b=c').spec.process.env, ['PATH=/x', 'HOSTNAME=a', 'HOME=/root', 'A=b=c']);
   assert.throws(() => withValue('secret\0'), { message: /^environment variable A contains a NUL byte(?!.*secret)/ });
 });
+
+test('where the node may use only some devices, a privileged container is allowed those', () => {
+  const fuse = { type: 'c', major: 10, minor: 229 } as const;
+  const devices = [{ ...fuse, path: '/dev/fuse', fileMode: 0o666, uid: 0, gid: 0 }];
+  const { spec } = build({ ...secured({ privileged: true }), devices }, { cgroups: { ...cgroups, hasDeviceAllowlist: true } });
+  assert.deepEqual(spec.linux.resources?.devices, [
+    { allow: false, access: 'rwm' },
+    { allow: true, ...fuse, access: 'rwm' },
+  ]);
+});
+
+const inContainer = { capabilities: allCapabilities.filter((name) => name !== 'CAP_SYS_TIME') };
+for (const [title, security, node, warning] of [
+  ['a capability that the node has', { addCapabilities: ['SYS_TIME'] }, {}, /^$/],
+  ['a misspelled capability', { addCapabilities: ['SYS_TIMES'] }, {}, /^capability CAP_SYS_TIMES is not granted: .*spelling$/],
+  ['a capability that the node lacks', { addCapabilities: ['SYS_TIME'] }, inContainer, /CAP_SYS_TIME is not granted: .*cap_add$/],
+  ['a machine-wide capability without root', { addCapabilities: ['SYS_TIME'] }, { rootless: true }, /has no effect/],
+  ['a namespaced capability without root', { addCapabilities: ['NET_ADMIN'] }, { rootless: true }, /^$/],
+  ['privileged on a root node', { privileged: true }, {}, /^$/],
+  ['privileged on a node in a container', { privileged: true }, inContainer, /lacks CAP_SYS_TIME, as does its node/],
+  ['privileged without root', { privileged: true }, { rootless: true }, /only in the user namespace/],
+] as const) {
+  test(`the warnings for ${title}`, () => assert.match(build(secured(security), node).warnings.join('\n'), warning));
+}

@@ -100,8 +100,8 @@ interface Credentials {
 }
 
 function credentials({ config, user: { uid, gid, groups }, idRange }: SpecInput, host: Host): Credentials {
-  const { granted, missing } = capabilitiesOf(config.security, host);
-  const warnings = missing.map((name) => `capability ${name} is not granted: it is unknown, or unavailable on this node`);
+  const { granted, warnings: unmet } = capabilitiesOf(config.security, host);
+  const warnings = [...unmet];
   const unmapped = [uid, gid, ...groups].find((id) => id >= (idRange?.length ?? host.idCount));
   if (unmapped !== undefined && idRange !== undefined)
     throw new RuntimeError(
@@ -147,13 +147,20 @@ function environment({ config, image, hostname, user }: SpecInput): readonly str
 }
 
 function cgroup(
-  { config, mounts, cgroup: path }: SpecInput,
+  { config, mounts, devices: nodeDevices = [], cgroup: path }: SpecInput,
   { cgroups, rootless }: Host,
 ): Pick<Spec['linux'], 'cgroupsPath' | 'resources'> {
   if (cgroups === undefined) return {};
   // The device allowlist omits /dev/null and the other standard devices, because the OCI runtime adds them.
   const devices = [
-    { allow: config.security.privileged, access: 'rwm' },
+    { allow: config.security.privileged && !cgroups.hasDeviceAllowlist, access: 'rwm' },
+    ...(cgroups.hasDeviceAllowlist ? nodeDevices : []).map(({ type, major, minor }) => ({
+      allow: true,
+      type,
+      major,
+      minor,
+      access: 'rwm',
+    })),
     ...mounts.flatMap(({ device, readOnly }) => (device ? [{ allow: true, ...device, access: readOnly ? 'r' : 'rwm' }] : [])),
   ];
   return {
