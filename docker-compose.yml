@@ -23,6 +23,9 @@ x-flotilla: &flotilla # Each project builds its own, so that a build in one chec
       node-4=${SUBNET_PREFIX:-172.31.240}.24,
       node-5=${SUBNET_PREFIX:-172.31.240}.25,
       node-6=${SUBNET_PREFIX:-172.31.240}.26
+    FLOTILLA_HIGH_AVAILABILITY: ${HIGH_AVAILABILITY:-1}
+    FLOTILLA_COMPONENT_ARGS: ${COMPONENT_ARGS:-}
+    FLOTILLA_REGISTRIES_FILE: ${REGISTRIES_FILE:-}
     FLOTILLA_API_SERVER: ${SUBNET_PREFIX:-172.31.240}.10:6443
     FLOTILLA_API_HOSTS: loadbalancer
     FLOTILLA_ADMIN_SERVER: https://127.0.0.1:${API_PORT:-6443}
@@ -41,14 +44,23 @@ x-host: &host
   tmpfs: [/run/flotilla-health]
   healthcheck:
     # The supervisor keeps this file while every process on the host is healthy.
-    test: [CMD, test, -e, /run/flotilla-health/healthy]
+    # The check waits for it, so that a start does not lose the time until the next check.
+    test: [CMD, timeout, "10", sh, -c, "until test -e /run/flotilla-health/healthy; do sleep 0.2; done"]
     interval: 5s
-    retries: 6
+    retries: 2
     # `up` fails if a host is not healthy by then. It continues as soon as a check passes.
     start_period: 10m
 
 # The manifests that control planes apply. Without MANIFESTS_DIR, this is an empty volume.
 x-manifests: &manifests "${MANIFESTS_DIR:-manifests}:/var/lib/flotilla/manifests:ro"
+# The files that flags and the registries file name.
+x-config: &config "${CONFIG_DIR:-config}:/etc/flotilla:ro"
+# For hostPath volumes.
+x-shared: &shared "${SHARED_DIR:-shared}:/shared"
+
+# With HIGH_AVAILABILITY=0, these hosts get no container.
+x-redundant: &redundant
+  deploy: { replicas: "${HIGH_AVAILABILITY:-1}" }
 
 x-control-plane: &control-plane
   <<: *host
@@ -66,10 +78,18 @@ x-node: &node
     - SYS_ADMIN
     # To enter a container that runs as another user: exec, probes, hooks and `kubectl debug`.
     - SYS_PTRACE
+    # For pods that ask for them, as databases do.
+    - IPC_LOCK
+    - SYS_NICE
+    # Docker grants these by default, but Podman does not.
+    - AUDIT_WRITE
+    - MKNOD
+    - NET_RAW
+    - SYS_CHROOT
   security_opt: [seccomp=unconfined, apparmor=unconfined]
   sysctls: { net.ipv4.ip_forward: 1 }
-  depends_on:
-    loadbalancer: { condition: service_healthy }
+  # Nodes stop first, so that their pods terminate while the API is up.
+  depends_on: [loadbalancer]
 
 services:
   # The only service that mounts all keys. It copies each host's own credentials to that host's volume.
@@ -84,6 +104,7 @@ services:
     command: [certificates, --hosts-dir, /hosts]
     network_mode: none
     volumes:
+      - *config
       - pki:/pki
       - pki-control-plane-1:/hosts/control-plane-1
       - pki-control-plane-2:/hosts/control-plane-2
@@ -100,21 +121,21 @@ services:
     <<: *control-plane
     command: [host, control-plane-1]
     hostname: control-plane-1
-    volumes: ["pki-control-plane-1:/pki:ro", "control-plane-1:/var/lib/flotilla", *manifests]
+    volumes: ["pki-control-plane-1:/pki:ro", "control-plane-1:/var/lib/flotilla", *config, *manifests]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.11" } }
 
   control-plane-2:
-    <<: *control-plane
+    <<: [*control-plane, *redundant]
     command: [host, control-plane-2]
     hostname: control-plane-2
-    volumes: ["pki-control-plane-2:/pki:ro", "control-plane-2:/var/lib/flotilla", *manifests]
+    volumes: ["pki-control-plane-2:/pki:ro", "control-plane-2:/var/lib/flotilla", *config, *manifests]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.12" } }
 
   control-plane-3:
-    <<: *control-plane
+    <<: [*control-plane, *redundant]
     command: [host, control-plane-3]
     hostname: control-plane-3
-    volumes: ["pki-control-plane-3:/pki:ro", "control-plane-3:/var/lib/flotilla", *manifests]
+    volumes: ["pki-control-plane-3:/pki:ro", "control-plane-3:/var/lib/flotilla", *config, *manifests]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.13" } }
 
   # Publishes every port, so that none depends on a single control plane or node.
@@ -123,7 +144,7 @@ services:
     command: [host, loadbalancer]
     hostname: loadbalancer
     depends_on: [control-plane-1, control-plane-2, control-plane-3]
-    volumes: ["pki-loadbalancer:/pki:ro"]
+    volumes: ["pki-loadbalancer:/pki:ro", *config]
     ports:
       - "127.0.0.1:${API_PORT:-6443}:6443"
       - "127.0.0.1:${STATS_PORT:-8404}:8404"
@@ -139,21 +160,21 @@ services:
     <<: *node
     command: [host, node-1]
     hostname: node-1
-    volumes: ["pki-node-1:/pki:ro", "node-1:/var/lib/flotilla"]
+    volumes: ["pki-node-1:/pki:ro", "node-1:/var/lib/flotilla", *config, *shared]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.21" } }
 
   node-2:
-    <<: *node
+    <<: [*node, *redundant]
     command: [host, node-2]
     hostname: node-2
-    volumes: ["pki-node-2:/pki:ro", "node-2:/var/lib/flotilla"]
+    volumes: ["pki-node-2:/pki:ro", "node-2:/var/lib/flotilla", *config, *shared]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.22" } }
 
   node-3:
-    <<: *node
+    <<: [*node, *redundant]
     command: [host, node-3]
     hostname: node-3
-    volumes: ["pki-node-3:/pki:ro", "node-3:/var/lib/flotilla"]
+    volumes: ["pki-node-3:/pki:ro", "node-3:/var/lib/flotilla", *config, *shared]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.23" } }
 
   # Spare nodes. To add one, write COMPOSE_PROFILES=node-4 in .env.
@@ -162,7 +183,7 @@ services:
     profiles: [node-4]
     command: [host, node-4]
     hostname: node-4
-    volumes: ["pki-node-4:/pki:ro", "node-4:/var/lib/flotilla"]
+    volumes: ["pki-node-4:/pki:ro", "node-4:/var/lib/flotilla", *config, *shared]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.24" } }
 
   node-5:
@@ -170,7 +191,7 @@ services:
     profiles: [node-5]
     command: [host, node-5]
     hostname: node-5
-    volumes: ["pki-node-5:/pki:ro", "node-5:/var/lib/flotilla"]
+    volumes: ["pki-node-5:/pki:ro", "node-5:/var/lib/flotilla", *config, *shared]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.25" } }
 
   node-6:
@@ -178,7 +199,7 @@ services:
     profiles: [node-6]
     command: [host, node-6]
     hostname: node-6
-    volumes: ["pki-node-6:/pki:ro", "node-6:/var/lib/flotilla"]
+    volumes: ["pki-node-6:/pki:ro", "node-6:/var/lib/flotilla", *config, *shared]
     networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.26" } }
 
   # Creates the example in a new cluster, and prints the summary.
@@ -189,13 +210,7 @@ services:
       - --kubeconfig=/pki/admin.conf
       - --example-url=http://127.0.0.1:${HELLO_PORT:-30080}/
       - --dashboard-url=http://127.0.0.1:${DASHBOARD_PORT:-8480}
-    depends_on:
-      control-plane-1: { condition: service_healthy }
-      control-plane-2: { condition: service_healthy }
-      control-plane-3: { condition: service_healthy }
-      node-1: { condition: service_healthy }
-      node-2: { condition: service_healthy }
-      node-3: { condition: service_healthy }
+    depends_on: [node-1, node-2, node-3]
     volumes: ["pki-control-plane-1:/pki:ro"]
     networks: [hosts]
 
@@ -228,7 +243,9 @@ networks:
         - subnet: ${SUBNET_PREFIX:-172.31.240}.0/24
 
 volumes:
+  config:
   manifests:
+  shared:
   pki:
   pki-control-plane-1:
   pki-control-plane-2:

@@ -1,7 +1,13 @@
-import type { Cluster, Host } from '@flotilla/cluster';
+import { resolve } from 'node:path';
+import type { Cluster, ExtraArgs, Host } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type Command, Option } from 'commander';
+import { daemonNamed, daemonNames } from '../daemons.js';
 import type { SubcommandOptions } from './command.js';
+import { readExtraArgs } from './component-args.js';
+
+/** Where Docker Compose mounts `CONFIG_DIR`. */
+const configDir = '/etc/flotilla';
 
 interface Options {
   readonly controlPlanes: string;
@@ -16,6 +22,9 @@ interface Options {
   readonly clusterCidr: string;
   readonly serviceClusterIpRange: string;
   readonly clusterDns?: string;
+  readonly highAvailability?: string;
+  readonly componentArgs?: string;
+  readonly registriesFile?: string;
 }
 
 /**
@@ -56,7 +65,10 @@ export function addClusterFlags(command: Command): void {
         '--cluster-dns <address>',
         'address of the cluster DNS, which nodes then run; usually the tenth IP of the Service CIDR',
       ),
-    );
+    )
+    .addOption(flag('--high-availability <0|1>', '0 uses only the first control plane and node (default: 1)'))
+    .addOption(flag('--component-args <list>', 'additional flags of components: "kubelet:--v=4 proxy:--v=4"'))
+    .addOption(flag('--registries-file <file>', `mirrors and certificates of image registries; relative to ${configDir}`));
 }
 
 /** @throws ConfigError for a host that is not written as name=address */
@@ -65,12 +77,14 @@ export function readClusterFlags(given: SubcommandOptions): Cluster {
   const [apiHost = '', apiPort = '6443'] = options.apiServer.split(':');
   const spareNodes = options.spareNodes === undefined ? [] : parseHosts(options.spareNodes);
   checkNodePorts(options.publishedNodePorts);
+  const isSmall = !isHighlyAvailable(options.highAvailability);
+  const nodes = parseHosts(options.nodes).map((node, i) => (isSmall && i > 0 ? { ...node, spare: true } : node));
   if (options.compose === true && `${options.clusterCidr}${options.serviceClusterIpRange}`.includes(':'))
     throw new ConfigError('the network of a Compose cluster has no IPv6; for dual-stack, use "flotilla up" or "flotilla init"');
   return {
     name: 'flotilla',
-    controlPlanes: parseHosts(options.controlPlanes),
-    nodes: [...parseHosts(options.nodes), ...spareNodes.map((node) => ({ ...node, spare: true }))],
+    controlPlanes: parseHosts(options.controlPlanes).slice(0, isSmall ? 1 : undefined),
+    nodes: [...nodes, ...spareNodes.map((node) => ({ ...node, spare: true }))],
     ...(options.compose === true && {
       compose: { publishedNodePorts: options.publishedNodePorts, project: options.composeProject },
     }),
@@ -82,6 +96,33 @@ export function readClusterFlags(given: SubcommandOptions): Cluster {
     serviceCidr: options.serviceClusterIpRange,
     ...(options.clusterDns === undefined ? {} : { dnsAddress: options.clusterDns }),
   };
+}
+
+/** @returns the path of `--registries-file`, if it is set */
+export function registriesPath(given: SubcommandOptions): string | undefined {
+  return given['registriesFile'] ? resolve(configDir, String(given['registriesFile'])) : undefined;
+}
+
+/**
+ * The flags that `--component-args` and `--registries-file` add to the components'.
+ * @throws ConfigError for an unknown component
+ */
+export function readComponentArgs(given: SubcommandOptions): ExtraArgs {
+  const registries = registriesPath(given);
+  const words = String(given['componentArgs'] ?? '').match(/\S+/g) ?? [];
+  const extra = readExtraArgs(
+    [...(registries === undefined ? [] : [`kubelet:--registries=${registries}`]), ...words],
+    'COMPONENT_ARGS',
+  );
+  const unknown = Object.keys(extra).find((name) => daemonNamed(name) === undefined);
+  if (unknown === undefined) return extra;
+  throw new ConfigError(`COMPONENT_ARGS: unknown component "${unknown}"; use one of ${daemonNames.join(', ')}`);
+}
+
+/** Only digits are accepted, because Compose also reads the value as the number of each optional host's containers. */
+function isHighlyAvailable(value = '1'): boolean {
+  if (value !== '0' && value !== '1') throw new ConfigError(`HIGH_AVAILABILITY: want 0 or 1, not "${value}"`);
+  return value === '1';
 }
 
 function checkNodePorts(range: string | undefined): void {

@@ -98,7 +98,7 @@ export {
 } from './topology/machine.js';
 export { apiServersFile, nodeBalancerUrl } from './topology/node-balancer.js';
 export { type ExtraArgs, flagOf, type Plan, type ProcessSpec, stages, type Tracing } from './topology/process-spec.js';
-export { addonHosts, hostProcesses, localProcesses, namespaceProcesses } from './topology/processes.js';
+export { addonHosts, hostProcesses, localProcesses, namespaceProcesses, withExtraArgs } from './topology/processes.js';
 export { clusterOfStoreHost, type StoreHost, storeHostProcesses } from './topology/store-host.js';
 export type { WireguardSettings } from './topology/wireguard.js';
 export { tryListen } from './try-listen.js';

@@ -37,7 +37,9 @@ export const renewalCheckMs = 3_600_000;
 export const renewalRetryMs = 30_000;
 
 /** The intervals between a Compose host's health probes. They are short enough to reuse the connections. */
-export const hostProbeIntervalsMs = { starting: 1_000, running: 3_000 } as const;
+export const hostProbeIntervalsMs = { starting: 300, running: 3_000 } as const;
+/** The interval at which a starting Compose node checks whether the API is up. */
+export const apiProbeIntervalMs = 300;
 /**
  * Timeouts for requests to another host's supervisor. `connectToSpare` is short, because optional (spare)
  * nodes are usually not running, so every listing waits that long.

@@ -79,6 +79,11 @@ export class Supervisor {
     return this.#stopping;
   }
 
+  /** Whether the last stage has started. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
   /** `doors` is the port forwarder's name in earlier releases, and in the state that they saved. */
   find(name: string): ManagedProcess | undefined {
     return this.#processes.get(name) ?? (name === 'doors' ? this.#processes.get('port-forwarder') : undefined);

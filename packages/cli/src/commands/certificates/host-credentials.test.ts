@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { readClusterFlags } from '../cluster-flags.js';
+import { refuseSubnetChange } from './check-settings.js';
 import { distributeCredentials } from './host-credentials.js';
-import { refuseSubnetChange } from './subnet-change.js';
 
 const cluster = readClusterFlags({
   controlPlanes: 'cp1=192.0.2.1,cp2=192.0.2.2,cp3=192.0.2.3',

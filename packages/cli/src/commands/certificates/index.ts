@@ -1,7 +1,7 @@
 import { systemClock } from '@flotilla/process';
-import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
+import { addClusterFlags, readClusterFlags, readComponentArgs, registriesPath } from '../cluster-flags.js';
 import type { Subcommand } from '../command.js';
-import { refuseSubnetChange } from './subnet-change.js';
+import { checkRegistries, refuseSizeChange, refuseSubnetChange } from './check-settings.js';
 
 export const certificates: Subcommand = {
   name: 'certificates',
@@ -19,7 +19,14 @@ export const certificates: Subcommand = {
     const pkiDir = String(options['pkiDir']);
     const hostsDir = options['hostsDir'];
     const cluster = readClusterFlags(options);
-    if (cluster.compose !== undefined) refuseSubnetChange(pkiDir, cluster);
+    if (cluster.compose !== undefined) {
+      // Every host waits for this command, so a bad setting is reported once, and no host starts with it.
+      refuseSubnetChange(pkiDir, cluster);
+      refuseSizeChange(pkiDir, cluster);
+      readComponentArgs(options);
+      const registries = registriesPath(options);
+      if (registries !== undefined) await checkRegistries(registries);
+    }
     console.log(`${await ensureClusterPki(pkiDir, cluster, systemClock.wallMs())} files written to ${pkiDir}`);
     if (typeof hostsDir === 'string')
       console.log(`${distributeCredentials(pkiDir, hostsDir, cluster)} files copied to ${hostsDir}`);

@@ -11,11 +11,12 @@ import {
   type Plan,
   type ProcessSpec,
   StateDir,
+  withExtraArgs,
 } from '@flotilla/cluster';
 import { ConfigError, createLogger } from '@flotilla/process';
 import { ComposeHost, runSupervisor, wasPlaced } from '@flotilla/supervisor';
 import { Option } from 'commander';
-import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
+import { addClusterFlags, readClusterFlags, readComponentArgs } from '../cluster-flags.js';
 import type { Subcommand } from '../command.js';
 import { summaryLogger } from './summary-logger.js';
 
@@ -41,9 +42,10 @@ export const host: Subcommand = {
   },
   async run([name = ''], options) {
     const state = new StateDir(String(options['stateDir']), String(options['pkiDir']));
-    state.loadToChange();
+    const isNew = state.loadToChange() === undefined;
     const cluster = readClusterFlags(options);
-    const specs = processesOf(cluster, name, state, options['containerRuntimeEndpoint'] === 'builtin://' ? 'builtin' : 'process');
+    const runtime = options['containerRuntimeEndpoint'] === 'builtin://' ? 'builtin' : 'process';
+    const specs = withExtraArgs(processesOf(cluster, name, state, runtime), readComponentArgs(options));
     const saved = { cluster, specs, host: name };
     state.save(saved);
     // Link the credentials into the state directory, where other commands look for them.
@@ -55,7 +57,7 @@ export const host: Subcommand = {
     const print = isSummary ? console.log : (line: string) => log.info({}, line);
     print(`Starting ${specs.flatMap((spec) => (wasPlaced(state, spec) ? spec.name : [])).join(', ')}`);
     const compose = cluster.compose && new ComposeHost({ state, cluster, name, log, print });
-    compose?.prepare();
+    compose?.prepare(isNew);
     // The first control plane applies the add-ons' objects. Repeating that at each start restores
     // deleted ones.
     if (name === cluster.controlPlanes[0]?.name)

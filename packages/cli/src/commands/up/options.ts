@@ -14,6 +14,7 @@ import {
 import { ConfigError, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
 import type { SubcommandOptions } from '../command.js';
+import { readExtraArgs } from '../component-args.js';
 import { dashboardPortOffset, slotDefaults } from './slots.js';
 
 export interface UpOptions {
@@ -163,10 +164,13 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
     dashboardPort: readDashboardPort(given, count),
     // The cast is safe, because --disable is parsed as a list.
     disabledAddons: parseDisabledAddons(given['disable'] as readonly string[] | undefined),
-    extraArgs: readExtraArgs([
-      ...(isOff(given['registries']) ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
-      ...((given['componentArg'] ?? []) as readonly string[]).filter((text) => !isOff(text)), // a repeatable flag
-    ]),
+    extraArgs: readExtraArgs(
+      [
+        ...(isOff(given['registries']) ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
+        ...((given['componentArg'] ?? []) as readonly string[]).filter((text) => !isOff(text)), // a repeatable flag
+      ],
+      '--component-arg',
+    ),
     timeoutMs: given['timeout'] === undefined ? undefined : count('timeout', 1, 3_600) * 1_000,
   };
 }
@@ -270,15 +274,4 @@ function readableFile(given: unknown): string {
 
 function collect(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text];
-}
-
-function readExtraArgs(given: readonly string[]): ExtraArgs {
-  const extra: Record<string, string[]> = {};
-  for (const text of given) {
-    const colon = text.indexOf(':');
-    if (colon < 1) throw new ConfigError(`--component-arg: want component:--flag=value, not "${text}"`);
-    const component = text.slice(0, colon);
-    extra[component] = [...(extra[component] ?? []), text.slice(colon + 1)];
-  }
-  return extra;
 }

@@ -1,6 +1,8 @@
+import { isReady, type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
 import { createSignInLink } from '@flotilla/client/sign-in-link';
-import { composeCommand, openCluster } from '@flotilla/cluster';
+import { type Cluster, composeCommand, openCluster } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
 import type { Subcommand } from '../command.js';
@@ -36,7 +38,8 @@ export const welcome: Subcommand = {
     const withHint = (error: unknown) =>
       `${errorMessage(error)}; run "${composeCommand(cluster)} exec control-plane-1 flotilla why"`;
     try {
-      const link = await retry('the dashboard', waiting, () => createSignInLink(client, String(options['dashboardUrl'])));
+      // The example's pods are spread over the nodes that are Ready when they are created.
+      await retry('the nodes', waiting, () => checkNodesReady(client, cluster));
       const isNew = await retry('the example to be applied', waiting, () => createExampleOnce(client));
       const showsExample = await retry('the API', waiting, () => servesExample(client));
       if (showsExample) {
@@ -49,6 +52,7 @@ export const welcome: Subcommand = {
           },
         );
       }
+      const link = await retry('the dashboard', waiting, () => createSignInLink(client, String(options['dashboardUrl'])));
       console.log(summary(cluster, showsExample ? String(options['exampleUrl']) : undefined, link));
       return 0;
     } catch (error) {
@@ -58,3 +62,11 @@ export const welcome: Subcommand = {
     }
   },
 };
+
+/** @throws Error unless every node that is expected to run is Ready */
+async function checkNodesReady(client: ApiClient, { nodes }: Cluster): Promise<void> {
+  const { items } = await client.resource<Node>(resourceTypes.nodes).list();
+  const ready = items.filter(isReady).map(({ metadata }) => metadata.name);
+  const missing = nodes.find(({ name, spare }) => spare !== true && !ready.includes(name));
+  if (missing !== undefined) throw new Error(`${missing.name} is not Ready`);
+}

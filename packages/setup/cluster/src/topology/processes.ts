@@ -136,7 +136,8 @@ function planAddons(plan: Plan): ProcessSpec[] {
   ];
 }
 
-function withExtraArgs(specs: readonly ProcessSpec[], extraArgs: ExtraArgs): ProcessSpec[] {
+/** Appends the flags that a user gave for each component, and drops the generated ones that they replace. */
+export function withExtraArgs(specs: readonly ProcessSpec[], extraArgs: ExtraArgs): ProcessSpec[] {
   // A flag would override the threshold in the user's own KubeletConfiguration.
   const hasKubeletConfig = extraArgs.kubelet?.some((arg) => /^--config(-dir)?(=|$)/.test(arg));
   const isKept = (arg: string) => (!hasKubeletConfig || arg !== keepImagesFlag) && !isReplacedEncryptionArg(arg, extraArgs);

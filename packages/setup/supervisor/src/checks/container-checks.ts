@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
+import { composeCommand, type SavedCluster } from '@flotilla/cluster';
 import { canLimitResources, findOciRuntime, ociRuntimeVariable } from '@flotilla/runtimes/builtin';
+import { enforceLimitsFile } from '../compose/prepare-node.js';
 import { asRoot, installCommand } from '../system/install-command.js';
 import { namespacesProblem } from '../system/namespace-support.js';
 import type { Problem } from '../system/problem.js';
@@ -58,6 +60,20 @@ export const userIds: Check = {
   },
 };
 
+function composeLimitsProblem({ cluster, host }: SavedCluster): Problem {
+  const compose = composeCommand(cluster);
+  const optIn = `/var/lib/flotilla/${enforceLimitsFile}`;
+  if (!existsSync('/sys/fs/cgroup/cgroup.controllers') && !existsSync(optIn))
+    return {
+      cause: 'an earlier release created this node, and did not enforce limits on cgroup v1',
+      fix: `${compose} exec ${host} touch ${optIn} && ${compose} restart ${host}   # kills pods that exceed their memory limits`,
+    };
+  return {
+    cause: 'the container has no writable cgroup of its own with the cpu and memory controllers',
+    fix: 'use a Docker engine for which "docker info" shows "Cgroup Version: 2"',
+  };
+}
+
 export const resourceLimits: Check = {
   name: 'resource-limits',
   passed: 'CPU and memory limits are enforced',
@@ -66,11 +82,7 @@ export const resourceLimits: Check = {
   async run(context) {
     if (context.runtime === 'process') return plainProcesses(context);
     if (canLimitResources()) return undefined;
-    if (context.saved?.cluster.compose !== undefined)
-      return {
-        cause: 'the container has no cgroup v2 namespace with the cpu and memory controllers',
-        fix: 'use a Docker engine for which "docker info" shows "Cgroup Version: 2"',
-      };
+    if (context.saved?.cluster.compose !== undefined) return composeLimitsProblem(context.saved);
     if (isRoot())
       return {
         cause: 'cannot create a cgroup with the cpu and memory controllers',

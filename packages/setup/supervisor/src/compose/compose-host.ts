@@ -10,13 +10,15 @@ import {
   controlsOtherHosts,
   type Host,
   hostProcesses,
+  loadbalancerHost,
   type StateDir,
 } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import type { ControlApiOptions } from '../control/control-api.js';
 import { lastProblem } from '../control/last-log-line.js';
 import { Peers } from '../control/peers.js';
-import { hostProbeIntervalsMs } from '../limits.js';
+import { apiProbeIntervalMs, hostProbeIntervalsMs, stageTimeoutMs } from '../limits.js';
+import { Prober } from '../prober.js';
 import type { NetworkFaults } from '../processes/fault-injection.js';
 import type { Supervisor } from '../supervisor.js';
 import { containerNetwork } from './container-network.js';
@@ -71,16 +73,20 @@ export class ComposeHost {
   /**
    * Creates the health file's directory and, on a node, prepares the container to run pods. Must run before
    * any process starts.
+   * @param isNew whether this is the host's first start
    */
-  prepare(): void {
+  prepare(isNew = false): void {
     const { state, cluster, print } = this.#options;
     mkdirSync(dirname(healthFile), { recursive: true });
-    const others = addonHosts(cluster, 'dns').filter((host) => host !== this.#host);
+    const others = addonHosts(cluster, 'dns').filter((host) => host !== this.#host && host.spare !== true);
     const nameServers = [this.#host, ...others.slice(0, 1)].map(({ address }) => address);
-    if (cluster.nodes.includes(this.#host)) prepareNode(state.resolvConf, nameServers, print);
+    if (cluster.nodes.includes(this.#host)) prepareNode({ state, isNew, nameServers, warn: print });
   }
 
-  /** Serves the control API to other hosts, and reports this host's health, until `signal` aborts. */
+  /**
+   * Serves the control API to other hosts, and reports this host's health, until `signal` aborts.
+   * Resolves when the host's processes should start.
+   */
   async start(api: ControlApiOptions, signal: AbortSignal): Promise<void> {
     const { state, name, log } = this.#options;
     const tls = supervisorTls(state.pki, certificateNames.supervisor(name), log);
@@ -90,6 +96,21 @@ export class ComposeHost {
       rmSync(healthFile, { force: true });
       if (!signal.aborted) log.error({ err }, "failed to report the host's health; restart its container");
     });
+    if (this.#options.cluster.nodes.includes(this.#host)) await this.#awaitApi(signal);
+  }
+
+  /**
+   * All hosts start together, and a daemon that starts before the API backs off for seconds. The wait is bounded, because
+   * a node must also start during an outage.
+   */
+  async #awaitApi(signal: AbortSignal): Promise<void> {
+    const { state, cluster, log } = this.#options;
+    const loadbalancer = defined(hostProcesses(cluster, loadbalancerHost, state)[0], 'the load balancer has a process');
+    const prober = new Prober(state.pki, log);
+    const deadlineMs = systemClock.monotonicMs() + stageTimeoutMs;
+    while (!signal.aborted && systemClock.monotonicMs() < deadlineMs && !(await prober.healthy(loadbalancer)))
+      await sleep(systemClock, apiProbeIntervalMs);
+    await prober.close();
   }
 
   async #reportHealth(supervisor: Supervisor, signal: AbortSignal): Promise<never> {
@@ -97,6 +118,8 @@ export class ComposeHost {
     const reporter = new HealthReporter((name) => lastProblem(state, name));
     for (;;) {
       await sleep(systemClock, hostProbeIntervalsMs[reporter.hasStarted ? 'running' : 'starting'], signal);
+      // Probes take CPU time from processes that are starting, and the supervisor already waits for each stage.
+      if (!supervisor.hasStarted && process.uptime() * 1_000 < stageTimeoutMs) continue;
       const processes = await supervisor.health();
       signal.throwIfAborted();
       for (const line of reporter.update(processes, process.uptime() * 1_000)) print(line);

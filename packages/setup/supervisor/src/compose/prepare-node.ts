@@ -1,6 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
+import type { StateDir } from '@flotilla/cluster';
 
 const cgroupRoot = '/sys/fs/cgroup';
 /** The leaf cgroup for the container's own processes. `prepareParentCgroup` recognizes it by name. */
@@ -8,15 +10,32 @@ const leaf = `${cgroupRoot}/control`;
 const moveAttemptsMax = 10;
 
 /**
- * Prepares a Docker container to run pods. A step that fails disables only its own feature.
- * @param resolvConf the file that the kubelet reads instead of /etc/resolv.conf
+ * The file in a node's state directory that enables limits on cgroup v1. Nodes of releases up to 0.5 lack it, because their
+ * pods may be running above their limits.
  */
-export function prepareNode(resolvConf: string, nameServers: readonly string[], warn: (message: string) => void): void {
+export const enforceLimitsFile = 'enforce-limits';
+
+export interface NodePreparation {
+  readonly state: StateDir;
+  /** True at the node's first start. */
+  readonly isNew: boolean;
+  readonly nameServers: readonly string[];
+  readonly warn: (message: string) => void;
+}
+
+/** Prepares a Docker container to run pods. A step that fails disables only its own feature. */
+export function prepareNode({ state, isNew, nameServers, warn }: NodePreparation): void {
+  const optIn = join(state.root, enforceLimitsFile);
   const steps = {
     'write the resolver settings for pods': () =>
-      writeFileSync(resolvConf, podResolvConf(readFileSync('/etc/resolv.conf', 'utf8'), nameServers)),
+      writeFileSync(state.resolvConf, podResolvConf(readFileSync('/etc/resolv.conf', 'utf8'), nameServers)),
     'make the network sysctls writable, which hostPorts need': openNetworkSysctls,
-    'delegate the cgroup, which CPU and memory limits need': delegateCgroup,
+    'delegate the cgroup, which CPU and memory limits need': () => {
+      if (isNew) writeFileSync(optIn, '');
+      // Only a cgroup v2 below the root has this file. A container without a cgroup namespace sees the machine's root.
+      if (existsSync(`${cgroupRoot}/cgroup.type`)) delegateV2();
+      else if (existsSync(optIn)) delegateV1();
+    },
   };
   for (const [purpose, step] of Object.entries(steps)) {
     try {
@@ -44,14 +63,18 @@ function openNetworkSysctls(): void {
   mount('-o', 'remount,bind,rw', '/proc/sys/net');
 }
 
+/** Makes the container's own cgroup writable in each v1 hierarchy. */
+function delegateV1(): void {
+  // Only the root of a hierarchy has this file, and that belongs to the machine.
+  for (const [, path = ''] of readFileSync('/proc/self/mounts', 'utf8').matchAll(/^\S+ (\S+) cgroup /gm))
+    if (!existsSync(join(path, 'release_agent'))) mount('-o', 'remount,bind,rw', path);
+}
+
 /**
  * Makes the container's cgroup v2 writable, and moves its processes into a leaf: a cgroup with
  * processes cannot enable controllers for its children. `docker exec` then joins the cgroup of PID 1.
  */
-function delegateCgroup(): void {
-  // Skip delegation without `cgroup.type`. That file is missing with cgroup v1, and in the machine's root
-  // cgroup, which a container without a cgroup namespace sees.
-  if (!existsSync(`${cgroupRoot}/cgroup.type`)) return;
+function delegateV2(): void {
   mount('-o', 'remount,bind,rw', cgroupRoot);
   mkdirSync(leaf, { recursive: true });
   for (let attempt = 1; ; attempt++) {
