@@ -1,30 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  eventually,
-  fileRequires,
-  isolatedNetwork,
-  privileged,
-  program,
-  releaseRun,
-  requires,
-  systemChanges,
-} from '@flotilla/testing';
+import { eventually, fileRequires, releaseRun, requires, systemChanges } from '@flotilla/testing';
 import { output } from './harness/command.js';
-import { ComposeProject } from './harness/compose-project.js';
-import { proveDenial } from './harness/denial.js';
+import { type ComposeProject, useComposeProject } from './harness/compose-project.js';
 import { kubectlBinaries } from './harness/kubectl.js';
 import { docsBlock, readmeCurl } from './harness/readme.js';
-import { recentKubectl } from './harness/requirements.js';
+import { composeHosts } from './harness/requirements.js';
 
-const { after, before, describe, test } = fileRequires(
-  systemChanges,
-  privileged,
-  isolatedNetwork,
-  recentKubectl,
-  program('busybox', 'curl', 'docker', 'docker-buildx', 'docker-compose', 'dockerd', 'git', 'iptables', 'mmdebstrap'),
-);
+const { after, before, describe, test } = fileRequires(systemChanges, composeHosts);
 
 const nodes = ['node-1', 'node-2', 'node-3'];
 const controlPlanes = ['control-plane-1', 'control-plane-2', 'control-plane-3'];
@@ -45,11 +29,10 @@ describe('docker compose up', () => {
   const kubectl = (...args: string[]): Promise<string> =>
     output(kubectlBinaries().at(-1)!.path, ['--kubeconfig', kubeconfig(), ...args], { timeoutMs: 150_000 });
   const flotilla = (...args: string[]): Promise<string> => compose('exec', '-T', 'control-plane-1', 'flotilla', ...args);
-  const write = (file: string, text: string): void => writeFileSync(join(project.directory, file), text);
+  const write = (file: string, text: string): void => project.write(file, text);
 
   before(async () => {
-    project = new ComposeProject();
-    await project.prepare();
+    project = await useComposeProject();
     mkdirSync(join(project.directory, 'myapp'));
     write('myapp/index.html', tutorial('<h1>'));
     write('myapp/Dockerfile', tutorial('FROM '));
@@ -169,8 +152,6 @@ describe('docker compose up', () => {
     const plain = await kubectl('exec', 'deploy/hello', '--', 'node', '-e', script);
     assert.equal(Number(await kubectl('logs', 'filtered')), Number(plain) + 1);
   });
-
-  test('a deny-all NetworkPolicy is enforced from the first packet', () => proveDenial(kubectl));
 
   test('a LoadBalancer Service is published on its port and its node port', async () => {
     const expose = ['expose', 'deploy/myapp', '--name=public', '--type=LoadBalancer', '--port=8800', '--target-port=8080'];

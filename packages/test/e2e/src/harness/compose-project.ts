@@ -1,51 +1,50 @@
 import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findProgram, onHostNetwork } from '@flotilla/testing';
-import { checkout } from './cluster.js';
-import { output, run } from './command.js';
+import { afterAllFiles, findProgram, onHostNetwork } from '@flotilla/testing';
+import { checkout } from './checkout.js';
+import { type CommandOptions, output, run } from './command.js';
 import { DockerEngine } from './docker-engine.js';
 
 const baseImage = 'flotilla-base:e2e';
 const timeoutMs = 600_000;
 
-/** A clean copy of the checkout, with a private Docker engine that needs no registry. */
+/** A clean copy of a checkout, whose containers run on a private Docker engine that needs no registry. */
 export class ComposeProject {
   readonly directory = mkdtempSync(join(tmpdir(), 'flotilla clone-'));
-  readonly engine = new DockerEngine();
-  readonly #options = {
+  readonly engine: DockerEngine;
+  readonly #options: CommandOptions;
+
+  private constructor(engine: DockerEngine, base: string) {
+    this.engine = engine;
     // Disable Bake, because the build uses `network: host` and Compose cannot pass `--allow=network.host` to
     // Bake. Its built-in builder needs no such flag.
-    env: { ...this.engine.env, BASE_IMAGE: baseImage, COMPOSE_BAKE: 'false' },
-    cwd: this.directory,
-    timeoutMs,
-  };
-
-  /**
-   * The build downloads packages, but the cluster must have no route out. So this builds on the machine's network, and then restarts
-   * the engine in the test's network namespace, where `docker compose up` finds every step in the build cache.
-   */
-  async prepare(): Promise<void> {
-    const listing = ['-c', 'safe.directory=*', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-    for (const file of (await output('git', listing, { cwd: checkout })).split('\0').slice(0, -1))
-      if (existsSync(join(checkout, file))) cpSync(join(checkout, file), join(this.directory, file));
-    writeFileSync(
-      join(this.directory, 'docker-compose.override.yml'),
-      'services: { certificates: { build: { network: host } }, restore: { build: { network: host } } }\n',
-    );
-    await this.engine.start('host');
-    await output(...onHostNetwork(join(checkout, 'packages/test/e2e/scripts/base-image'), [baseImage]), this.#options);
-    await this.docker('compose', 'build');
-    await this.#importBusybox();
-    await this.engine.start('test');
+    this.#options = { env: { ...engine.env, BASE_IMAGE: base, COMPOSE_BAKE: 'false' }, cwd: this.directory, timeoutMs };
   }
 
-  /** Imports a local replacement for the public busybox image. */
-  async #importBusybox(): Promise<void> {
-    const bin = join(this.directory, '.busybox/bin');
-    cpSync(findProgram('busybox')!, join(bin, 'busybox'), { dereference: true });
-    for (const applet of ['sh', 'httpd']) symlinkSync('busybox', join(bin, applet));
-    await this.shell('tar -C .busybox -c . | docker import - busybox:1.37');
+  static async copy(engine: DockerEngine, source = checkout, base = baseImage): Promise<ComposeProject> {
+    const project = new ComposeProject(engine, base);
+    const listing = ['-c', 'safe.directory=*', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+    for (const file of (await output('git', listing, { cwd: source })).split('\0').slice(0, -1))
+      if (existsSync(join(source, file))) cpSync(join(source, file), join(project.directory, file));
+    const onHost = '{ build: { network: host } }';
+    project.write('docker-compose.override.yml', `services: { certificates: ${onHost}, restore: ${onHost} }\n`);
+    return project;
+  }
+
+  write(file: string, text: string): void {
+    writeFileSync(join(this.directory, file), text);
+  }
+
+  /** Builds the base image and Flotilla's. That downloads packages, so the engine must be on the machine's network. */
+  async build(): Promise<void> {
+    await output(...onHostNetwork(join(checkout, 'packages/test/e2e/scripts/base-image'), [baseImage]), this.#options);
+    await this.docker('compose', 'build');
+  }
+
+  /** The name of the project's image. */
+  async image(): Promise<string> {
+    return (await this.docker('compose', 'config', '--images')).split('\n')[0] ?? '';
   }
 
   docker(...args: readonly string[]): Promise<string> {
@@ -53,13 +52,44 @@ export class ComposeProject {
   }
 
   /** Runs commands as a user types them in the project's directory. */
-  shell(script: string): Promise<string> {
-    return output('bash', ['-eo', 'pipefail', '-c', script], this.#options);
+  shell(script: string, ...args: readonly string[]): Promise<string> {
+    return output('bash', ['-eo', 'pipefail', '-c', script, 'bash', ...args], this.#options);
   }
 
   async remove(): Promise<void> {
     await run('docker', ['compose', 'down', '--timeout=0'], this.#options);
-    await this.engine.remove();
     rmSync(this.directory, { recursive: true });
   }
+}
+
+let shared: Promise<DockerEngine> | undefined;
+
+/** Creates a project for a test. Test files that call this run in one process, and share an engine and its build cache. */
+export async function useComposeProject(): Promise<ComposeProject> {
+  shared ??= startWithBuildCache();
+  return ComposeProject.copy(await shared);
+}
+
+/**
+ * The build downloads packages, but a cluster must have no route out. So this builds on the machine's network, and then restarts
+ * the engine in the test's network namespace, where `docker compose up` finds every step in the build cache.
+ */
+async function startWithBuildCache(): Promise<DockerEngine> {
+  const engine = new DockerEngine();
+  afterAllFiles(() => engine.remove());
+  await engine.start('host');
+  const project = await ComposeProject.copy(engine);
+  await project.build();
+  await importBusybox(project);
+  await project.remove();
+  await engine.start('test');
+  return engine;
+}
+
+/** Imports a local replacement for the public busybox image. */
+async function importBusybox(project: ComposeProject): Promise<void> {
+  const bin = join(project.directory, '.busybox/bin');
+  cpSync(findProgram('busybox')!, join(bin, 'busybox'), { dereference: true });
+  for (const applet of ['sh', 'httpd']) symlinkSync('busybox', join(bin, applet));
+  await project.shell('tar -C .busybox -c . | docker import - busybox:1.37');
 }

@@ -25,6 +25,7 @@ export class DockerEngine {
   readonly #directory = mkdtempSync(join(tmpdir(), 'flotilla-docker-'));
   readonly #cgroup = basename(this.#directory);
   readonly #created = fixedPaths.filter((path) => !existsSync(path));
+  readonly #cgroupParent: string;
   #daemon: ChildProcess | undefined;
   /** Points the `docker` command to this engine and to the Compose and Buildx plugins on PATH. */
   readonly env = {
@@ -32,7 +33,9 @@ export class DockerEngine {
     DOCKER_CONFIG: join(this.#directory, 'client'),
   };
 
-  constructor() {
+  /** @param cgroupParent the cgroup below which the containers run; by default the root */
+  constructor(cgroupParent = '') {
+    this.#cgroupParent = cgroupParent;
     writeFileSync(join(this.#directory, 'daemon.json'), '{}');
     const plugins = join(this.env.DOCKER_CONFIG, 'cli-plugins');
     mkdirSync(plugins, { recursive: true });
@@ -53,7 +56,7 @@ export class DockerEngine {
       `--pidfile=${path('pid')}`,
       `--host=${this.env.DOCKER_HOST}`,
       '--exec-opt=native.cgroupdriver=cgroupfs',
-      `--cgroup-parent=/${this.#cgroup}`,
+      `--cgroup-parent=${this.#cgroupParent}/${this.#cgroup}`,
       '--bridge=none', // Compose creates its own
     ];
     const [command, args] =

@@ -57,9 +57,7 @@ export class TestMachines {
    */
   readonly #disks: string[] = [];
   readonly #stopPrinting = printOnFailure(async () =>
-    [...this.#machines.keys()]
-      .map((name) => `=== ${name}\n${logTails(join(this.#folder, name, 'lib/flotilla/logs'))}`)
-      .join('\n'),
+    [...this.#machines.keys()].map((name) => `=== ${name}\n${logTails(join(this.stateDir(name), 'logs'))}`).join('\n'),
   );
 
   private constructor(folder: string, bridge: Holder, machines: Map<string, Machine>) {
@@ -90,6 +88,11 @@ export class TestMachines {
   /** The path of the installed package on every machine. */
   get package(): string {
     return `${this.#folder}/installed/lib/node_modules/flotilla`;
+  }
+
+  /** The path at which this process sees a machine's state directory. */
+  stateDir(name: string): string {
+    return join(this.#folder, name, 'lib/flotilla');
   }
 
   /** The first process of a machine, which identifies its namespaces. */

@@ -12,7 +12,7 @@ export class OrdinaryUser {
 
   static async make(name: string): Promise<OrdinaryUser> {
     await run('userdel', ['--remove', name]); // remove the account if a killed test left it behind
-    await output('useradd', ['--create-home', '--shell', '/bin/sh', name]);
+    await output('useradd', ['--create-home', '--base-dir', '/tmp', '--shell', '/bin/sh', name]);
     const ranges = await output('sh', ['-c', `grep -c "^${name}:" /etc/subuid /etc/subgid || true`]);
     if (!/subuid:[1-9]/.test(ranges))
       await output('usermod', ['--add-subuids', '700000-765535', '--add-subgids', '700000-765535', name]);

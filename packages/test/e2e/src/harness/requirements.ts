@@ -1,4 +1,4 @@
-import { feature, privileged, probe, program, type Requirement, rootUser } from '@flotilla/testing';
+import { feature, isolatedNetwork, privileged, probe, program, type Requirement, rootUser } from '@flotilla/testing';
 import { kubectlMinor } from './kubectl.js';
 
 const oldestMinor = 27;
@@ -25,3 +25,18 @@ export const namespaceHosts: Requirement = () => program('ip', 'nft', 'runc')() 
 
 /** The privileges, programs and kernel features that `TestMachines` requires. */
 export const machineHosts: Requirement = () => privileged() ?? namespaceHosts() ?? recentKubectl();
+
+const composePrograms = program(
+  'busybox',
+  'curl',
+  'docker',
+  'docker-buildx',
+  'docker-compose',
+  'dockerd',
+  'git',
+  'iptables',
+  'mmdebstrap',
+);
+
+/** The privileges and programs that `useComposeProject` requires. */
+export const composeHosts: Requirement = () => privileged() ?? isolatedNetwork() ?? recentKubectl() ?? composePrograms();

@@ -44,6 +44,12 @@ test('end-to-end files share a process only if they share a cluster or are skipp
   assert.deepEqual(names(files, true), ['f0 f2 f3', 'f1', 'f4']);
 });
 
+test('the files that use Compose share a process, which starts first', () => {
+  const source = "import { systemChanges } from '@flotilla/testing'; useComposeProject();";
+  const files = [file('test/e2e/src/up'), file('test/e2e/src/compose', source), file('test/e2e/src/other', source)];
+  assert.deepEqual(names(files), ['compose other', 'up']);
+});
+
 test('a long-running test file is scheduled first', () => {
   assert.deepEqual(names([file('store/src/a'), file('store/src/b'), file('store/src/simulation')]), ['simulation', 'a b']);
 });

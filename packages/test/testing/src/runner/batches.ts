@@ -34,12 +34,12 @@ const mostlyWaiting = /\/(proxy|store|store-client|runtimes|images|gateway|dns|c
  * would leave the other cores idle.
  */
 const longest =
-  /\/(simulation|serving\/contract|builtin-runtime|crun|fallback|cri-runtime|cri-kubelet|e2e\/.*\/(systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard))\.test\.ts$/;
+  /\/(simulation|serving\/contract|builtin-runtime|crun|fallback|cri-runtime|cri-kubelet|e2e\/.*\/(systemd|soak|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard))\.test\.ts$/;
 
 /** Whether an end-to-end file runs several control planes or machines. */
 export function hasLargeCluster(path: string): boolean {
   return (
-    /\/(systemd|install|arm64|soak|compose|up|machine-faults|faults|machines|high-availability|dashboard|create-cluster|store-repair|wireguard|tutorial-\w+)\.test\.ts$/.test(
+    /\/(systemd|install|arm64|soak|compose(-settings)?|pod-behaviors|up|machine-faults|faults|machines|high-availability|dashboard|create-cluster|store-repair|wireguard|tutorial-\w+)\.test\.ts$/.test(
       path,
     ) || runsOperations(path)
   );
@@ -52,7 +52,7 @@ export function runsOperations(path: string): boolean {
 
 /** Whether an end-to-end file builds a root file system or an image before it starts a cluster. These take longest of all. */
 export function buildsSystem(path: string): boolean {
-  return /\/e2e\/src\/(systemd\/|compose\.test\.ts$)/.test(path);
+  return /\/e2e\/src\/(systemd\/|(compose(-settings)?|pod-behaviors)\.test\.ts$)/.test(path);
 }
 
 export function isEndToEnd(path: string): boolean {
@@ -65,12 +65,13 @@ function groupOf({ path, source }: TestFile, skipsSlowTests: boolean): string | 
   const packageName = path.split(/\/(?:page\/)?src\//)[0];
   if (skipsSlowTests && /\bfileRequires\(\s*(longRun|systemChanges)\b/.test(source))
     return isEndToEnd(path) ? `skipped in ${packageName}` : packageName;
+  if (/\buseComposeProject\b/.test(source) && isEndToEnd(path)) return 'compose';
   if (needsOwnProcess.some((sign) => sign.test(source))) return undefined;
   if (isEndToEnd(path)) return /\buseSharedCluster\(\s*'([^']+)'/.exec(source)?.[1];
   return longest.test(path) ? undefined : packageName;
 }
 
-/** Groups unit tests by package, and end-to-end tests by their shared cluster. Batches that probably take longest come first. */
+/** Groups unit tests by package, and end-to-end tests by their shared cluster or Docker engine. Batches that probably take longest come first. */
 export function formBatches(files: readonly TestFile[], skipsSlowTests: boolean): Batch[] {
   const groups = new Map<string, string[]>();
   for (const file of files) {
@@ -82,6 +83,7 @@ export function formBatches(files: readonly TestFile[], skipsSlowTests: boolean)
 
 function weight(batch: Batch): number {
   const [first = ''] = batch;
+  if (batch.length > 1 && buildsSystem(first)) return 4 * filesPerBatchMax;
   if (batch.length === 1) return longest.test(first) ? (buildsSystem(first) ? 4 : 3) * filesPerBatchMax : 1;
   return batch.length + (mostlyWaiting.test(first) ? filesPerBatchMax : 0);
 }

@@ -50,6 +50,7 @@ export const systemTools: Packages = {
   wg: 'wireguard-tools',
   'wireguard-go': 'wireguard-go',
   '/usr/lib/cni/ptp': 'containernetworking-plugins',
+  '/usr/lib/postgresql': 'postgresql',
   '/usr/lib/python3/dist-packages/grpc': 'python3-grpcio',
   '/usr/lib/python3/dist-packages/kubernetes': 'python3-kubernetes',
 };
@@ -74,7 +75,6 @@ export const releaseTools: { readonly system: Packages; readonly conda: Packages
     'qemu-aarch64-static': 'qemu-user-static',
     'qemu-system-aarch64': 'qemu-system-arm',
     restic: 'restic',
-    '/usr/lib/postgresql': 'postgresql',
   },
   conda: { actionlint: 'actionlint', weed: 'seaweedfs' },
 };
