@@ -1,71 +1,81 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, openSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { mkdirSync, openSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { ConfigError } from '@flotilla/base';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { checkout } from '@flotilla/e2e/harness/checkout.js';
+import { clientAddresses, type RunningCluster, startCluster } from '@flotilla/e2e/harness/cluster-kinds.js';
+import type { OwnMachine } from '../support/own-machine.js';
+import { loadComposeImage } from './compose-image.js';
 import { serveEmptyDns, serveMirror } from './loopback-servers.js';
 import { substitutedRegistry } from './pack-images.js';
 import type { Plan } from './results.js';
 
-const checkout = fileURLToPath(new URL('../../../../..', import.meta.url));
 /**
  * The conformance run's home directory. It is in the sandbox's private `/var/lib`, which is on disk and is
  * deleted with the sandbox.
  */
 const home = '/var/lib/conformance';
-const state = join(home, 'state');
+const dualStackArgs = ['--cluster-cidr=10.244.0.0/16,fd00:244::/56', '--service-cluster-ip-range=10.96.0.0/16,fd00:96::/112'];
 
 /** How a program reaches the cluster. */
 export interface ClusterAccess {
   /** The arguments of nsenter for the network that connects the nodes. */
   readonly network: readonly string[];
   readonly env: NodeJS.ProcessEnv;
+  /** Copies the daemons' logs to the results. */
+  saveLogs(): Promise<void>;
 }
 
-/** Starts a cluster with `flotilla up`. It runs until the sandboxed machine ends. */
-export async function startCluster(plan: Plan, results: string): Promise<ClusterAccess> {
-  usePrivateTmp([checkout, process.execPath, plan.suite, plan.images, results]);
-  await serveEmptyDns(53);
-  const { port } = (await serveMirror(plan.images)).address() as AddressInfo;
-  const registries = join(home, 'registries.json');
-  writeFileSync(registries, JSON.stringify({ [substitutedRegistry]: { mirrors: [`http://127.0.0.1:${port}`] } }));
-  mkdirSync(state, { mode: 0o700 });
-  mkdirSync(join(results, 'cluster'), { recursive: true });
-  symlinkSync(join(results, 'cluster'), join(state, 'logs'));
-
+/** Starts the plan's cluster, with the suite's images. */
+export async function startPlannedCluster(plan: Plan, results: string, machine: OwnMachine): Promise<ClusterAccess> {
+  const { kind, controlPlanes, nodes, composeImage = '' } = plan;
+  usePrivateTmp([checkout, process.execPath, plan.suite, plan.images, results, ...(composeImage ? [dirname(composeImage)] : [])]);
   // Use a minimal environment, so that the caller's proxy variables and KUBECONFIG affect neither the cluster
   // nor the e2e suite.
   const env = { PATH: `${join(plan.suite, 'bin')}:${process.env['PATH']}`, HOME: home };
-  const log = join(results, 'up.log');
-  const flotilla = async (...args: string[]) => {
-    const output = openSync(log, 'a');
-    const child = spawn(join(checkout, 'scripts/flotilla'), args, {
-      env: { ...env, FLOTILLA_STATE_DIR: state },
-      stdio: ['ignore', output, output],
-    });
-    const [code] = await once(child, 'exit');
-    if (code !== 0) throw new ConfigError(`"flotilla ${args.join(' ')}" failed:\n${readFileSync(log, 'utf8')}`);
-  };
-  await flotilla('image', 'load', plan.images);
-  const size = [`--control-planes=${plan.controlPlanes}`, `--nodes=${plan.nodes}`];
-  if (plan.isDualStack)
-    size.push('--cluster-cidr=10.244.0.0/16,fd00:244::/56', '--service-cluster-ip-range=10.96.0.0/16,fd00:96::/112');
-  await flotilla('up', ...size, '--hosts=namespaces', '--bare', '--no-dashboard', `--registries=${registries}`);
+  for (const name of Object.keys(process.env)) delete process.env[name];
+  Object.assign(process.env, env);
 
-  const initPid = Number.parseInt(readFileSync(join(state, 'hosts/init'), 'utf8'), 10);
-  const access = { network: [`--target=${initPid}`, '--net'], env: { ...env, KUBECONFIG: writeInnerKubeconfig() } };
+  const address = clientAddresses[kind];
+  // The address of a Compose network or of the machines' bridge exists only once the cluster starts.
+  const host = address === '127.0.0.1' ? address : '0.0.0.0';
+  await serveEmptyDns(53, host);
+  usePrivateEtc(address);
+  const { port } = (await serveMirror(plan.images, host)).address() as AddressInfo;
+  const cluster = await startCluster(kind, {
+    controlPlanes,
+    nodes,
+    registries: { [substitutedRegistry]: { mirrors: [`http://${address}:${port}`] } },
+    upArgs: plan.isDualStack ? dualStackArgs : [],
+    composeProject: () => loadComposeImage(composeImage, machine.cgroup),
+    composeArgs: ['--no-build'],
+  });
+  execFileSync('tar', ['-C', plan.images, '--mode=a+rX', '-cf', '/tmp/images.tar', '.']);
+  await cluster.loadImages('/tmp/images.tar');
+
+  const logs = join(results, 'cluster');
+  mkdirSync(logs, { recursive: true });
+  const access = {
+    network: cluster.network,
+    env: { ...env, KUBECONFIG: cluster.kubeconfig },
+    saveLogs: () => saveLogs(cluster, logs),
+  };
   if (plan.snapshots !== undefined) {
-    const output = openSync(join(results, 'cluster/snapshot-controller.log'), 'a');
+    const output = openSync(join(logs, 'snapshot-controller.log'), 'a');
     const { controller, crds } = plan.snapshots;
     execFileSync('nsenter', [...access.network, 'kubectl', 'create', '--validate=false', '-f', crds], { env: access.env });
-    spawn('nsenter', [...access.network, controller, `--kubeconfig=${access.env.KUBECONFIG}`], {
+    spawn('nsenter', [...access.network, controller, `--kubeconfig=${cluster.kubeconfig}`], {
       env,
       stdio: ['ignore', output, output],
     });
   }
   return access;
+}
+
+async function saveLogs({ logs }: RunningCluster, target: string): Promise<void> {
+  for (const [name, source] of Object.entries(logs))
+    await promisify(execFile)('cp', ['--recursive', '--update', '--no-target-directory', source, join(target, name)]);
 }
 
 /**
@@ -83,13 +93,11 @@ function usePrivateTmp(kept: readonly string[]): void {
   execFileSync('mount', ['--rbind', tmp, '/tmp']);
 }
 
-/** The administrator's kubeconfig, with the load balancer's address in the cluster's network. */
-function writeInnerKubeconfig(): string {
-  const { cluster } = JSON.parse(readFileSync(join(state, 'cluster.json'), 'utf8')) as {
-    cluster: { adminUrl: string; apiHost: string; apiPort: number };
-  };
-  const path = join(home, 'kubeconfig');
-  const text = readFileSync(join(state, 'kubeconfig'), 'utf8');
-  writeFileSync(path, text.replace(cluster.adminUrl, `https://${cluster.apiHost}:${cluster.apiPort}`), { mode: 0o600 });
-  return path;
+/** Mounts a copy of `/etc`, in which a user can be created without changing the machine, and sets the resolver. */
+function usePrivateEtc(nameServer: string): void {
+  const etc = join(home, 'etc');
+  execFileSync('cp', ['--archive', '/etc', etc]);
+  rmSync(join(etc, 'resolv.conf')); // it may be a symbolic link
+  writeFileSync(join(etc, 'resolv.conf'), `nameserver ${nameServer}\n`);
+  execFileSync('mount', ['--bind', etc, '/etc']);
 }

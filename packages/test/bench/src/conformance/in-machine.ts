@@ -1,12 +1,19 @@
 /** The part of `pnpm conformance` that runs in the sandboxed machine. */
 import { errorMessage } from '@flotilla/base';
-import { startCluster } from './cluster.js';
+import { startPlannedCluster } from './cluster.js';
 import { Results } from './results.js';
 import { runSpecs } from './run-specs.js';
 
-const results = new Results(process.argv[3] ?? '');
-const errors = await startCluster(results.plan(), results.directory)
-  .then((cluster) => runSpecs(results, cluster))
-  .catch((error: unknown) => [errorMessage(error)]);
+/** Logs are also saved during the run, so that an interrupted one has them. */
+const saveLogsMs = 60_000;
+
+async function run(results: Results): Promise<string[]> {
+  const cluster = await startPlannedCluster(results.plan(), results.directory, JSON.parse(process.argv[2] ?? ''));
+  const saveLogs = () => cluster.saveLogs().catch((error: unknown) => console.error(`Warning: ${errorMessage(error)}`));
+  setInterval(saveLogs, saveLogsMs);
+  return runSpecs(results, cluster).finally(saveLogs);
+}
+
+const errors = await run(new Results(process.argv[3] ?? '')).catch((error: unknown) => [errorMessage(error)]);
 // When this process exits, its sandbox is torn down, which stops the cluster.
 process.stderr.write(errors.map((error) => `error: ${error}\n`).join(''), () => process.exit(errors.length === 0 ? 0 : 1));

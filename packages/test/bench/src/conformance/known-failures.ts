@@ -1,13 +1,17 @@
-/** A spec outside conformance that is expected to fail. */
+import type { ClusterKind } from '@flotilla/e2e/harness/cluster-kinds.js';
+
+/** A spec that is expected to fail. A conformance spec can be one only in the class `platform`. */
 export interface KnownFailure {
   /** A part of the full name, or a pattern. Every spec that matches must fail. */
   readonly spec: string | RegExp;
   /**
    * Why the spec fails. `difference`: a documented difference from Kubernetes. `machine`: the test machine
    * lacks a kernel feature or privilege. `substitute`: a locally built replacement for a test image lacks
-   * something.
+   * something. `platform`: a container engine or a user namespace forbids what the spec needs.
    */
-  readonly class: 'difference' | 'machine' | 'substitute';
+  readonly class: 'difference' | 'machine' | 'substitute' | 'platform';
+  /** The kinds of cluster on which it fails. Default: all. */
+  readonly kinds?: readonly ClusterKind[];
   readonly reason: string;
 }
 

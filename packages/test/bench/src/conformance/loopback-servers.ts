@@ -9,7 +9,7 @@ import { blobPath, type Descriptor, manifestType, nameAnnotation, substitutedReg
 const route = /^\/v2\/(.+)\/(manifests|blobs)\/(sha256:[0-9a-f]{64}|[\w.-]+)(?:\?|$)/;
 
 /** Serves an OCI layout as a read-only registry mirror, for `imagePullPolicy: Always`. */
-export async function serveMirror(layout: string): Promise<Server> {
+export async function serveMirror(layout: string, host = '127.0.0.1'): Promise<Server> {
   const { manifests } = JSON.parse(readFileSync(join(layout, 'index.json'), 'utf8')) as { manifests: readonly Descriptor[] };
   const digests = new Map(manifests.map(({ annotations, digest }) => [annotations?.[nameAnnotation], digest]));
   const server = createServer((request, response) => {
@@ -26,14 +26,14 @@ export async function serveMirror(layout: string): Promise<Server> {
     // errors need no handling, because the client sees the aborted download
     pipeline(createReadStream(blobPath(layout, digest)), response, () => {});
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(0, host), 'listening');
   return server;
 }
 
 const dnsHeaderBytes = 12;
 
 /** Answers every DNS query with NXDOMAIN, so that lookups outside the cluster fail at once. */
-export async function serveEmptyDns(port: number): Promise<Socket> {
+export async function serveEmptyDns(port: number, host = '127.0.0.1'): Promise<Socket> {
   const socket = createSocket('udp4', (query, client) => {
     if (query.length < dnsHeaderBytes) return;
     const answer = Buffer.from(query);
@@ -41,6 +41,6 @@ export async function serveEmptyDns(port: number): Promise<Socket> {
     answer.writeUInt16BE((query.readUInt16BE(2) & 0x7900) | 0x8083, 2);
     socket.send(answer, client.port, client.address);
   });
-  await once(socket.bind(port, '127.0.0.1'), 'listening');
+  await once(socket.bind(port, host), 'listening');
   return socket;
 }

@@ -1,10 +1,12 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@flotilla/base';
+import { type ClusterKind, clusterKinds } from '@flotilla/e2e/harness/cluster-kinds.js';
 import { Command, Option } from 'commander';
 import { integerOption, namesOption, parseExpression } from '../options.js';
 import { runInOwnMachine } from '../support/own-machine.js';
+import { buildComposeImage } from './compose-image.js';
 import { packImages } from './pack-images.js';
 import { Results } from './results.js';
 import { groups, narrow, needsCsiDriver, needsDualStack, selectSpecs } from './selection.js';
@@ -14,6 +16,8 @@ import { failsRun, summarize } from './verdict.js';
 
 interface Flags {
   readonly suite: string;
+  readonly kind: ClusterKind;
+  readonly composeImage?: string;
   readonly select: readonly string[];
   readonly focus?: RegExp;
   readonly skip?: RegExp;
@@ -33,6 +37,16 @@ const defaultResults = fileURLToPath(new URL('../../../../../.tools/conformance'
 const command: Command = new Command('pnpm conformance')
   .description("Run specs of Kubernetes' end-to-end suite against a new, isolated cluster. Requires root.")
   .requiredOption('--suite <directory>', "the suite's programs and data files", absolute)
+  .addOption(
+    new Option('--kind <kind>', 'how the cluster runs: "up" as root or as another user, Docker Compose, or "init" and "join"')
+      .choices(clusterKinds)
+      .default('local'),
+  )
+  .addOption(
+    new Option('--compose-image <archive>', 'the output of "docker save" for Flotilla\'s image, in place of a build')
+      .argParser(absolute)
+      .implies({ kind: 'compose' }),
+  )
   .addOption(
     namesOption('select', 'conformance specs, those with a CSI driver, or the others of all or some SIGs', groups).default(
       ['conformance'],
@@ -88,26 +102,38 @@ async function run(flags: Flags): Promise<number> {
     console.log(specs.join('\n'));
     return 0;
   }
+  const { kind, controlPlanes, nodes, workers } = flags;
+  const isDualStack = flags.dualStack ?? specs.some(needsDualStack);
+  if (isDualStack && !['local', 'rootless'].includes(kind)) throw new ConfigError('dual-stack needs --kind local or rootless');
+  if (flags.composeImage !== undefined && kind !== 'compose') throw new ConfigError('--compose-image needs --kind compose');
   const csi = specs.some(needsCsiDriver);
   const snapshots = csi ? { controller: suite.program('snapshot-controller'), crds: suite.data('snapshot-crds') } : undefined;
   const images = await packImages(suite, contents.images, substitutes(suite, { csi }));
   process.off('SIGINT', exit);
 
-  const { controlPlanes, nodes, workers } = flags;
+  const builtImage = kind === 'compose' && flags.composeImage === undefined ? join(results.directory, 'image.tar') : undefined;
   results.create({
     suite: flags.suite,
+    kind,
+    composeImage: flags.composeImage ?? builtImage,
     images,
     snapshots,
-    isDualStack: flags.dualStack ?? specs.some(needsDualStack),
+    isDualStack,
     controlPlanes,
     nodes,
     workers,
     description: contents.description,
     specs,
   });
+  if (builtImage !== undefined) {
+    console.log('Building the image');
+    await buildComposeImage(builtImage);
+  }
   console.log(`Starting a cluster for ${specs.length} specs; results are in ${results.directory}`);
-  const code = await runInOwnMachine(fileURLToPath(new URL('in-machine.js', import.meta.url)), [results.directory], 'own');
-
+  const program = fileURLToPath(new URL('in-machine.js', import.meta.url));
+  // Docker takes only a cgroup path that is the same in all hierarchies.
+  const code = await runInOwnMachine(program, [results.directory], kind === 'compose' ? 'root' : 'own');
+  if (builtImage !== undefined) rmSync(builtImage);
   const verdicts = results.verdicts();
   const summary = summarize(verdicts);
   writeFileSync(join(results.directory, 'summary.txt'), `${summary}\n`);

@@ -1,12 +1,16 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
+import type { ClusterKind } from '@flotilla/e2e/harness/cluster-kinds.js';
 import type { SpecList } from './ginkgo-report.js';
 import type { Verdict } from './verdict.js';
 
 /** The settings of one run. Paths are absolute. */
 export interface Plan extends SpecList {
   readonly suite: string;
+  readonly kind: ClusterKind;
+  /** For Compose, an archive of Flotilla's image. */
+  readonly composeImage?: string | undefined;
   /** The OCI layout directory with the locally built replacements for the e2e suite's images. */
   readonly images: string;
   /** The volume snapshot controller and the directory of its CRDs, for specs with a CSI driver. */

@@ -16,11 +16,12 @@ import { formatVerdict, judge } from './verdict.js';
  * @returns the errors outside any spec
  */
 export async function runSpecs(results: Results, cluster: ClusterAccess): Promise<string[]> {
-  const { suite, description, specs, nodes, workers } = results.plan();
+  const { suite, kind, description, specs, nodes, workers } = results.plan();
+  const expected = knownFailures.filter(({ kinds }) => kinds?.includes(kind) ?? true);
   const startMs = performance.now();
   const outcomes = new Map<string, string>();
   const record = (result: SpecResult) => {
-    const verdict = judge(result, knownFailures);
+    const verdict = judge(result, expected);
     results.record(verdict);
     if (outcomes.get(verdict.name) === verdict.outcome) return;
     outcomes.set(verdict.name, verdict.outcome);

@@ -7,7 +7,10 @@ import type { KnownFailure } from './known-failures.js';
 import { Results } from './results.js';
 import { failsRun, judge, summarize } from './verdict.js';
 
-const known: KnownFailure[] = [{ spec: 'listed', class: 'machine', reason: 'Needs cgroup v2.' }];
+const known: KnownFailure[] = [
+  { spec: 'listed', class: 'machine', reason: 'Needs cgroup v2.' },
+  { spec: 'forbidden', class: 'platform', reason: 'Needs root.' },
+];
 const verdictOf = (name: string, state: string, message = '', output = '') =>
   judge({ name, state, seconds: 1, message, output }, known);
 
@@ -20,9 +23,11 @@ for (const [name, state, outcome, fails] of [
   ['listed', 'skipped', 'skipped', false],
   ['listed', 'interrupted', 'not run', true],
   ['listed [Conformance]', 'failed', 'failed', true],
+  ['forbidden [Conformance]', 'failed', 'known failure', false],
+  ['forbidden [Conformance]', 'passed', 'unexpected pass', true],
   ['plain [Conformance]', 'skipped', 'failed', true],
 ] as const)
-  test(`with "listed" as a known failure, the ${state} spec "${name}" ${fails ? 'fails' : 'does not fail'} the run`, () => {
+  test(`with "listed" and "forbidden" as known failures, the ${state} spec "${name}" ${fails ? 'fails' : 'does not fail'} the run`, () => {
     const verdict = verdictOf(name, state);
     assert.deepEqual([verdict.outcome, failsRun(verdict)], [outcome, fails]);
   });
@@ -57,7 +62,16 @@ test("Results keeps each spec's last recorded outcome, and reports specs without
   t.after(() => rmSync(directory, { recursive: true }));
   const results = new Results(directory);
   assert.throws(() => results.verdicts(), /not the results directory of a run/);
-  results.create({ suite: '', images: '', controlPlanes: 1, nodes: 2, workers: 1, description: '', specs: ['a', 'b'] });
+  results.create({
+    suite: '',
+    kind: 'local',
+    images: '',
+    controlPlanes: 1,
+    nodes: 2,
+    workers: 1,
+    description: '',
+    specs: ['a', 'b'],
+  });
   results.record(verdictOf('a', 'passed'));
   results.record(verdictOf('a', 'failed'));
   assert.deepEqual(

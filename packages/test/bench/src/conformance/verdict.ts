@@ -22,9 +22,9 @@ const symptoms: readonly (readonly [string, RegExp])[] = [
 
 export function judge(result: SpecResult, knownFailures: readonly KnownFailure[]): Verdict {
   const { name, state, seconds } = result;
-  const known = isConformance(name)
-    ? undefined
-    : knownFailures.find(({ spec }) => (typeof spec === 'string' ? name.includes(spec) : spec.test(name)));
+  const known = knownFailures
+    .filter((failure) => failure.class === 'platform' || !isConformance(name))
+    .find(({ spec }) => (typeof spec === 'string' ? name.includes(spec) : spec.test(name)));
   const reason = result.message.replace(/\s+/g, ' ').trim().slice(0, reasonLengthMax);
   if (state === 'interrupted') return { name, outcome: 'not run', seconds };
   if (state === 'skipped')
