@@ -64,7 +64,7 @@ x-redundant: &redundant
 
 x-control-plane: &control-plane
   <<: *host
-  # For the network faults of `flotilla lab`.
+  # For the routes to pods, and the network faults of `flotilla lab`.
   cap_add: [NET_ADMIN]
   depends_on:
     certificates: { condition: service_completed_successfully }

@@ -139,7 +139,11 @@ for (const kind of clusterKinds) {
     });
 
     test('reaches a Service by name', () =>
-      eventually(async () => assert.equal(await inUser('wget -T 5 -qO- http://user/'), 'served')));
+      eventually(async () => assert.equal(await inUser('timeout 5 wget -qO- http://user/'), 'served')));
+
+    test('is reached by the API server, as a webhook must be', async () => {
+      assert.equal(await kubectl('get', '--raw', '/api/v1/namespaces/default/pods/user/proxy/'), 'served');
+    });
 
     test('runs its preStop hook as its user', async () => {
       await ready('stops');

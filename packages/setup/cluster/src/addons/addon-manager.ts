@@ -9,6 +9,7 @@ import { gatewayAccess } from './gateway-access.js';
 import { httpProber, type Prober } from './health.js';
 import { ObjectRestorer } from './object-restorer.js';
 import { configuredHosts, joinedHosts, watchPlacement } from './placement.js';
+import { podRoutes } from './pod-routes.js';
 
 export { followPlacement } from './follow-placement.js';
 
@@ -45,6 +46,7 @@ export function manageAddons(
   const hosts = machine === undefined ? configuredHosts(cluster, informers) : joinedHosts(cluster, informers);
   const placement = watchPlacement(hosts, informers, client.clock);
   const access = gatewayAccess(client, informers, placement);
+  const routes = cluster.compose === undefined ? [] : [podRoutes(client, informers, cluster)];
   const restorers: ObjectRestorer[] = [];
   const keepers: EndpointKeeper[] = [];
   for (const { name, manifest, service } of addons) {
@@ -63,7 +65,7 @@ export function manageAddons(
   const { signal } = stopping;
   const loops = async () => {
     await informers.synced(signal);
-    await Promise.all([...restorers, ...keepers, access].map((loop) => loop.run(signal)));
+    await Promise.all([...restorers, ...keepers, ...routes, access].map((loop) => loop.run(signal)));
   };
   const running = Promise.all([informers.run(signal), loops()]).catch((error: unknown) => {
     if (!signal.aborted) client.log.error({ err: error }, 'the add-on manager failed; restart the supervisor to resume it');
