@@ -16,12 +16,15 @@ COPY package.json pnpm-lock.yaml pnpm-workspace.yaml ./
 COPY scripts/pnpm scripts/
 COPY --from=manifests /manifests .
 RUN CI=true scripts/pnpm install --frozen-lockfile --silent
+# The generated API types depend only on these scripts and on the dependencies.
+COPY packages/lib/api/scripts packages/lib/api/scripts
+RUN node packages/lib/api/scripts/generate.mjs
 COPY LICENSE tsconfig.base.json ./
 COPY packages packages
 # The commit that /version reports; the build context has no .git.
 ARG GIT_COMMIT
 RUN node packages/cli/scripts/bundle.mjs --for-image \
-  && scripts/pnpm pack --config.ignore-scripts=true --out /tmp/flotilla.tgz >/dev/null \
+  && scripts/pnpm pack --config.ignore-scripts=true --config.pack-gzip-level=0 --out /tmp/flotilla.tgz >/dev/null \
   && tar -xf /tmp/flotilla.tgz -C /tmp
 
 FROM ${BASE_IMAGE}
