@@ -3,6 +3,7 @@ import { runProgram } from '../support/cleanup.js';
 import { benchApiserver } from './apiserver/bench-apiserver.js';
 import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
+import { benchCompose } from './compose.js';
 import { benchDns } from './dns/bench-dns.js';
 import { benchGateway } from './gateway/bench-gateway.js';
 import { benchGrowth } from './growth/bench-growth.js';
@@ -23,6 +24,7 @@ const benchmarks = [
   benchApiserver,
   benchChurn,
   benchCluster,
+  benchCompose,
   benchDns,
   benchGateway,
   benchGrowth,

@@ -15,15 +15,15 @@ export class ComposeProject {
   readonly engine: DockerEngine;
   readonly #options: CommandOptions;
 
-  private constructor(engine: DockerEngine, base: string) {
+  private constructor(engine: DockerEngine) {
     this.engine = engine;
     // Disable Bake, because the build uses `network: host` and Compose cannot pass `--allow=network.host` to
     // Bake. Its built-in builder needs no such flag.
-    this.#options = { env: { ...engine.env, BASE_IMAGE: base, COMPOSE_BAKE: 'false' }, cwd: this.directory, timeoutMs };
+    this.#options = { env: { ...engine.env, BASE_IMAGE: baseImage, COMPOSE_BAKE: 'false' }, cwd: this.directory, timeoutMs };
   }
 
-  static async copy(engine: DockerEngine, source = checkout, base = baseImage): Promise<ComposeProject> {
-    const project = new ComposeProject(engine, base);
+  static async copy(engine: DockerEngine, source = checkout): Promise<ComposeProject> {
+    const project = new ComposeProject(engine);
     const listing = ['-c', 'safe.directory=*', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'];
     for (const file of (await output('git', listing, { cwd: source })).split('\0').slice(0, -1))
       if (existsSync(join(source, file))) cpSync(join(source, file), join(project.directory, file));
