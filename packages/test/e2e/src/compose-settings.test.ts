@@ -78,9 +78,9 @@ test('the small cluster has one control plane and one node, and serves the examp
 });
 
 test('flotilla status reports nothing missing in the small cluster', async () => {
-  const status = await compose('exec', '-T', 'control-plane-1', 'flotilla', 'status');
+  const status = await project.shell('docker compose exec -T control-plane-1 flotilla status 2>&1');
   assert.match(status, /kubelet-1/);
-  assert.doesNotMatch(status, /Warning|store-2|kubelet-2/);
+  assert.doesNotMatch(status, /not enforced|store-2|node-2|kubelet-2/);
 });
 
 test('COMPONENT_ARGS reaches the components', async () => {
@@ -122,7 +122,8 @@ spec:
         - name: postgres
           image: ${postgresImage}
           env: [{ name: PGDATA, value: /data/postgres }]
-          command: [sh, -ec, "[ -d $PGDATA ] || initdb --no-sync; exec postgres"]
+          # fsGroup opens the directory to the group at each mount, so the official image also resets its mode.
+          command: [sh, -ec, "[ -d $PGDATA ] || initdb --no-sync; chmod 700 $PGDATA; exec postgres"]
           readinessProbe: { exec: { command: [psql, -c, select] }, periodSeconds: 2, timeoutSeconds: 10 }
           volumeMounts: [{ name: data, mountPath: /data }]
   volumeClaimTemplates:
@@ -143,7 +144,7 @@ test('PostgreSQL runs as a non-root user with an exec probe, and keeps its rows 
 });
 
 test('a node of an earlier release enforces limits on cgroup v1 once its owner opts in', requires(cgroupV1), async () => {
-  const status = () => compose('exec', '-T', 'node-1', 'flotilla', 'status');
+  const status = () => project.shell('docker compose exec -T node-1 flotilla status 2>&1');
   await project.shell('docker compose exec -T node-1 rm /var/lib/flotilla/enforce-limits; docker compose restart node-1');
   const fix = await eventually(
     'status names the fix',

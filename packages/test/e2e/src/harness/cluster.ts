@@ -104,8 +104,8 @@ export class TestCluster {
     const cluster = new TestCluster(stateDir, ranges, options, stdout);
     if (code !== 0) {
       const logs = await cluster.#eventsAndLogs();
-      await cluster.wipe();
-      throw new Error(`up exited with ${code}\n${stdout}${stderr}\n${logs}`);
+      const cleanup = await cluster.wipe().catch(String);
+      throw new Error(`up exited with ${code}\n${stdout}${stderr}\n${logs}\n${cleanup ?? ''}`);
     }
     cluster.#stopPrinting = printOnFailure(() => cluster.#eventsAndLogs());
     return cluster;
