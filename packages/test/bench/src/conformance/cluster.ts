@@ -37,6 +37,9 @@ export async function startPlannedCluster(plan: Plan, results: string, machine: 
   for (const name of Object.keys(process.env)) delete process.env[name];
   Object.assign(process.env, env);
 
+  // The sandbox covers some files of /proc, and a user namespace may mount its own only where a whole one is visible.
+  if (kind === 'rootless') execFileSync('mount', ['--mkdir', '--types=proc', 'proc', join(home, 'proc')]);
+
   const address = clientAddresses[kind];
   // The address of a Compose network or of the machines' bridge exists only once the cluster starts.
   const host = address === '127.0.0.1' ? address : '0.0.0.0';

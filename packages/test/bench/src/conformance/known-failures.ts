@@ -17,6 +17,12 @@ export interface KnownFailure {
 
 export const knownFailures: readonly KnownFailure[] = [
   {
+    spec: /Pod InPlace Resize Container .*\[Conformance\]/,
+    class: 'platform',
+    kinds: ['rootless'],
+    reason: 'The specs read limits from the cgroup, and a non-root user has none without cgroup v2 and a systemd session.',
+  },
+  {
     spec: 'should be able to pull from private registry with secret',
     class: 'substitute',
     reason:
