@@ -132,6 +132,12 @@ const localBackends: LegacyBehavior = {
   effect: 'the gateway connects to link-local addresses, and to names that resolve to loopback addresses',
 };
 
+/** The gateway reads this one's annotation too. */
+export const trustedNamespaces: LegacyBehavior = {
+  name: 'trusted-namespaces',
+  effect: "the user of one namespace can take or reach the addresses, ports and hostnames of other namespaces and of nodes",
+};
+
 /**
  * All lenient behaviors that an upgraded cluster can keep. When you make a default stricter, add the old
  * behavior here and to "Stricter defaults" in docs/upgrade.md.
@@ -159,6 +165,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   ignoreProxyVariables,
   unownedHostnames,
   localBackends,
+  trustedNamespaces,
 ];
 
 /**
