@@ -33,6 +33,7 @@ import { keepKubernetesService, leaveKubernetesService } from './bootstrap/kuber
 import { markLegacyBehaviors } from './bootstrap/mark-legacy-behaviors.js';
 import { liveApiServers, MasterLeases } from './bootstrap/master-leases.js';
 import { verifyCachesPeriodically } from './bootstrap/verify-caches.js';
+import { warnOfTrustedNamespaces } from './bootstrap/warn-of-trusted-namespaces.js';
 import { writeAtStartup } from './bootstrap/write-at-startup.js';
 import { type Catalogue, LiveCatalogue } from './catalogue/catalogue.js';
 import { RuntimeConfig } from './catalogue/runtime-config.js';
@@ -245,6 +246,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       // Shutdown does not wait for these, whose requests may hang while the store is down.
       void keepIdentityLease({ ...background, signal }, embedding.hostname ?? hostname());
       void new ServiceIpAddresses({ ...background, signal }).start();
+      void warnOfTrustedNamespaces(registry, log);
       void verifyCachesPeriodically({ ...background, signal });
       await Promise.all(tasks);
       server.stopping();

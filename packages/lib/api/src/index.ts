@@ -130,6 +130,26 @@ export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/re
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.js';
 export { classAnnotation, storageClassOf } from './kinds/storage/class-name.js';
 export { localConversion } from './local-conversion.js';
+export {
+  addressOwnerTypes,
+  canonicalAddress,
+  confinedAnnotation,
+  endpointAddresses,
+  type ForeignOwner,
+  foreignOwners,
+  isApiService,
+  type ListObjects,
+  podAddresses,
+  serviceAddresses,
+} from './namespace-boundary/address-owners.js';
+export {
+  canReferOutside,
+  type OutsideReference,
+  objectsReferringOutside,
+  outsideReferences,
+  referringTypes,
+  trustedNamespacesAnnotation,
+} from './namespace-boundary/outside-references.js';
 export { isReady, podIsTerminal } from './object-state.js';
 export {
   apiVersionOf,

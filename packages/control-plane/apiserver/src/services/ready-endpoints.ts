@@ -1,4 +1,12 @@
-import { type Definition, type EndpointSlice, kinds, type ObjectReference, type Pod, type Service } from '@flotilla/api';
+import {
+  type Definition,
+  type EndpointSlice,
+  kinds,
+  type ObjectReference,
+  type Pod,
+  podIsTerminal,
+  type Service,
+} from '@flotilla/api';
 import { familyOf } from '@flotilla/base';
 import type { Registry } from '../requests/registry.js';
 
@@ -40,7 +48,7 @@ export function ofPrimaryFamily(endpoints: readonly Endpoint[], { spec }: Servic
   return primary.length > 0 ? primary : endpoints;
 }
 
-/** Returns the endpoints whose `targetRef` names a pod in the namespace and whose address is an IP of that pod. */
+/** Returns the endpoints whose `targetRef` names a running pod in the namespace and whose address is an IP of that pod. */
 export async function endpointsOfPods(
   registry: Registry,
   namespace: string,
@@ -52,6 +60,6 @@ export async function endpointsOfPods(
     if (targetRef?.namespace !== namespace) return false;
     // The cast is safe, because the cache holds only pods.
     const pod = pods.get(namespace, targetRef.name ?? '') as Pod | undefined;
-    return pod?.status?.podIPs?.some(({ ip }) => ip === address) === true;
+    return pod !== undefined && !podIsTerminal(pod) && pod.status?.podIPs?.some(({ ip }) => ip === address) === true;
   });
 }

@@ -28,6 +28,7 @@ import { claimStatusAccess } from './devices/claim-status-access.js';
 import { deviceSelectors } from './devices/selectors.js';
 import { deviceTaintTimes } from './devices/taint-times.js';
 import { limitRanger } from './limit-ranger/index.js';
+import { confinedEndpoints, namespaceBoundary } from './namespace-boundary/index.js';
 import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { nodeRestriction } from './node-restriction/index.js';
 import { ownerReferencesPermissionEnforcement } from './owner-references/index.js';
@@ -204,6 +205,8 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     // Runs after the webhooks and policies, so that none of them can change the user recorded in a CSR.
     certificateRequester(),
     rbacEscalation(options.authorizer),
+    confinedEndpoints(options.authorizer),
+    namespaceBoundary(options.authorizer),
     ...privileged,
     unsupportedFeatures(),
     ...chosen.filter(isQuota),

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { type Definition, kinds, type Pod, type Service, statusErrors } from '@flotilla/api';
+import { type Definition, kinds, type Pod, podIsTerminal, type Service, statusErrors } from '@flotilla/api';
 import { errorMessage, pick, type Random } from '@flotilla/base';
 import type { BackendClient } from '../../forwarding/backend-client.js';
 import { forwardResponse, withoutCors } from '../../forwarding/forward-response.js';
@@ -111,6 +111,8 @@ async function podUrl(registry: Registry, target: ProxyTarget, { info }: Exchang
   const pod = answer.object as Pod; // safe cast: the object was read from `pods`
   const address = pod.status?.podIP ?? '';
   if (address === '') throw statusErrors.badRequest('address not allowed');
+  // An ended pod keeps its IP in its status, although a pod of another namespace may have it now.
+  if (podIsTerminal(pod)) throw statusErrors.badRequest(`pod ${target.name} has ended, so it has no address`);
   const declared = pod.spec?.containers.find(({ ports = [] }) => ports.length > 0)?.ports?.[0]?.containerPort;
   return urlOf(target, address, target.port === '' ? (declared ?? portNumber(target.scheme)) : portNumber(target.port));
 }

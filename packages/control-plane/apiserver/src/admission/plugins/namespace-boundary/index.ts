@@ -1,0 +1,103 @@
+import {
+  addressOwnerTypes,
+  canReferOutside,
+  confinedAnnotation,
+  type Draft,
+  endpointAddresses,
+  type ForeignOwner,
+  foreignOwners,
+  type KubernetesObject,
+  resourceTypes,
+} from '@flotilla/api';
+import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
+import { keepsLegacy, trustedNamespaces } from '../../../legacy-behaviors.js';
+import { nodesGroup } from '../../../requests/user-info.js';
+import { cachedLists } from '../../../storage/cached-lists.js';
+import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
+import { allowsLegacy } from '../../allows-legacy.js';
+import { admissionDenied } from '../rejection.js';
+import { crossingOf } from './crossings.js';
+
+/**
+ * Keeps a user whose permission covers only some namespaces from taking or reaching what belongs to the others.
+ * A user with the same permission in all namespaces could change their objects anyway, and is not restricted.
+ * `namespace-boundary.test.ts` lists every field that can name something outside a namespace.
+ */
+export function namespaceBoundary(authorizer: Authorizer): AdmissionPlugin {
+  return {
+    name: 'NamespaceBoundary',
+    handles: ({ operation, definition, kind, namespace, user }) =>
+      operation !== 'CONNECT' &&
+      kind === undefined &&
+      // The users of kube-system can become administrators, and NodeRestriction limits nodes.
+      namespace !== 'kube-system' &&
+      !user.groups.includes(nodesGroup) &&
+      (canReferOutside(definition) || definition.storagePath === 'namespaces'),
+
+    async validate(request, reads) {
+      const hasAddresses = isEndpoints(request);
+      // Controllers write most endpoints, so authorize those before the owners of all addresses are looked up.
+      if (hasAddresses && (await isClusterWide(request, authorizer))) return;
+      const crossing = crossingOf(request, hasAddresses ? await currentOwners(request, reads) : () => undefined);
+      if (crossing === undefined || (await isClusterWide(request, authorizer))) return;
+      const message = `only a user with access to all namespaces may ${crossing}`;
+      if (!(await allowsLegacy(request, reads, trustedNamespaces))) throw admissionDenied(request, message);
+      request.notes?.warn(`without that behavior, ${message}`);
+    },
+  };
+}
+
+/** Marks the endpoints to which such a user adds an address. Only a user with access to all namespaces removes the mark. */
+export function confinedEndpoints(authorizer: Authorizer): AdmissionPlugin {
+  const isMarked = (object: KubernetesObject | Draft<KubernetesObject> | undefined) =>
+    object?.metadata?.annotations?.[confinedAnnotation] !== undefined;
+  return {
+    name: 'ConfinedEndpoints',
+    handles: (request) => request.object !== undefined && isEndpoints(request) && request.namespace !== 'kube-system',
+
+    async mutate(request, reads) {
+      const { object = {}, old } = request;
+      if (await isClusterWide(request, authorizer)) {
+        if (isMarked(object) && addsAddress(request)) delete object.metadata?.annotations?.[confinedAnnotation];
+      } else if (isMarked(old) || (addsAddress(request) && !(await keepsLegacy(reads, trustedNamespaces)))) {
+        object.metadata ??= {};
+        object.metadata.annotations = { ...object.metadata.annotations, [confinedAnnotation]: 'true' };
+      }
+    },
+  };
+}
+
+function isEndpoints({ definition: { storagePath } }: AdmissionRequest): boolean {
+  return storagePath === 'services/endpoints' || storagePath === 'endpointslices';
+}
+
+function addsAddress({ object, old }: AdmissionRequest): boolean {
+  // The casts are safe, because the request is for Endpoints or an EndpointSlice.
+  const stored = new Set(endpointAddresses((old ?? {}) as object));
+  return endpointAddresses((object ?? {}) as object).some((address) => !stored.has(address));
+}
+
+async function currentOwners({ signal }: AdmissionRequest, reads: AdmissionReads): Promise<ForeignOwner> {
+  // A pod may publish its own address as soon as it can read it.
+  await reads.synchronize(resourceTypes.pods, signal);
+  return foreignOwners(await cachedLists(reads, addressOwnerTypes));
+}
+
+/** Whether the user could make this request in any namespace. */
+async function isClusterWide(request: AdmissionRequest, authorizer: Authorizer): Promise<boolean> {
+  const { user, operation, isPatch, subresource, name, definition } = request;
+  const { verdict } = await authorizer.authorize({
+    user,
+    verb: isPatch === true ? 'patch' : operation.toLowerCase(),
+    isResourceRequest: true,
+    apiGroup: definition.group,
+    apiVersion: definition.version,
+    resource: definition.plural,
+    subresource,
+    name,
+    namespace: '',
+    path: '',
+    fieldSelector: '',
+  });
+  return verdict === 'allow';
+}
