@@ -13,6 +13,7 @@ import { cronJobController } from './controllers/cronjob/index.js';
 import { daemonSetController } from './controllers/daemonset/index.js';
 import { deploymentController } from './controllers/deployment/index.js';
 import { disruptionController } from './controllers/disruption/index.js';
+import { endpointBoundaryController } from './controllers/endpoint-boundary/index.js';
 import { endpointSliceController, endpointsController } from './controllers/endpointslice/index.js';
 import { endpointSliceMirroringController } from './controllers/endpointslice-mirroring/index.js';
 import { ephemeralVolumeController } from './controllers/ephemeral-volume/index.js';
@@ -58,6 +59,7 @@ export const controllers: readonly Controller[] = [
   endpointSliceController,
   endpointsController,
   endpointSliceMirroringController,
+  endpointBoundaryController,
   nodeIpamController,
   serviceCidrController,
   nodeLifecycleController,
