@@ -5,6 +5,7 @@ metadata: { name: "system:cloud-controller-manager" }
 rules:
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, watch, update, delete] }
   - { apiGroups: [""], resources: [services], verbs: [get, list, watch] }
+  - { apiGroups: [""], resources: [namespaces], resourceNames: [kube-system], verbs: [get] }
   - { apiGroups: [""], resources: [nodes/status, services/status], verbs: [update] }
   - { apiGroups: [""], resources: [events], verbs: [create, patch, update] }
   - { apiGroups: [authentication.k8s.io], resources: [tokenreviews], verbs: [create] }

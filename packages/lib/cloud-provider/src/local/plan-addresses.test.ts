@@ -69,3 +69,17 @@ test('a Service gets a pool address of each of its families that the pool has', 
   assert.equal(assigned({ ipFamilies: ['IPv6'] }, pool), 'none');
   assert.equal(assigned({ ipFamilies: ['IPv6'] }, ['127.0.0.9']), '127.0.0.9');
 });
+
+test("a Service gets another namespace's address only by name, or where namespaces are trusted", () => {
+  const site = service('site', [80], {}, '192.0.2.1');
+  const guest = (more = {}, ip?: string) => {
+    const own = service('guest', [443], more, ip);
+    return { ...own, metadata: { ...own.metadata, namespace: 'm' } };
+  };
+  assert.deepEqual(plan(site, guest()), { guest: '192.0.2.2' });
+  assert.deepEqual(plan(site, service('full', [80], {}, '192.0.2.2'), guest()), { guest: 'none' });
+  assert.deepEqual(plan(site, guest({ loadBalancerIP: '192.0.2.1' })), { guest: '192.0.2.1' });
+  assert.deepEqual(plan(site, guest({}, '192.0.2.1')), {}, 'an existing assignment is kept');
+  const trusted = planAddresses([site, guest()], pool, undefined, true);
+  assert.deepEqual(trusted.get('m/guest'), { ingress: [{ ip: '192.0.2.1', ipMode: 'VIP' }] });
+});

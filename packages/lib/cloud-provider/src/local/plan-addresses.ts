@@ -1,5 +1,5 @@
 import type { LoadBalancerIngress, Persisted, Service } from '@flotilla/api';
-import { familyOf, ipFamilies, parseIp } from '@flotilla/base';
+import { familyOf, ipFamilies, parseIp, SetMap } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 
 /** A Service's desired load balancer status; `none` if no address has all of its ports free. */
@@ -10,15 +10,17 @@ type Change = { readonly ingress: readonly LoadBalancerIngress[] } | 'none';
  * assignments are kept, and older Services are served first. Returns the changes by
  * `namespace/name`.
  * @param isUnchanged whether a Service already holds all of its ports; if so, it wins a conflict regardless of age
+ * @param isShared whether a Service may get another namespace's address without naming it in `loadBalancerIP`
  */
 export function planAddresses(
   services: readonly Persisted<Service>[],
   pool: readonly string[],
   isUnchanged: (service: Persisted<Service>) => boolean = () => false,
+  isShared = false,
 ): ReadonlyMap<string, Change> {
   const plans = ipFamilies.map((family) => {
     const addresses = pool.filter((address) => familyOf(address) === family);
-    return assignFrom(addresses, services.filter(isServed), isUnchanged);
+    return assignFrom(addresses, services.filter(isServed), isUnchanged, isShared);
   });
   const changes = new Map<string, Change>();
   for (const service of services.toSorted(byAge)) {
@@ -40,16 +42,23 @@ function assignFrom(
   pool: readonly string[],
   services: readonly Persisted<Service>[],
   isUnchanged: (service: Persisted<Service>) => boolean,
+  isShared: boolean,
 ): ReadonlyMap<Service, string> {
   const taken = new Set<string>();
   const placesOf = (address: string, { spec }: Service) =>
     (spec.ports ?? []).map(({ protocol = 'TCP', port }) => `${protocol} ${address}:${port}`);
   const isFree = (address: string, service: Service) => placesOf(address, service).every((place) => !taken.has(place));
   const assigned = new Map<Service, string>();
+  const namespaces = new SetMap<string, string | undefined>();
+  const mayJoin = (address: string, service: Service) =>
+    isShared ||
+    address === requestedIp(service) ||
+    [...namespaces.get(address)].every((one) => one === service.metadata.namespace);
   const take = (candidates: readonly string[], service: Service) => {
     const address = candidates.find((one) => isWanted(one, service) && isFree(one, service));
     if (address === undefined) return;
     assigned.set(service, address);
+    namespaces.add(address, service.metadata.namespace);
     for (const place of placesOf(address, service)) taken.add(place);
   };
   const sorted = services.toSorted(byAge);
@@ -59,7 +68,12 @@ function assignFrom(
       addressesOf(service).filter((address) => pool.includes(address)),
       service,
     );
-  for (const service of ordered) if (!assigned.has(service)) take(pool, service);
+  for (const service of ordered)
+    if (!assigned.has(service))
+      take(
+        pool.filter((address) => mayJoin(address, service)),
+        service,
+      );
   return assigned;
 }
 
