@@ -1,5 +1,6 @@
 import { acmeAnnotations, acmeNames, backupAnnotations, resourceTypes } from '@flotilla/api';
 import { backupScheduleOf } from './infrastructure/backup.js';
+import { trustWarnings } from './infrastructure/trusted-namespaces.js';
 import { backupAgeDaysMax, warnAboveFraction } from './limits.js';
 import { listText } from './text.js';
 import { conditionOf, type Disk, secondsSince, type View } from './view.js';
@@ -17,7 +18,7 @@ const daySeconds = 86_400;
 export function clusterWarnings(view: View): readonly Warning[] {
   const nodes = (view.list(resourceTypes.nodes) ?? []).filter((node) => conditionOf(node, 'Ready', 'True'));
   const disks = new Map(nodes.map((node) => [`node ${node.metadata.name}`, view.disk(node)]));
-  return [...quotaWarnings(view), ...diskWarnings(disks), ...backupWarnings(view), ...acmeWarnings(view)];
+  return [...quotaWarnings(view), ...diskWarnings(disks), ...backupWarnings(view), ...acmeWarnings(view), ...trustWarnings(view)];
 }
 
 function percent(fraction: number): string {
