@@ -18,6 +18,17 @@ export function denyAllContents(family: IpFamily, podRange: string): ReadonlyMap
   return new Map([[unknownOwner, unknownContents(family, [podRange], () => [])]]);
 }
 
+/** Drops the traffic to and from this node's pod CIDRs, except that of the given pod IPs. Without CIDRs, it drops nothing. */
+export function heldContents(family: IpFamily, ranges: readonly string[], except: readonly Ip[]): TableContents {
+  const subnets = widestRanges(ranges, family);
+  const rules = (subnets.length === 0 ? [] : (['saddr', 'daddr'] as const)).map((side) => {
+    const address = safe`${nftFamilyKeywords[family].table} ${side}`;
+    const unless = except.length === 0 ? '' : safe`${address} != { ${joinSafe(except, ', ')} } `;
+    return safe`${address} { ${joinSafe(subnets, ', ')} } ${unless}drop`;
+  });
+  return { elements: [], chains: [{ name: safe`held`, rules }], sets: [] };
+}
+
 /**
  * Builds the chains for IPs in this node's pod CIDRs that no pod status shows yet.
  * @param coming the policy chains of each pod that may have such an IP; undefined for a pod that no policy

@@ -12,7 +12,7 @@ import { errorMessage, sleep } from '@flotilla/base';
 import { type Informer, InformerFactory, namespaceIndex, type ObjectReader, PendingChanges } from '@flotilla/client';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { policiesWaitMs } from '../limits.js';
-import { familyOf, type IpFamily } from '../plan/ip-address.js';
+import { familyOf, type IpFamily, isInCidr } from '../plan/ip-address.js';
 import { podCidrs } from '../plan/plan-routes.js';
 import type { Flow } from '../plan/rule.js';
 import { SyncLoop } from '../sync-loop.js';
@@ -72,6 +72,11 @@ export class PodFirewall {
    * the proxy gave up because it may not list them.
    */
   #wait: 'off' | 'on' | 'over' = 'off';
+  /**
+   * Where the applied policies come from. A checkpoint may lack a policy, so new pods have no network
+   * while the source is `checkpoint`. Once it is `api`, it stays so.
+   */
+  #source: 'none' | 'checkpoint' | 'api' = 'none';
 
   constructor(deps: PodFirewallDeps) {
     this.#deps = deps;
@@ -83,7 +88,9 @@ export class PodFirewall {
     this.#reporter = new WarningReporter((object, reason, message) => recorder.warning(object, reason, message), deps.log);
     this.#bridged = new BridgedPods(Object.values(deps.podRanges), deps.run);
     this.#loop = new SyncLoop('applying network policies', () => this.#sync(), deps);
-    this.#policies = this.#follow(this.#factory.informer(resourceTypes.networkPolicies), ({ spec }) => spec);
+    // The first list is consistent, because a policy that is missing from it leaves pods open.
+    const policies = this.#factory.informer(resourceTypes.networkPolicies, { initialResourceVersion: '' });
+    this.#policies = this.#follow(policies, ({ spec }) => spec);
   }
 
   /** Requests a sync. Call it periodically, and when this node's pod CIDR or the system peers change. */
@@ -103,6 +110,7 @@ export class PodFirewall {
     if (!this.#hasSyncedInputs()) return this.#wait === 'over';
     const { nodes, nodeName } = this.#deps;
     const policies = this.#policies.informer;
+    if (this.#isFromCheckpoint() && [flow.client, flow.target.ip].some((ip) => this.#isNewPod(ip))) return false;
     if (policies.size === 0) return true;
     return allowsFlow(flow, {
       podsAt: (ip) => {
@@ -135,7 +143,8 @@ export class PodFirewall {
     const { nodes, nodeName } = this.#deps;
     const hasPolicies = this.#policies.informer.size > 0;
     if (hasPolicies && this.#peers === undefined) this.#watchPeers();
-    if (!this.#hasSyncedInputs()) {
+    // Without its Node, the proxy cannot tell which addresses are those of new pods.
+    if (!this.#hasSyncedInputs() || (this.#isFromCheckpoint() && nodes.get(nodeName) === undefined)) {
       // Keep the rules of an earlier process. If there are none, block pod traffic until the
       // policies have synced.
       for (const table of this.#tables.values()) {
@@ -147,12 +156,18 @@ export class PodFirewall {
     const pods = this.#peers?.pods.take() ?? [];
     const inputs = { pods, policies: this.#policies.take(), namespaces: this.#peers?.namespaces.take() ?? [], nodeName };
     const ranges = podCidrs(nodes.get(nodeName));
+    const source = this.#isFromCheckpoint() ? 'checkpoint' : 'api';
     // Update both tables before writing either, so that a failed write loses no change.
     for (const [family, table] of this.#tables)
       table.update({ ...inputs, system: this.#system ?? [], nodeRanges: ranges.filter((range) => familyOf(range) === family) });
     for (const pod of pods.values()) this.#mayHaveBridge ||= pod?.spec?.nodeName === nodeName;
+    if (source === 'checkpoint' && this.#source === 'none')
+      this.#deps.log.warn({}, 'new pods have no network until the API lists the current NetworkPolicies');
+    this.#source = source;
     let warnings: readonly Warning[] = [];
-    for (const table of this.#tables.values()) {
+    for (const [family, table] of this.#tables) {
+      if (source === 'api') table.release();
+      else await table.hold(ranges.filter((range) => familyOf(range) === family));
       const own = await table.apply().catch((error: unknown) => {
         this.#warn(errorMessage(error).split('\n')[0]);
         throw error;
@@ -183,6 +198,16 @@ export class PodFirewall {
     const stop = new AbortController();
     this.#warning = { problem, stop };
     void warnOfPolicies(problem, this.#deps, stop.signal);
+  }
+
+  #isFromCheckpoint(): boolean {
+    const inputs = [this.#policies, this.#peers?.pods, this.#peers?.namespaces];
+    return this.#source !== 'api' && inputs.some((input) => input?.informer.isRestored === true);
+  }
+
+  #isNewPod(ip: string): boolean {
+    const isLocal = podCidrs(this.#deps.nodes.get(this.#deps.nodeName)).some((range) => isInCidr(ip, range));
+    return isLocal && this.#tables.get(familyOf(ip))?.hadNetwork(ip) !== true;
   }
 
   /** Whether the policies, and the objects that they select, have synced. */
@@ -241,8 +266,9 @@ export class PodFirewall {
     );
   }
 
-  /** Requests a sync after the initial list, since an empty list calls no handler. */
-  #changedWhenSynced(informer: { synced(signal: AbortSignal): Promise<void> }): void {
-    informer.synced(this.#signal).then(this.changed, () => {}); // Ignore a rejection, which happens only on shutdown.
+  /** Requests a sync after the checkpoint and after the initial list, since a list without changes calls no handler. */
+  #changedWhenSynced(informer: Pick<Informer<KubernetesObject>, 'synced' | 'listed'>): void {
+    // Ignore a rejection, which happens only on shutdown.
+    for (const wait of [informer.synced(this.#signal), informer.listed(this.#signal)]) wait.then(this.changed, () => {});
   }
 }

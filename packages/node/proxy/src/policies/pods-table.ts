@@ -41,11 +41,13 @@ ${canaryChain}
 set known { type ${address}; comment "pods of this host whose policies are in force"; }
 map egress { type ${address} : verdict; }
 map ingress { type ${address} : verdict; }
+chain held { }
 chain egress-unknown { }
 chain ingress-unknown { }
 chain from-pods {
 type filter hook forward priority 10;
 ct state established,related accept
+jump held
 ${ip} saddr vmap @egress
 jump egress-unknown
 }

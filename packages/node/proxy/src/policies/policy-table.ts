@@ -1,10 +1,11 @@
-import { safe, subnetOf } from '@flotilla/base';
+import { type Ip, safe, subnetOf } from '@flotilla/base';
 import type { TableContents } from '../kernel-table/contents.js';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
-import { type IpFamily, nftFamilyKeywords } from '../plan/ip-address.js';
+import { type IpFamily, isInCidr, nftFamilyKeywords } from '../plan/ip-address.js';
 import type { Warning } from '../warnings.js';
+import { earlierPods } from './earlier-pods.js';
 import { closedPolicy, type PolicyInputs, PolicyPlanner } from './plan-policies.js';
-import { allowAllContents, denyAllContents } from './pod-chains.js';
+import { allowAllContents, denyAllContents, heldContents } from './pod-chains.js';
 import { podsTable, renderPodsTable } from './pods-table.js';
 import { directions, policyChainName } from './policy-chain.js';
 
@@ -19,10 +20,16 @@ export class PolicyTable {
   readonly #table: KernelTable;
   /** Whether the table exists or is needed; undefined until the first write. */
   #isUsed: boolean | undefined;
+  readonly #run: KernelTableDeps['run'];
+  /** Whether this process wrote the blocking rules, because no earlier one had left a table. */
+  #wasClosed = false;
+  /** The pod IPs that keep their network while new pods are held; undefined unless they are. */
+  #earlier: readonly Ip[] | undefined;
 
   constructor(family: IpFamily, podRange: string | undefined, deps: KernelTableDeps, setsTtl = true) {
     this.#family = family;
     this.#podRange = podRange;
+    this.#run = deps.run;
     this.#planner = new PolicyPlanner(family);
     const empty = renderPodsTable(family, podRange === undefined ? undefined : subnetOf(podRange), setsTtl);
     this.#table = new KernelTable({ ...deps, name: safe`${nftFamilyKeywords[family].table} ${podsTable}`, empty });
@@ -65,7 +72,29 @@ export class PolicyTable {
   async close(): Promise<boolean> {
     if (this.#podRange === undefined || (await this.#table.existsInKernel())) return false;
     await this.#write(denyAllContents(this.#family, this.#podRange));
+    this.#wasClosed = true;
     return true;
+  }
+
+  /**
+   * From the next `apply` until `release`, blocks the pods in this node's CIDRs, except those that an earlier process served.
+   * @throws CommandError
+   */
+  async hold(nodeRanges: readonly string[]): Promise<void> {
+    if (nodeRanges.length === 0) return;
+    this.#earlier ??= this.#wasClosed || !(await this.#table.existsInKernel()) ? [] : await earlierPods(this.#family, this.#run);
+    const except = this.#earlier.filter((ip) => nodeRanges.some((range) => isInCidr(ip, range)));
+    this.#planner.contents.set('held', heldContents(this.#family, nodeRanges, except));
+  }
+
+  release(): void {
+    if (this.#earlier !== undefined) this.#planner.contents.set('held', heldContents(this.#family, [], []));
+    this.#earlier = undefined;
+  }
+
+  /** Whether `hold` lets this IP of the node's pod CIDRs pass. */
+  hadNetwork(ip: string): boolean {
+    return this.#earlier?.some((earlier) => earlier === ip) === true;
   }
 
   async #write(contents: ReadonlyMap<string, TableContents>, changed?: Iterable<string>): Promise<ReadonlyMap<string, Error>> {
