@@ -85,6 +85,8 @@ export const storeRetryMs = 500;
 
 /** How long verified tokens are cached, and so how long a revoked token can still work. */
 export const tokenCacheTtlMs = 10_000;
+/** How often watches and streams are checked, and so how long one outlasts its credential or permission. */
+export const sessionCheckMs = 2_000;
 export const tokenCacheEntriesMax = 4_096;
 /** Parsed Accept headers to cache. */
 export const acceptCacheEntriesMax = 256;

@@ -43,6 +43,7 @@ export async function impersonate(
   exchange: Exchange,
   authorizer: Authorizer,
   constrained: boolean,
+  requester = exchange.user,
 ): Promise<Impersonation | undefined> {
   const wanted = wantedUser(exchange);
   if (wanted === undefined) return undefined;
@@ -50,16 +51,16 @@ export async function impersonate(
   const known = plainImpersonators.get(authorizer) ?? new Set<string>();
   plainImpersonators.set(authorizer, known);
   let denial: StatusError | undefined;
-  if (known.has(exchange.user.username)) {
-    denial = await plainDenial(exchange.user, wanted, authorizer);
+  if (known.has(requester.username)) {
+    denial = await plainDenial(requester, wanted, authorizer);
     if (denial === undefined) return plain;
   }
   // If the requester has only some of the permissions for a constrained impersonation mode, this error names the missing one.
   let missing: StatusError | undefined;
-  for (const mode of constrained ? modesFor(exchange.user, wanted) : []) {
+  for (const mode of constrained ? modesFor(requester, wanted) : []) {
     const outcome = await authorizeMode(mode, requestAttributes(exchange), authorizer);
     if (outcome.allowed) {
-      known.delete(exchange.user.username);
+      known.delete(requester.username);
       const isNode = mode.name === 'associated-node' || mode.name === 'arbitrary-node';
       return {
         user: withImpliedGroups(isNode ? { ...wanted, groups: [nodesGroup] } : wanted),
@@ -68,10 +69,10 @@ export async function impersonate(
     }
     if (outcome.partial) missing ??= outcome.error;
   }
-  denial ??= await plainDenial(exchange.user, wanted, authorizer);
+  denial ??= await plainDenial(requester, wanted, authorizer);
   if (denial !== undefined) throw missing ?? denial;
   if (known.size >= plainImpersonatorsMax) known.clear();
-  known.add(exchange.user.username);
+  known.add(requester.username);
   return plain;
 }
 

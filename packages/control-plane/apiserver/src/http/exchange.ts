@@ -55,6 +55,10 @@ export class Exchange {
   readonly upgrade: Upgrade | undefined;
   /** The user that the request acts as. Authentication sets it, and impersonation replaces it. */
   user: UserInfo = anonymousUser;
+  /** The authenticated user, if the request impersonates another. */
+  impersonator: UserInfo | undefined;
+  /** Whether the request's credential has been revoked since. Authentication sets it if it can tell. */
+  isRevoked: (() => boolean | Promise<boolean>) | undefined;
   /**
    * Audit annotations about the request's credential. They are kept here because authentication runs before
    * the audit record exists.

@@ -9,6 +9,7 @@ import { authenticate } from '../auth/authenticators/chain.js';
 import type { Authorizer } from '../auth/authorizers/authorizer.js';
 import { notAllowedError } from '../auth/forbidden.js';
 import { impersonate } from '../auth/impersonation.js';
+import { OpenSessions } from '../auth/open-sessions.js';
 import { requestAttributes } from '../auth/request-attributes.js';
 import { respondError, respondText } from '../encoding/respond.js';
 import type { FlowControl } from '../flow-control/flow-control.js';
@@ -69,6 +70,7 @@ const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
 export function usePipeline(app: FastifyInstance, options: PipelineOptions): void {
   const { tracer, log } = options;
   const budget = new IterationBudget();
+  const sessions = new OpenSessions(options);
   app.server.on('connection', () => budget.accepted());
   app.addHook('onRequest', async ({ exchange }) => {
     try {
@@ -81,6 +83,7 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
     await identify(exchange, options);
     if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
+    if (isLongRunning(exchange.info)) sessions.add(exchange);
     // The limit on requests started per event loop iteration does not apply to health probes, or to the
     // in-process transport, which may run on virtual time.
     const isPaced = app.server.listening && !alwaysAllowed.test(exchange.info.path);
@@ -185,6 +188,7 @@ async function identify(exchange: Exchange, options: PipelineOptions): Promise<v
   const impersonated = await impersonate(exchange, authorizer, options.constrainedImpersonation);
   if (impersonated === undefined) return;
   exchange.audit?.impersonated(impersonated.user, impersonated.constraint);
+  exchange.impersonator = exchange.user;
   exchange.user = impersonated.user;
 }
 

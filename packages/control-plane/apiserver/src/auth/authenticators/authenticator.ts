@@ -20,6 +20,8 @@ export interface TokenIdentity {
   readonly annotations?: Readonly<Record<string, string>>;
   /** The text of a Warning header for each request that uses this token. */
   readonly warning?: string;
+  /** Whether the token has been revoked since it was verified. Expiry does not count. */
+  readonly isRevoked?: () => Promise<boolean>;
 }
 
 /** An authenticator recognizes a token, but rejects it. A TokenReview shows the message. */

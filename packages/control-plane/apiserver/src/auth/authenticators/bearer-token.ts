@@ -36,7 +36,8 @@ export function bearerTokenAuthenticator(sorts: readonly TokenAuthenticator[], c
   }
 }
 
-function userOf({ user, annotations, warning }: TokenIdentity, exchange: Exchange): UserInfo {
+function userOf({ user, annotations, warning, isRevoked }: TokenIdentity, exchange: Exchange): UserInfo {
+  exchange.isRevoked = isRevoked;
   exchange.credentialAnnotations = annotations;
   if (warning !== undefined) exchange.warn(warning);
   return user;

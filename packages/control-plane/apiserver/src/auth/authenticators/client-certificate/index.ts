@@ -16,28 +16,29 @@ export function clientCertificateAuthenticator(
   used: (remainingSeconds: number) => void = () => undefined,
 ): Authenticator {
   // Reuses one UserInfo object per connection, so that later request handling can use its identity as a cache key.
-  const users = new WeakMap<Socket, { readonly user: UserInfo; readonly certificate: PeerCertificate }>();
+  const users = new WeakMap<Socket, { readonly user: UserInfo; readonly certificate: PeerCertificate; isRevoked(): boolean }>();
   const known = (socket: Socket) => {
     const found = users.get(socket);
     if (found !== undefined) return found;
     const certificate = peerCertificate(socket);
     if (certificate === 'none') return undefined;
     if (certificate === 'invalid' || certificate.commonName === '') throw statusErrors.unauthorized();
-    const one = { user: userOf(certificate), certificate };
+    const one = { user: userOf(certificate), certificate, isRevoked: () => !isSignedByClientCa(certificate) };
     users.set(socket, one);
     return one;
   };
   return {
     name: 'x509',
-    authenticate({ request }) {
-      const found = known(request.socket);
+    authenticate(exchange) {
+      const found = known(exchange.request.socket);
       if (found === undefined) return undefined;
       // Checked for each request: the CA may be removed from the file while the connection lasts.
-      if (!isSignedByClientCa(found.certificate)) throw statusErrors.unauthorized();
+      if (found.isRevoked()) throw statusErrors.unauthorized();
       const remainingMs = found.certificate.notAfterMs - clock.wallMs();
       used(remainingMs / 1_000);
       // Check expiry on every request, because a connection may outlive its certificate.
       if (remainingMs < 0) throw statusErrors.unauthorized();
+      exchange.isRevoked = found.isRevoked;
       return found.user;
     },
   };

@@ -1,6 +1,7 @@
 import { statusErrors } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { ReloadingFile } from '@flotilla/process';
+import type { Exchange } from '../../../http/exchange.js';
 import { fromHeader } from '../../../http/header-text.js';
 import type { Request } from '../../../http/message.js';
 import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
@@ -34,7 +35,8 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
     group: lower(options.groupHeaders),
     extra: lower(options.extraHeaderPrefixes),
   };
-  const userOf = (request: Request): UserInfo | undefined => {
+  const userOf = (exchange: Exchange): UserInfo | undefined => {
+    const { request } = exchange;
     const certificate = peerCertificate(request.socket);
     if (certificate === 'none' || certificate === 'invalid' || !isProxy(certificate)) return undefined;
     // Check expiry on every request, because a connection may outlive its certificate.
@@ -44,6 +46,7 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
     }
     const [username = ''] = valuesOf(request, headers.username);
     if (username === '') return undefined;
+    exchange.isRevoked = () => !isProxy(certificate);
     const [uid = ''] = valuesOf(request, headers.uid);
     const groups = valuesOf(request, headers.group);
     return {
@@ -55,11 +58,11 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
   };
   return {
     name: 'front-proxy',
-    authenticate({ request }) {
+    authenticate(exchange) {
       try {
-        return userOf(request);
+        return userOf(exchange);
       } finally {
-        clear(request, headers);
+        clear(exchange.request, headers);
       }
     },
   };

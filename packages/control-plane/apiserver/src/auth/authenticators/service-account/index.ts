@@ -33,8 +33,9 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
       const issuer = unverifiedPart(token, 1)?.['iss'];
       if (typeof issuer !== 'string') return undefined;
       if (issuer !== legacyIssuer && !options.issuers.includes(issuer)) return undefined;
-      const payload = await verifySignature(token, keysFor(token, options.keys()));
-      if (payload === undefined) return undefined;
+      const verified = await verifySignature(token, keysFor(token, options.keys()));
+      if (verified === undefined) return undefined;
+      const { payload, keyId } = verified;
       const nowMs = options.clock.wallMs();
       checkTimes(payload, nowMs);
       // `--service-account-issuer` may name the legacy issuer, so the claims decide the token's type.
@@ -43,10 +44,27 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
       // A legacy (Secret-based) token has no audience claim, so it gets the API server's audiences.
       const addressed = isLegacy ? options.audiences : [payload.aud ?? []].flat();
       const audiences = commonAudiences(addressed, wanted.length === 0 ? options.audiences : wanted);
-      const identity = isLegacy ? legacyIdentity(token, payload, options) : boundIdentity(payload, options, nowMs);
-      return { ...(await identity), audiences };
+      const identity = await (isLegacy ? legacyIdentity(token, payload, options) : boundIdentity(payload, options, nowMs));
+      const isRevoked = async () => {
+        if (!options.keys().some(({ id }) => id === keyId)) return true;
+        const claims = isLegacy ? undefined : readClaims(payload);
+        return isRejected(
+          claims ? checkBoundObjects(claims, options.objects, options.clock.wallMs()) : legacyIdentity(token, payload, options),
+        );
+      };
+      return { ...identity, audiences, isRevoked };
     },
   };
+}
+
+async function isRejected(check: Promise<unknown>): Promise<boolean> {
+  try {
+    await check;
+    return false;
+  } catch (error) {
+    if (error instanceof TokenRejectedError) return true;
+    throw error;
+  }
 }
 
 /** @throws TokenRejectedError */
@@ -106,13 +124,16 @@ function keysFor(token: string, all: readonly TokenKey[]): readonly TokenKey[] {
 }
 
 /** @returns undefined if none of the keys has signed the token */
-async function verifySignature(token: string, keys: readonly TokenKey[]): Promise<JWTPayload | undefined> {
+async function verifySignature(
+  token: string,
+  keys: readonly TokenKey[],
+): Promise<{ readonly payload: JWTPayload; readonly keyId: string } | undefined> {
   // Import jose lazily, because many clusters never verify a service account token.
   const { compactVerify, decodeJwt } = await import('jose');
-  for (const { key, algorithm } of keys) {
+  for (const { id, key, algorithm } of keys) {
     try {
       await compactVerify(token, key, { algorithms: [algorithm] });
-      return decodeJwt(token);
+      return { payload: decodeJwt(token), keyId: id };
     } catch {
       // another key may have signed the token
     }
