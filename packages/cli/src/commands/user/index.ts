@@ -1,11 +1,13 @@
 import { kubeconfig, openCluster } from '@flotilla/cluster';
 import { createUserSteps, listUsers, revokeUserSteps, runWithoutJournal, type Step, withClient } from '@flotilla/machine';
-import { ConfigError, durationFlag } from '@flotilla/process';
+import { ConfigError, durationFlag, progressPrefix } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import type { Subcommand, SubcommandGroup, SubcommandOptions } from '../command.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import { addOperationFlags } from '../operation-flags.js';
 import { runOverSsh } from '../run-over-ssh.js';
+import { planSafety } from './namespace-safety.js';
+import { remainingAccess } from './remaining-access.js';
 
 const create: Subcommand = {
   name: 'create',
@@ -17,7 +19,11 @@ const create: Subcommand = {
     const collect = (text: string, earlier: readonly string[] = []) => [...earlier, ...text.split(',')];
     command
       .requiredOption('--role <name>', 'a ClusterRole, such as view, edit, admin or cluster-admin')
-      .option('-n, --namespace <list>', 'grant the role only in these namespaces (default: in all)', collect)
+      .option(
+        '-n, --namespace <list>',
+        'grant the role only in these namespaces, and enforce Pod Security in those without it (default: in all)',
+        collect,
+      )
       .option('--server <url>', 'where the user reaches the API (default: as this command does)');
     durationFlag(command, 'ttl', 'how long the kubeconfig is valid', '720h');
     addKubeconfigFlag(command);
@@ -55,7 +61,11 @@ const create: Subcommand = {
         });
         process.stdout.write(`# Valid until ${expirationTimestamp}.\n${text}`);
       });
-      return runUserSteps(steps, options);
+      // Standard output is the kubeconfig. With --filename, SSH forwards only the progress lines of standard error.
+      const notify = (text: string) => console.error(process.stderr.isTTY ? text : progressPrefix + text);
+      const safety = await planSafety(client, { name, role, namespaces }, notify);
+      for (const warning of safety.warnings) notify(`Warning: ${warning}`);
+      return runUserSteps([...safety.steps, ...steps], options);
     });
   },
 };
@@ -82,15 +92,21 @@ const revoke: Subcommand = {
   name: 'revoke',
   named: true,
   arguments: '<user>',
-  description: 'Delete a user, so that all its kubeconfigs fail immediately',
+  description: 'Delete a user, so that its kubeconfigs fail and its sessions end, and list the access that may remain',
   options(command) {
     addKubeconfigFlag(command);
     addOperationFlags(command);
   },
   async run([name = ''], options) {
     if (options['filename'] !== undefined) return runOverSsh(options, ['user', 'revoke', name]);
-    await withClient(openCluster(options), async (client) => runUserSteps(await revokeUserSteps(client, name), options));
-    if (options['dryRun'] !== true) console.log(`user "${name}" revoked`);
+    await withClient(openCluster(options), async (client) => {
+      const steps = await revokeUserSteps(client, name);
+      const grant = (await listUsers(client)).find((one) => one.name === name);
+      await runUserSteps(steps, options);
+      if (options['dryRun'] === true) return;
+      console.log(`user "${name}" revoked`);
+      for (const line of grant === undefined ? [] : await remainingAccess(client, grant)) console.log(line);
+    });
     return 0;
   },
 };
