@@ -64,18 +64,21 @@ test('a failing renewal is reported while the old certificate is still valid, an
 test('an upgraded cluster that trusts its namespaces lists the objects that opting in affects', () => {
   const system = make('Namespace', 'kube-system', {}, { annotations: { 'legacy.flotilla.local/trusted-namespaces': 'true' } });
   const subsets = [{ addresses: [{ ip: '192.0.2.10' }] }];
-  const involvedObject = { kind: 'Ingress', namespace: 'team', name: 'copy' };
+  const event = (name: string, reason: string, age: number) =>
+    make('Event', name + reason, {
+      reason,
+      lastTimestamp: ago(age),
+      involvedObject: { kind: 'Ingress', namespace: 'team', name },
+    });
   const objects = [
     make('Node', 'n1', { status: { addresses: [{ type: 'InternalIP', address: '192.0.2.10' }] } }),
     make('Service', 'pinned', { spec: { externalIPs: ['192.0.2.10'] } }),
     make('Service', 'agent', { spec: { selector: { app: 'agent' } } }),
     make('Endpoints', 'agent', { subsets }),
     make('Endpoints', 'by-hand', { subsets }),
-    make('Event', 'e', {
-      type: 'Warning',
-      message: 'served only because of legacy.flotilla.local/trusted-namespaces',
-      involvedObject,
-    }),
+    event('copy', 'NeedsTrustedNamespaces', 9),
+    event('fixed', 'TrustedNamespacesNotNeeded', 5),
+    event('fixed', 'NeedsTrustedNamespaces', 9),
   ];
   assert.equal(causes(objects), '');
   assert.match(clusterWarnings(viewOf([system]))[0]?.fix ?? '', /trusted-namespaces-"\. No object is affected/);

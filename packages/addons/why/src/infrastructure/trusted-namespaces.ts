@@ -1,6 +1,6 @@
 import { objectsReferringOutside, referringTypes, resourceTypes, trustedNamespacesAnnotation } from '@flotilla/api';
 import { gateways } from '../kinds/gateway.js';
-import type { View } from '../view.js';
+import { eventTime, type View } from '../view.js';
 import type { Warning } from '../warnings.js';
 
 const objectsListedMax = 100;
@@ -10,10 +10,7 @@ export function trustWarnings(view: View): readonly Warning[] {
   const system = view.get(resourceTypes.namespaces, undefined, 'kube-system');
   if (system?.metadata.annotations?.[trustedNamespacesAnnotation] !== 'true') return [];
   const written = objectsReferringOutside((type) => view.list(type) ?? [], [...referringTypes, gateways]);
-  // The gateway emits these events for the routes that it would no longer serve.
-  const routes = (view.list(resourceTypes.events) ?? [])
-    .filter(({ type, message = '' }) => type === 'Warning' && message.includes('trusted-namespaces'))
-    .map(({ involvedObject: { kind, namespace, name } }) => `${kind} ${namespace}/${name}`);
+  const routes = dependentRoutes(view);
   const effects = [
     ...(written.length === 0 ? [] : [`only an administrator can create ${listed(written)}`]),
     ...(routes.length === 0 ? [] : [`${listed(routes)} would change as their events say`]),
@@ -28,8 +25,21 @@ export function trustWarnings(view: View): readonly Warning[] {
   ];
 }
 
+/** The Ingresses and routes whose latest event on the subject says that they depend on the legacy behavior. */
+function dependentRoutes(view: View): readonly string[] {
+  const events = (view.list(resourceTypes.events) ?? []).toSorted((a, b) => Date.parse(eventTime(a)) - Date.parse(eventTime(b)));
+  const names = new Set<string>();
+  for (const {
+    reason,
+    involvedObject: { kind, namespace, name },
+  } of events) {
+    if (reason === 'NeedsTrustedNamespaces') names.add(`${kind} ${namespace}/${name}`);
+    else if (reason === 'TrustedNamespacesNotNeeded') names.delete(`${kind} ${namespace}/${name}`);
+  }
+  return [...names];
+}
+
 function listed(names: readonly string[]): string {
-  const unique = [...new Set(names)];
-  const rest = unique.length - objectsListedMax;
-  return unique.slice(0, objectsListedMax).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
+  const rest = names.length - objectsListedMax;
+  return names.slice(0, objectsListedMax).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 }
