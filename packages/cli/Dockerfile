@@ -24,7 +24,7 @@ COPY packages packages
 # The commit that /version reports; the build context has no .git.
 ARG GIT_COMMIT
 RUN node packages/cli/scripts/bundle.mjs --for-image \
-  && scripts/pnpm pack --config.ignore-scripts=true --config.pack-gzip-level=0 --out /tmp/flotilla.tgz >/dev/null \
+  && scripts/pnpm pack --config.ignore-scripts=true --out /tmp/flotilla.tgz >/dev/null \
   && tar -xf /tmp/flotilla.tgz -C /tmp
 
 FROM ${BASE_IMAGE}
