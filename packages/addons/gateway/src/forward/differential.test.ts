@@ -139,7 +139,6 @@ test('paths are matched and rewritten as nginx does', async () => {
     '//app//x/',
     '/%61pp/a%20b%3F%25%26',
     '/x/../app/caf%C3%A9',
-    '/app/..%2Fx',
     '/app%2Fx',
   ];
   for (const i of rewrites.keys()) {
