@@ -17,6 +17,7 @@ import { publicHostOf, schemeOf } from './forward/headers.js';
 import { LocalReply, StaleConnection } from './forward/local-reply.js';
 import { Mirrors } from './forward/mirror.js';
 import { locationOf, type Redirect } from './forward/redirect.js';
+import { normalizeTarget } from './forward/request-target.js';
 import type { MatchedRule, Router } from './router.js';
 import type { EntryPoint, Owner } from './routing/rule.js';
 import type { SettingValues } from './settings.js';
@@ -70,10 +71,11 @@ export class Gateway {
       if (lookup !== undefined) await lookup;
       this.#proxies.readForwarded(request);
       if (settings.values.accessLog === true) record = new AccessRecord(exchange, clock);
+      const readings = normalizeTarget(request);
       const challenge = this.#deps.challenges.lookUp(request);
       const keyAuthorization = challenge && (await challenge);
       if (keyAuthorization !== undefined) throw new LocalReply(200, keyAuthorization);
-      found = router.find(request, entry);
+      found = router.find(request, entry, readings);
       const { action } = found.rule;
       const { access = found.clientAuth && {} } = action;
       cors = action.cors && corsSteps(action.cors, request);
@@ -110,14 +112,19 @@ export class Gateway {
     found: MatchedRule,
     identity: readonly HeaderStep[],
   ): Promise<HttpRewrite | undefined> {
-    const verifyExternally = async (auth: ExternalAuth): Promise<HttpRewrite> => {
-      const target = this.#deps.router.authTarget(auth, found, request);
+    const verify = async (auth: ExternalAuth, url = request.url ?? '/'): Promise<HttpRewrite> => {
+      const target = this.#deps.router.authTarget(auth, found, request, url);
       const access = target.rule?.action.access;
       if (access !== undefined) {
         checkConnection(access, undefined, request, this.#deps);
-        await checkClient(access, request, this.#deps, verifyExternally);
+        await checkClient(access, request, this.#deps, verify);
       }
-      return this.#authClient.verify(auth, target, request, identity);
+      return this.#authClient.verify(auth, target, request, url, identity);
+    };
+    // The service may exempt paths, and only the pod knows which reading of this one counts. So it has to admit them all.
+    const verifyExternally = async (auth: ExternalAuth): Promise<HttpRewrite> => {
+      for (const path of found.readings) await verify(auth, `${path}${queryOf(request.url)}`);
+      return verify(auth);
     };
     const granted = await checkClient(found.rule.action.access ?? {}, request, this.#deps, verifyExternally);
     return identity.length === 0 ? granted : joinRewrites({ request: identity, response: [] }, granted);

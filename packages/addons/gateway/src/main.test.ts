@@ -51,7 +51,7 @@ test('routes by host, adds X-Forwarded headers, drops hop-by-hop headers and pub
   await eventually('it is let in', async () => (await get('echo.test')).code === 201);
   const headers = { host: 'Echo.test:8080', connection: 'x-secret', 'x-secret': 'of this connection', 'content-length': 4 };
   const { text } = await get('', '/a/../b?c=%20', { method: 'PUT', headers }, 'body');
-  assert.deepEqual(JSON.parse(text), ['PUT', '/a/../b?c=%20', '127.0.0.1', 'http', 'Echo.test:8080', null, 'body']);
+  assert.deepEqual(JSON.parse(text), ['PUT', '/b?c=%20', '127.0.0.1', 'http', 'Echo.test:8080', null, 'body']);
   await eventually('its address is known', () => {
     const ingress = cluster.storage.get(kinds.ingresses, 'default', 'echo') as Persisted<Ingress>;
     return ingress.status?.loadBalancer?.ingress?.[0]?.ip === '192.0.2.1';

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { requestUrl } from '@flotilla/process';
+import { equalJson } from '@flotilla/api';
 import type { ClientAuth } from './access/client-certificates.js';
 import type { AuthTarget, ExternalAuth } from './access/external-auth.js';
 import type { Configuration } from './configuration.js';
@@ -7,7 +7,8 @@ import { type Backend, tlsOf } from './forward/backend.js';
 import { changedPath, type HttpRewrite, queryOf } from './forward/change.js';
 import { hopsOf, hostOf } from './forward/headers.js';
 import { LocalReply } from './forward/local-reply.js';
-import { decodePath, literalPrefix } from './forward/paths.js';
+import { decodePath, decodeWithinSegments, literalPrefix } from './forward/paths.js';
+import { checkRewritten, pathOf } from './forward/request-target.js';
 import { checkListenerConnection } from './gateway-api/connection-checks.js';
 import { hopsMax, hostnameMax } from './limits.js';
 import type { Backends } from './routing/backends.js';
@@ -21,6 +22,8 @@ export interface MatchedRule {
   readonly rule: Rule;
   readonly path: string;
   readonly decodedPath: string;
+  /** The other ways in which a pod may read the path. */
+  readonly readings: readonly string[];
   readonly host: string;
   readonly entry: EntryPoint;
   /** What the owner of the host requires on all its paths. */
@@ -35,26 +38,12 @@ export interface ForwardTarget {
   readonly change: HttpRewrite | undefined;
 }
 
-/** Fast path: matches paths without dot segments, escapes or repeated slashes. */
-const plainPath = /^(?:\/[\w~-][\w.~-]*)*\/?(?=\?|$)/;
-
-function pathsOf(request: IncomingMessage): Pick<MatchedRule, 'path' | 'decodedPath'> {
-  const { url = '/' } = request;
-  const [plain = ''] = plainPath.exec(url) ?? [];
-  if (plain !== '') return { path: plain, decodedPath: plain };
-  return { path: requestUrl(request).pathname, decodedPath: decodePath(url.replace(/[?#].*/s, '')) };
-}
-
-/**
- * Turns `GET http://host/path` into a path and a Host header (RFC 9112, 3.2.2), so that the pod
- * sees what was routed.
- * @throws LocalReply
- */
-function toOriginForm(request: IncomingMessage): void {
-  const [, host, rest] = /^https?:\/\/([^/?#@]+)(?:\/|(?=\?|$))(.*)$/is.exec(request.url ?? '') ?? [];
-  if (host === undefined) throw new LocalReply(400, 'the request target must be a path or an HTTP URL');
-  request.headers.host = host;
-  request.url = `/${rest}`;
+/** Whether two rules check and forward a request alike: they are one rule, or paths of one Ingress to one backend. */
+function areAlike(rule: Rule, other: Rule | undefined): boolean {
+  if (other?.action === rule.action) return true;
+  if (other?.owner.uid !== rule.owner.uid || rule.owner.kind !== 'Ingress' || other.action.access?.isClosed === true)
+    return false;
+  return equalJson(rule.action.choose()?.backend, other.action.choose()?.backend);
 }
 
 /** A catch-all rule is likely to respond with 200 to anything. */
@@ -73,36 +62,58 @@ export class Router {
     this.#backends = backends;
   }
 
-  /** @throws LocalReply */
-  find(request: IncomingMessage, entry: EntryPoint): MatchedRule {
+  /**
+   * @param readings what `normalizeTarget` has returned for the request
+   * @throws LocalReply
+   */
+  find(request: IncomingMessage, entry: EntryPoint, readings: readonly string[]): MatchedRule {
     if (hopsOf(request) >= hopsMax)
       throw new LocalReply(508, 'routing loop detected: the request has passed through the gateway too many times');
-    if (request.url?.startsWith('/') !== true) toOriginForm(request);
     const host = hostOf(request)
       .replace(/\.?(?::\d*)?$/, '')
       .toLowerCase();
     if (host.length > hostnameMax) throw new LocalReply(400, `the host is longer than ${hostnameMax} characters`);
     if (entry.scheme === 'https') checkListenerConnection(this.#rules.plan.ports, entry.id, host, request);
-    const { path, decodedPath } = pathsOf(request);
-    const rule = this.#rules.match(entry.id, new MatchableRequest(host, path, request, decodedPath));
+    const path = pathOf(request.url ?? '/');
+    const decodedPath = decodePath(path);
+    const asked = new MatchableRequest(host, path, request, decodedPath);
+    const rule = this.#rules.match(entry.id, asked);
     if (rule === undefined) throw new LocalReply(404, 'no Ingress or HTTPRoute matches this host and path');
-    return { rule, path, decodedPath, host, entry, clientAuth: this.#rules.hostClientAuth(entry.id, host) };
+    if (readings.length > 0 && this.#isAmbiguous(rule, entry, asked, readings))
+      throw new LocalReply(400, 'the route depends on how a server reads ";", "//" or an escape in this path; remove it');
+    return { rule, path, decodedPath, readings, host, entry, clientAuth: this.#rules.hostClientAuth(entry.id, host) };
+  }
+
+  /** Whether the pod may take the path for one that another rule guards, as a servlet takes `/admin;x` for `/admin`. */
+  #isAmbiguous(rule: Rule, { id }: EntryPoint, asked: MatchableRequest, readings: readonly string[]): boolean {
+    const match = (path: string, decodedPath: string) => this.#rules.match(id, asked.withPath(path, decodedPath));
+    const literal = match(asked.path, decodeWithinSegments(asked.path));
+    if (literal?.action.access !== undefined && !areAlike(rule, literal)) return true;
+    // A rule whose own path has such characters has chosen its reading.
+    const isLiteral = rule.isPath === undefined && /[;\\]|%(?:2[35ef]|3[bf]|5c|7e)/i.test(rule.path);
+    return !isLiteral && readings.some((path) => !areAlike(rule, match(path, decodePath(path))));
   }
 
   /**
    * Locates the authentication service for a request. One on the request's own host is found in the routing table, without DNS.
+   * @param target the path and query that the service is to judge
    * @returns also the rule of such a service, whose restrictions the caller must check
    * @throws LocalReply
    */
-  authTarget(auth: ExternalAuth, found: MatchedRule, request: IncomingMessage): AuthTarget & { readonly rule?: Rule } {
-    const url = auth.path(request);
+  authTarget(
+    auth: ExternalAuth,
+    found: MatchedRule,
+    request: IncomingMessage,
+    target: string,
+  ): AuthTarget & { readonly rule?: Rule } {
+    const url = auth.path(request, target);
     const { origin } = auth;
     if (origin !== undefined && origin.host !== found.host) {
       const backend = this.#backends.findOrigin(origin);
       if (typeof backend === 'string') throw new LocalReply(500, backend);
       return { ...backend, host: origin.host, path: url };
     }
-    const path = url.replace(/\?.*/s, '');
+    const path = pathOf(url);
     const asked = new MatchableRequest(
       found.host,
       path,
@@ -121,7 +132,7 @@ export class Router {
       endpoints: backend.endpoints,
       tls: tlsOf(backend, rule.action.proxy),
       host: change?.host ?? hostOf(request),
-      path: rule.action.rewrite?.(asked.decodedPath, queryOf(url)) ?? url,
+      path: checkRewritten(rule.action.rewrite?.(asked.decodedPath, queryOf(url)) ?? url),
     };
   }
 
@@ -135,7 +146,9 @@ export class Router {
     if (destination === undefined) throw new LocalReply(action.missingCode, 'the rule for this request has no backends');
     const chosen = action.canary === undefined ? destination : withCanary(destination, action, request, this.#endpointsOf);
     const way = this.forwardTargetOf(chosen, action.missingCode, path, request);
-    return action.rewrite === undefined ? way : { ...way, url: action.rewrite(decodedPath, queryOf(request.url)) };
+    return action.rewrite === undefined
+      ? way
+      : { ...way, url: checkRewritten(action.rewrite(decodedPath, queryOf(request.url))) };
   }
 
   /** @throws LocalReply */
@@ -145,7 +158,7 @@ export class Router {
     if ('reason' in found) throw new LocalReply(missingCode, found.message);
     if (found.endpoints.length === 0)
       throw new LocalReply(503, `service "${namespace}/${backend.service?.name}" has no endpoints`);
-    const url = change?.path && `${changedPath(change.path, path)}${queryOf(request.url)}`;
+    const url = change?.path && checkRewritten(`${changedPath(change.path, path)}${queryOf(request.url)}`);
     return { backend: found, url, change };
   }
 

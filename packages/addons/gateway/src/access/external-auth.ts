@@ -27,12 +27,23 @@ export interface AuthTarget extends Pick<Backend, 'endpoints' | 'tls'> {
   readonly path: string;
 }
 
+/** Some frameworks prefer these headers to the request's path, so a client's copies reach neither the service nor the pod. */
+const pathOverrides = {
+  'x-original-url': undefined,
+  'x-original-uri': undefined,
+  'x-rewrite-url': undefined,
+  'x-forwarded-uri': undefined,
+  'x-envoy-original-path': undefined,
+  'x-replaced-path': undefined,
+};
+
 /** Sends the headers of each request to an authentication service, which admits it with a 2xx status. */
 export class AuthClient {
   readonly #connections = new PodConnections();
   readonly #roundRobin = new RoundRobin();
 
   /**
+   * @param url the path and query that the service is to judge
    * @param identity the headers that describe the client's certificate
    * @returns the changes to an admitted request and its response
    * @throws LocalReply
@@ -41,17 +52,19 @@ export class AuthClient {
     auth: ExternalAuth,
     target: AuthTarget,
     request: IncomingMessage,
+    url: string,
     identity: readonly HeaderStep[],
   ): Promise<HttpRewrite> {
     const described = replaceTrustedHeaders(request, {
+      ...pathOverrides,
       'content-length': undefined,
-      'x-original-url': `${schemeOf(request)}://${publicHostOf(request)}${request.url}`,
-      'x-original-uri': request.url,
+      'x-original-url': `${schemeOf(request)}://${publicHostOf(request)}${url}`,
+      'x-original-uri': url,
       'x-original-method': request.method,
       // Services exempt paths and methods by these two, so a client must not choose them.
-      'x-forwarded-uri': request.url,
+      'x-forwarded-uri': url,
       'x-forwarded-method': request.method,
-      'x-auth-request-redirect': auth.requestRedirect?.(request) ?? request.url,
+      'x-auth-request-redirect': auth.requestRedirect?.(request, url) ?? url,
     });
     // The cast is safe, because undici also accepts arrays as header values.
     const sent = requestHeaders(request, { host: target.host, request: [...identity, ...described], response: [] }) as string[];
@@ -60,7 +73,7 @@ export class AuthClient {
     if (code >= 200 && code < 300) {
       const copied = auth.responseHeaders.map((name) => [name, Object.hasOwn(headers, name) ? String(headers[name]) : undefined]);
       const response = cookies.map((value) => ({ verb: 'add', name: 'set-cookie', value }) as const);
-      return { request: replaceTrustedHeaders(request, Object.fromEntries(copied)), response };
+      return { request: replaceTrustedHeaders(request, { ...pathOverrides, ...Object.fromEntries(copied) }), response };
     }
     if (code !== 401 && code !== 403)
       throw new LocalReply(500, `the authentication service responded with ${code}, not 2xx, 401 or 403`);

@@ -132,15 +132,7 @@ for (const [name, { http: port }] of Object.entries(proxies)) {
 }
 
 test('paths are matched and rewritten as nginx does', async () => {
-  const paths = [
-    '/app',
-    '/apple',
-    '/APP/x?a=1',
-    '//app//x/',
-    '/%61pp/a%20b%3F%25%26',
-    '/x/../app/caf%C3%A9',
-    '/app%2Fx',
-  ];
+  const paths = ['/app', '/apple', '/APP/x?a=1', '//app//x/', '/%61pp/a%20b%3F%25%26', '/x/../app/caf%C3%A9', '/app%2Fx'];
   for (const i of rewrites.keys()) {
     for (const path of [...paths, `http://rewrite${i}./app/absolute`]) {
       const through = async (port: number) => {

@@ -3,8 +3,8 @@ import { queryOf } from './change.js';
 import { publicHostOf, schemeOf } from './headers.js';
 import { encodeBytes } from './paths.js';
 
-/** A URL with nginx variables, which are filled in from a request. */
-export type Template = (request: IncomingMessage) => string;
+/** A URL with nginx variables, which are filled in from a request. `target` replaces its path and query. */
+export type Template = (request: IncomingMessage, target?: string) => string;
 
 /** A Host header may contain anything, including the delimiters of a URL. */
 const authority: Template = (request) => publicHostOf(request).replace(/[^\w.:[\]-]/g, '');
@@ -16,8 +16,8 @@ const variables = new Map<string, Template>([
   ['http_host', authority],
   ['best_http_host', authority],
   ['request_method', ({ method = '' }) => method],
-  ['request_uri', ({ url = '' }) => url],
-  ['escaped_request_uri', ({ url = '' }) => encodeBytes(url, 'query').replaceAll('/', '%2F')],
+  ['request_uri', ({ url = '' }, target = url) => target],
+  ['escaped_request_uri', ({ url = '' }, target = url) => encodeBytes(target, 'query').replaceAll('/', '%2F')],
   ['args', args],
   ['is_args', (request) => (args(request) === '' ? '' : '?')],
 ]);
@@ -31,7 +31,7 @@ export function parseTemplate(text: string): Template {
     if (variable === undefined) throw new Error(`may use the variables $${[...variables.keys()].join(', $')}, but not $${part}`);
     return variable;
   });
-  return (request) => parts.map((part) => part(request)).join('');
+  return (request, target) => parts.map((part) => part(request, target)).join('');
 }
 
 /** @throws Error */

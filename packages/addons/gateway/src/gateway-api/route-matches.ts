@@ -1,3 +1,4 @@
+import { decodeLetters } from '../forward/paths.js';
 import type { CompilePattern } from '../routing/patterns.js';
 import type { RequestMatch, ValueTest } from '../routing/request-match.js';
 import type { Rule } from '../routing/rule.js';
@@ -36,7 +37,8 @@ function readPath(
   if (type === expression) return { pathType: 'Pattern', path: value, isPath: compiled(value, compile) };
   if (type !== 'Exact' && type !== 'PathPrefix') throw new RouteProblem(`paths of type ${type} are not supported`);
   if (!value.startsWith('/')) throw new RouteProblem(`the path ${JSON.stringify(value)} does not begin with a slash`);
-  return type === 'Exact' ? { pathType: type, path: value } : { pathType: 'Prefix', path: value.replace(/\/+$/, '') };
+  const path = decodeLetters(value);
+  return type === 'Exact' ? { pathType: type, path } : { pathType: 'Prefix', path: path.replace(/\/+$/, '') };
 }
 
 export function headerTests(matches: readonly ValueMatch[], compile: CompilePattern): readonly ValueTest[] {

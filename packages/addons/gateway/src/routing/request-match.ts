@@ -33,7 +33,7 @@ export class MatchableRequest implements MatchBudget {
   readonly path: string;
   /** The path that Ingress rules match; see `decodePath`. */
   readonly decodedPath: string;
-  #cost = 0;
+  #spent = { cost: 0 };
   readonly #request: Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
   #query: URLSearchParams | undefined;
 
@@ -49,9 +49,16 @@ export class MatchableRequest implements MatchBudget {
     this.#request = request;
   }
 
+  /** The same request with another path. Both spend one budget. */
+  withPath(path: string, decodedPath: string): MatchableRequest {
+    const other = new MatchableRequest(this.host, path, this.#request, decodedPath);
+    other.#spent = this.#spent;
+    return other;
+  }
+
   spend(cost: number): void {
-    this.#cost += cost;
-    if (this.#cost > matchCostMax)
+    this.#spent.cost += cost;
+    if (this.#spent.cost > matchCostMax)
       throw new LocalReply(414, "the request is too long to match against this host's regular expressions");
   }
 
