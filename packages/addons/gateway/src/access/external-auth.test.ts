@@ -33,7 +33,7 @@ before(async () => {
   await Promise.all([
     gateway.ingress('api', 'web', { 'auth-url': url, ...copied, 'enable-cors': 'true' }),
     gateway.ingress('signin', 'web', { 'auth-url': url, 'auth-signin': 'https://login.test/start' }),
-    gateway.ingress('site', 'web', ownHost),
+    gateway.ingress('site', 'web', { ...ownHost, 'gateway.flotilla.local/share-hosts': 'other' }),
     gateway.ingress('site-login', 'login', {}, { host: 'site', paths: ['/oauth2'] }),
     gateway.ingress('spa', 'web', { 'use-regex': 'true' }, { paths: ['/.*'] }),
     gateway.ingress('spa-admin', 'web', ownHost, { host: 'spa', paths: ['/admin'] }),

@@ -15,7 +15,10 @@ test('a gateway that starts later knows that an older Ingress named the host sec
   await gateway.ingress('older', 'web');
   const older = storage.get(kinds.ingresses, 'default', 'older') as Ingress;
   const spec = { ...older.spec, rules: [{ ...older.spec.rules?.[0], host: 'shop' }] };
-  storage.create(kinds.ingresses, 'shop', { metadata: { name: 'site' }, spec });
+  storage.create(kinds.ingresses, 'shop', {
+    metadata: { name: 'site', annotations: { 'gateway.flotilla.local/share-hosts': '*' } },
+    spec,
+  });
   await eventually('the shop is served', async () => (await gateway.get('shop')).text === 'shop');
   storage.update(kinds.ingresses, 'default', 'older', { ...older, spec }, false);
   await gateway.warned('older', /conflicts with the older ingress "shop\/site"/);
