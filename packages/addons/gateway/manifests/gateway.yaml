@@ -94,11 +94,11 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [flotilla-gateway, flotilla-gateway-claims]
+    resourceNames: [flotilla-gateway, flotilla-gateway-claims, flotilla-hostnames]
     verbs: [get, list, watch]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [flotilla-gateway-claims]
+    resourceNames: [flotilla-gateway-claims, flotilla-hostnames]
     verbs: [patch]
   - apiGroups: [""]
     resources: [configmaps]
@@ -110,6 +110,13 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: flotilla-gateway-claims
+  namespace: kube-system
+---
+# The gateways write the data, and an administrator may: the namespace that owns each hostname.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: flotilla-hostnames
   namespace: kube-system
 ---
 apiVersion: v1

@@ -51,7 +51,12 @@ function open(world: World) {
     },
     certificates,
     secretOf,
-    ownership: new Ownership({ data: {}, set: assert.fail }, () => true),
+    ownership: new Ownership({
+      ages: { data: {}, set: assert.fail },
+      hostnames: { records: new Map() },
+      isEnforced: () => true,
+      needsConsent: () => true,
+    }),
     placement: { sharedAddresses: [], hasOnlyNodePorts: false, hasService: () => false },
     accessWatches: { update() {} },
     onIngressChanged: (key) => reporter.ingressChanged(key),
@@ -63,22 +68,29 @@ function open(world: World) {
     backends: {
       serviceNamed: () => undefined,
       aliasOf: () => undefined,
+      findOrigin: assert.fail,
       find: (_namespace, { service: { name } = { name: '' } }) =>
         world.services.has(name) ? { endpoints: [], isHttp2: false, isExternal: false } : `${name} not found`,
     },
     certificates,
     accessProblemsOf: () => [],
-    conflictsOf: (one) => {
-      checked.push(one.metadata.uid);
-      return configuration.conflictsOf(one);
-    },
+    crossingsOf: () => [],
+    trustsNamespaces: () => false,
     addresses: () => [],
     log: silentLogger,
   });
   const apply = async (changes?: Update<Persisted<Ingress>>) => {
     pending = changes ?? pending;
     await configuration.update();
-    await reporter.report(configuration);
+    await reporter.report({
+      plan: configuration.plan,
+      planNotices: () => configuration.planNotices(),
+      ingress: (key) => configuration.ingress(key),
+      noticesOf: (one) => {
+        checked.push(one.metadata.uid);
+        return configuration.noticesOf(one);
+      },
+    });
   };
   const serving = (host: string, path: string) => {
     secretsRead.length = 0;

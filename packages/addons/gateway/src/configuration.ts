@@ -12,7 +12,7 @@ import { planGateways } from './gateway-api/plan-gateways.js';
 import { hasPatterns } from './gateway-api/route-matches.js';
 import { mayUseRegex } from './ingress/annotations.js';
 import { type CompiledIngress, compileIngress, type Patterns } from './ingress/ingress-rules.js';
-import type { Ownership, RoutingDeclarations } from './ownership/ownership.js';
+import type { HostNotice, Ownership, RoutingDeclarations } from './ownership/ownership.js';
 import { planClaims } from './ownership/plan-claims.js';
 import type { CompilePattern } from './routing/patterns.js';
 import type { MatchableRequest } from './routing/request-match.js';
@@ -94,22 +94,24 @@ export class Configuration {
     return this.#ownershipOf(entryId)?.clientAuthOf(host);
   }
 
-  /** Describes the hosts, paths and certificates of an Ingress that others had first. */
-  conflictsOf(ingress: Persisted<Ingress>): readonly string[] {
-    const ofHosts = this.#deps.ownership.problemsOf(keyOf(ingress)).map(({ message }) => message);
-    return [...ofHosts, ...Object.keys(sharedEntries).flatMap((id) => this.table(id).conflictsOf(ingress.metadata.uid))];
+  /** Describes the hosts, paths and certificates of an Ingress that others had first, or use too. */
+  noticesOf(ingress: Persisted<Ingress>): readonly HostNotice[] {
+    const { uid } = ingress.metadata;
+    const ofPaths = Object.keys(sharedEntries).flatMap((id) => this.table(id).conflictsOf(uid, this.#ownershipOf(id)));
+    return [
+      ...this.#deps.ownership.noticesOf(keyOf(ingress)),
+      ...ofPaths.map((message) => ({ uid, kind: 'rejected', message }) as const),
+    ];
   }
 
-  /** Describes the hosts and certificates of Gateways and routes that others had first. */
-  planConflicts(): ReadonlyMap<Persisted, string> {
-    const messages = new Map(this.#deps.ownership.problemsOf(planKey).map(({ uid, message }) => [uid, message]));
-    const objects = [
-      ...this.plan.gateways.flatMap(({ gateway, listenerSets }) => [gateway, ...listenerSets.map(({ set }) => set)]),
-      ...this.plan.routes.map(({ route }) => route),
-    ];
-    return new Map(
-      objects.filter(({ metadata }) => messages.has(metadata.uid)).map((one) => [one, messages.get(one.metadata.uid) ?? '']),
-    );
+  /** Likewise for all Gateways, ListenerSets and routes. */
+  planNotices(): readonly HostNotice[] {
+    return this.#deps.ownership.noticesOf(planKey);
+  }
+
+  /** Whether the Ingresses, Gateways and routes have all been applied. */
+  get isComplete(): boolean {
+    return this.#hasIngresses && this.plan !== noPlan && !this.#isPlanStale;
   }
 
   ingress(key: string): KnownIngress | undefined {

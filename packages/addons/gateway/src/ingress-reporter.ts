@@ -1,50 +1,50 @@
 import { isIP } from 'node:net';
-import { equalJson, hasReason, type Ingress, type IngressBackend, ingressClassOf, type Persisted } from '@flotilla/api';
+import { gatewaySharing, hasReason, type Ingress, type IngressBackend, ingressClassOf, type Persisted } from '@flotilla/api';
 import { type Logger, SetMap } from '@flotilla/base';
 import { joinKey, keyOf, type ResourceClient } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import { type Access, secretsOf } from './access/access.js';
 import type { Configuration, KnownIngress } from './configuration.js';
+import type { Backend } from './forward/backend.js';
 import type { CompiledIngress } from './ingress/ingress-rules.js';
-import { eventMessageMax } from './limits.js';
+import { type Findings, ObjectEvents } from './object-events.js';
+import type { HostNotice } from './ownership/ownership.js';
 import type { Backends } from './routing/backends.js';
 import type { Certificates } from './tls/certificates.js';
 
 export interface IngressReporterDeps {
   readonly ingresses: Pick<ResourceClient<Ingress>, 'updateStatus'>;
   readonly recorder: Pick<EventRecorder, 'warning' | 'normal'>;
-  readonly backends: Pick<Backends, 'find' | 'serviceNamed' | 'aliasOf'>;
+  readonly backends: Pick<Backends, 'find' | 'findOrigin' | 'serviceNamed' | 'aliasOf'>;
+  /** Describes how a backend leaves its namespace. */
+  crossingsOf(backend: Backend): readonly string[];
+  /** Whether the cluster keeps trusted namespaces, so that such backends are still served. */
+  trustsNamespaces(): boolean;
   readonly certificates: Pick<Certificates, 'problemOf'>;
-  /** Describes the Secrets and Services that access restrictions need and cannot use. */
+  /** Describes the Secrets that access restrictions need and cannot use. */
   accessProblemsOf(access: Access): readonly string[];
-  conflictsOf(ingress: Persisted<Ingress>): readonly string[];
   /** The published addresses, which all Ingresses share. */
   addresses(): readonly string[];
   readonly log: Logger;
 }
 
-/** What was last reported for an Ingress. */
-interface Reported {
-  readonly uid: string;
-  /** The current warnings by reason. They are emitted when one changes, and after `repeatWarnings`. */
-  readonly warnings: Readonly<Record<string, string>>;
-  /** The objects that the warnings depend on, such as `Service shop/web`. */
-  readonly references: readonly string[];
-}
+type Source = Pick<Configuration, 'ingress' | 'noticesOf' | 'plan' | 'planNotices'>;
 
-/** Writes each Ingress's load balancer status, and reports its problems as events. Only Ingresses that a change affects are checked. */
+/** Writes each Ingress's load balancer status, and reports the problems of Ingresses and routes as events. Only Ingresses that a change affects are checked. */
 export class IngressReporter {
   readonly #deps: IngressReporterDeps;
-  readonly #reported = new Map<string, Reported>();
+  /** For each Ingress that was reported, the objects that its warnings depend on, such as `Service shop/web`. */
+  readonly #reported = new Map<string, readonly string[]>();
+  readonly #ingressEvents: ObjectEvents;
+  readonly #planEvents: ObjectEvents;
   readonly #keysByReference = new SetMap<string, string>();
   #stale = new Set<string>();
   #addresses = '';
-  readonly #toRepeat = new Set<string>();
-  /** The last warning of each Gateway and route, by UID. */
-  #planWarnings = new Map<string, string>();
 
   constructor(deps: IngressReporterDeps) {
     this.#deps = deps;
+    this.#ingressEvents = new ObjectEvents(deps.recorder);
+    this.#planEvents = new ObjectEvents(deps.recorder);
   }
 
   ingressChanged(key: string): void {
@@ -55,79 +55,101 @@ export class IngressReporter {
     for (const ingress of this.#keysByReference.get(`${kind} ${key}`)) this.#stale.add(ingress);
   }
 
+  /** Makes the next report check every Ingress. */
+  allChanged(): void {
+    for (const key of this.#reported.keys()) this.#stale.add(key);
+  }
+
   /** Makes the next report emit the current warnings again. */
   repeatWarnings(): void {
-    this.#planWarnings.clear();
-    for (const key of this.#reported.keys()) {
-      this.#stale.add(key);
-      this.#toRepeat.add(key);
-    }
+    this.allChanged();
+    this.#ingressEvents.repeat();
+    this.#planEvents.repeat();
   }
 
   /** Updates the status of the affected Ingresses and emits Events for their problems. Never rejects. */
-  async report(configuration: Pick<Configuration, 'ingress' | 'planConflicts'>): Promise<void> {
-    const conflicts = [...configuration.planConflicts()];
-    for (const [object, message] of conflicts)
-      if (this.#planWarnings.get(object.metadata.uid) !== message) this.#deps.recorder.warning(object, 'Rejected', message);
-    this.#planWarnings = new Map(conflicts.map(([{ metadata }, message]) => [metadata.uid, message]));
+  async report(configuration: Source): Promise<void> {
+    this.#warnOfPlan(configuration);
     const addresses = this.#deps.addresses().join();
     const keys = addresses === this.#addresses ? this.#stale : new Set([...this.#stale, ...this.#reported.keys()]);
     this.#addresses = addresses;
     this.#stale = new Set();
     for (const key of keys) {
       const known = configuration.ingress(key);
-      this.#warn(key, known);
+      this.#warn(key, known, configuration);
       if (known?.compiled !== undefined) await this.#writeAddresses(known.ingress);
     }
   }
 
-  #warn(key: string, known: KnownIngress | undefined): void {
-    const before = this.#reported.get(key);
-    for (const reference of before?.references ?? []) this.#keysByReference.delete(reference, key);
-    this.#reported.delete(key);
-    const isRepeat = this.#toRepeat.delete(key);
-    if (known === undefined) return;
-    const { ingress, compiled } = known;
-    const { uid } = ingress.metadata;
-    const warnings = this.#warningsOf(known);
-    const previous = before?.uid === uid ? before.warnings : {};
-    if (isRepeat || !equalJson(warnings, previous))
-      for (const [reason, message] of Object.entries(warnings))
-        if (message !== '') this.#deps.recorder.warning(ingress, reason, message.slice(0, eventMessageMax));
-    if (compiled !== undefined && isImpaired(previous) && !isImpaired(warnings))
-      this.#deps.recorder.normal(ingress, 'Accepted', 'the earlier problems are resolved');
-    const references = compiled === undefined ? [] : referencesOf(compiled, this.#deps.backends);
-    for (const reference of references) this.#keysByReference.add(reference, key);
-    this.#reported.set(key, { uid, warnings, references });
+  #warnOfPlan(configuration: Source): void {
+    const { gateways, routes } = configuration.plan;
+    const notices = new SetMap<string, HostNotice>();
+    for (const notice of configuration.planNotices()) notices.add(notice.uid, notice);
+    const report = (object: Persisted, backends: readonly (Backend | string)[] = []) => {
+      const { uid } = object.metadata;
+      this.#planEvents.report(uid, object, this.#findingsOf([...notices.get(uid)], backends));
+      return uid;
+    };
+    const parents = gateways.flatMap(({ gateway, listenerSets }) => [gateway, ...listenerSets.map(({ set }) => set)]);
+    const ofRoutes = routes.map(({ route, parents: [first] }) => {
+      const destinations = (first?.compiled.destinations ?? []).filter(({ refusal }) => refusal === undefined);
+      const found = destinations.map(({ namespace, backend, protocol }) =>
+        this.#deps.backends.find(namespace, backend, protocol),
+      );
+      // The conditions of a route report the backends that are missing or ExternalNames.
+      return report(
+        route,
+        found.filter((one) => typeof one !== 'string' && !one.isExternal),
+      );
+    });
+    this.#planEvents.keepOnly(new Set([...parents.map((one) => report(one)), ...ofRoutes]));
   }
 
-  #warningsOf({ ingress, hasClass, compiled }: KnownIngress): Reported['warnings'] {
-    if (!hasClass) {
-      const cause =
-        ingressClassOf(ingress) === '' ? 'it has no class' : `IngressClass "${ingressClassOf(ingress)}" does not exist`;
-      const advice = 'set spec.ingressClassName to a class from "kubectl get ingressclasses"';
-      return { UnknownIngressClass: `the gateway does not serve this Ingress because ${cause}; ${advice}` };
-    }
-    if (compiled === undefined) return {};
-    const { unenforceable, ignored } = compiled.annotations;
-    const list = (intro: string, items: readonly string[]) => (items.length === 0 ? '' : `${intro}: ${items.join('; ')}`);
+  #warn(key: string, known: KnownIngress | undefined, configuration: Source): void {
+    for (const reference of this.#reported.get(key) ?? []) this.#keysByReference.delete(reference, key);
+    this.#reported.delete(key);
+    if (known === undefined || (known.hasClass && known.compiled === undefined)) this.#ingressEvents.forget(key);
+    if (known === undefined) return;
+    const { ingress, compiled, hasClass } = known;
+    if (!hasClass) this.#ingressEvents.report(key, ingress, { UnknownIngressClass: classProblem(ingress) });
+    if (compiled !== undefined) this.#ingressEvents.report(key, ingress, this.#ingressFindings(compiled, configuration));
+    const references = compiled === undefined ? [] : referencesOf(compiled, this.#deps.backends);
+    for (const reference of references) this.#keysByReference.add(reference, key);
+    this.#reported.set(key, references);
+  }
+
+  #ingressFindings({ ingress, annotations, problems }: CompiledIngress, configuration: Source): Findings {
+    const { backends, certificates, accessProblemsOf } = this.#deps;
+    const { namespace = '' } = ingress.metadata;
+    const { access, unenforceable, ignored } = annotations;
+    const origin = access.externalAuth?.origin;
+    const found = backendsOf(ingress).map((backend) => backends.find(namespace, backend));
+    // A service on the request's own host is found among the routes.
+    const isOwnHost = ingress.spec.rules?.every(({ host }) => host === origin?.host) === true && !ingress.spec.defaultBackend;
+    if (origin !== undefined && !isOwnHost) found.push(backends.findOrigin(namespace, origin));
+    const ofSecrets = tlsSecretsOf(ingress).flatMap((key) => certificates.problemOf(key) ?? []);
     return {
-      Rejected: this.#problemsOf(compiled).join('; '),
-      RouteClosed: list('all requests get 503 until these access restrictions are fixed or removed', unenforceable),
-      AnnotationIgnored: list('ignoring annotations', ignored),
+      ...this.#findingsOf(configuration.noticesOf(ingress), found, [...problems, ...ofSecrets, ...accessProblemsOf(access)]),
+      RouteClosed: list('all requests get 503 until these access restrictions are fixed or removed: ', unenforceable),
+      AnnotationIgnored: list('ignoring annotations: ', ignored),
     };
   }
 
-  #problemsOf({ ingress, annotations, problems }: CompiledIngress): readonly string[] {
-    const { backends, certificates, accessProblemsOf, conflictsOf } = this.#deps;
-    const { namespace = '' } = ingress.metadata;
-    const ofBackends = backendsOf(ingress)
-      .map((backend) => backends.find(namespace, backend))
-      .flatMap((found) => (typeof found === 'string' ? found : (found.problem ?? [])));
-    const ofSecrets = tlsSecretsOf(ingress).flatMap((key) => certificates.problemOf(key) ?? []);
-    return [
-      ...new Set([...problems, ...ofBackends, ...ofSecrets, ...accessProblemsOf(annotations.access), ...conflictsOf(ingress)]),
-    ];
+  #findingsOf(
+    notices: readonly HostNotice[],
+    backends: readonly (Backend | string)[],
+    problems: readonly string[] = [],
+  ): Findings {
+    const of = (kind: HostNotice['kind']) => notices.filter((one) => one.kind === kind).map(({ message }) => message);
+    const unusable = backends.flatMap((found) => (typeof found === 'string' ? found : (found.problem ?? [])));
+    const crossings = backends.flatMap((found) => (typeof found === 'string' ? [] : this.#deps.crossingsOf(found)));
+    const [tolerated, refused] = this.#deps.trustsNamespaces() ? [crossings, []] : [[], crossings];
+    const { legacyReason, legacyAnnotation, sharedReason } = gatewaySharing;
+    return {
+      Rejected: list('', [...unusable, ...refused, ...problems, ...of('rejected')]),
+      [legacyReason]: list(`this works only while the cluster keeps ${legacyAnnotation}: `, [...tolerated, ...of('tolerated')]),
+      [sharedReason]: list('', of('shared')),
+    };
   }
 
   async #writeAddresses(ingress: Persisted<Ingress>): Promise<void> {
@@ -149,8 +171,14 @@ export class IngressReporter {
   }
 }
 
-function isImpaired(warnings: Reported['warnings']): boolean {
-  return ['Rejected', 'RouteClosed'].some((reason) => warnings[reason]);
+function list(intro: string, items: readonly string[]): string {
+  return items.length === 0 ? '' : `${intro}${[...new Set(items)].join('; ')}`;
+}
+
+function classProblem(ingress: Ingress): string {
+  const cause = ingressClassOf(ingress) === '' ? 'it has no class' : `IngressClass "${ingressClassOf(ingress)}" does not exist`;
+  const advice = 'set spec.ingressClassName to a class from "kubectl get ingressclasses"';
+  return `the gateway does not serve this Ingress because ${cause}; ${advice}`;
 }
 
 function backendsOf({ spec }: Ingress): readonly IngressBackend[] {

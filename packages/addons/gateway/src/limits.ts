@@ -34,6 +34,10 @@ export const drainMs = 10_000;
 export const headBytesMax = 64 * 1_024;
 /** The longest name in DNS. The work to find a host's wildcards grows with the square of its length. */
 export const hostnameMax = 253;
+/** How long a namespace keeps a hostname that it no longer names. It outlasts a reinstallation and a holiday. */
+export const hostnameHoldMs = 30 * 24 * 3_600_000;
+/** The records of hostnames share a ConfigMap of 1 MiB. Beyond these sizes, a host is owned only while it is named. */
+export const hostnameRecordBytesMax = { namespace: 96 * 1_024, all: 960 * 1_024 } as const;
 /** Concurrent mirrored requests; more are skipped. */
 export const mirrorsMax = 200;
 /** Larger bodies are not mirrored, because a mirrored body is buffered in memory. */

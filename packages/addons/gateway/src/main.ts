@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { type EndpointSlice, type Persisted, resourceTypes } from '@flotilla/api';
+import { type EndpointSlice, gatewaySharing, type Persisted, resourceTypes } from '@flotilla/api';
 import { afterLeavingService, InformerFactory, keyOf, PendingChanges } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
@@ -32,10 +32,15 @@ import { IngressReporter } from './ingress-reporter.js';
 import { type HttpPort, ListenerServers } from './l4/listener-servers.js';
 import { eventMessageMax, reportDelayMs, settleMs, warnAgainMs } from './limits.js';
 import { Ownership } from './ownership/ownership.js';
+import { planRecords } from './ownership/plan-records.js';
 import { StoredAges } from './ownership/stored-ages.js';
+import { StoredHostnames } from './ownership/stored-hostnames.js';
 import { Router } from './router.js';
 import { BackendAddresses } from './routing/backend-addresses.js';
+import { BackendIsolation } from './routing/backend-isolation.js';
 import { Backends, mayHaveRejectedEndpoints, serviceOf } from './routing/backends.js';
+import { ClusterAddresses } from './routing/cluster-addresses.js';
+import { HostAudit } from './routing/host-audit.js';
 import { isSharedEntry, type Owner, sharedEntries } from './routing/rule.js';
 import { defaultCertificate, type StopServer, startServer } from './servers.js';
 import { Settings } from './settings.js';
@@ -97,16 +102,41 @@ export const daemon = defineDaemon<Options>({
     const settings: Settings = new Settings(optional, {
       changed: () => {
         if (settings.values.trustedProxies ?? settings.values.proxyProtocolFrom) accessWatches.watchNodes();
-        backends.clearCache();
+        recheck();
+        reload.request();
       },
       rejected: (configMap, message) => recorder.warning(configMap, 'SettingRejected', message.slice(0, eventMessageMax)),
     });
-    const addresses = new BackendAddresses(() => settings.keepsLegacy('legacy.flotilla.local/local-backends'));
-    const backends = new Backends(services, slices, addresses, options.clusterDomain);
+    const trustsNamespaces = () => settings.keepsLegacy(gatewaySharing.legacyAnnotation);
+    const shared: SharedService = new SharedService(services, options.publishAddresses, () => {
+      if (options.lookUpClients || shared.isOnNodes) accessWatches.watchNodes();
+      replan();
+    });
+    const reportAll = () => {
+      reporter.allChanged();
+      reportIngresses.request();
+    };
+    const recheck = () => {
+      backends.clearCache();
+      audit.refresh();
+      reportAll();
+    };
+    const isolation = new BackendIsolation({
+      cluster: new ClusterAddresses({ services, slices, nodes: () => accessWatches.watchNodes(), shared, changed: recheck }),
+      isEnforced: () => !trustsNamespaces(),
+      isExempt: settings.allowsClusterBackends,
+    });
+    const addresses = new BackendAddresses({
+      isLenient: () => settings.keepsLegacy('legacy.flotilla.local/local-backends'),
+      isolation,
+    });
+    const backends: Backends = new Backends({ services, slices, addresses, isolation, clusterDomain: options.clusterDomain });
+    const audit: HostAudit = new HostAudit(addresses, reportAll);
     const certificates = new Certificates((key) => secrets.get(key));
     const update = async () => {
       const { plan } = configuration;
       await configuration.update();
+      hostnames.writer.request();
       reportIngresses.request();
       if (configuration.plan === plan) return;
       ownAddresses.request();
@@ -126,14 +156,32 @@ export const daemon = defineDaemon<Options>({
     };
     const gatewayKinds = new GatewayKinds(optional, { changed: replan, touched: () => reportRoutes.request() });
     const accessWatches = new AccessWatches(client, (key) => referenceChanged('Secret', key));
-    const shared: SharedService = new SharedService(services, options.publishAddresses, () => {
-      if (options.lookUpClients || shared.isOnNodes) accessWatches.watchNodes();
-      replan();
-    });
     const passwords = new Passwords(accessWatches.secret, clock);
     const clientCertificates = new ClientCertificates(accessWatches.secret);
     const ages = new StoredAges({ client, factory: optional, changed: reload.request, clock, log, signal });
-    const ownership = new Ownership(ages, () => !settings.keepsLegacy('legacy.flotilla.local/unowned-hostnames'));
+    const hostnames: StoredHostnames = new StoredHostnames({
+      factory: optional,
+      changed: reload.request,
+      plan: (records) => {
+        const { namespaces } = settings;
+        // A record outlasts its objects, so none is written from a partial or restored view.
+        const isCurrent = [ingresses, namespaces].every(({ hasSynced, isRestored }) => hasSynced && !isRestored);
+        const facts = isCurrent && configuration.isComplete ? ownership.recordFacts(records) : undefined;
+        return (
+          facts && planRecords({ ...facts, namespaceExists: (name) => namespaces.get(name) !== undefined, nowMs: clock.wallMs() })
+        );
+      },
+      clock,
+      log,
+      signal,
+    });
+    settings.namespaces.addHandler({ deleted: hostnames.writer.request });
+    const ownership: Ownership = new Ownership({
+      ages,
+      hostnames,
+      isEnforced: () => !settings.keepsLegacy('legacy.flotilla.local/unowned-hostnames'),
+      needsConsent: () => !trustsNamespaces(),
+    });
     const configuration: Configuration = new Configuration({
       ingresses: new PendingChanges(ingresses, reload.request),
       classes,
@@ -192,19 +240,19 @@ export const daemon = defineDaemon<Options>({
       random,
       log,
     });
-    const reporter = new IngressReporter({
+    const reporter: IngressReporter = new IngressReporter({
       ingresses: client.resource(resourceTypes.ingresses),
       recorder,
       backends,
       certificates,
       log,
-      accessProblemsOf: ({ basicAuth, clientAuth, externalAuth }) =>
+      accessProblemsOf: ({ basicAuth, clientAuth }) =>
         [
           basicAuth && accessWatches.hasSynced(basicAuth.secret) && passwords.problemOf(basicAuth),
           clientAuth && accessWatches.hasSynced(clientAuth.secret) && clientCertificates.trustOf(clientAuth),
-          externalAuth?.origin && backends.findOrigin(externalAuth.origin),
         ].filter((one) => typeof one === 'string'),
-      conflictsOf: (ingress) => configuration.conflictsOf(ingress),
+      crossingsOf: (backend) => audit.problemsOf(backend),
+      trustsNamespaces,
       addresses: shared.addresses,
     });
     const statusReporter = new StatusReporter({
@@ -224,6 +272,8 @@ export const daemon = defineDaemon<Options>({
     const reportIngresses = reportLater(() => reporter.report(configuration));
     const reportRoutes = reportLater(() => statusReporter.report(configuration.plan, signal));
     const warnAgain: Debouncer = new Debouncer(clock, warnAgainMs, async () => {
+      audit.refresh();
+      hostnames.writer.request();
       reporter.repeatWarnings();
       reportIngresses.request();
       warnAgain.request();
@@ -278,6 +328,7 @@ export const daemon = defineDaemon<Options>({
     await watching;
     warnAgain.stop();
     reload.stop();
+    hostnames.writer.stop();
     reportIngresses.stop();
     reportRoutes.stop();
     fallback?.tls.close();

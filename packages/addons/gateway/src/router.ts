@@ -109,7 +109,7 @@ export class Router {
     const url = auth.path(request, target);
     const { origin } = auth;
     if (origin !== undefined && origin.host !== found.host) {
-      const backend = this.#backends.findOrigin(origin);
+      const backend = this.#backends.findOrigin(found.rule.owner.namespace, origin);
       if (typeof backend === 'string') throw new LocalReply(500, backend);
       return { ...backend, host: origin.host, path: url };
     }

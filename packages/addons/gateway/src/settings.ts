@@ -1,4 +1,4 @@
-import { type ConfigMap, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
+import { type ConfigMap, gatewaySharing, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
 import { SourceRanges } from './access/source-ranges.js';
@@ -23,7 +23,7 @@ interface SettingsListeners {
 /** The cluster's settings for all gateways: a ConfigMap, and the behaviors that it keeps from an earlier release. */
 export class Settings {
   values: SettingValues = {};
-  readonly #namespaces: Informer<Namespace>;
+  readonly namespaces: Informer<Namespace>;
 
   constructor(factory: InformerFactory, { changed, rejected }: SettingsListeners) {
     const apply = (configMap?: Persisted<ConfigMap>) => {
@@ -34,12 +34,19 @@ export class Settings {
     factory
       .informer(resourceTypes.configMaps, { namespace, fieldSelector: `metadata.name=${name}` })
       .addHandler({ added: (one) => apply(one), updated: (_before, one) => apply(one), deleted: () => apply() });
-    this.#namespaces = factory.informer(resourceTypes.namespaces, { fieldSelector: `metadata.name=${namespace}` });
-    this.#namespaces.addHandler({ added: changed, updated: changed });
+    this.namespaces = factory.informer(resourceTypes.namespaces);
+    const matters = (one: Persisted<Namespace>) =>
+      one.metadata.name === namespace || gatewaySharing.allowClusterBackends in (one.metadata.annotations ?? {});
+    const onNamespace = (...versions: Persisted<Namespace>[]) => versions.some(matters) && changed();
+    this.namespaces.addHandler({ added: onNamespace, updated: onNamespace, deleted: onNamespace });
   }
 
-  keepsLegacy(annotation: `legacy.flotilla.local/${'unowned-hostnames' | 'local-backends'}`): boolean {
-    return this.#namespaces.get(namespace)?.metadata.annotations?.[annotation] === 'true';
+  /** Whether an administrator lets the backends of a namespace be anywhere in the cluster. */
+  readonly allowsClusterBackends = (name: string): boolean =>
+    this.namespaces.get(name)?.metadata.annotations?.[gatewaySharing.allowClusterBackends] === 'true';
+
+  keepsLegacy(annotation: `legacy.flotilla.local/${'unowned-hostnames' | 'local-backends' | 'trusted-namespaces'}`): boolean {
+    return this.namespaces.get(namespace)?.metadata.annotations?.[annotation] === 'true';
   }
 
   /** @returns the problems. A key with an invalid value keeps its previous one. */

@@ -29,6 +29,19 @@ export class SharedService {
   /** The addresses in the status of Ingresses and Gateways. */
   readonly addresses = (): readonly string[] => (this.isOnNodes ? addressesOf(this.#services.get(key)) : this.#fallback);
 
+  /** Whether this port of every node leads to the gateways. */
+  servesOnNodes(port: number): boolean {
+    const ports = this.#services.get(key)?.spec.ports ?? [];
+    return ports.some((one) => one.nodePort === port || (this.isOnNodes && one.port === port));
+  }
+
+  /** Whether this is an address and port of the Service itself. */
+  servesAt(address: string, port: number): boolean {
+    const service = this.#services.get(key);
+    const addresses = [service?.spec.clusterIPs ?? [], service?.spec.externalIPs ?? [], addressesOf(service)].flat();
+    return addresses.includes(address) && service?.spec.ports?.some((one) => one.port === port) === true;
+  }
+
   nodePort(name: 'http' | 'https'): number | undefined {
     return this.#services.get(key)?.spec.ports?.find((port) => port.name === name)?.nodePort;
   }

@@ -43,6 +43,7 @@ export {
   volumeFrames,
 } from './conventions/backup-protocol.js';
 export { gatewayIdentity } from './conventions/gateway-identity.js';
+export { gatewaySharing, listsNamespace } from './conventions/gateway-sharing.js';
 export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
 export { type WireguardEntry, WireguardTopology, wireguardAnnotation } from './conventions/wireguard.js';

@@ -1,23 +1,31 @@
-import type { Ingress, Persisted } from '@flotilla/api';
+import { gatewaySharing, type Ingress, listsNamespace, type Persisted } from '@flotilla/api';
 import { compareText, SetMap } from '@flotilla/base';
+import type { HostnameRecords } from './hostname-records.js';
 
 /** An object's use of a hostname on the address that Ingresses and Gateways share. */
 export interface HostClaim {
   /** A lower-case hostname, a wildcard such as `*.example.com`, or '' for every host. */
   readonly host: string;
-  /** A `listener` reserves the hostname; `rules` share it with other namespaces. */
-  readonly use: 'rules' | 'certificate' | 'listener';
+  /**
+   * A `listener` reserves the hostname; `rules` may share it with other namespaces. `elsewhere` only counts as naming it: it is
+   * a use on a Gateway's own address, or a route below a listener's hostname.
+   */
+  readonly use: 'rules' | 'certificate' | 'listener' | 'elsewhere';
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
   /** A sort key that starts with a timestamp. The lowest came first. */
   readonly age: string;
-  /** Whether a listener accepts routes from another namespace. */
+  /** Whether a listener accepts routes from another namespace, or an Ingress shares its hosts with it. */
   readonly admits?: (namespace: string) => boolean;
+  /** The route or ListenerSet that makes the claim in the name of its Gateway. */
+  readonly source?: { readonly kind: string; readonly namespace: string; readonly name: string };
+  /** For a claim in a ListenerSet's own name, the namespace of its Gateway, whose hosts it may use. */
+  readonly gatewayNamespace?: string;
 }
 
-export interface HostOwnership<Claim extends HostClaim = HostClaim> {
+interface Decision<Claim extends HostClaim> {
   /** The claims that match the host and that no listener excludes, oldest first. */
   readonly claims: readonly Claim[];
   /** The namespace that named the host first. It decides on the certificate and on client certificates. */
@@ -26,6 +34,14 @@ export interface HostOwnership<Claim extends HostClaim = HostClaim> {
   readonly certificateHolder: string | undefined;
   /** The listener that keeps a namespace from using the host, if there is one. */
   reservedAgainst(namespace: string): Claim | undefined;
+}
+
+export interface HostOwnership<Claim extends HostClaim = HostClaim> extends Decision<Claim> {
+  /** The namespace whose consent others need; undefined if the host is free, or no consent is required. */
+  readonly holder: string | undefined;
+  /** All claims that match the host, with or without consent. */
+  readonly named: readonly Claim[];
+  sharesWith(namespace: string): boolean;
 }
 
 /** Records the claims that rank later than their object's creation time, by the object's UID. */
@@ -40,8 +56,10 @@ export function ingressHostClaims(ingress: Persisted<Ingress>): readonly HostCla
   const { rules = [], tls = [], defaultBackend } = ingress.spec;
   const ruleHosts = rules.map(({ host = '' }) => host);
   const tlsHosts = tls.flatMap(({ hosts }) => hosts ?? ruleHosts.filter(Boolean));
+  const guests = ingress.metadata.annotations?.[gatewaySharing.shareHosts];
+  const shared = guests !== undefined && { admits: (namespace: string) => listsNamespace(guests, namespace) };
   const claims = (hosts: readonly string[], use: HostClaim['use']) =>
-    [...new Set(hosts)].map((host) => hostClaim('Ingress', ingress, host, use));
+    [...new Set(hosts)].map((host) => ({ ...hostClaim('Ingress', ingress, host, use), ...shared }));
   return [...claims(defaultBackend === undefined ? ruleHosts : [...ruleHosts, ''], 'rules'), ...claims(tlsHosts, 'certificate')];
 }
 
@@ -70,6 +88,17 @@ export class HostnameOwners<Claim extends HostClaim = HostClaim> {
   readonly #claims = new SetMap<string, Claim>();
   /** Has only claimed names as keys, because clients choose the others. */
   readonly #decided = new Map<string, HostOwnership<Claim>>();
+  #records: HostnameRecords | undefined;
+
+  /** @param records if set, a namespace needs the consent of a host's holder, and these come before all claims */
+  constructor(records?: HostnameRecords) {
+    this.#records = records;
+  }
+
+  setRecords(records: HostnameRecords): void {
+    this.#records = records;
+    this.#decided.clear();
+  }
 
   update(removed: readonly Claim[], added: readonly Claim[]): void {
     for (const claim of removed) this.#claims.delete(claim.host, claim);
@@ -81,12 +110,60 @@ export class HostnameOwners<Claim extends HostClaim = HostClaim> {
   of(host: string): HostOwnership<Claim> {
     const known = this.#decided.get(host);
     if (known !== undefined) return known;
-    const names = [...namesMatching(host)].filter((name) => this.#claims.get(name).size > 0);
+    const records = this.#records;
+    const names = [...namesMatching(host)].filter((name) => this.#claims.get(name).size > 0 || records?.has(name));
     const [closest = ''] = names;
-    const decided = this.#decided.get(closest) ?? decide(names.flatMap((name) => [...this.#claims.get(name)]));
-    this.#decided.set(closest, decided);
+    // The wildcard of an Ingress covers only one label, so the names that are deeper have a decision of their own.
+    const key = closest === host || closest === '' ? closest : `${closest} ${closest === wildcardOf(host)}`;
+    const decided = this.#decided.get(key) ?? this.#decide(host, names);
+    this.#decided.set(key, decided);
     return decided;
   }
+
+  #decide(host: string, names: readonly string[]): HostOwnership<Claim> {
+    const named = names.flatMap((name) => [...this.#claims.get(name)]).sort((a, b) => compareText(a.age, b.age));
+    const holder = this.#records && holderOf(host, named, this.#records);
+    const sharesWith = (namespace: string) => holder === undefined || consents(holder, namespace, named);
+    // A wildcard certificate stays a fallback for everyone's hosts.
+    const isFallback = (claim: Claim) => claim.use === 'certificate' && specificity(claim) < Number.MAX_SAFE_INTEGER;
+    const permitted = named.filter(
+      (claim) =>
+        claim.use !== 'elsewhere' &&
+        (isFallback(claim) ||
+          [claim.namespace, claim.source?.namespace, claim.gatewayNamespace].some((one) => one && sharesWith(one))),
+    );
+    // The holder comes first even if its objects were created again.
+    const isHolders = (claim: Claim) => Number(claim.namespace === holder || (claim.gatewayNamespace ?? '') === holder);
+    return { ...decide(permitted.sort((a, b) => isHolders(b) - isHolders(a))), holder, named, sharesWith };
+  }
+}
+
+function wildcardOf(host: string): string {
+  return host.replace(/^[^.]*/, '*');
+}
+
+function consents(holder: string, namespace: string, claims: readonly HostClaim[]): boolean {
+  return holder === namespace || claims.some((one) => one.namespace === holder && one.host !== '' && one.admits?.(namespace));
+}
+
+/**
+ * The namespace that has the record of a host, or else the first that named it or its wildcard. The owner of a wildcard gives a
+ * name away by its consent, unless it has a listener, which keeps every name below it.
+ * @param named oldest first
+ */
+function holderOf(host: string, named: readonly HostClaim[], records: HostnameRecords): string | undefined {
+  const recorded = records.get(host);
+  if (recorded !== undefined || host === '') return recorded?.namespace;
+  const wildcard = wildcardOf(host);
+  const claims = named.filter(({ host: name, use }) => {
+    if (name === '' || (name.startsWith('*') && use === 'certificate')) return false;
+    return name === host || name === wildcard || use === 'listener';
+  });
+  const first = records.get(wildcard)?.namespace ?? claims[0]?.namespace;
+  if (first === undefined) return undefined;
+  const keeps = claims.some(({ namespace, use }) => namespace === first && use === 'listener');
+  const exact = claims.find((one) => one.host === host && consents(first, one.namespace, named));
+  return keeps ? first : (exact?.namespace ?? first);
 }
 
 function specificity({ host }: HostClaim): number {
@@ -94,7 +171,7 @@ function specificity({ host }: HostClaim): number {
 }
 
 /** Replays the claims in the order in which they were made, so that a later one cannot undo an earlier one. */
-function decide<Claim extends HostClaim>(matching: readonly Claim[]): HostOwnership<Claim> {
+function decide<Claim extends HostClaim>(oldestFirst: readonly Claim[]): Decision<Claim> {
   const claims: Claim[] = [];
   /** The most specific listeners of the first namespace that has one. */
   let listeners: Claim[] = [];
@@ -103,7 +180,7 @@ function decide<Claim extends HostClaim>(matching: readonly Claim[]): HostOwners
     earlierUsers.has(namespace) || listeners.some((one) => one.namespace === namespace || one.admits?.(namespace))
       ? undefined
       : listeners[0];
-  for (const claim of matching.toSorted((a, b) => compareText(a.age, b.age))) {
+  for (const claim of oldestFirst) {
     if (reservedAgainst(claim.namespace) !== undefined) continue;
     claims.push(claim);
     if (claim.use !== 'listener' || claim.host === '') continue;

@@ -31,6 +31,14 @@ export {
   namesMatching,
   withRecordedAge,
 } from './hostname-owners.js';
+export {
+  assignHostCommand,
+  type HostnameRecords,
+  hostnameKey,
+  hostnamesConfigMap,
+  hostnameValue,
+  parseHostnameRecords,
+} from './hostname-records.js';
 export { type LeaderElectionOptions, leaseNamespace, runElected } from './leader-election.js';
 export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from './leader-elector.js';
 export { type LeaseLock, leaseLock } from './lease-lock.js';

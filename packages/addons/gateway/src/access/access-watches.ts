@@ -39,8 +39,9 @@ export class AccessWatches {
   }
 
   /** Starts watching the Nodes, if that has not begun. */
-  watchNodes(): void {
+  watchNodes(): Informer<Node> {
     this.#nodes ??= this.#nodeInformer();
+    return this.#nodes;
   }
 
   /** Whether the address is a Node's InternalIP. Returns false until the Node informer has synced. */

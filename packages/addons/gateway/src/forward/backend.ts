@@ -6,6 +6,8 @@ export interface Endpoint {
   readonly port: number;
   /** Set if `host` is a name. Every connection must use it, because it checks the addresses. */
   readonly lookup?: LookupFunction;
+  /** The namespace for which `lookup` checks. Its connections are not shared with others, which may be allowed more. */
+  readonly checkedFor?: string;
 }
 
 export interface BackendTls {
@@ -35,17 +37,27 @@ export function originOf({ endpoint, tls }: Target): string {
   return `${tls === undefined ? 'http' : 'https'}://${authorityOf(endpoint)}`;
 }
 
-export function poolKeyOf({ endpoint: { host, port }, tls }: Target): string {
-  return `${host} ${port} ${tls?.key ?? ''}`;
+export function poolKeyOf({ endpoint: { host, port, checkedFor = '' }, tls }: Target): string {
+  return `${host} ${port} ${checkedFor} ${tls?.key ?? ''}`;
 }
 
 export function connectOptionsOf({ endpoint: { lookup }, tls }: Target): Omit<ConnectionOptions, 'port'> {
   return { ...tls?.options, ...(lookup && { lookup }) };
 }
 
+/** An endpoint whose host an object names in free text, and the namespace of that object. */
+export interface NamedHost {
+  /** Describes the object or annotation, for messages. */
+  readonly subject: string;
+  readonly namespace: string;
+  readonly endpoint: Endpoint;
+}
+
 /** The ready endpoints of a Service port, and their protocol. */
 export interface Backend {
   readonly endpoints: readonly Endpoint[];
+  /** Those of them that come from an ExternalName, an `auth-url` or an EndpointSlice of type FQDN. */
+  readonly hosts?: readonly NamedHost[];
   /** True if the endpoints use HTTP/2 without TLS, as gRPC servers do; false for HTTP/1.1. */
   readonly isHttp2: boolean;
   /** True for an ExternalName Service, whose target may be outside the cluster. */
@@ -54,4 +66,6 @@ export interface Backend {
   readonly tls?: BackendTls | undefined;
   /** Why some endpoints are skipped. */
   readonly problem?: string;
+  /** Why the backend works only while the cluster keeps trusted namespaces. */
+  readonly tolerated?: string | undefined;
 }

@@ -1,170 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Ingress, IngressClass, Persisted, Secret } from '@flotilla/api';
-import { pick, type Random, seededRandom, silentLogger } from '@flotilla/base';
-import { keyOf } from '@flotilla/client';
-import { TestAuthority } from '@flotilla/process/testing';
-import { Configuration } from '../configuration.js';
-import { controllerName, type GatewayObjects } from '../gateway-api/plan.js';
-import { MatchableRequest } from '../routing/request-match.js';
-import { Certificates } from '../tls/certificates.js';
-import { Ownership } from './ownership.js';
-
-// The second namespace sorts before the first, so that it would win every tie.
-const [first, second] = ['shop', 'intruder'];
-const authority = new TestAuthority();
-const pairs = new Map([first, second].map((namespace) => [namespace, authority.issue({ commonName: namespace })]));
-const secretOf = (key: string) => {
-  const { cert, key: privateKey } = pairs.get(key.split('/')[0] ?? '') ?? assert.fail(key);
-  return { metadata: { uid: key }, data: { 'tls.crt': btoa(cert), 'tls.key': btoa(privateKey) } } as unknown as Persisted<Secret>;
-};
-
-/** A cluster's objects, and a gateway that follows them. */
-class World {
-  isEnforced = true;
-  seconds = 0;
-  readonly #objects = new Map<string, Persisted>();
-  readonly records = {
-    data: {} as Record<string, string>,
-    set(uid: string, lines: string) {
-      this.data = { ...this.data, [uid]: lines };
-    },
-  };
-  configuration = this.#start();
-
-  async put(kind: string, namespace: string, name: string, spec: object, annotations: object = {}): Promise<Persisted<Ingress>> {
-    const uid = `${kind}-${namespace}-${name}`;
-    const creationTimestamp = this.#objects.get(uid)?.metadata.creationTimestamp ?? new Date(this.seconds * 1_000).toISOString();
-    const object = { kind, metadata: { namespace, name, uid, creationTimestamp, annotations }, spec } as Persisted<Ingress>;
-    this.#objects.set(uid, object);
-    this.configuration.invalidatePlan();
-    await this.configuration.update();
-    return object;
-  }
-
-  ingress(
-    namespace: string,
-    name: string,
-    host: string,
-    path: string,
-    { pathType = 'Prefix', tls = [] as string[], annotations = {}, hasDefault = false } = {},
-  ) {
-    const backend = { service: { name: namespace, port: { number: 80 } } };
-    const spec = {
-      ingressClassName: 'ours',
-      rules: [{ host, http: { paths: [{ path, pathType, backend }] } }],
-      tls: tls.map((one) => ({ hosts: [one], secretName: 'tls' })),
-      ...(hasDefault && { defaultBackend: backend }),
-    };
-    const prefixed = Object.entries(annotations).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]);
-    return this.put('Ingress', namespace, name, spec, Object.fromEntries(prefixed));
-  }
-
-  gateway(namespace: string, hostname: string, protocols: readonly string[], from = 'Same') {
-    const listeners = protocols.map((protocol) => ({
-      name: protocol,
-      protocol,
-      port: protocol === 'HTTP' ? 80 : 443,
-      allowedRoutes: { namespaces: { from } },
-      ...(hostname !== '' && { hostname }),
-      ...(protocol === 'HTTPS' && { tls: { certificateRefs: [{ name: 'tls' }] } }),
-    }));
-    return this.put('Gateway', namespace, 'web', { gatewayClassName: 'ours', listeners }, { 'flotilla.local/address': 'shared' });
-  }
-
-  route(namespace: string, host: string, match: object, parent = namespace) {
-    const rules = [{ matches: [match], backendRefs: [{ name: namespace, port: 80 }] }];
-    return this.put('HTTPRoute', namespace, 'web', {
-      parentRefs: [{ name: 'web', namespace: parent }],
-      hostnames: [host].filter(Boolean),
-      rules,
-    });
-  }
-
-  rule(host: string, path: string, entry = 'http') {
-    return this.configuration.match(entry, new MatchableRequest(host, path, { method: 'GET', headers: {} }));
-  }
-
-  serving(host: string, path: string, entry?: string): string | undefined {
-    const rule = this.rule(host, path, entry);
-    return (rule?.action.canary ?? rule)?.owner.namespace;
-  }
-
-  certifying(host: string): string | undefined {
-    const served = String(this.configuration.certificateFor('https', host)?.cert);
-    return [...pairs].find(([, { cert }]) => cert === served)?.[0];
-  }
-
-  restart(): Promise<void> {
-    this.configuration = this.#start();
-    return this.configuration.update();
-  }
-
-  #start(): Configuration {
-    const all = (kind: string) => [...this.#objects.values()].filter((one) => one.kind === kind) as Persisted<Ingress>[];
-    const classes = [{ metadata: { name: 'ours' }, spec: { controller: controllerName, controllerName } }];
-    const objects = () =>
-      ({
-        classes,
-        gateways: all('Gateway'),
-        routes: all('HTTPRoute').map((route) => ({ kind: 'HTTPRoute', route })),
-        listenerSets: [],
-        policies: [],
-        grants: [],
-      }) as unknown as GatewayObjects;
-    const taken = new Set<Persisted>();
-    return new Configuration({
-      ingresses: {
-        take: () =>
-          new Map(
-            all('Ingress')
-              .filter((one) => !taken.has(one) && taken.add(one))
-              .map((one) => [keyOf(one), one]),
-          ),
-      },
-      classes: { list: () => classes as unknown as IngressClass[] },
-      gatewayKinds: { hasSynced: true, objects, caBundles: { read: assert.fail, releaseUnused() {} }, labelsOf: () => ({}) },
-      certificates: new Certificates(secretOf),
-      secretOf,
-      ownership: new Ownership(this.records, () => this.isEnforced),
-      placement: { sharedAddresses: [], hasOnlyNodePorts: false, hasService: () => false },
-      accessWatches: { update() {} },
-      onIngressChanged() {},
-      log: { ...silentLogger, error: (fields) => assert.ifError((fields as { err: unknown }).err) },
-    });
-  }
-}
-
-const hosts = ['a.shop.test', 'b.shop.test', 'c.test'];
-const paths = ['/', '/api', '/api/v1'];
-
-/** Creates or edits one object of the second namespace. */
-function intrude(world: World, random: Random, names: readonly string[]): Promise<unknown> {
-  const of = <T>(...items: T[]) => pick(random, items);
-  const [host, path] = [of(...names), of(...paths)];
-  const padded = `${path}(.*|padding-that-makes-this-longer)`;
-  const tls = of([], [of(...names)]).filter(Boolean);
-  const annotations = of<object>({}, {}, { canary: 'true', 'canary-weight': '100' }, { 'auth-tls-secret': 'ca' });
-  return of(
-    () =>
-      world.ingress(second, of('x', 'y'), host, path, {
-        pathType: of('Prefix', 'Exact'),
-        tls,
-        annotations,
-        hasDefault: of(true, false),
-      }),
-    () => world.ingress(second, of('x', 'y'), host, padded, { tls, annotations: { 'use-regex': 'true' } }),
-    () => world.gateway(second, host, of(['HTTP'], ['HTTPS'], ['HTTP', 'HTTPS']), of('Same', 'All')),
-    () => {
-      const matched = of(
-        { type: 'PathPrefix', value: path },
-        { type: 'Exact', value: path },
-        { type: 'RegularExpression', value: padded },
-      );
-      return world.route(second, host, { path: matched, ...of({}, { method: 'GET' }) }, of(second, second, first));
-    },
-  )();
-}
+import { pick, seededRandom } from '@flotilla/base';
+import { first, hosts, intrude, paths, second, World } from '../testing/ownership-world.js';
 
 /** @returns a description of each thing that the second namespace took */
 async function takenWith(seed: number, isEnforced: boolean): Promise<readonly string[]> {
@@ -213,33 +50,33 @@ test('in a cluster that keeps unowned hostnames, the same objects take each of t
   assert.deepEqual([...kinds].sort(), ['certificate', 'challenge', 'hostname', 'path']);
 });
 
-test('Ingresses of two namespaces share a host by different paths, and the later one is told what it lost', async () => {
+test('Ingresses of two trusted namespaces share a host by different paths, and the later one is told what it lost', async () => {
   const world = new World();
   await world.ingress(first, 'site', 'c.test', '/', { tls: ['c.test'] });
   const api = await world.ingress(second, 'api', 'c.test', '/api', { tls: ['c.test'] });
   const root = await world.ingress(second, 'root', 'c.test', '/', { pathType: 'Exact' });
   assert.deepEqual([world.serving('c.test', '/'), world.serving('c.test', '/api/x')], [first, second]);
-  assert.match(world.configuration.conflictsOf(api).join(), /^the certificate of namespace "shop" takes precedence/);
-  assert.match(world.configuration.conflictsOf(root).join(), /conflicts with the older ingress "shop\/site"/);
+  assert.match(world.notices(api).join(), /^the certificate of namespace "shop" takes precedence/);
+  assert.match(world.notices(root).join(), /conflicts with the older ingress "shop\/site"/);
 });
 
 test("an Ingress may use a listener's hostname once allowedRoutes admits its namespace", async () => {
   const world = new World();
   await world.gateway(first, '*.shop.test', ['HTTP']);
   const ingress = await world.ingress(second, 'app', 'a.shop.test', '/');
-  assert.match(world.configuration.conflictsOf(ingress).join(), /belongs to Gateway "shop\/web"/);
+  assert.match(world.notices(ingress).join(), /belongs to Gateway "shop\/web"/);
   await world.gateway(first, '*.shop.test', ['HTTP'], 'All');
-  assert.deepEqual([world.serving('a.shop.test', '/'), world.configuration.conflictsOf(ingress)], [second, []]);
+  assert.deepEqual([world.serving('a.shop.test', '/'), world.notices(ingress)], [second, []]);
 });
 
-test("an Ingress's wildcard is a fallback, whose certificate also serves the hosts of other namespaces", async () => {
+test("among trusted namespaces, an Ingress's wildcard is a fallback, whose certificate also serves the hosts of other namespaces", async () => {
   const world = new World();
   await world.ingress(first, 'all', '*.shop.test', '/', { tls: ['*.shop.test'] });
   await world.ingress(second, 'a', 'a.shop.test', '/');
   assert.deepEqual([world.serving('a.shop.test', '/'), world.certifying('a.shop.test')], [second, first]);
 });
 
-test('a host that its owner gives up goes to the next namespace, and a dropped claim leaves no record', async () => {
+test('among trusted namespaces, a host that its owner gives up goes to the next namespace, and a dropped claim leaves no record', async () => {
   const world = new World();
   await world.ingress(first, 'site', 'c.test', '/');
   await world.ingress(second, 'site', 'c.test', '/');

@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
-import { type HostClaim, HostnameOwners, withRecordedAge } from '@flotilla/controller-kit';
+import { type HostClaim, HostnameOwners, type HostnameRecords, withRecordedAge } from '@flotilla/controller-kit';
 import type { ClientAuth } from '../access/client-certificates.js';
 import { acmeChallengePrefix } from '../forward/paths.js';
 import type { MatchableRequest } from '../routing/request-match.js';
 import { isSharedEntry, type Rule } from '../routing/rule.js';
+import { consentProblem, fallbackProblem, otherUsers } from './host-reports.js';
+import type { RecordFacts } from './plan-records.js';
 import { type AgeRecords, ClaimAges, type RankedClaim } from './seniority.js';
 
 export interface SharedClaim extends HostClaim {
@@ -26,21 +28,49 @@ interface Source {
   readonly claims: readonly SharedClaim[];
 }
 
+/** What the owner of an object should know about its hosts. */
+export interface HostNotice {
+  readonly uid: string;
+  /** `tolerated` is what only trusted namespaces allow. `shared` names the other users of a host. */
+  readonly kind: 'rejected' | 'tolerated' | 'shared';
+  readonly message: string;
+}
+
+interface OwnershipDeps {
+  readonly ages: AgeRecords;
+  readonly hostnames: { readonly records: HostnameRecords };
+  /** False while the cluster keeps unowned hostnames, where the best rule of any namespace wins. */
+  isEnforced(): boolean;
+  /** False while the cluster keeps trusted namespaces, which may add paths to each other's hosts. */
+  needsConsent(): boolean;
+}
+
 /** Decides who may use each hostname of the address that Ingresses and Gateways share, and whose certificates it has. */
 export class Ownership {
-  readonly #owners = new HostnameOwners<SharedClaim>();
+  readonly #deps: OwnershipDeps;
+  readonly #trusting = new HostnameOwners<SharedClaim>();
+  readonly #consenting = new HostnameOwners<SharedClaim>(new Map());
+  #hostnames: HostnameRecords = new Map();
   readonly #sources = new Map<string, Source>();
   readonly #records: AgeRecords;
   readonly #seniority: ClaimAges;
   #applied: AgeRecords['data'] = {};
   #clientAuthCount = 0;
-  /** False while the cluster keeps the behavior of an earlier release, in which the best rule of any namespace wins. */
   readonly isEnforced: () => boolean;
 
-  constructor(records: AgeRecords, isEnforced: () => boolean) {
-    this.#records = records;
-    this.#seniority = new ClaimAges(records);
-    this.isEnforced = isEnforced;
+  constructor(deps: OwnershipDeps) {
+    this.#deps = deps;
+    this.#records = deps.ages;
+    this.#seniority = new ClaimAges(deps.ages);
+    this.isEnforced = deps.isEnforced;
+  }
+
+  get needsConsent(): boolean {
+    return this.isEnforced() && this.#deps.needsConsent();
+  }
+
+  get #owners(): HostnameOwners<SharedClaim> {
+    return this.needsConsent ? this.#consenting : this.#trusting;
   }
 
   /**
@@ -69,19 +99,35 @@ export class Ownership {
       return source;
     });
     const [lost, gained] = [before.flatMap(({ claims }) => claims), after.flatMap(({ claims }) => claims)];
-    this.#owners.update(lost, gained);
+    for (const owners of [this.#trusting, this.#consenting]) owners.update(lost, gained);
     this.#clientAuthCount += gained.filter((one) => one.clientAuth).length - lost.filter((one) => one.clientAuth).length;
-    const affected = this.#sharingHostsWith([...lost, ...gained]);
+    const affected = this.#sharingHostsWith([...[...lost, ...gained].map(({ host }) => host), ...this.#adoptHostnames()]);
     return { removed: before.flatMap(({ rules }) => rules), added: after.flatMap(({ rules }) => rules), affected };
   }
 
   /** Whether a rule may respond to a request. A route has the permissions of its Gateway, which has admitted it. */
   permits(rule: Rule, { host, decodedPath }: MatchableRequest): boolean {
     const namespace = rule.gatewayNamespace ?? rule.owner.namespace;
-    const { reservedAgainst, owner, certificateHolder = namespace } = this.#owners.of(host);
-    if (reservedAgainst(namespace) !== undefined) return false;
+    const { reservedAgainst, owner, certificateHolder = namespace, sharesWith } = this.#owners.of(host);
+    if (reservedAgainst(namespace) !== undefined || !(sharesWith(namespace) || sharesWith(rule.owner.namespace))) return false;
     // Responding to ACME challenges is enough to obtain a certificate for the host.
-    return namespace === owner || namespace === certificateHolder || !decodedPath.startsWith(acmeChallengePrefix);
+    if (!decodedPath.startsWith(acmeChallengePrefix)) return true;
+    return namespace === owner || namespace === certificateHolder || this.isHolders(rule, host);
+  }
+
+  /** Whether a rule is of the namespace that holds a host, and so comes before older ones. */
+  isHolders({ owner, gatewayNamespace }: Rule, host: string): boolean {
+    const { holder } = this.#owners.of(host);
+    return holder !== undefined && (holder === owner.namespace || holder === gatewayNamespace);
+  }
+
+  /** What `planRecords` needs to know; undefined unless it is up to date with these records. */
+  recordFacts(records: HostnameRecords): Pick<RecordFacts, 'records' | 'claims' | 'holderOf'> | undefined {
+    if (!this.needsConsent || records !== this.#hostnames) return undefined;
+    const claims = [...this.#sources.values()]
+      .flatMap((source) => source.claims)
+      .filter(({ host, use }) => use !== 'certificate' || !host.startsWith('*'));
+    return { records, claims, holderOf: (host) => this.#consenting.of(host).holder };
   }
 
   /** The namespaces whose certificates a host may get, in order. */
@@ -100,12 +146,30 @@ export class Ownership {
     return own.find((one) => one.host === closest?.host && one.clientAuth)?.clientAuth;
   }
 
-  /** Describes the claims of a source that others have made first. */
-  problemsOf(key: string): readonly { readonly uid: string; readonly message: string }[] {
-    return (this.#sources.get(key)?.claims ?? []).flatMap((claim) => {
-      const message = this.#conflictOf(claim) ?? this.#clientAuthConflictOf(claim);
-      return message === undefined ? [] : { uid: claim.uid, message };
+  /** Describes the claims of a source that others have made first, or have made too. */
+  noticesOf(key: string): readonly HostNotice[] {
+    const { claims = [], rules = [] } = this.#sources.get(key) ?? {};
+    const { needsConsent } = this;
+    const notice = (uid: string, kind: HostNotice['kind'], message: string | undefined) =>
+      message ? [{ uid, kind, message }] : [];
+    const ofClaims = claims.flatMap((claim) => {
+      const consent = consentProblem(claim, this.#consenting);
+      const conflict = claim.use === 'elsewhere' ? undefined : (this.#conflictOf(claim) ?? this.#clientAuthConflictOf(claim));
+      const isReserved = this.#owners.of(claim.host).reservedAgainst(claim.namespace) !== undefined;
+      return [
+        ...notice(claim.uid, 'rejected', needsConsent && !isReserved ? (consent ?? conflict) : conflict),
+        ...notice(claim.uid, 'tolerated', this.#deps.needsConsent() || isReserved ? undefined : consent),
+        ...notice(claim.uid, 'shared', otherUsers(claim, this.#consenting, needsConsent)),
+      ];
     });
+    if (this.#deps.needsConsent()) return ofClaims;
+    let all: readonly Rule[] | undefined;
+    const allRules = () => (all ??= [...this.#sources.values()].flatMap((source) => source.rules.filter(isShared)));
+    const distinct = new Map(rules.filter(isShared).map((rule) => [`${rule.owner.uid} ${rule.host}`, rule]));
+    const ofRules = [...distinct.values()].flatMap((rule) =>
+      notice(rule.owner.uid, 'tolerated', fallbackProblem(rule, allRules, this.#consenting)),
+    );
+    return [...ofClaims, ...ofRules];
   }
 
   #conflictOf({ host, namespace, use }: SharedClaim): string | undefined {
@@ -136,17 +200,33 @@ export class Ownership {
       .map(([key, { declared }]) => [key, declared]);
   }
 
-  #sharingHostsWith(claims: readonly SharedClaim[]): readonly string[] {
-    const hosts = new Set(claims.map(({ host }) => host));
+  /** @returns the hosts whose owner has changed in the records */
+  #adoptHostnames(): readonly string[] {
+    const [before, { records }] = [this.#hostnames, this.#deps.hostnames];
+    if (records === before) return [];
+    this.#hostnames = records;
+    this.#consenting.setRecords(records);
+    return [...before.keys(), ...records.keys()].filter((host) => before.get(host)?.namespace !== records.get(host)?.namespace);
+  }
+
+  #sharingHostsWith(names: readonly string[]): readonly string[] {
+    const hosts = new Set(names);
     if (hosts.size === 0) return [];
     const suffixes = [...hosts].filter((host) => host.startsWith('*')).map((host) => host.slice(1));
-    const isAffected = ({ host }: SharedClaim) => hosts.has(host) || suffixes.some((suffix) => host.endsWith(suffix));
+    // `fallbackProblem` depends on every other host.
+    const isFallback = (host: string) => !this.#deps.needsConsent() && (host === '' || host.startsWith('*'));
+    const isAffected = ({ host }: SharedClaim) =>
+      hosts.has(host) || isFallback(host) || suffixes.some((suffix) => host.endsWith(suffix));
     return [...this.#sources].filter(([, source]) => source.claims.some(isAffected)).map(([key]) => key);
   }
 }
 
+function isShared({ server }: Rule): boolean {
+  return server === undefined || isSharedEntry(server);
+}
+
 function rankedOf({ rules, claims }: RoutingDeclarations): readonly RankedClaim[] {
-  return [...claims, ...rules.filter(({ server }) => server === undefined || isSharedEntry(server)).map(pathClaimOf)];
+  return [...claims, ...rules.filter(isShared).map(pathClaimOf)];
 }
 
 function pathClaimOf({ owner, gatewayNamespace = owner.namespace, host, pathType, path, isPath, canary }: Rule): RankedClaim {

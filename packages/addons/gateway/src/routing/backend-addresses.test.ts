@@ -8,6 +8,7 @@ import { BackendAddresses } from './backend-addresses.js';
 
 let gateway: TestGateway;
 let port: number;
+const isolation = { appliesTo: () => false, ready: assert.fail, addressProblem: assert.fail };
 before(async () => {
   gateway = await TestGateway.start();
   port = await gateway.startPod((_request, response) => response.end('served'));
@@ -15,7 +16,7 @@ before(async () => {
 after(() => gateway.stop());
 
 test('loopback and link-local addresses are rejected in every notation, without a connection', () => {
-  const addresses = new BackendAddresses(() => false, assert.fail);
+  const addresses = new BackendAddresses({ isLenient: () => false, isolation, resolve: assert.fail });
   for (const host of [
     '127.1',
     '2130706433',
@@ -28,16 +29,17 @@ test('loopback and link-local addresses are rejected in every notation, without 
     'fe80::7',
     'a@b',
   ])
-    assert.equal(typeof addresses.endpoint(host, 80), 'string', host);
-  for (const host of ['192.0.2.7', '2001:db8::7']) assert.deepEqual(addresses.endpoint(host, 80), { host, port: 80 });
+    assert.equal(typeof addresses.endpoint(host, 80, 'default'), 'string', host);
+  for (const host of ['192.0.2.7', '2001:db8::7']) assert.deepEqual(addresses.endpoint(host, 80, 'default'), { host, port: 80 });
 });
 
 test('a name is checked after it is resolved, for both versions of HTTP, unless the cluster keeps local backends', async (t) => {
   let isLenient = false;
-  const endpoint = new BackendAddresses(
-    () => isLenient,
-    async () => [{ address: '127.0.0.1', family: 4 }],
-  ).endpoint('app.test', port);
+  const endpoint = new BackendAddresses({
+    isLenient: () => isLenient,
+    isolation,
+    resolve: async () => [{ address: '127.0.0.1', family: 4 }],
+  }).endpoint('app.test', port, 'default');
   assert.ok(typeof endpoint !== 'string');
   const forwarder = new Forwarder(testClock);
   t.after(() => forwarder.close());
@@ -66,11 +68,11 @@ test("an FQDN EndpointSlice cannot reach the gateway's loopback", async () => {
 });
 
 test('an ExternalName Service needs no ports, and follows a Service that it names', async () => {
-  const spec = { type: 'ExternalName', externalName: 'web.other.svc.cluster.local.' };
+  const spec = { type: 'ExternalName', externalName: 'web.default.svc.cluster.local.' };
   gateway.cluster.storage.create(kinds.services, 'default', { metadata: { name: 'alias' }, spec });
   await gateway.ingress('alias', 'alias');
-  await gateway.warned('alias', /service "other\/web" not found/);
-  gateway.serve('web', [port], undefined, 'other');
+  await gateway.warned('alias', /service "default\/web" not found/);
+  gateway.serve('web', [port]);
   await gateway.warned('alias', /^Accepted/);
   assert.equal((await gateway.get('alias')).text, 'served');
 });

@@ -5,6 +5,7 @@ import { joinKey } from '@flotilla/client';
 import { type Backend, type Endpoint, unverifiedTls } from '../forward/backend.js';
 import { aliasesMax } from '../limits.js';
 import type { BackendAddresses } from './backend-addresses.js';
+import type { BackendIsolation } from './backend-isolation.js';
 
 const serviceNameLabel = 'kubernetes.io/service-name';
 const serviceIndex = 'service';
@@ -14,6 +15,14 @@ type Protocol = 'TCP' | 'UDP';
 /** A Service port's name or number. */
 type PortRef = string | number | undefined;
 
+interface BackendsDeps {
+  readonly services: Informer<Service>;
+  readonly slices: Informer<EndpointSlice>;
+  readonly addresses: BackendAddresses;
+  readonly isolation: Pick<BackendIsolation, 'appliesTo' | 'serviceProblem'>;
+  readonly clusterDomain: string;
+}
+
 /** Resolves backends to endpoints from the Service and EndpointSlice informers. */
 export class Backends {
   /** Resolved endpoints, cached by Service and then by port until that Service or its EndpointSlices change. */
@@ -21,9 +30,11 @@ export class Backends {
   readonly #services: Informer<Service>;
   readonly #slices: Informer<EndpointSlice>;
   readonly #addresses: BackendAddresses;
+  readonly #isolation: BackendsDeps['isolation'];
   readonly #clusterDomain: string;
 
-  constructor(services: Informer<Service>, slices: Informer<EndpointSlice>, addresses: BackendAddresses, clusterDomain: string) {
+  constructor({ services, slices, addresses, isolation, clusterDomain }: BackendsDeps) {
+    this.#isolation = isolation;
     this.#addresses = addresses;
     this.#clusterDomain = clusterDomain;
     this.#services = services;
@@ -42,10 +53,10 @@ export class Backends {
   }
 
   /** Resolves the origin of an `auth-url`, or returns an error message. Certificates are verified outside the cluster. */
-  findOrigin({ protocol, hostname, port }: URL): Backend | string {
+  findOrigin(namespace: string, { protocol, hostname, port }: URL): Backend | string {
     const isTls = protocol === 'https:';
     const host = urlHost({ hostname });
-    const found = this.#findHost('auth-url', host, Number(port || (isTls ? 443 : 80)), 0);
+    const found = this.#findHost('auth-url', namespace, host, Number(port || (isTls ? 443 : 80)), 0);
     if (typeof found === 'string' || !isTls) return found;
     return { ...found, tls: this.serviceNamed(host) === undefined ? { key: 'public', options: {} } : unverifiedTls };
   }
@@ -59,14 +70,16 @@ export class Backends {
     const id = protocol === 'TCP' ? wanted : `${wanted}/${protocol}`;
     const known = this.#found.get(key)?.get(id);
     if (known !== undefined) return known;
-    const { spec } = this.#services.get(key) ?? {};
-    if (spec === undefined) return `service "${key}" not found`;
-    const named = spec.ports?.filter((one) => (typeof wanted === 'string' ? one.name : one.port) === wanted) ?? [];
-    const port = named.find((one) => (one.protocol ?? 'TCP') === protocol) ?? named[0];
+    const service = this.#services.get(key);
+    if (service === undefined) return `service "${key}" not found`;
+    const { spec } = service;
+    const { namespace = '' } = service.metadata;
+    const matching = spec.ports?.filter((one) => (typeof wanted === 'string' ? one.name : one.port) === wanted) ?? [];
+    const port = matching.find((one) => (one.protocol ?? 'TCP') === protocol) ?? matching[0];
     const number = port?.port ?? wanted;
     // An ExternalName is not cached, because it may depend on another Service.
     if (spec.type === 'ExternalName' && typeof number === 'number')
-      return this.#findHost(`service "${key}"`, spec.externalName ?? '', number, aliases + 1);
+      return this.#findHost(`service "${key}"`, namespace, spec.externalName ?? '', number, aliases + 1);
     if (port === undefined) return `service "${key}" has no port ${JSON.stringify(wanted)}`;
     const portName = port.name ?? '';
     // The secondary family's slices list the same pods again, which may listen only in the primary family.
@@ -74,8 +87,12 @@ export class Backends {
     const slices = this.#slices.byIndex(serviceIndex, key).filter(({ addressType }) => addressType !== secondary);
     const all = slices.flatMap((slice) => this.#endpointsOf(slice, portName));
     const problem = all.find((one) => typeof one === 'string');
+    const named = slices
+      .filter(({ addressType }) => addressType === 'FQDN')
+      .flatMap((slice) => this.#endpointsOf(slice, portName));
     const found = {
       endpoints: all.filter((one) => typeof one !== 'string'),
+      hosts: named.flatMap((one) => (typeof one === 'string' ? [] : { subject: `service "${key}"`, namespace, endpoint: one })),
       portName,
       isHttp2: http2Protocols.includes(port.appProtocol ?? ''),
       isExternal: false,
@@ -86,16 +103,19 @@ export class Backends {
   }
 
   /** The gateway's host does not use cluster DNS, so the names of Services are resolved here. */
-  #findHost(subject: string, host: string, port: number, aliases: number): Backend | string {
+  #findHost(subject: string, namespace: string, host: string, port: number, aliases: number): Backend | string {
     const key = this.serviceNamed(host);
-    if (key !== undefined) {
-      const found = aliases > aliasesMax ? `${subject} points at itself` : this.#find(key, port, 'TCP', aliases);
-      return typeof found === 'string' ? found : { ...found, isExternal: true };
+    if (key === undefined) {
+      const endpoint = this.#addresses.endpoint(host, port, namespace);
+      if (typeof endpoint === 'string') return `${subject} ${endpoint}`;
+      return { endpoints: [endpoint], hosts: [{ subject, namespace, endpoint }], isHttp2: false, isExternal: true };
     }
-    const endpoint = this.#addresses.endpoint(host, port);
-    return typeof endpoint === 'string'
-      ? `${subject} ${endpoint}; use another host`
-      : { endpoints: [endpoint], isHttp2: false, isExternal: true };
+    const service = this.#services.get(key);
+    const problem = service && this.#isolation.serviceProblem(service, namespace);
+    if (problem !== undefined && this.#isolation.appliesTo(namespace)) return `${subject} ${problem}`;
+    const found = aliases > aliasesMax ? `${subject} points at itself` : this.#find(key, port, 'TCP', aliases);
+    if (typeof found === 'string') return found;
+    return { ...found, isExternal: true, tolerated: problem === undefined ? found.tolerated : `${subject} ${problem}` };
   }
 
   /** The key of the Service that an ExternalName Service points at. */
@@ -115,7 +135,7 @@ export class Backends {
     const found = (slice.endpoints ?? []).flatMap(({ addresses: [host], conditions }) =>
       port === undefined || host === undefined || conditions?.ready === false
         ? []
-        : this.#addresses.endpoint(host, port, slice.addressType === 'IPv4'),
+        : this.#addresses.endpoint(host, port, slice.metadata.namespace ?? '', slice.addressType),
     );
     if (hasInvalidPort(slice)) found.push('has a port that is not between 1 and 65535');
     return found.map((one) => (typeof one === 'string' ? `EndpointSlice "${slice.metadata.name}" ${one}` : one));

@@ -10,6 +10,14 @@ const pathTypes: readonly Rule['pathType'][] = ['Exact', 'Pattern', 'Prefix', 'r
 /** Restricts which namespaces may serve a host. */
 export interface HostGuard {
   permits(rule: Rule, asked: MatchableRequest): boolean;
+  /** Whether a rule is of the host's owner, whose rules come before older ones. */
+  isHolders?(rule: Rule, host: string): boolean;
+}
+
+interface Conflict {
+  readonly message: string;
+  readonly loser: Rule;
+  readonly winner: Rule | undefined;
 }
 
 /** Indexes rules by host, and finds the most specific one that matches a request. */
@@ -24,7 +32,7 @@ export class RoutingTable {
   readonly #losers = new Map<string, readonly Owner[]>();
   #hasWildcards = false;
   /** Conflict messages, by the UID of the object that lost and then by host. */
-  readonly #taken = new Map<string, Map<string, string[]>>();
+  readonly #taken = new Map<string, Map<string, Conflict[]>>();
 
   constructor(rules: readonly Rule[] = []) {
     this.update([], rules);
@@ -56,8 +64,13 @@ export class RoutingTable {
   }
 
   /** Describes the rules of an object that are shadowed by an older object. */
-  conflictsOf(uid: string): readonly string[] {
-    return [...(this.#taken.get(uid) ?? [])].sort(([a], [b]) => compareText(a, b)).flatMap(([, problems]) => problems);
+  conflictsOf(uid: string, guard?: HostGuard): readonly string[] {
+    const isHolders = (rule: Rule) => guard?.isHolders?.(rule, rule.host) === true;
+    return [...(this.#taken.get(uid) ?? [])]
+      .sort(([a], [b]) => compareText(a, b))
+      .flatMap(([, conflicts]) => conflicts)
+      .filter(({ loser, winner }) => winner === undefined || !isHolders(loser) || isHolders(winner))
+      .map(({ message }) => message);
   }
 
   #findAt(host: string, asked: MatchableRequest, guard: HostGuard | undefined): Rule | undefined {
@@ -70,7 +83,8 @@ export class RoutingTable {
         : rules.find((rule) => matches(rule, asked));
     }
     let best: Rule | undefined;
-    for (const rule of contested) {
+    const isHolders = (rule: Rule) => Number(guard?.isHolders?.(rule, asked.host) === true);
+    for (const rule of contested.toSorted((a, b) => isHolders(b) - isHolders(a))) {
       // Matching comes last, so that a rule that cannot win does not spend the request's budget either.
       const couldWin = best === undefined || (bySpecificity(rule, best) < 0 && mayOverride(rule, best));
       if (couldWin && guard?.permits(rule, asked) && matches(rule, asked)) best = rule;
@@ -86,16 +100,17 @@ export class RoutingTable {
       if (this.#taken.get(uid)?.size === 0) this.#taken.delete(uid);
     }
     const losers: Owner[] = [];
-    const report: Report = ({ owner, path }, problem) => {
-      const taken = this.#taken.get(owner.uid) ?? new Map<string, string[]>();
+    const report: Report = (loser, problem, winner) => {
+      const { owner, path } = loser;
+      const taken = this.#taken.get(owner.uid) ?? new Map<string, Conflict[]>();
       const problems = taken.get(host) ?? [];
-      problems.push(`"${host}${path || '/'}" ${problem}`);
+      problems.push({ message: `"${host}${path || '/'}" ${problem}`, loser, winner });
       this.#taken.set(owner.uid, taken.set(host, problems));
       losers.push(owner);
     };
     const rules = attachCanaries([...this.#added.get(host)].sort(byAge), report);
     reportConflicts(rules, report);
-    const parties = new Set(rules.map(({ owner, gatewayNamespace }) => gatewayNamespace ?? `Ingresses of ${owner.namespace}`));
+    const parties = new Set(rules.map(({ owner, gatewayNamespace }) => `${gatewayNamespace} ${owner.namespace}`));
     setOrDelete(this.#contested, host, parties.size > 1 ? rules : []);
     // The sort is stable, so equally specific rules stay oldest first.
     setOrDelete(this.#hosts, host, rules.toSorted(bySpecificity));
@@ -105,7 +120,7 @@ export class RoutingTable {
   }
 }
 
-type Report = (rule: Rule, problem: string) => void;
+type Report = (rule: Rule, problem: string, winner?: Rule) => void;
 
 function setOrDelete<T>(map: Map<string, readonly T[]>, key: string, items: readonly T[]): void {
   if (items.length > 0) map.set(key, items);
@@ -138,6 +153,7 @@ function reportConflicts(oldestFirst: readonly Rule[], report: Report): void {
     report(
       rule,
       `conflicts with the older ${kind === 'Ingress' ? 'ingress' : kind} "${namespace}/${name}", which takes precedence`,
+      older,
     );
   }
 }

@@ -46,6 +46,10 @@ export class GatewayApiFixture {
     return this.storage.get(definitions[kind], 'default', name) as unknown as AnyObject;
   }
 
+  list(kind: Kind): readonly Persisted[] {
+    return this.storage.list(definitions[kind], 'default');
+  }
+
   delete(kind: Kind, name: string): void {
     this.storage.delete(definitions[kind], 'default', name, {});
   }

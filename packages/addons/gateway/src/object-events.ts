@@ -1,0 +1,56 @@
+import { gatewaySharing, type Persisted } from '@flotilla/api';
+import type { EventRecorder } from '@flotilla/controller-kit';
+import { eventMessageMax } from './limits.js';
+
+/** What there is to say about an object, by the reason of the event. An empty message says nothing. */
+export type Findings = Readonly<Record<string, string>>;
+
+const { legacyReason, legacyResolvedReason, sharedReason } = gatewaySharing;
+
+/** The event that follows when none of the reasons applies any more. */
+const endings = [
+  { after: ['Rejected', 'RouteClosed'], reason: 'Accepted', message: 'the earlier problems are resolved' },
+  { after: [legacyReason], reason: legacyResolvedReason, message: 'this no longer depends on trusted namespaces' },
+  { after: [sharedReason], reason: sharedReason, message: 'no other namespace names its hosts' },
+];
+
+/** Emits an object's findings when they change, and another event when they end. */
+export class ObjectEvents {
+  readonly #recorder: Pick<EventRecorder, 'warning' | 'normal'>;
+  readonly #last = new Map<string, { readonly uid: string; readonly findings: Findings; isDue: boolean }>();
+
+  constructor(recorder: Pick<EventRecorder, 'warning' | 'normal'>) {
+    this.#recorder = recorder;
+  }
+
+  report(key: string, object: Persisted, findings: Findings): void {
+    const { uid } = object.metadata;
+    const last = this.#last.get(key);
+    const previous = last?.uid === uid ? last.findings : {};
+    for (const [reason, message] of Object.entries(findings)) {
+      if (message === '' || (message === previous[reason] && last?.isDue !== true)) continue;
+      const text = message.slice(0, eventMessageMax);
+      if (reason === sharedReason) this.#recorder.normal(object, reason, text);
+      else this.#recorder.warning(object, reason, text);
+    }
+    for (const { after, reason, message } of endings) {
+      const hasEnded = after.some((one) => previous[one]) && after.every((one) => !findings[one]);
+      if (hasEnded && 'Rejected' in findings) this.#recorder.normal(object, reason, message);
+    }
+    if (Object.values(findings).some(Boolean)) this.#last.set(key, { uid, findings, isDue: false });
+    else this.forget(key);
+  }
+
+  /** Makes the next report of each object emit its findings again, since events expire. */
+  repeat(): void {
+    for (const last of this.#last.values()) last.isDue = true;
+  }
+
+  forget(key: string): void {
+    this.#last.delete(key);
+  }
+
+  keepOnly(keys: ReadonlySet<string>): void {
+    for (const key of this.#last.keys()) if (!keys.has(key)) this.forget(key);
+  }
+}

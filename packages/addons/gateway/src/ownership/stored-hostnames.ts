@@ -1,0 +1,54 @@
+import { type ConfigMap, hasReason, resourceTypes } from '@flotilla/api';
+import { type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
+import type { Informer, InformerFactory } from '@flotilla/client';
+import { type HostnameRecords, hostnamesConfigMap, parseHostnameRecords } from '@flotilla/controller-kit';
+import { Debouncer } from '../debouncer.js';
+import { retryMs, settleMs } from '../limits.js';
+
+interface StoredHostnamesDeps {
+  readonly factory: InformerFactory;
+  changed(): void;
+  /** Returns the changes that the ConfigMap's data needs; undefined while that is unknown. */
+  plan(records: HostnameRecords): Readonly<Record<string, string | null>> | undefined;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+}
+
+const { namespace, name } = hostnamesConfigMap;
+
+/** Keeps the owners of hostnames in a ConfigMap. Every gateway writes it; the writes are conditional, so they need no leader. */
+export class StoredHostnames {
+  records: HostnameRecords = new Map();
+  readonly #deps: StoredHostnamesDeps;
+  readonly #informer: Informer<ConfigMap>;
+  readonly writer: Debouncer;
+
+  constructor(deps: StoredHostnamesDeps) {
+    this.#deps = deps;
+    this.writer = new Debouncer(deps.clock, settleMs, () => this.#write());
+    this.#informer = deps.factory.informer(resourceTypes.configMaps, { namespace, fieldSelector: `metadata.name=${name}` });
+    const adopt = (stored?: ConfigMap) => {
+      this.records = parseHostnameRecords(stored?.data);
+      deps.changed();
+    };
+    this.#informer.addHandler({ added: adopt, updated: (_before, stored) => adopt(stored), deleted: () => adopt() });
+  }
+
+  async #write(): Promise<void> {
+    const { plan, clock, log, signal } = this.#deps;
+    const [stored] = this.#informer.list();
+    const data = stored && plan(this.records);
+    if (stored === undefined || data === undefined || Object.keys(data).length === 0 || signal.aborted) return;
+    try {
+      const patch = { metadata: { resourceVersion: stored.metadata.resourceVersion }, data };
+      await this.#informer.resource.patch(name, patch, { namespace, type: 'merge', signal });
+    } catch (error) {
+      // The watch event of the other write requests the next one.
+      if (signal.aborted || hasReason(error, 'Conflict', 'NotFound')) return;
+      log.warn({ err: error }, `failed to record the owners of hostnames in ConfigMap ${namespace}/${name}; retrying`);
+      await sleepUnlessAborted(clock, retryMs, signal);
+      if (!signal.aborted) this.writer.request();
+    }
+  }
+}

@@ -1,0 +1,48 @@
+import type { Backend, NamedHost } from '../forward/backend.js';
+import type { BackendAddresses } from './backend-addresses.js';
+
+/**
+ * Finds out, for reports, which backends name a host inside the cluster. Names are resolved one at a time in the background, so
+ * that a slow one delays neither requests nor the status of other objects.
+ */
+export class HostAudit {
+  readonly #addresses: Pick<BackendAddresses, 'problemOf'>;
+  readonly #changed: () => void;
+  #problems = new Map<string, string | undefined>();
+  /** The results from before `refresh`, which apply until a host is checked again. */
+  #previous = new Map<string, string | undefined>();
+  #queue = Promise.resolve();
+
+  /** @param changed called when `problemsOf` has a new result */
+  constructor(addresses: Pick<BackendAddresses, 'problemOf'>, changed: () => void) {
+    this.#addresses = addresses;
+    this.#changed = changed;
+  }
+
+  /** What is known so far of the ways in which a backend leaves its namespace. */
+  problemsOf({ hosts = [], tolerated }: Backend): readonly string[] {
+    const ofHosts = hosts.flatMap((host) => {
+      const problem = this.#problemOf(host);
+      return problem === undefined ? [] : `${host.subject} ${problem}`;
+    });
+    return tolerated === undefined ? ofHosts : [tolerated, ...ofHosts];
+  }
+
+  /** Checks each host again when it is next reported, and drops the others. */
+  refresh(): void {
+    if (this.#problems.size > 0) [this.#previous, this.#problems] = [this.#problems, new Map()];
+  }
+
+  #problemOf({ namespace, endpoint }: NamedHost): string | undefined {
+    const key = `${namespace} ${endpoint.host} ${endpoint.port}`;
+    if (this.#problems.has(key)) return this.#problems.get(key);
+    this.#problems.set(key, this.#previous.get(key));
+    this.#queue = this.#queue.then(async () => {
+      const problem = await this.#addresses.problemOf(endpoint, namespace);
+      if (problem === this.#problems.get(key)) return;
+      this.#problems.set(key, problem);
+      this.#changed();
+    });
+    return this.#problems.get(key);
+  }
+}
