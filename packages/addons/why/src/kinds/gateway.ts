@@ -2,6 +2,7 @@ import type { KubernetesObject, Persisted, ResourceType } from '@flotilla/api';
 import { type Analysis, finding } from '../finding.js';
 import { type Condition, conditionOf, type View } from '../view.js';
 import { listenerCertificateProblems } from './certificate.js';
+import { gatewayRejection, hostUsers } from './gateway-events.js';
 
 interface Conditions {
   readonly conditions?: readonly Condition[];
@@ -57,8 +58,9 @@ export function analyseGatewayObject(view: View, object: Persisted<GatewayObject
     ...ancestors.flatMap((one) => failures(subject, one)),
   ];
   const findings = parts.length > 0 ? parts : failures(subject, own, ['Accepted', 'ResolvedRefs', 'Programmed']);
+  const all = [...listenerCertificateProblems(view, object), ...findings];
   return {
-    summary: `${subject} has ${findings.length === 0 ? 'no ' : ''}failed conditions.`,
-    findings: [...listenerCertificateProblems(view, object), ...findings],
+    summary: `${subject} has ${findings.length === 0 ? 'no ' : ''}failed conditions.${hostUsers(view, object)}`,
+    findings: all.length > 0 ? all : gatewayRejection(view, object),
   };
 }

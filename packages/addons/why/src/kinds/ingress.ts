@@ -1,9 +1,10 @@
 import { type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, refInSameNamespace } from '../finding.js';
 import { count, flag, kubectl, listText, patchCommand } from '../text.js';
-import { eventsOf, namesOf, type View } from '../view.js';
+import { namesOf, type View } from '../view.js';
 import { followBackend } from './backend.js';
 import { certificateProblems } from './certificate.js';
+import { gatewayRejection, hostUsers } from './gateway-events.js';
 
 export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysis {
   const { name, namespace = '' } = ingress.metadata;
@@ -29,8 +30,8 @@ export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysi
   );
   const findings = [...wrongClass(view, ingress), ...backends, ...certificates];
   return {
-    summary: `Ingress ${name} has ${count(services.length, 'backend')}.`,
-    findings: findings.length > 0 ? findings : gatewayWarning(view, ingress),
+    summary: `Ingress ${name} has ${count(services.length, 'backend')}.${hostUsers(view, ingress)}`,
+    findings: findings.length > 0 ? findings : gatewayRejection(view, ingress),
   };
 }
 
@@ -45,22 +46,6 @@ function wrongClass(view: View, ingress: Persisted<Ingress>): readonly Finding[]
       evidence: [`IngressClasses: ${listText(classes)}`],
       fix: 'Use an existing class, or install that ingress controller.',
       command: classes[0] && patchCommand(ingress, { spec: { ingressClassName: classes[0] } }),
-    }),
-  ];
-}
-
-/** The gateway's latest warning, unless it has since accepted the Ingress. */
-function gatewayWarning(view: View, ingress: Persisted<Ingress>): readonly Finding[] {
-  const latest = eventsOf(view, ingress).find(({ reason = '' }) => ['Rejected', 'RouteClosed', 'Accepted'].includes(reason));
-  if (latest?.type !== 'Warning') return [];
-  const { name, namespace = '' } = ingress.metadata;
-  return [
-    finding(ingress, {
-      reason: 'IngressRejected',
-      cause: `The gateway does not serve all of Ingress ${name}`,
-      evidence: [latest.message],
-      fix: 'Correct the host, path, annotation or backend that the message names.',
-      command: kubectl(namespace, 'edit', 'ingress', name),
     }),
   ];
 }

@@ -4,6 +4,7 @@ import { count, didYouMean } from '../text.js';
 import { type Condition, conditionOf, namesOf, type View } from '../view.js';
 import { followBackend } from './backend.js';
 import { gatewayApi as api, fixFor, gateways, listenerSets } from './gateway.js';
+import { gatewayRejection, hostUsers } from './gateway-events.js';
 
 interface Reference {
   readonly kind?: string;
@@ -44,7 +45,10 @@ export function analyseRoute(view: View, route: Persisted<Route>): Analysis {
     const fix = fixFor(reason);
     findings.push(finding(route, { reason, cause: `The Gateway rejects ${route.kind} ${name} (${reason}): ${message}`, fix }));
   }
-  return { summary: `${route.kind} ${name} has ${count(backends.length, 'backend')}.`, findings };
+  return {
+    summary: `${route.kind} ${name} has ${count(backends.length, 'backend')}.${hostUsers(view, route)}`,
+    findings: findings.length > 0 ? findings : gatewayRejection(view, route),
+  };
 }
 
 function missingParent(view: View, route: Persisted<Route>, parent: Reference): readonly Finding[] {

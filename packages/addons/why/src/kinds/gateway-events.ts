@@ -1,0 +1,26 @@
+import { gatewaySharing, type Persisted } from '@flotilla/api';
+import { type Finding, finding } from '../finding.js';
+import { kubectl } from '../text.js';
+import { eventsOf, type View } from '../view.js';
+
+/** The gateway's latest warning about an Ingress, Gateway or route, unless it has since accepted the object. */
+export function gatewayRejection(view: View, object: Persisted): readonly Finding[] {
+  const latest = eventsOf(view, object).find(({ reason = '' }) => ['Rejected', 'RouteClosed', 'Accepted'].includes(reason));
+  if (latest?.type !== 'Warning') return [];
+  const { kind = '', metadata } = object;
+  return [
+    finding(object, {
+      reason: `${kind}Rejected`,
+      cause: `The gateway does not serve all of ${kind} ${metadata.name}`,
+      evidence: [latest.message],
+      fix: 'Correct the host, path, annotation or backend that the message names, or get the consent that it names.',
+      command: kubectl(metadata.namespace ?? '', 'edit', kind.toLowerCase(), metadata.name),
+    }),
+  ];
+}
+
+/** A sentence on the other namespaces that name an object's hosts, after a space; '' if the gateway has reported none. */
+export function hostUsers(view: View, object: Persisted): string {
+  const message = eventsOf(view, object).find(({ reason }) => reason === gatewaySharing.sharedReason)?.message;
+  return message ? ` ${message.charAt(0).toUpperCase()}${message.slice(1)}.` : '';
+}
