@@ -16,4 +16,5 @@ export {
   type SigningRequestWithKey as Asked,
 } from './generate-signing-request.js';
 export { type Pkcs10, parsePkcs10 } from './pkcs10.js';
+export { renewalInfoId } from './renewal-info-id.js';
 export { SigningRequest } from './signing-request.js';

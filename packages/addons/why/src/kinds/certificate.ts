@@ -8,13 +8,18 @@ const fixes: Readonly<Record<string, string>> = {
   InvalidSettings: `Correct the ConfigMap ${acmeNames.namespace}/${acmeNames.settings}.`,
   UnsupportedHostname: 'Name each hostname, with at most 100 per Secret, or create the Secret yourself.',
   HostnameNotOwned: 'Remove the hostname from the TLS settings here. The namespace that used it first provides its certificate.',
-  RateLimited: 'Wait for the next attempt. Keep issued Secrets, and experiment with a staging server.',
+  HostnameRejected: 'Use a hostname below a public domain, or create the Secret yourself.',
+  ForbiddenByCaa: "Add the CA to the domain's CAA records in DNS, or remove them. Then retry:",
+  RateLimited: `Wait for the next attempt, or list several hostnames under one secretName. If the CA allows more, set certificatesPerDomain in the ConfigMap ${acmeNames.namespace}/${acmeNames.settings}. If it has paused the hostname, follow its link.`,
+  AccountUnusable: `Have a new account registered, with "kubectl -n ${acmeNames.namespace} delete secret ${acmeNames.account}". Then retry:`,
+  ExternalAccountRequired: 'This CA needs external account binding: use cert-manager, or another server.',
+  UserActionRequired: "Follow the CA's link, usually to accept new terms of service. Then retry:",
+  SecretConflict: 'Delete that Secret, or name another. Then retry:',
+  WrongClock: 'Correct the clocks of the control planes.',
   ValidationFailed: "Point the hostname's A and AAAA records at the gateway, and open port 80 to the internet. Then retry:",
   ServerUnavailable: 'Check the settings "server" and "caBundle", and that the control planes can reach that server. Then retry:',
   OrderFailed: 'Correct the error. Then retry:',
 } satisfies Record<AcmeReason, string>;
-
-const retriedReasons: readonly string[] = ['ValidationFailed', 'ServerUnavailable', 'OrderFailed'] satisfies AcmeReason[];
 
 /** Explains why ACME has not issued or renewed a Secret that an Ingress or a listener names. */
 export function certificateProblems(view: View, object: Persisted, secretName: string): readonly Finding[] {
@@ -33,6 +38,7 @@ export function certificateProblems(view: View, object: Persisted, secretName: s
   }
   const read = (key: keyof typeof acmeAnnotations) => record.metadata.annotations?.[acmeAnnotations[key]];
   const reason = read('reason') ?? '';
+  const fix = (Object.hasOwn(fixes, reason) && fixes[reason]) || 'Correct the error.';
   const isExpired = secondsSince(view, notAfter) > 0;
   if (reason === 'Ordering' && notAfter !== undefined && !isExpired) return [];
   return [
@@ -44,8 +50,8 @@ export function certificateProblems(view: View, object: Persisted, secretName: s
         notAfter && `The current certificate ${isExpired ? 'expired' : 'expires'} at ${notAfter}.`,
         read('retryAt') && `Attempts: ${read('attempts')}; the next is at ${read('retryAt')}.`,
       ],
-      fix: (Object.hasOwn(fixes, reason) && fixes[reason]) || 'Correct the error.',
-      command: retriedReasons.includes(reason) ? kubectl(namespace, 'delete', 'configmap', record.metadata.name) : undefined,
+      fix,
+      command: fix.endsWith('retry:') ? kubectl(namespace, 'delete', 'configmap', record.metadata.name) : undefined,
     }),
   ];
 }

@@ -9,6 +9,8 @@ export const acmeNames = {
   challenges: 'flotilla-acme-challenges',
   /** The ConfigMap that records since when objects have named their hostnames. */
   claimTimes: 'flotilla-acme-claims',
+  /** The ConfigMap that lists the recent orders, for their budgets. */
+  orders: 'flotilla-acme-orders',
   /** The label of the ConfigMaps that each record one unfinished order. */
   orderLabel: 'acme.flotilla.local/order',
 } as const;
@@ -38,7 +40,14 @@ export type AcmeReason =
   | 'InvalidSettings'
   | 'UnsupportedHostname'
   | 'HostnameNotOwned'
+  | 'HostnameRejected'
+  | 'ForbiddenByCaa'
   | 'RateLimited'
+  | 'AccountUnusable'
+  | 'ExternalAccountRequired'
+  | 'UserActionRequired'
+  | 'SecretConflict'
+  | 'WrongClock'
   | 'ValidationFailed'
   | 'ServerUnavailable'
   | 'OrderFailed';

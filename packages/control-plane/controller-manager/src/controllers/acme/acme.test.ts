@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { acmeAnnotations, acmeNames, kinds, resourceTypes, type Secret } from '@flotilla/api';
+import { acmeAnnotations, acmeNames, type Event, gatewaySharing, kinds, resourceTypes, type Secret } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
 import { TestAuthority } from '@flotilla/process/testing';
+import 'tldts'; // The controller imports it lazily, and virtual time would not wait for that.
 import { runControllers } from '../../manager.js';
 import { testContext } from '../../testing/context.js';
 import { AcmeError } from './acme-error.js';
 import { acmeControllerWith } from './index.js';
+import type { RenewalInfo } from './renewal-info.js';
 
 const authority = new TestAuthority();
 const minuteMs = 60_000;
@@ -19,12 +22,17 @@ function setUp(t: TestContext, data: object | null = settings) {
   const { storage } = cluster;
   const client = cluster.client();
   const orders: string[] = [];
-  const ca = { check: (): unknown => undefined };
-  const controller = acmeControllerWith(async ({ hosts }) => {
-    orders.push(hosts.join());
-    await ca.check();
-    return authority.issue({ commonName: 'site', hosts: [...hosts] });
-  });
+  const replaced: (string | undefined)[] = [];
+  const ca = { check: (): unknown => undefined, info: (_certificate: string): RenewalInfo | undefined => undefined };
+  const controller = acmeControllerWith(
+    async ({ hosts, replaces }) => {
+      orders.push(hosts.join());
+      replaced.push(replaces);
+      await ca.check();
+      return authority.issue({ commonName: 'site', hosts: [...hosts] });
+    },
+    async ({ certificate }) => ca.info(certificate),
+  );
   const start = () => {
     const stopping = new AbortController();
     const running = runControllers([controller], testContext(client), stopping.signal);
@@ -45,6 +53,9 @@ function setUp(t: TestContext, data: object | null = settings) {
     cluster,
     client,
     orders,
+    replaced,
+    events: (namespace: string) =>
+      (storage.list(kinds.events, namespace) as unknown as Event[]).map(({ reason, message }) => `${reason}: ${message}`),
     ca,
     settle: () => cluster.sleep(10_000),
     async restart() {
@@ -154,12 +165,89 @@ test('a certificate that could not be stored is not ordered again', async (t) =>
   assert.deepEqual([orders.length, secrets('a')[0]?.type], [1, 'kubernetes.io/tls']);
 });
 
+test("a host's record keeps its certificates from a namespace whose Ingress is older", async (t) => {
+  const { cluster, ingress, orders, settle, records } = setUp(t);
+  const data = { 'shop.test': 'owner unused-since=2026-01-01T00:00:00Z' };
+  cluster.storage.create(kinds.configMaps, 'kube-system', { metadata: { name: 'flotilla-hostnames' }, data });
+  ingress('guest', 'web', ['shop.test']);
+  await settle();
+  assert.deepEqual(orders, []);
+  ingress('owner', 'web', ['shop.test']);
+  await settle();
+  assert.deepEqual(orders, ['shop.test']);
+  assert.deepEqual(records('guest'), ['HostnameNotOwned']);
+});
+
+const smallSupply = { ...settings, certificatesPerDomain: '6' };
+
+test("a namespace gets half of a shared domain's supply, also across a restart, and its renewals are not counted", async (t) => {
+  const { cluster, ingress, orders, settle, restart, secrets, records } = setUp(t, smallSupply);
+  ingress('shop', 'web', ['shop.example.co.uk'], {}, { tls: [] });
+  for (let i = 0; i < 4; i++) ingress('team', `web-${i}`, [`${i}.preview.example.co.uk`]);
+  await settle();
+  await restart();
+  ingress('team', 'later', ['later.example.co.uk']);
+  await settle();
+  assert.equal(orders.length, 3);
+  assert.deepEqual(records('team'), ['RateLimited', 'RateLimited']);
+  ingress('shop', 'api', ['api.example.co.uk']);
+  ingress('team', 'other', ['other.co.uk']);
+  cluster.storage.delete(kinds.secrets, 'team', secrets('team')[0]!.metadata.name!, {});
+  await settle();
+  assert.deepEqual(orders.slice(3).sort(), ['0.preview.example.co.uk', 'api.example.co.uk', 'other.co.uk']);
+});
+
+test('a cluster that keeps trusted namespaces places such orders, with a warning', async (t) => {
+  const { cluster, ingress, orders, settle, events } = setUp(t, { ...settings, certificatesPerDomain: '1' });
+  const annotations = { [gatewaySharing.legacyAnnotation]: 'true' };
+  cluster.storage.create(kinds.namespaces, '', { metadata: { name: 'kube-system', annotations } });
+  for (const name of ['a', 'b']) ingress('team', name, [`${name}.example.com`]);
+  await settle();
+  assert.equal(orders.length, 2);
+  assert.match(events('team').join('\n'), /NeedsTrustedNamespaces: .*example\.com may get 1 new/);
+});
+
+test('a certificate from before the ledger is replaced although its domain has no supply left', async (t) => {
+  const { cluster, ingress, orders, settle, restart } = setUp(t, { ...settings, certificatesPerDomain: '1' });
+  ingress('team', 'old', ['old.example.com']);
+  await settle();
+  cluster.storage.delete(kinds.configMaps, 'kube-system', acmeNames.orders, {});
+  await restart();
+  ingress('team', 'new', ['new.example.com']);
+  await settle();
+  cluster.storage.delete(kinds.secrets, 'team', 'old', {});
+  await settle();
+  assert.deepEqual(orders, ['old.example.com', 'new.example.com', 'old.example.com']);
+});
+
+test("a revoked certificate is replaced at the CA's next Retry-After, before new orders, and the event says why", async (t) => {
+  const { cluster, ingress, orders, replaced, ca, settle, secrets, events } = setUp(t);
+  const nowMs = () => cluster.clock.wallMs();
+  let revoked: string | undefined;
+  ca.info = (certificate) => {
+    const isRevoked = certificate.trim() === revoked;
+    if (isRevoked) ingress('0-first', 'web', ['new.test']);
+    const startMs = nowMs() + (isRevoked ? -2 : 600) * minuteMs;
+    return { startMs, endMs: startMs + minuteMs, explanation: undefined, retryAtMs: nowMs() + 5 * minuteMs };
+  };
+  ingress('a', 'web', ['a.test']);
+  await settle();
+  revoked = new X509Certificate(atob(secrets('a')[0]?.data?.['tls.crt'] ?? '')).toString().trim();
+  await cluster.sleep(4 * minuteMs);
+  assert.deepEqual(orders, ['a.test']);
+  await cluster.sleep(2 * minuteMs);
+  assert.deepEqual(orders, ['a.test', 'a.test', 'new.test']);
+  assert.equal(replaced[1]?.trim(), revoked);
+  assert.match(events('a').join(), /reason: missing.*reason: requested by the CA/);
+});
+
 for (const [change, host, message] of [
   [{ acceptTerms: 'no' }, 'a.test', /set acceptTerms/],
   [{ sever: 'x' }, 'a.test', /unknown key "sever"/],
   [{ server: 'http://ca.test' }, 'a.test', /server must be/],
   [{ email: 'me' }, 'a.test', /email must be/],
   [{ caBundle: 'x' }, 'a.test', /caBundle must/],
+  [{ certificatesPerDomain: '0' }, 'a.test', /certificatesPerDomain must/],
   [{}, '*.a.test', /is a wildcard/],
 ] as const) {
   test(`no order is placed, and the record says: ${message.source}`, async (t) => {

@@ -109,7 +109,11 @@ function isAttached(status: Conditions | undefined): boolean {
 function listenerUse(source: Persisted<GatewayApiObject>, labelsOf: RoutingObjects['labelsOf']): HostUse {
   const listeners = source.spec?.listeners ?? [];
   const claims = listeners.flatMap((listener) => {
-    const claim = hostClaim(source.kind, source, listener.hostname ?? '', 'listener');
+    const gatewayNamespace = source.spec?.parentRef?.namespace;
+    const claim = {
+      ...hostClaim(source.kind, source, listener.hostname ?? '', 'listener'),
+      ...(source.kind === 'ListenerSet' && gatewayNamespace && { gatewayNamespace }),
+    };
     const allowed = listener.allowedRoutes?.namespaces ?? {};
     const reservation = { ...claim, admits: (namespace: string) => allowsNamespace(allowed, source, namespace, labelsOf) };
     return listener.tls ? [reservation, { ...claim, use: 'certificate' } as const] : reservation;

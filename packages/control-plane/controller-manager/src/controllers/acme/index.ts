@@ -2,10 +2,11 @@ import { acmeNames, resourceTypes } from '@flotilla/api';
 import { Wakeup } from '@flotilla/base';
 import type { Controller } from '../../controller.js';
 import type { OrderCertificate } from './issuer.js';
+import type { FetchRenewalInfo } from './renewal-windows.js';
 import { runAcme } from './run.js';
 
 /** Until its ConfigMap exists, the controller watches nothing else. */
-export function acmeControllerWith(order: OrderCertificate): Controller {
+export function acmeControllerWith(order: OrderCertificate, renewalInfo: FetchRenewalInfo): Controller {
   return {
     name: 'acme-controller',
     start(context) {
@@ -15,11 +16,14 @@ export function acmeControllerWith(order: OrderCertificate): Controller {
       settings.addHandler({ added: created.wake });
       return async (signal) => {
         while (settings.size === 0 && !signal.aborted) await created.pause(context.clock, undefined, signal);
-        if (!signal.aborted) await runAcme(context, settings, order, signal);
+        if (!signal.aborted) await runAcme(context, settings, { order, renewalInfo }, signal);
       };
     },
   };
 }
 
 /** Obtains and renews the TLS Secrets that Ingresses and listeners name. The ACME library is large, so it loads for the first order. */
-export const acmeController = acmeControllerWith(async (options) => (await import('./order.js')).orderCertificate(options));
+export const acmeController = acmeControllerWith(
+  async (options) => (await import('./order.js')).orderCertificate(options),
+  async (options) => (await import('./renewal-info.js')).fetchRenewalInfo(options),
+);

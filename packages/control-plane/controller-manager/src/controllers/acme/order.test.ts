@@ -10,7 +10,9 @@ import { ManualClock } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { startPebble, TestAuthority } from '@flotilla/process/testing';
 import { isolatedNetwork, longRun, program, requires } from '@flotilla/testing';
+import acme from 'acme-client';
 import { orderCertificate } from './order.js';
+import { openTransport } from './transport.js';
 
 test('a 429, a 503 and an untrusted server each fail the order without a retry', async (t) => {
   const authority = new TestAuthority();
@@ -44,7 +46,7 @@ test('a 429, a 503 and an untrusted server each fail the order without a retry',
 const withPebble = requires(longRun, isolatedNetwork, program('pebble', 'pebble-challtestsrv', 'curl'));
 
 test(
-  'an order names the host that fails validation, and succeeds with the same account once it resolves',
+  'an order names the host that fails validation, succeeds once it resolves, and names a deactivated account',
   withPebble,
   async (t) => {
     const pebble = await startPebble('127.0.0.1', 600, 5_002);
@@ -67,5 +69,10 @@ test(
     const { subjectAltName, validFrom, validTo } = new X509Certificate((await orderCertificate(options)).cert);
     assert.equal(subjectAltName, 'DNS:a.test, DNS:b.test');
     assert.equal(Math.round((Date.parse(validTo) - Date.parse(validFrom)) / 60_000), 10);
+    const close = openTransport(options.settings, systemClock, t.signal);
+    const client = new acme.Client({ directoryUrl: options.settings.server, accountKey: options.accountKey });
+    await client.createAccount({ termsOfServiceAgreed: true, contact: ['mailto:owner@shop.test'] });
+    await client.updateAccount({ status: 'deactivated' }).finally(close);
+    await assert.rejects(orderCertificate(options), { reason: 'AccountUnusable' });
   },
 );

@@ -3,15 +3,19 @@ import { type Clock, sleep } from '@flotilla/base';
 import type { KeyPair } from '@flotilla/pki';
 import acme, { type Client, type Order } from 'acme-client';
 import { AcmeError } from './acme-error.js';
+import { openHttp } from './http.js';
 import { orderTimeoutMs, pollIntervalMs } from './limits.js';
+import { locateRenewalInfo } from './renewal-info.js';
 import type { AcmeSettings } from './settings.js';
-import { openTransport } from './transport.js';
+import { openTransport, reasonOfProblem } from './transport.js';
 
 export interface OrderOptions {
   readonly settings: AcmeSettings;
   /** In PEM. */
   readonly accountKey: string;
   readonly hosts: readonly string[];
+  /** The certificate, in PEM, that the new one replaces. */
+  readonly replaces?: string | undefined;
   /** Makes the gateways serve these key authorizations, by hostname. */
   publish(challenges: Readonly<Record<string, string>>): Promise<void>;
   readonly clock: Clock;
@@ -39,12 +43,27 @@ async function runOrder(options: OrderOptions): Promise<KeyPair> {
   const client = new acme.Client({ directoryUrl: settings.server, accountKey });
   // For a known key, this finds the account and updates its contact.
   await client.createAccount({ termsOfServiceAgreed: true, contact: settings.email ? [`mailto:${settings.email}`] : [] });
-  const order = await client.createOrder({ identifiers: hosts.map((value) => ({ type: 'dns', value })) });
+  const order = await createOrder(client, options);
   await startChallenges(client, order, options);
   const ready = await untilSettled(client, order, options);
   const [key, csr] = await acme.crypto.createCsr({ altNames: [...hosts] }, await acme.crypto.createPrivateEcdsaKey());
   const issued = await untilSettled(client, await client.finalizeOrder(ready, csr), options);
   return { cert: await client.getCertificate(issued), key: key.toString() };
+}
+
+/** Names the replaced certificate if the server has renewal information (RFC 9773, 5), which exempts the order from rate limits. */
+async function createOrder(client: Client, { settings, hosts, replaces: previous, signal }: OrderOptions): Promise<Order> {
+  const request = { identifiers: hosts.map((value) => ({ type: 'dns', value })) };
+  if (previous === undefined) return client.createOrder(request);
+  const http = openHttp(settings, signal);
+  const found = await locateRenewalInfo(http, settings, previous).finally(http.close);
+  if (found === undefined) return client.createOrder(request);
+  const replacing = { ...request, replaces: found.id };
+  return client.createOrder(replacing).catch((error: unknown) => {
+    // The server refuses the field if an earlier order has it, or if the certificate belongs to a former account.
+    if (error instanceof AcmeError) throw error;
+    return client.createOrder(request);
+  });
 }
 
 async function startChallenges(client: Client, order: Order, { publish }: OrderOptions): Promise<void> {
@@ -68,8 +87,13 @@ async function untilSettled(client: Client, started: Order, { clock, signal }: O
   }
   if (order.status === 'ready' || order.status === 'valid') return order;
   const failures = (await client.getAuthorizations(order)).flatMap(({ identifier, challenges }) =>
-    challenges.flatMap(({ error }) => (isRecord(error) ? `${identifier.value}: ${error['detail']}` : [])),
+    challenges.flatMap(({ error }) =>
+      isRecord(error) ? { type: error['type'], text: `${identifier.value}: ${error['detail']}` } : [],
+    ),
   );
-  if (failures.length > 0) throw new AcmeError('ValidationFailed', failures.join('; '));
-  throw new Error(`the order is ${order.status}: ${JSON.stringify(order.error ?? 'no reason given')}`);
+  const [first] = failures;
+  if (first !== undefined)
+    throw new AcmeError(reasonOfProblem(first.type) ?? 'ValidationFailed', failures.map(({ text }) => text).join('; '));
+  const reason = (isRecord(order.error) && reasonOfProblem(order.error['type'])) || 'OrderFailed';
+  throw new AcmeError(reason, `the order is ${order.status}: ${JSON.stringify(order.error ?? 'no reason given')}`);
 }

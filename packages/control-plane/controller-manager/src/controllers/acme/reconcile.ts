@@ -14,8 +14,9 @@ import { AcmeError } from './acme-error.js';
 import type { Issuer } from './issuer.js';
 import { messageLengthMax, resyncMs, retryDelayMsMax, retryDelaysMs } from './limits.js';
 import { backoffOf, type OrderState, orderRecord, recordName, shortHash } from './order-record.js';
+import type { RenewalWindows } from './renewal-windows.js';
 import type { CertificateRequest } from './requests.js';
-import { renewalTime } from './secrets.js';
+import { isScheduled, type Renewal, renewalOf } from './secrets.js';
 import type { AcmeSettings } from './settings.js';
 
 export interface ReconcileDeps {
@@ -25,6 +26,7 @@ export interface ReconcileDeps {
   readonly secrets: Informer<Secret>;
   readonly records: Informer<ConfigMap>;
   readonly issuer: Issuer;
+  readonly windows: RenewalWindows;
   readonly recorder: EventRecorder;
   readonly clock: Clock;
   readonly log: Logger;
@@ -36,7 +38,7 @@ export interface ReconcileDeps {
  * @returns the wall time of the next pass
  */
 export async function reconcileCertificates(deps: ReconcileDeps): Promise<number> {
-  const { settings, secrets, records, recorder, clock, signal } = deps;
+  const { settings, secrets, records, windows, recorder, clock, signal } = deps;
   const nowMs = clock.wallMs();
   const requests = deps.requests();
   if (requests === undefined) return nowMs;
@@ -44,10 +46,11 @@ export async function reconcileCertificates(deps: ReconcileDeps): Promise<number
   const unused = new Map(records.list().map((record) => [keyOf(record), record]));
   const timed = requests.map((request) => {
     const secret = secrets.get(joinKey(request.namespace, request.secretName));
-    return { request, dueMs: renewalTime(secret, request.hosts, server) };
+    return { request, secret, renewal: renewalOf(secret, request.hosts, server, windows.infoOf) };
   });
   let nextMs = nowMs + resyncMs;
-  for (const { request, dueMs } of timed.sort((a, b) => b.dueMs - a.dueMs)) {
+  for (const { request, renewal } of timed.sort((a, b) => byUrgency(a.renewal, b.renewal))) {
+    const dueMs = renewal.atMs;
     if (dueMs > nowMs) {
       nextMs = Math.min(nextMs, dueMs);
       continue;
@@ -64,7 +67,14 @@ export async function reconcileCertificates(deps: ReconcileDeps): Promise<number
     if (nextMs <= nowMs) return nextMs;
   }
   for (const record of unused.values()) await deleteRecord(record, deps);
-  return nextMs;
+  if (settings instanceof AcmeError) return nextMs;
+  const managed = timed.flatMap(({ request, secret }) => (request.problem === undefined ? (secret ?? []) : []));
+  return Math.min(nextMs, await windows.poll(managed, settings));
+}
+
+/** Renewals come first, starting with the one that has been due longest. */
+function byUrgency(a: Renewal, b: Renewal): number {
+  return Number(isScheduled(b)) - Number(isScheduled(a)) || (isScheduled(a) ? a.atMs - b.atMs : 0);
 }
 
 /** @returns the wall time of the next attempt; 0 after an attempt */
@@ -103,8 +113,13 @@ async function reconcileDue(
   const identity = (one: CertificateRequest) => [one.namespace, one.secretName, one.hosts, one.problem === undefined];
   const isWanted = () => deps.requests()?.some((one) => equalJson(identity(one), identity(request))) === true;
   try {
-    if (await issuer.issue(request, settings, isWanted))
-      recorder.normal(source, 'CertificateIssued', `Secret ${secretName} has a new certificate for ${hosts.join(', ')}`);
+    const cause = await issuer.issue(request, settings, isWanted);
+    if (cause !== undefined)
+      recorder.normal(
+        source,
+        'CertificateIssued',
+        `Secret ${secretName} has a new certificate for ${hosts.join(', ')} (reason: ${cause.reason})`,
+      );
     await deleteRecord(record, deps);
   } catch (error) {
     signal.throwIfAborted();

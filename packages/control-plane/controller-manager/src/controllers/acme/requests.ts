@@ -1,6 +1,6 @@
 import { acmeAnnotations, type Persisted } from '@flotilla/api';
 import { joinKey } from '@flotilla/client';
-import type { HostnameOwners } from '@flotilla/controller-kit';
+import { assignHostCommand, type HostnameOwners } from '@flotilla/controller-kit';
 import { AcmeError } from './acme-error.js';
 import type { HostUse } from './host-uses.js';
 import { hostsMax } from './limits.js';
@@ -49,7 +49,12 @@ function problemOf(namespace: string, hosts: readonly string[], owners: Hostname
     return new AcmeError('UnsupportedHostname', `a certificate may have at most ${hostsMax} hostnames`);
   for (const host of hosts) {
     if (host.startsWith('*')) return new AcmeError('UnsupportedHostname', `${host} is a wildcard, which HTTP-01 cannot validate`);
-    if (owners.of(host).owner !== namespace) return new AcmeError('HostnameNotOwned', `${host} belongs to another namespace`);
+    const { owner, holder = namespace, claims } = owners.of(host);
+    if (holder !== namespace && !claims.some((one) => one.namespace === namespace && one.gatewayNamespace === holder)) {
+      const reassign = `an administrator can reassign it with: ${assignHostCommand(host, namespace)}`;
+      return new AcmeError('HostnameNotOwned', `${host} belongs to another namespace, "${holder}"; ${reassign}`);
+    }
+    if (owner !== namespace) return new AcmeError('HostnameNotOwned', `${host} belongs to another namespace`);
   }
   return undefined;
 }

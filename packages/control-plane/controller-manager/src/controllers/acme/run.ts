@@ -1,14 +1,30 @@
-import { acmeNames, type ConfigMap, equalJson, type KubernetesObject, type ResourceType, resourceTypes } from '@flotilla/api';
+import {
+  acmeNames,
+  type ConfigMap,
+  equalJson,
+  gatewaySharing,
+  type KubernetesObject,
+  type ResourceType,
+  resourceTypes,
+} from '@flotilla/api';
 import { sleepUnlessAborted, Wakeup } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
-import { claimsConfigMap, HostnameOwners, withRecordedAge } from '@flotilla/controller-kit';
+import {
+  claimsConfigMap,
+  HostnameOwners,
+  hostnamesConfigMap,
+  parseHostnameRecords,
+  withRecordedAge,
+} from '@flotilla/controller-kit';
 import type { ControllerContext } from '../../controller.js';
 import { AcmeError } from './acme-error.js';
 import { type ClaimTimes, updateClaimTimes, withClaimTime } from './claim-times.js';
 import { type GatewayApiObject, gatewayApiKinds, hostUses } from './host-uses.js';
 import { Issuer, type OrderCertificate } from './issuer.js';
 import { settleMs } from './limits.js';
+import { OrderBudget } from './order-budget.js';
 import { reconcileCertificates } from './reconcile.js';
+import { type FetchRenewalInfo, RenewalWindows } from './renewal-windows.js';
 import { certificateRequests } from './requests.js';
 import { parseSettings } from './settings.js';
 
@@ -18,7 +34,7 @@ const gatewayApiGroup = 'gateway.networking.k8s.io';
 export async function runAcme(
   context: ControllerContext,
   configs: Informer<ConfigMap>,
-  order: OrderCertificate,
+  { order, renewalInfo }: { readonly order: OrderCertificate; readonly renewalInfo: FetchRenewalInfo },
   signal: AbortSignal,
 ): Promise<void> {
   const { client, clock, log } = context;
@@ -26,15 +42,16 @@ export async function runAcme(
   const caches = watchObjects(context, changed.wake);
   configs.addHandler({ added: changed.wake, updated: changed.wake, deleted: changed.wake });
   const { secrets, records, claimTimes } = caches;
-  const deps = {
-    secrets,
-    records,
-    issuer: new Issuer(client, order, signal),
-    recorder: context.recorder('acme-controller'),
-    clock,
-    log,
-    signal,
-  };
+  const recorder = context.recorder('acme-controller');
+  const trustsNamespaces = () => caches.keepsLegacy(gatewaySharing.legacyAnnotation);
+  const hostsOutside = (namespace: string) =>
+    hostUses(caches.routingObjects())
+      .filter(({ source }) => source.metadata.namespace !== namespace)
+      .flatMap(({ claims }) => claims.map(({ host }) => host));
+  const budget = new OrderBudget({ client, secrets, hostsOutside, trustsNamespaces, recorder, signal });
+  const windows = new RenewalWindows({ fetch: renewalInfo, clock, log, signal });
+  const issuer = new Issuer({ client, order, budget, windows, signal });
+  const deps = { secrets, records, issuer, windows, recorder, clock, log, signal };
   let times: ClaimTimes | undefined;
   const requests = () => {
     if (!caches.hasSynced()) return undefined;
@@ -43,7 +60,8 @@ export async function runAcme(
     const current = updateClaimTimes(times ?? (stored && (stored.data ?? {})), uses, clock.wallMs());
     times = current;
     const ages = caches.gatewayClaims.list()[0]?.data;
-    const owners = new HostnameOwners();
+    const isLegacy = trustsNamespaces() || caches.keepsLegacy('legacy.flotilla.local/unowned-hostnames');
+    const owners = new HostnameOwners(isLegacy ? undefined : parseHostnameRecords(caches.hostnames.list()[0]?.data));
     owners.update(
       [],
       uses.flatMap(({ claims }) => claims.map((claim) => withClaimTime(withRecordedAge(claim, ages), current))),
@@ -115,6 +133,8 @@ function watchObjects({ informers, served }: ControllerContext, onChange: () => 
     records: watch(resourceTypes.configMaps, { labelSelector: acmeNames.orderLabel }),
     claimTimes: configMap(acmeNames.claimTimes),
     gatewayClaims: configMap(claimsConfigMap.name),
+    hostnames: configMap(hostnamesConfigMap.name),
+    keepsLegacy: (annotation: string) => namespaces.get(acmeNames.namespace)?.metadata.annotations?.[annotation] === 'true',
     hasSynced: () => [...builtIn, ...installedKinds().map((kind) => custom.get(kind))].every((informer) => informer?.hasSynced),
     routingObjects: () => ({
       ingresses: ingresses.list(),

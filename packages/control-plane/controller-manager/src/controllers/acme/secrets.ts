@@ -1,28 +1,70 @@
-import { createPrivateKey } from 'node:crypto';
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { acmeAnnotations, type Secret } from '@flotilla/api';
 import type { KeyPair } from '@flotilla/pki';
 import { parseCertificate } from '@flotilla/system';
+import { latestRenewal } from './limits.js';
+import type { RenewalInfo } from './renewal-info.js';
 import type { CertificateRequest } from './requests.js';
 
 const certificates = new WeakMap<Secret, ReturnType<typeof parseCertificate>>();
 
-/**
- * The wall time from which a Secret needs a new certificate: after two thirds of its lifetime, or 0 if it is missing, damaged, lacks
- * a host or comes from another server. It is infinite for a certificate that the controller did not write.
- * @param server undefined if the settings are invalid
- */
-export function renewalTime(secret: Secret | undefined, hosts: readonly string[], server: string | undefined): number {
-  if (secret === undefined) return 0;
-  const { annotations = {} } = secret.metadata;
-  const fingerprint = annotations[acmeAnnotations.fingerprint];
-  if (fingerprint === undefined) return Number.POSITIVE_INFINITY;
+/** When a Secret needs a new certificate, and why. */
+export interface Renewal {
+  /** A wall time; 0 for now, and infinite for a certificate that the controller did not write. */
+  readonly atMs: number;
+  readonly reason: 'missing' | 'damaged' | 'server changed' | 'hosts changed' | 'age' | 'requested by the CA' | 'not managed';
+  /** The page on which the CA explains its request. */
+  readonly explanation?: string | undefined;
+}
+
+/** Whether a certificate is replaced because its time has come, and not because its Secret is missing or does not fit. */
+export function isScheduled({ reason }: Renewal): boolean {
+  return reason === 'age' || reason === 'requested by the CA';
+}
+
+function certificateOf(secret: Secret): X509Certificate | undefined {
   const certificate = certificates.get(secret) ?? parseCertificate(Buffer.from(secret.data?.['tls.crt'] ?? '', 'base64'));
   certificates.set(secret, certificate);
-  if (certificate === undefined) return 0;
-  if (certificate.fingerprint256 !== fingerprint) return Number.POSITIVE_INFINITY;
-  if (server !== undefined && server !== annotations[acmeAnnotations.server]) return 0;
-  if (hosts.some((host) => certificate.checkHost(host) === undefined)) return 0;
-  return (Date.parse(certificate.validFrom) + 2 * Date.parse(certificate.validTo)) / 3;
+  return certificate;
+}
+
+/** The certificate of a Secret, if the controller got it from this server. */
+export function issuedCertificate(secret: Secret | undefined, server: string): X509Certificate | undefined {
+  const annotations = secret?.metadata.annotations ?? {};
+  const certificate = secret && annotations[acmeAnnotations.server] === server ? certificateOf(secret) : undefined;
+  return certificate?.fingerprint256 === annotations[acmeAnnotations.fingerprint] ? certificate : undefined;
+}
+
+/**
+ * A certificate is renewed within the window that its CA suggests, or else after two thirds of its lifetime.
+ * @param server undefined if the settings are invalid
+ */
+export function renewalOf(
+  secret: Secret | undefined,
+  hosts: readonly string[],
+  server: string | undefined,
+  infoOf: (fingerprint: string) => RenewalInfo | undefined = () => undefined,
+): Renewal {
+  if (secret === undefined) return { atMs: 0, reason: 'missing' };
+  const never = { atMs: Number.POSITIVE_INFINITY, reason: 'not managed' } as const;
+  const { annotations = {} } = secret.metadata;
+  const fingerprint = annotations[acmeAnnotations.fingerprint];
+  if (fingerprint === undefined) return never;
+  const certificate = certificateOf(secret);
+  if (certificate === undefined) return { atMs: 0, reason: 'damaged' };
+  if (certificate.fingerprint256 !== fingerprint) return never;
+  if (server !== undefined && server !== annotations[acmeAnnotations.server]) return { atMs: 0, reason: 'server changed' };
+  if (hosts.some((host) => certificate.checkHost(host) === undefined)) return { atMs: 0, reason: 'hosts changed' };
+  const [fromMs, toMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
+  const info = infoOf(fingerprint);
+  if (info === undefined) return { atMs: (fromMs + 2 * toMs) / 3, reason: 'age' };
+  // The fingerprint picks the moment: it is uniform across certificates, and the same after a restart.
+  const chosenMs =
+    info.startMs + (Number.parseInt(fingerprint.replaceAll(':', '').slice(0, 8), 16) / 2 ** 32) * (info.endMs - info.startMs);
+  const latestMs = fromMs + latestRenewal * (toMs - fromMs);
+  return chosenMs > latestMs
+    ? { atMs: latestMs, reason: 'age' }
+    : { atMs: chosenMs, reason: 'requested by the CA', explanation: info.explanation };
 }
 
 /**

@@ -1,60 +1,58 @@
-import { type Clock, networkErrorText } from '@flotilla/base';
-import { HttpClient, proxyFromEnvironment } from '@flotilla/http/dial';
-import { flotillaVersion } from '@flotilla/process';
-import { trustedCas } from '@flotilla/system';
+import type { AcmeReason } from '@flotilla/api';
+import type { Clock } from '@flotilla/base';
 import acme from 'acme-client';
 import { AcmeError } from './acme-error.js';
-import { requestTimeoutMs, responseBytesMax, retryAfterMsMax } from './limits.js';
+import { openHttp, retryTime } from './http.js';
 import type { AcmeSettings } from './settings.js';
+
+/** The problem types (RFC 8555, 6.7) that have a fix of their own. */
+const reasons = new Map<string, AcmeReason>([
+  ['rateLimited', 'RateLimited'],
+  ['accountDoesNotExist', 'AccountUnusable'],
+  ['badPublicKey', 'AccountUnusable'],
+  ['externalAccountRequired', 'ExternalAccountRequired'],
+  ['userActionRequired', 'UserActionRequired'],
+  ['invalidContact', 'InvalidSettings'],
+  ['unsupportedContact', 'InvalidSettings'],
+  ['rejectedIdentifier', 'HostnameRejected'],
+  ['unsupportedIdentifier', 'HostnameRejected'],
+  ['caa', 'ForbiddenByCaa'],
+]);
+
+/** The reason for the type of a problem document, if it has its own. */
+export function reasonOfProblem(type: unknown, detail = ''): AcmeReason | undefined {
+  const name = String(type).replace('urn:ietf:params:acme:error:', '');
+  // A deactivated account has no type of its own (RFC 8555, 7.3.6).
+  const isAccount = name === 'unauthorized' && /\baccount\b.*\b(?:deactivated|revoked|not valid)/i.test(detail);
+  return isAccount ? 'AccountUnusable' : reasons.get(name);
+}
 
 /**
  * Sends acme-client's requests through the shared dialer. The library has one axios instance per process, so only one transport
- * may be open at a time. A 429, a 5xx or a network error becomes an AcmeError, so that the controller schedules the retry.
+ * may be open at a time. A 429, a 5xx, a known problem or a network error becomes an AcmeError, so that the controller schedules
+ * the retry.
  * @returns a function that closes the connections
  */
-export function openTransport({ caBundle }: AcmeSettings, clock: Clock, signal: AbortSignal): () => Promise<void> {
-  const proxyOf = proxyFromEnvironment(process.env);
-  const http = new HttpClient(
-    { router: (url) => [{ proxy: proxyOf(url) }], tls: { ca: caBundle ?? [...trustedCas()] } },
-    { headersTimeout: requestTimeoutMs, bodyTimeout: requestTimeoutMs, maxResponseSize: responseBytesMax },
-  );
-  const send = async (url: URL, method: string, body: string | undefined) => {
-    const headers = { 'content-type': 'application/jose+json', 'user-agent': `flotilla/${flotillaVersion} node-acme-client` };
-    const path = url.pathname + url.search;
-    try {
-      const response = await http.request({ origin: url.origin, path, method, headers, body: body ?? null, signal });
-      const fields = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
-      return { status: response.statusCode, headers: Object.fromEntries(fields), data: await response.body.text() };
-    } catch (error) {
-      signal.throwIfAborted();
-      throw new AcmeError('ServerUnavailable', `${method} ${url}: ${networkErrorText(error, url.host)}`);
-    }
-  };
+export function openTransport(settings: AcmeSettings, clock: Clock, signal: AbortSignal): () => Promise<void> {
+  const http = openHttp(settings, signal);
   acme.axios.defaults.adapter = async (config) => {
     const url = new URL(config.url ?? '');
-    if (url.protocol !== 'https:') throw new Error(`the ACME server refers to ${url}, which is not an https:// URL`);
-    const { status, headers, data } = await send(url, config.method?.toUpperCase() ?? 'GET', config.data);
-    if (status !== 429 && status < 500) return { status, statusText: '', headers, data, config };
-    throw new AcmeError(
-      status === 429 ? 'RateLimited' : 'ServerUnavailable',
-      `${url.host} responded with ${status}: ${detailOf(data)}`,
-      retryTime(headers['retry-after'] ?? '', clock.wallMs()),
-    );
+    const response = await http.send(url, config.method?.toUpperCase() ?? 'GET', config.data);
+    const { status, data } = response;
+    const { type, detail } = status < 400 ? { type: undefined, detail: '' } : problemOf(data);
+    const reason = status === 429 ? 'RateLimited' : status >= 500 ? 'ServerUnavailable' : reasonOfProblem(type, detail);
+    if (reason === undefined) return { ...response, statusText: '', config };
+    throw new AcmeError(reason, `${url.host} responded with ${status}: ${detail}`, retryTime(response, clock.wallMs()));
   };
-  return () => http.destroy();
+  return http.close;
 }
 
-/** The text of a problem document (RFC 7807), or else the whole body. */
-function detailOf(body: string): string {
+/** Reads a problem document (RFC 7807). Any other body is its own detail. */
+function problemOf(body: string): { readonly type: unknown; readonly detail: string } {
   try {
-    return String(JSON.parse(body).detail ?? body);
+    const { type, detail = body, instance } = JSON.parse(body);
+    return { type, detail: instance === undefined ? String(detail) : `${detail} (${instance})` };
   } catch {
-    return body;
+    return { type: undefined, detail: body };
   }
-}
-
-/** `Retry-After` is a number of seconds or a date. */
-function retryTime(header: string, nowMs: number): number {
-  const atMs = /^\d+$/.test(header) ? nowMs + Number(header) * 1_000 : Date.parse(header);
-  return Number.isNaN(atMs) ? 0 : Math.min(atMs, nowMs + retryAfterMsMax);
 }

@@ -1,0 +1,81 @@
+import { gatewaySharing, type Persisted, type Secret } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import type { EventRecorder } from '@flotilla/controller-kit';
+import { hourlyRefusal, isRenewal, type PlacedOrder, supplyRefusal } from './budget.js';
+import { Ledger } from './ledger.js';
+import { certificatesPerDomain } from './limits.js';
+import { shortHash } from './order-record.js';
+import type { CertificateRequest } from './requests.js';
+import { issuedCertificate } from './secrets.js';
+import type { AcmeSettings } from './settings.js';
+
+interface OrderBudgetDeps {
+  readonly client: ApiClient;
+  readonly secrets: { list(): readonly Persisted<Secret>[] };
+  /** The hostnames that objects outside a namespace name. */
+  hostsOutside(namespace: string): readonly string[];
+  /** Whether the cluster keeps trusted namespaces, where only the CA enforces its limits. */
+  trustsNamespaces(): boolean;
+  readonly recorder: Pick<EventRecorder, 'warning'>;
+  readonly signal: AbortSignal;
+}
+
+/** Admits orders within their budgets, and counts them. */
+export class OrderBudget {
+  readonly #deps: OrderBudgetDeps;
+
+  constructor(deps: OrderBudgetDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Counts an order before it is placed, so that a crash cannot lose it.
+   * @param isDue whether it replaces a certificate whose time has come
+   * @returns a function to call if no certificate was issued
+   * @throws AcmeError if a budget is spent
+   */
+  async spend(request: CertificateRequest, settings: AcmeSettings, isDue: boolean): Promise<() => Promise<void>> {
+    const { client, hostsOutside, trustsNamespaces, recorder, signal } = this.#deps;
+    const { getDomain } = await import('tldts'); // imported lazily: the Public Suffix List is large
+    // Let's Encrypt uses the list's private section too, so each user of a dynamic DNS service has a supply.
+    const domainOf = (host: string) => getDomain(host.replace(/^\*\./, ''), { allowPrivateDomains: true }) ?? host;
+    const { namespace } = request;
+    const key = { atMs: client.clock.wallMs(), namespace, server: shortHash(settings.server), hosts: shortHash(request.hosts) };
+    const ledger = new Ledger(client, () => this.#existing(settings), signal);
+    await ledger.update((placed) => {
+      // Only the ledger proves a renewal, because the namespace can write its Secrets.
+      const order = { ...key, domains: isRenewal(placed, key) ? [] : [...new Set(request.hosts.map(domainOf))] };
+      const hourly = hourlyRefusal(order, placed);
+      const refusal = supplyRefusal(order, {
+        placed,
+        certificatesPerDomain: settings.certificatesPerDomain ?? certificatesPerDomain,
+        isShared: (domain) => hostsOutside(namespace).some((host) => host.endsWith(domain) && domainOf(host) === domain),
+        isDue,
+      });
+      if (refusal !== undefined && !trustsNamespaces()) throw refusal;
+      if (hourly !== undefined) throw hourly;
+      const { legacyReason, legacyAnnotation } = gatewaySharing;
+      if (refusal !== undefined)
+        recorder.warning(
+          request.source,
+          legacyReason,
+          `this order is placed only while the cluster keeps ${legacyAnnotation}: ${refusal.message}`,
+        );
+      return [...placed, order];
+    });
+    const isThis = ({ atMs, hosts }: PlacedOrder) => atMs === key.atMs && hosts === key.hosts;
+    return () => ledger.update((placed) => placed.map((one) => (isThis(one) ? { ...one, failed: true } : one)));
+  }
+
+  /** The certificates from before the ledger, so that their next orders are renewals. */
+  #existing({ server }: AcmeSettings): readonly PlacedOrder[] {
+    return this.#deps.secrets.list().flatMap((secret) => {
+      const certificate = issuedCertificate(secret, server);
+      if (certificate === undefined) return [];
+      const hosts = (certificate.subjectAltName ?? '').split(', ').map((name) => name.replace(/^DNS:/, ''));
+      const { namespace = '' } = secret.metadata;
+      const atMs = Math.min(Date.parse(certificate.validFrom), this.#deps.client.clock.wallMs());
+      return { atMs, namespace, server: shortHash(server), hosts: shortHash(hosts.sort()), domains: [] };
+    });
+  }
+}
