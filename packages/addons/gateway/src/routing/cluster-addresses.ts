@@ -5,15 +5,14 @@ import { urlHost } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
 import { SourceRanges } from '../access/source-ranges.js';
 import { authorityOf } from '../forward/backend.js';
-import { addressesOf } from '../gateway-api/own-service.js';
-import type { SharedService } from '../shared-service.js';
 
 interface ClusterAddressesDeps {
   readonly services: Informer<Service>;
   readonly slices: Informer<EndpointSlice>;
   /** Starts the informer, if that has not happened. */
   nodes(): Informer<Node>;
-  readonly shared: Pick<SharedService, 'servesOnNodes' | 'servesAt'>;
+  /** The Service in front of the gateways. */
+  readonly shared: { servesOnNodes(port: number): boolean; servesAt(address: string, port: number): boolean };
   /** Called when the Nodes have been listed. */
   changed(): void;
 }
@@ -69,7 +68,8 @@ export class ClusterAddresses {
     this.#nodes.addIndex(addressIndex, ({ status }) => (status?.addresses ?? []).map(({ address }) => standardForm(address)));
     services.addIndex(addressIndex, (service) => {
       const { clusterIP = '', clusterIPs = [clusterIP], externalIPs = [] } = service.spec;
-      return [...clusterIPs, ...externalIPs, ...addressesOf(service)].map(standardForm);
+      const balancers = (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+      return [...clusterIPs, ...externalIPs, ...balancers].map(standardForm);
     });
     // A network plugin need not use the Nodes' pod CIDRs, and an API server need not run on a Node.
     slices.addIndex(addressIndex, ({ metadata, endpoints = [] }) => {
