@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { composeCommand, type SavedCluster } from '@flotilla/cluster';
 import { canLimitResources, findOciRuntime, ociRuntimeVariable } from '@flotilla/runtimes/builtin';
-import { enforceLimitsFile } from '../compose/prepare-node.js';
 import { asRoot, installCommand } from '../system/install-command.js';
 import { namespacesProblem } from '../system/namespace-support.js';
 import type { Problem } from '../system/problem.js';
@@ -59,6 +58,12 @@ export const userIds: Check = {
     return { cause: error, fix: asRoot('usermod --add-subuids 100000-165535 --add-subgids 100000-165535 "$USER"') };
   },
 };
+
+/**
+ * The file in a Compose node's state directory that enables limits on cgroup v1. Nodes of releases up to 0.5 lack it, because their
+ * pods may be running above their limits.
+ */
+export const enforceLimitsFile = 'enforce-limits';
 
 function composeLimitsProblem({ cluster, host }: SavedCluster): Problem {
   const compose = composeCommand(cluster);

@@ -3,17 +3,12 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
+import { enforceLimitsFile } from '../checks/container-checks.js';
 
 const cgroupRoot = '/sys/fs/cgroup';
 /** The leaf cgroup for the container's own processes. `prepareParentCgroup` recognizes it by name. */
 const leaf = `${cgroupRoot}/control`;
 const moveAttemptsMax = 10;
-
-/**
- * The file in a node's state directory that enables limits on cgroup v1. Nodes of releases up to 0.5 lack it, because their
- * pods may be running above their limits.
- */
-export const enforceLimitsFile = 'enforce-limits';
 
 export interface NodePreparation {
   readonly state: StateDir;
