@@ -135,7 +135,7 @@ const localBackends: LegacyBehavior = {
 /** The gateway reads this one's annotation too. */
 export const trustedNamespaces: LegacyBehavior = {
   name: 'trusted-namespaces',
-  effect: "the user of one namespace can take or reach the addresses, ports and hostnames of other namespaces and of nodes",
+  effect: 'the user of one namespace can take or reach the addresses, ports and hostnames of other namespaces and of nodes',
 };
 
 /**

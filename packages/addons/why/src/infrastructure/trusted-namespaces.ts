@@ -1,4 +1,10 @@
-import { objectsReferringOutside, referringTypes, resourceTypes, trustedNamespacesAnnotation } from '@flotilla/api';
+import {
+  gatewaySharing,
+  objectsReferringOutside,
+  referringTypes,
+  resourceTypes,
+  trustedNamespacesAnnotation,
+} from '@flotilla/api';
 import { gateways } from '../kinds/gateway.js';
 import { eventTime, type View } from '../view.js';
 import type { Warning } from '../warnings.js';
@@ -33,8 +39,8 @@ function dependentRoutes(view: View): readonly string[] {
     reason,
     involvedObject: { kind, namespace, name },
   } of events) {
-    if (reason === 'NeedsTrustedNamespaces') names.add(`${kind} ${namespace}/${name}`);
-    else if (reason === 'TrustedNamespacesNotNeeded') names.delete(`${kind} ${namespace}/${name}`);
+    if (reason === gatewaySharing.legacyReason) names.add(`${kind} ${namespace}/${name}`);
+    else if (reason === gatewaySharing.legacyResolvedReason) names.delete(`${kind} ${namespace}/${name}`);
   }
   return [...names];
 }
