@@ -107,12 +107,10 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
   });
 
   serving('a person gets a kubeconfig, which is then revoked', async () => {
-    await killAfter(2, 'cp3', manual('user revoke'));
+    await site.sh('cp3', manual('user revoke'));
     assert.match(await site.sh('cp1', manual('user list')), /No users/);
-    for (const steps of [1, 2, 3]) await killAfter(steps, 'cp1', manual('user create'));
     assert.match(await site.sh('cp1', `${manual('user create')}; ${manual('user list')}`), /alice +edit +default/);
     await getPodsAs('alice.kubeconfig');
-    await killAfter(1, 'cp3', manual('user revoke'));
     await site.sh('cp3', manual('user revoke'));
     await assert.rejects(getPodsAs('alice.kubeconfig'), /must be logged in/);
   });

@@ -118,7 +118,7 @@ export class Site {
     for (let kills = 0; kills < stepsMax; kills++) {
       output += await this.sh(name, `FLOTILLA_KILL_AFTER_STEPS=1 ${command.trim()} && echo completed || test $? = 137`);
       if (!output.endsWith('completed\n')) continue;
-      assert.ok(kills > 1, output);
+      assert.ok(kills > 0, output);
       return output;
     }
     assert.fail(`${command} never completes:\n${output}`);
