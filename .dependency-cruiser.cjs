@@ -70,6 +70,8 @@ const directoryLayers = {
     ['operations'],
   ],
 
+  operations: [['retire'], ['simulation']],
+
   supervisor: [['system'], ['sandbox'], ['processes'], ['hosts'], ['checks'], ['control'], ['compose']],
 
   'controller-manager': [['accounts', 'shared'], ['controllers']],

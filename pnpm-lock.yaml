@@ -1301,6 +1301,9 @@ importers:
       '@flotilla/http':
         specifier: workspace:*
         version: link:../../lib/http
+      '@flotilla/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@flotilla/pki':
         specifier: workspace:*
         version: link:../../lib/pki
@@ -1328,6 +1331,37 @@ importers:
       undici:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../../test/testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
+  packages/setup/operations:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../../lib/api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../../lib/base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../../lib/client
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../../lib/process
+      '@flotilla/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
+      commander:
+        specifier: 14.0.3
+        version: 14.0.3
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*

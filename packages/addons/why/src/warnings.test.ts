@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { acmeAnnotations, backupAnnotations, type Persisted, resourceTypes } from '@flotilla/api';
+import {
+  acmeAnnotations,
+  backupAnnotations,
+  operationAnnotations,
+  operationLease,
+  type Persisted,
+  resourceTypes,
+} from '@flotilla/api';
 import { analyseObject } from './analysers.js';
 import { ago, make, ready, viewOf } from './testing/objects.js';
 import type { View } from './view.js';
@@ -86,4 +93,19 @@ test('an upgraded cluster that trusts its namespaces lists the objects that opti
     clusterWarnings(viewOf([system, ...objects]))[0]?.fix ?? '',
     /create Service default\/pinned \(spec.externalIPs\), Endpoints default\/by-hand \(subsets.addresses\); Ingress team\/copy would/,
   );
+});
+
+test('an operation on the cluster shows as running while its lock is renewed, and then as unfinished', () => {
+  const entries = [{ name: 'retire n1', command: 'flotilla retire n1', step: 'evict', title: 'Evict its pods' }];
+  const lease = (seconds: number) =>
+    make(
+      'Lease',
+      operationLease.name,
+      { spec: { holderIdentity: 'cp1, process 7: flotilla retire n1', leaseDurationSeconds: 30, renewTime: ago(seconds) } },
+      { annotations: { [operationAnnotations.unfinished]: JSON.stringify(entries) } },
+    );
+  assert.equal(causes([lease(5)]), 'An operation is at the step "Evict its pods" (cp1, process 7: flotilla retire n1)');
+  const stopped = make('Node', 'n2', {}, { annotations: { [operationAnnotations.retired]: 'true' } });
+  assert.equal(causes([stopped]), '"flotilla retire n2" stopped at the step "Stop n2"');
+  assert.equal(causes([lease(31)]), '"flotilla retire n1" stopped at the step "Evict its pods"');
 });

@@ -1,4 +1,12 @@
-import { acmeAnnotations, acmeNames, backupAnnotations, resourceTypes } from '@flotilla/api';
+import {
+  acmeAnnotations,
+  acmeNames,
+  backupAnnotations,
+  operationAnnotations,
+  operationLease,
+  resourceTypes,
+  unfinishedOperationsIn,
+} from '@flotilla/api';
 import { backupScheduleOf } from './infrastructure/backup.js';
 import { trustWarnings } from './infrastructure/trusted-namespaces.js';
 import { backupAgeDaysMax, warnAboveFraction } from './limits.js';
@@ -18,7 +26,14 @@ const daySeconds = 86_400;
 export function clusterWarnings(view: View): readonly Warning[] {
   const nodes = (view.list(resourceTypes.nodes) ?? []).filter((node) => conditionOf(node, 'Ready', 'True'));
   const disks = new Map(nodes.map((node) => [`node ${node.metadata.name}`, view.disk(node)]));
-  return [...quotaWarnings(view), ...diskWarnings(disks), ...backupWarnings(view), ...acmeWarnings(view), ...trustWarnings(view)];
+  return [
+    ...quotaWarnings(view),
+    ...diskWarnings(disks),
+    ...backupWarnings(view),
+    ...acmeWarnings(view),
+    ...trustWarnings(view),
+    ...operationWarnings(view),
+  ];
 }
 
 function percent(fraction: number): string {
@@ -67,6 +82,31 @@ function backupWarnings(view: View): readonly Warning[] {
   return [
     { reason: 'NoRecentBackup', cause, fix: 'Run "flotilla backup schedule" or "flotilla backup create" on a control plane.' },
   ];
+}
+
+function operationWarnings(view: View): readonly Warning[] {
+  const lease = view.get(resourceTypes.leases, operationLease.namespace, operationLease.name);
+  const { holderIdentity = '', renewTime, leaseDurationSeconds = 0 } = lease?.spec ?? {};
+  const isHeld = secondsSince(view, renewTime) < leaseDurationSeconds;
+  const recorded = unfinishedOperationsIn(lease);
+  // Release 0.5 kept the journal on one machine, which may be gone.
+  const stopped = (view.list(resourceTypes.nodes) ?? [])
+    .flatMap(({ metadata: { name, annotations } }) => (annotations?.[operationAnnotations.retired] === undefined ? [] : name))
+    .filter((node) => !recorded.some(({ name }) => name === `retire ${node}`))
+    .map((node) => ({ command: `flotilla retire ${node}`, title: `Stop ${node}` }));
+  return [...recorded, ...stopped].map(({ command, title }) =>
+    isHeld && holderIdentity.endsWith(`: ${command}`)
+      ? {
+          reason: 'RunningOperation',
+          cause: `An operation is at the step "${title}" (${holderIdentity})`,
+          fix: 'Wait until it ends, or press Ctrl-C there.',
+        }
+      : {
+          reason: 'UnfinishedOperation',
+          cause: `"${command}" stopped at the step "${title}"`,
+          fix: 'On any control plane, run it again to finish, or "flotilla cancel" to call it off.',
+        },
+  );
 }
 
 function acmeWarnings(view: View): readonly Warning[] {

@@ -42,7 +42,7 @@ test("certificates that were not renewed, and copies of this cluster's kubeconfi
 
 test('an unfinished operation gets a warning with its command', async (t) => {
   const { state, warnings } = setUp(t);
-  const steps = () => [{ title: 'Copy the data', run: () => Promise.reject(new Error('no space')) }];
+  const steps = () => [{ id: 'copy', title: 'Copy the data', run: () => Promise.reject(new Error('no space')) }];
   const operation = { name: 'move', command: 'flotilla move', prepare: async () => ({}), steps };
   await assert.rejects(runOperation(state, operation, { print: () => {}, dryRun: false }));
   assert.match(warnings(Date.now())[0]!.fix, /"flotilla move" stopped at the step "Copy the data"/);

@@ -1,4 +1,7 @@
+import type { StateDir } from '@flotilla/cluster';
+import { runOperation } from '@flotilla/machine';
 import type { Command } from 'commander';
+import { interruptible } from './backup/signals.js';
 
 export interface OperationFlags {
   readonly stateDir: string;
@@ -11,7 +14,20 @@ export function addDryRunFlag(command: Command): Command {
 }
 
 export function addOperationFlags(command: Command): Command {
-  return addDryRunFlag(command).option('-f, --filename <file>', 'run over SSH, on the machines of this cluster file');
+  return addFilenameFlag(addDryRunFlag(command));
+}
+
+export function addFilenameFlag(command: Command): Command {
+  return command.option('-f, --filename <file>', 'run over SSH, on the machines of this cluster file');
+}
+
+/** Runs an operation until it is done, or until Ctrl-C, after which it cleans up and releases its lock. */
+export function runInterruptibly<Input>(
+  state: StateDir,
+  operation: Parameters<typeof runOperation<Input>>[1],
+  dryRun: boolean,
+): Promise<void> {
+  return interruptible((signal) => runOperation(state, operation, { print: console.log, dryRun, signal }));
 }
 
 /** The flags to pass on to another machine. Those that are unset or false are left out. */

@@ -20,6 +20,7 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
     'certs',
     'change',
     'retire',
+    'cancel',
     'secrets-encrypt',
     'user',
     'reset',

@@ -44,6 +44,15 @@ export {
 } from './conventions/backup-protocol.js';
 export { gatewayIdentity } from './conventions/gateway-identity.js';
 export { gatewaySharing, listsNamespace } from './conventions/gateway-sharing.js';
+export {
+  jsonAnnotation,
+  moveOf,
+  operationAnnotations,
+  operationLease,
+  type UnfinishedOperation,
+  unfinishedOperationsIn,
+  type VolumeMove,
+} from './conventions/operations.js';
 export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
 export { type WireguardEntry, WireguardTopology, wireguardAnnotation } from './conventions/wireguard.js';

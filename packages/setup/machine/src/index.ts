@@ -1,3 +1,4 @@
+export { onlyCopies } from '@flotilla/operations';
 export { isShuttingDown } from '@flotilla/system';
 export { followAddress } from './bootstrap/address-change.js';
 export { connect, connectAsAdmin, withClient } from './bootstrap/api-clients.js';
@@ -62,19 +63,21 @@ export { keyWarnings } from './keys/key-warnings.js';
 export { finishCaRotation, rotateCa } from './keys/rotate-ca.js';
 export { storedSecrets } from './keys/stored-secrets.js';
 export { tokenTtlMs } from './limits.js';
+export { cancelOperations } from './operations/cancel.js';
 export { changeAddress, changeStoreHosts } from './operations/change-address.js';
 export { changeCidrs } from './operations/change-cidrs.js';
 export { changeEndpoint } from './operations/change-endpoint.js';
 export { changeWireguard } from './operations/change-wireguard.js';
 export { initSteps } from './operations/init.js';
-export { refuseRetired } from './operations/preconditions.js';
+export { outageWarning } from './operations/outage.js';
 export { resetSteps } from './operations/reset.js';
 export { restoreSteps } from './operations/restore.js';
 export { retireNode } from './operations/retire.js';
+export { runOperation, runSteps } from './operations/run-operation.js';
 export { machineProblem, startMachine } from './operations/start.js';
 export { stopCluster } from './operations/stop-cluster.js';
 export { upgradeSteps } from './operations/upgrade.js';
-export { localVolumes, wipe } from './operations/wipe.js';
+export { keptVolumesOf, localVolumes, wipe } from './operations/wipe.js';
 export { clockCheck } from './preflight/clock-check.js';
 export {
   type Check,
@@ -92,7 +95,8 @@ export { createCluster } from './remote/create-cluster.js';
 export { readClusterFile, withRemoteCluster } from './remote/run-on-machines.js';
 export { sampleConfig } from './remote/sample-config.js';
 export { unfinishedOperations } from './steps/journal.js';
-export { runOperation, runSteps, runWithoutJournal, type Step } from './steps/operation.js';
+export { runWithoutJournal, type Step } from './steps/operation.js';
+export { refuseRetired } from './steps/preconditions.js';
 export { recoverStore } from './store-repair/recover.js';
 export { rejoinStore } from './store-repair/rejoin.js';
 export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './upgrade/machine-versions.js';

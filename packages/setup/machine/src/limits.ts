@@ -18,11 +18,6 @@ export const controlPlaneWaitMs = 240_000;
 export const nodeWaitMs = 120_000;
 /** The tolerated clock skew. API servers accept tokens this long before their start time, too. */
 export const clockDifferenceMsMax = 60_000;
-/** The polling interval of a wait. */
-export const pollMs = 250;
-export const pollMsMax = 5_000;
-/** The overall time limit of a readiness wait, even if it keeps making progress. */
-export const waitMsMax = 30 * 60_000;
 
 /** kubeadm's defaults: 24 h for a bootstrap token, 2 h for the uploaded certificates. */
 export const tokenTtlMs = 24 * 3_600_000;
@@ -30,5 +25,3 @@ export const certificateKeyTtlMs = 2 * 3_600_000;
 
 /** How often a machine checks for a new endpoint, or its retirement. */
 export const followMs = 10_000;
-/** How long a drain waits while no pod leaves. */
-export const drainWaitMs = 600_000;

@@ -34,6 +34,13 @@ test('a wait times out if it only repeats earlier milestones', async (t) => {
   );
 });
 
+test('a bug ends a wait immediately', async () => {
+  await assert.rejects(
+    waitFor('the node', 120_000, () => Promise.reject(new TypeError('a bug'))),
+    TypeError,
+  );
+});
+
 test('a step is repeated while the API is overloaded, but not after a rejection', async () => {
   const errors = [new StatusError(504, 'Timeout', 'request timed out'), new StatusError(403, 'Forbidden', 'no access')];
   const step = async () => {

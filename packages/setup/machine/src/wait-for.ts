@@ -1,8 +1,9 @@
-import { type Clock, errorMessage, sleep } from '@flotilla/base';
+import { AssertionError, type Clock, errorMessage, sleep } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
+import { pollDelayMs, waitMsMax } from '@flotilla/operations';
 import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
 import { ProgressDeadline } from '@flotilla/supervisor';
-import { controlPlaneWaitMs, pollMs, pollMsMax, waitMsMax } from './limits.js';
+import { controlPlaneWaitMs } from './limits.js';
 
 /** Reports a milestone to `waitFor`. A new milestone counts as progress and extends the timeout. */
 export type ReportMilestone = (milestone: string) => void;
@@ -10,7 +11,7 @@ export type ReportMilestone = (milestone: string) => void;
 /**
  * Polls until `attempt` returns a value, and prints progress on standard error.
  * @param withinMs how long to wait without progress
- * @param attempt returns undefined for "not yet". A ConfigError ends the wait; any other error is quoted if the wait times out.
+ * @param attempt returns undefined for "not yet". A ConfigError or a bug ends the wait; any other error is quoted if it times out.
  * @throws ConfigError
  */
 export async function waitFor<T>(
@@ -30,14 +31,13 @@ export async function waitFor<T>(
       const result = await attempt(reached);
       if (result !== undefined) return result;
     } catch (error) {
-      if (error instanceof ConfigError) throw error;
+      if ([ConfigError, TypeError, ReferenceError, RangeError, AssertionError].some((kind) => error instanceof kind)) throw error;
       why = `: ${errorMessage(error)}`;
       current = why;
     }
     if (deadline.hasExpired) throw new ConfigError(`timed out waiting for ${what}${why}`);
     printProgress(`Waiting for ${what}${current}`);
-    // Backs off, so that polling does not starve the awaited process on a slow machine.
-    await sleep(clock, Math.min(pollMsMax, pollMs + 3 * (clock.monotonicMs() - attemptStartMs)));
+    await sleep(clock, pollDelayMs(clock.monotonicMs() - attemptStartMs));
   }
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { eventually, fileRequires, longRun, program, releaseRun } from '@flotilla/testing';
+import { killAfterStep } from './harness/kill-after-step.js';
 import type { TestMachines } from './harness/machines.js';
 import { Site } from './harness/operations.js';
 import { machineHosts } from './harness/requirements.js';
@@ -27,8 +28,9 @@ async function killedAtEveryStep(machine: string, command: string, invariant: ()
   const unchanged = await keys();
   const steps = (await sh(machine, `${command} --dry-run`)).match(/^\[dry-run\] (?!Nothing).*/gm) ?? assert.fail('no steps');
   assert.equal(await keys(), unchanged);
+  const killing = killAfterStep(site.shared);
   for (const step of steps) {
-    assert.match(await sh(machine, `FLOTILLA_KILL_AFTER_STEPS=1 ${command} || echo "exit $?"`), /exit 137/, step);
+    assert.match(await sh(machine, `${killing} ${command} || echo "exit $?"`), /exit 137/, step);
     await invariant();
   }
   await sh(machine, command);

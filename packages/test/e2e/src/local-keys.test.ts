@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { eventually, fileRequires, isolatedNetwork, longRun, program, releaseRun, requires } from '@flotilla/testing';
 import { flotilla } from './harness/cluster.js';
 import { run } from './harness/command.js';
+import { killAfterStep } from './harness/kill-after-step.js';
 import { docsBlock } from './harness/readme.js';
 import { releasedPackage, releaseInHistory } from './systemd/artifacts.js';
 
@@ -77,7 +78,7 @@ test(
     await sh(`flotilla down; flotilla ${up}; kubectl create secret generic later`);
     assert.doesNotMatch(await sh('flotilla secrets-encrypt status'), /flotilla-/);
     assert.equal(await snapshotShowsSecret('before'), true);
-    const killed = 'for run in 1 2 3 4 5; do FLOTILLA_KILL_AFTER_STEPS=1 flotilla secrets-encrypt enable >&2 || echo $?; done';
+    const killed = `for run in 1 2 3 4 5; do ${killAfterStep(cwd)} flotilla secrets-encrypt enable >&2 || echo $?; done`;
     assert.equal(await sh(killed), '137\n'.repeat(4));
     assert.equal(await snapshotShowsSecret('after'), false);
     await sh(`flotilla restore before; flotilla ${up}`);

@@ -210,9 +210,23 @@ describe('a cluster of machines, from the installed package', () => {
       await machines.output('cp1', 'flotilla', 'upgrade', 'plan'),
       /^cp1 +control plane +[\d.]+\ncp2 .*\nn1 +node +[\d.]+$/m,
     );
-    for (const machine of ['cp1', 'n1']) await machines.output(machine, 'flotilla', 'upgrade', 'apply');
+    const printed = await machines.output('cp1', 'flotilla', 'upgrade', 'apply');
+    const [, snapshot = ''] =
+      /Saved a snapshot of the store in (\S+)\n.*the API stops .* no quorum/.exec(printed) ?? assert.fail(printed);
+    await machines.output('cp1', 'flotilla', 'store', 'snapshot', 'status', snapshot);
+    await machines.output('n1', 'flotilla', 'upgrade', 'apply');
     assert.equal(await startedAt(), before);
     assert.match(await kubectl('exec', 'deploy/hello', '--', 'hostname'), /^hello-/);
+  });
+
+  test('a control plane gets its labels back, which a Node that registers again lacks', async () => {
+    await kubectl('label', 'node', 'cp2', 'node-role.kubernetes.io/control-plane-');
+    await eventually(
+      'the label returns',
+      async () => assert.match(await kubectl('get', 'node', 'cp2'), /control-plane/),
+      60_000,
+      2_000,
+    );
   });
 
   test('resetting a control plane leaves the remaining one able to write', async () => {

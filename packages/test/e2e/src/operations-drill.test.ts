@@ -24,8 +24,6 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
   const getPodsAs = (kubeconfig: string) => site.sh('cp2', `kubectl --kubeconfig=${kubeconfig} get pods`);
   const servesAt = (name: string) =>
     eventually(`the Ingress serves at ${name}`, () => client.lostRows(site.machines.address(name)), 180_000, 1_000);
-  const killAfter = (steps: number, name: string, command: string) =>
-    site.sh(name, `FLOTILLA_KILL_AFTER_STEPS=${steps} ${command} && exit 1; test $? = 137`);
   /** A test during which no request may fail. */
   const serving = (title: string, work: () => Promise<unknown>) =>
     test(title, async () => {
@@ -52,8 +50,8 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
 
   serving('the upgrade leaves the database running, and the site serves wherever it is interrupted', async () => {
     await site.machines.install();
-    for (const step of ['save', 'stop', 'start', 'add-ons']) {
-      await killAfter(1, 'cp1', 'flotilla upgrade apply');
+    for (const step of ['snapshot', 'save', 'stop', 'start', 'addons']) {
+      await site.killAfter(step, 'cp1', 'flotilla upgrade apply');
       assert.deepEqual([step, await client.takeFailures()], [step, []]);
     }
     await site.sh('cp1', 'flotilla upgrade apply');
@@ -144,11 +142,22 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
     await servesAt('n1');
   });
 
+  serving('a retirement excludes other operations, shows on every control plane, and ends at Ctrl-C', async () => {
+    await site.interruptBlockedRetirement('cp2', 'cp1', async () => {
+      await assert.rejects(site.sh('cp3', 'flotilla retire n1'), /another operation is running \(cp2, .*flotilla retire cp1\)/);
+      assert.match(await site.sh('cp3', 'flotilla why -o json || true'), /RunningOperation/);
+    });
+  });
+
+  serving('a retirement that was killed is called off on another control plane', async () => {
+    await site.killAfter('cordon', 'cp2', manual('retire cp1'));
+    assert.match(await site.sh('cp3', manual('flotilla cancel')), /Undo: uncordon cp1/);
+  });
+
   test('the first machine retires, and requests fail only while the database moves', async () => {
     assert.equal(await container(), firstContainer);
-    await site.sh('cp2', `FLOTILLA_KILL_AFTER_STEPS=1 ${manual('retire cp1')} || test $? = 137`);
-    assert.deepEqual(await client.takeFailures(), []);
-    await site.sh('cp2', `for step in evict move; do FLOTILLA_KILL_AFTER_STEPS=1 ${manual('retire cp1')} || test $? = 137; done`);
+    for (const step of ['evict', 'hold', 'copy']) await site.killAfter(step, 'cp2', manual('retire cp1'));
+    await site.killAfter('switch', 'cp3', manual('retire cp1'));
     await site.soon('cp2', 'kubectl get pod db-0 -o wide', /Running.* (cp2|cp3|n1) /);
     assert.notDeepEqual(await client.takeFailures(), []);
     await site.killedAtEachStep('cp2', manual('retire cp1'));

@@ -16,5 +16,6 @@ test('why and status report failed, partial and overdue backups, and volumes tha
     assert.deepEqual(reasons('ConfigMap', { [host]: 'cp', [partial]: 'db is missing' }), ['BackupPartial']);
     assert.deepEqual(reasons('PersistentVolume', { [restoreChanges]: 'too long' }), ['VolumeRestoredPartly']);
     assert.deepEqual(reasons('PersistentVolume', { [restorePending]: 'Waiting.' }), ['VolumeNotRestored']);
+    assert.deepEqual(reasons('PersistentVolume', { [restorePending]: '"flotilla retire n1" is moving it.' }), ['VolumeMoving']);
   }
 });

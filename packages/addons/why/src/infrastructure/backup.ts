@@ -1,4 +1,4 @@
-import { backupAnnotations, type Persisted, resourceTypes } from '@flotilla/api';
+import { backupAnnotations, moveOf, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
 import { kubectl } from '../text.js';
 import { secondsSince, type View } from '../view.js';
@@ -72,6 +72,13 @@ export function pendingRestore(volume: Persisted): readonly Finding[] {
   const { name, annotations } = volume.metadata;
   const state = annotations?.[backupAnnotations.restorePending];
   if (state === undefined) return [];
+  const move = moveOf(volume);
+  if (move !== undefined) {
+    const fix = `If that command has stopped, run it again on a control plane; or run "flotilla cancel" there, and the pods return to ${move.from}.`;
+    return [
+      finding(volume, { reason: 'VolumeMoving', cause: `No pod can use volume ${name} while it moves`, evidence: [state], fix }),
+    ];
+  }
   return [
     finding(volume, {
       reason: 'VolumeNotRestored',

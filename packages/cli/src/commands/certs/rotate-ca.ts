@@ -1,9 +1,9 @@
 import { StateDir } from '@flotilla/cluster';
-import { finishCaRotation, rotateCa, runOperation } from '@flotilla/machine';
+import { finishCaRotation, rotateCa } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { withSelectedCluster } from '../../cluster-name.js';
 import type { Subcommand } from '../command.js';
-import { addOperationFlags } from '../operation-flags.js';
+import { addOperationFlags, runInterruptibly } from '../operation-flags.js';
 import { runOverSsh } from '../run-over-ssh.js';
 
 export const rotateCaCommand: Subcommand = {
@@ -22,7 +22,7 @@ export const rotateCaCommand: Subcommand = {
     if (options['filename'] !== undefined)
       return runOverSsh(options, ['certs', 'rotate-ca', ...(finish ? ['--finish'] : []), ...(force ? ['--force'] : [])]);
     const state = new StateDir(String(options['stateDir']));
-    await runOperation(state, finish ? finishCaRotation(state, force) : rotateCa(state), { print: console.log, dryRun });
+    await runInterruptibly(state, finish ? finishCaRotation(state, force) : rotateCa(state), dryRun);
     const nextSteps = finish
       ? `The previous keys are no longer trusted. Replace your copies of ${state.kubeconfig}, and create a backup.`
       : `The new keys are in use, and the previous ones are still trusted. Replace your copies of ${state.kubeconfig},\n` +

@@ -10,9 +10,10 @@ import {
   withRemoteCluster,
 } from '@flotilla/machine';
 import { ConfigError, listFlag } from '@flotilla/process';
+import { interruptible } from '../backup/signals.js';
 import type { Subcommand, SubcommandGroup } from '../command.js';
 import { readMembers } from '../init-store/index.js';
-import { addDryRunFlag, addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+import { addDryRunFlag, addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 import { wireguard } from './wireguard.js';
 
 type Flags = OperationFlags & { readonly virtualIp?: string; readonly peers: readonly string[]; readonly wait: boolean };
@@ -36,7 +37,8 @@ const endpoint: Subcommand = {
       ...(text === undefined ? [] : [text]),
       ...forwardedFlags({ 'virtual-ip': virtualIp, 'dry-run': dryRun }),
     ];
-    if (filename === undefined) await changeEndpoint(new StateDir(stateDir), text, virtualIp, { print, dryRun });
+    if (filename === undefined)
+      await interruptible((signal) => changeEndpoint(new StateDir(stateDir), text, virtualIp, { print, dryRun, signal }));
     else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args));
     return 0;
   },
@@ -79,7 +81,7 @@ const cidrs: Subcommand = {
       'dry-run': dryRun,
     });
     const state = new StateDir(stateDir);
-    if (filename === undefined) await runOperation(state, changeCidrs(state, wanted, print), { print, dryRun });
+    if (filename === undefined) await runInterruptibly(state, changeCidrs(state, wanted), dryRun);
     else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, ['change', 'cidrs', ...flags]));
     return 0;
   },

@@ -1,9 +1,9 @@
 import { StateDir } from '@flotilla/cluster';
-import { changeWireguard, runOnControlPlane, runOperation, withRemoteCluster } from '@flotilla/machine';
+import { changeWireguard, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
 import { ConfigError, integerFlag } from '@flotilla/process';
 import { wireguard as tunnel } from '@flotilla/system';
 import type { Subcommand } from '../command.js';
-import { addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 
 const print = (line: string) => console.log(line);
 
@@ -25,7 +25,7 @@ export const wireguard: Subcommand = {
     if (word === 'off' && mtu !== undefined) throw new ConfigError('--mtu applies only to "on"');
     if (filename === undefined) {
       const state = new StateDir(stateDir);
-      await runOperation(state, changeWireguard(state, word === 'on', mtu, print), { print, dryRun });
+      await runInterruptibly(state, changeWireguard(state, word === 'on', mtu), dryRun);
     } else {
       const args = ['change', 'wireguard', word, ...forwardedFlags({ mtu: mtu?.toString(), 'dry-run': dryRun })];
       await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args));

@@ -1,6 +1,7 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
+import { basename } from 'node:path';
 import { isMachine, type Machine, StateDir } from '@flotilla/cluster';
-import { localVolumes, resetSteps, runSteps } from '@flotilla/machine';
+import { keptVolumesOf, localVolumes, onlyCopies, resetSteps, runSteps } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import type { Subcommand } from '../command.js';
 import { confirm } from '../confirm.js';
@@ -13,7 +14,8 @@ export const reset: Subcommand = {
   options: (command) =>
     void command
       .option('-f, --force', 'do not prompt for confirmation', false)
-      .option('--dry-run', 'only show the steps, and the volumes that would be deleted', false),
+      .option('--delete-volumes', 'also delete the volumes of which this machine has the only copy', false)
+      .option('--dry-run', 'only show the steps, and what happens to each volume', false),
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));
     const saved = state.load();
@@ -21,27 +23,42 @@ export const reset: Subcommand = {
       throw new ConfigError(
         `${state.root} contains a local cluster created by "flotilla up"; delete it with "flotilla down --wipe"`,
       );
-    if (saved === undefined && !existsSync(state.pki)) {
-      print(`[reset] Nothing to do: ${state.root} contains no cluster`);
-      return 0;
-    }
+    const deletesVolumes = options['deleteVolumes'] === true;
+    const kept = keptVolumesOf(state);
     const dryRun = options['dryRun'] === true;
-    if (dryRun || options['force'] !== true) printVolumes(state, saved?.machine);
-    if (!dryRun && options['force'] !== true && !(await confirmed(state))) return 1;
-    await runSteps(state, 'reset', resetSteps(state, saved, print), { print, dryRun });
+    if (saved === undefined && !existsSync(state.pki) && !(deletesVolumes && existsSync(kept))) {
+      print(`[reset] Nothing to do: ${state.root} contains no cluster`);
+    } else {
+      if (dryRun || options['force'] !== true) printVolumes(state, saved?.machine, deletesVolumes);
+      if (!dryRun && options['force'] !== true && !(await confirmed(state))) return 1;
+      await runSteps(state, 'reset', resetSteps(state, saved, print, deletesVolumes), { print, dryRun });
+    }
+    if (existsSync(kept) && !deletesVolumes)
+      print(
+        `[reset] Warning: ${kept} has the only copy of ${readdirSync(kept).join(', ')}; delete it with "flotilla reset --delete-volumes"`,
+      );
     return 0;
   },
 };
 
 function confirmed({ root }: StateDir): Promise<boolean> {
-  const question = `[reset] All data in ${root} will be deleted, and this machine's pods stopped. Continue?`;
-  return confirm(question, `all data in ${root} will be deleted`);
+  const question = `[reset] The data in ${root} will be deleted, and this machine's pods stopped. Continue?`;
+  return confirm(question, `the data in ${root} will be deleted`);
 }
 
-function printVolumes(state: StateDir, machine: Machine | undefined): void {
+function printVolumes(state: StateDir, machine: Machine | undefined, deletesVolumes: boolean): void {
+  const list = (heading: string, lines: readonly string[]) =>
+    lines.length > 0 && print([`[reset] ${heading}:`, ...lines].join('\n  '));
   const volumes = localVolumes(state);
-  if (volumes.length === 0) return;
-  print(['[reset] These volumes will be deleted; "kubectl get pv" shows their claims:', ...volumes].join('\n  '));
-  if (machine !== undefined && machine.isRetired !== true)
+  const only = onlyCopies(volumes, machine);
+  list(
+    'These volumes have moved, and their old copies will be deleted',
+    volumes.filter((path) => !only.includes(path)).map((path) => `${path} (to ${machine?.movedVolumes?.[basename(path)]})`),
+  );
+  const kept = keptVolumesOf(state);
+  if (deletesVolumes)
+    list('These may be the only copies of their volumes, and will be DELETED', [...only, ...(existsSync(kept) ? [kept] : [])]);
+  else list(`These may be the only copies of their volumes, and will be kept in ${kept}`, only);
+  if (only.length > 0 && machine !== undefined && machine.isRetired !== true)
     print(`[reset] To move them to another node first, run "flotilla retire ${machine.host.name}" on a control plane`);
 }

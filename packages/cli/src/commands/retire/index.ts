@@ -1,9 +1,9 @@
-import { moveVolumes, withControlPlane } from '@flotilla/backup';
+import { volumeAccess, withControlPlane } from '@flotilla/backup';
 import { StateDir } from '@flotilla/cluster';
-import { retireNode, runOnControlPlane, runOperation, withRemoteCluster } from '@flotilla/machine';
+import { retireNode, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
 import { consoleReporter } from '../backup/output.js';
 import type { Subcommand } from '../command.js';
-import { addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 
 type Flags = OperationFlags & { readonly to?: string; readonly force: boolean };
 
@@ -27,13 +27,9 @@ export const retire: Subcommand = {
     const state = new StateDir(stateDir);
     const step = (text: string) => print(`[retire] ${text}`);
     const reporter = { ...consoleReporter(), step, warn: (text: string) => step(`Warning: ${text}`) };
-    const operation = retireNode(
-      state,
-      { node, to, force },
-      (move, stopUsers) => withControlPlane(state, (plane) => moveVolumes(plane, move, stopUsers, reporter)),
-      print,
+    await withControlPlane(state, (plane) =>
+      runInterruptibly(state, retireNode(state, { node, to, force }, volumeAccess(plane, reporter)), dryRun),
     );
-    await runOperation(state, operation, { print, dryRun });
     return 0;
   },
 };

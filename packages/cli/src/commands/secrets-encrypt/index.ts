@@ -1,8 +1,8 @@
 import { StateDir } from '@flotilla/cluster';
-import { encryptSecrets, importEncryptionKeys, runOperation, storedSecrets } from '@flotilla/machine';
+import { encryptSecrets, importEncryptionKeys, storedSecrets } from '@flotilla/machine';
 import { renderColumns } from '../columns.js';
 import type { Subcommand, SubcommandGroup } from '../command.js';
-import { addDryRunFlag, addOperationFlags } from '../operation-flags.js';
+import { addDryRunFlag, addOperationFlags, runInterruptibly } from '../operation-flags.js';
 import { runOverSsh } from '../run-over-ssh.js';
 
 const status: Subcommand = {
@@ -30,7 +30,7 @@ function encrypting(name: 'enable' | 'rotate-keys', description: string): Subcom
       if (options['filename'] !== undefined) return runOverSsh(options, ['secrets-encrypt', name]);
       const state = new StateDir(String(options['stateDir']));
       const dryRun = options['dryRun'] === true;
-      await runOperation(state, encryptSecrets(state, name), { print: console.log, dryRun });
+      await runInterruptibly(state, encryptSecrets(state, name), dryRun);
       if (!dryRun) console.log('All Secrets are encrypted. Backups contain the keys, but store snapshots do not.');
       return 0;
     },
@@ -45,7 +45,7 @@ const importKeys: Subcommand = {
   options: addDryRunFlag,
   async run([file = ''], options) {
     const state = new StateDir(String(options['stateDir']));
-    await runOperation(state, importEncryptionKeys(state, file), { print: console.log, dryRun: options['dryRun'] === true });
+    await runInterruptibly(state, importEncryptionKeys(state, file), options['dryRun'] === true);
     return 0;
   },
 };

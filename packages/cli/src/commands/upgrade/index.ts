@@ -3,6 +3,7 @@ import {
   addIgnorePreflightFlag,
   kubeadmManifestChecks,
   machineVersions,
+  outageWarning,
   refuseRetired,
   runChecks,
   runSteps,
@@ -47,12 +48,14 @@ const apply: Subcommand = {
   options(command) {
     command
       .option('--archive <file>', 'install this release archive first, and return to the current version if the upgrade fails')
+      .option('--no-snapshot', 'do not save a snapshot of the store first')
       .option('--dry-run', 'only run the checks', false);
     addIgnorePreflightFlag(command);
   },
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
     const ignored = options['ignorePreflightErrors'] as readonly string[];
+    const savesSnapshot = options['snapshot'] !== false;
     const archive = options['archive'] === undefined ? undefined : verifiedArchive(String(options['archive']));
     // The new version repeats these checks, also for an archive whose name has no version.
     const target = archive === undefined ? flotillaVersion : archive.version;
@@ -63,16 +66,17 @@ const apply: Subcommand = {
       await runChecks([...kubeadmManifestChecks, ...order], ignored, console.log);
     }
     if (options['dryRun'] === true) {
+      const warning = await outageWarning(state);
+      if (warning !== undefined) console.log(`[upgrade] Warning: ${warning}`);
       console.log('[upgrade] The checks have passed');
       return 0;
     }
     if (archive !== undefined)
-      return upgradeToArchive(
-        archive,
-        state.root,
-        ignored.map((name) => `--ignore-preflight-errors=${name}`),
-      );
-    await runSteps(state, 'upgrade apply', upgradeSteps(state, saved, console.log), { print: console.log });
+      return upgradeToArchive(archive, state.root, [
+        ...ignored.map((name) => `--ignore-preflight-errors=${name}`),
+        ...(savesSnapshot ? [] : ['--no-snapshot']),
+      ]);
+    await runSteps(state, 'upgrade apply', upgradeSteps(state, saved, console.log, savesSnapshot), { print: console.log });
     console.log(`[upgrade] ${(saved.machine ?? saved.storeHost)?.host.name} runs ${flotillaVersion}`);
     return 0;
   },

@@ -97,20 +97,38 @@ export class Registry {
   }
 
   /** Changes an object if it exists, including its immutable fields, and without admission. */
-  async update<T extends KubernetesObject>(key: string, change: (object: T) => T): Promise<void> {
+  update<T extends KubernetesObject>(key: string, change: (object: T) => T): Promise<void> {
+    return this.updateAll<T>([key], (objects) => objects.map(change));
+  }
+
+  /**
+   * Like `update`, for several objects in one transaction.
+   * @param change gets those that exist, and returns them in the same order
+   */
+  async updateAll<T extends KubernetesObject>(
+    keys: readonly string[],
+    change: (objects: readonly T[]) => readonly T[],
+  ): Promise<void> {
     for (;;) {
-      const [current] = (await this.store.range({ key: this.fullKey(key) })).kvs;
-      if (current === undefined) return;
-      const object = await this.decode<T>({ key, value: Buffer.from(current.value) });
-      const changed = change(object);
-      if (jsonText(changed) === jsonText(object)) return;
-      const value = await this.encode(key, changed);
-      const { succeeded } = await this.store.txn({
-        compare: [{ key: current.key, result: 'equal', target: { modRevision: current.modRevision } }],
-        success: [{ put: { key: current.key, value } }],
-        failure: [],
-      });
-      if (succeeded) return;
+      const found = [];
+      for (const key of keys) {
+        const [current] = (await this.store.range({ key: this.fullKey(key) })).kvs;
+        if (current !== undefined)
+          found.push({ key, current, object: await this.decode<T>({ key, value: Buffer.from(current.value) }) });
+      }
+      const changed = change(found.map(({ object }) => object));
+      const success = [];
+      for (const [i, { key, current, object }] of found.entries()) {
+        const next = changed[i] ?? object;
+        if (jsonText(next) !== jsonText(object)) success.push({ put: { key: current.key, value: await this.encode(key, next) } });
+      }
+      if (success.length === 0) return;
+      const compare = found.map(({ current: { key, modRevision } }) => ({
+        key,
+        result: 'equal' as const,
+        target: { modRevision },
+      }));
+      if ((await this.store.txn({ compare, success, failure: [] })).succeeded) return;
     }
   }
 }

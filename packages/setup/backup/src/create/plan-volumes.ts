@@ -64,7 +64,7 @@ function skippedVolume(volume: BackupVolume, why: string): BackupOmission {
   return { kind: 'warning', volume, message: `the data of volume ${volumeTitle(volume)} is not in the backup: ${why}` };
 }
 
-export function holdsData({ spec, status }: Volume): boolean {
+function holdsData({ spec, status }: Volume): boolean {
   return status?.phase !== 'Released' || spec?.persistentVolumeReclaimPolicy !== 'Delete';
 }
 

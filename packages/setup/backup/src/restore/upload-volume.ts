@@ -10,6 +10,7 @@ interface Upload {
   readonly name: string;
   readonly file: string;
   readonly sha256: string;
+  readonly signal?: AbortSignal;
 }
 
 /**
@@ -17,7 +18,7 @@ interface Upload {
  */
 export async function uploadVolume(
   client: ApiClient,
-  { node, name, file, sha256 }: Upload,
+  { node, name, file, sha256, signal }: Upload,
   reporter: Reporter,
 ): Promise<Required<RestoredVolume>> {
   const post = (step: string, body: unknown, contentType = 'application/json') =>
@@ -26,6 +27,7 @@ export async function uploadVolume(
       path: kubeletPath(node, 'volumeRestores', name, step),
       body,
       contentType,
+      ...(signal !== undefined && { signal }),
     });
   let response = await post('begin', { sha256 });
   if (response.path === undefined) {

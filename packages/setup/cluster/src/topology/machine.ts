@@ -84,6 +84,8 @@ export interface Machine {
   readonly move?: PendingAddressChange | undefined;
   /** Set once `flotilla retire` has taken the machine out of its cluster. */
   readonly isRetired?: boolean;
+  /** On a retired machine: the node that had each of its former volumes when it stopped. */
+  readonly movedVolumes?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
 /** A change of addresses that the store has not recorded yet. */

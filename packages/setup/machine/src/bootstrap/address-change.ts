@@ -15,13 +15,13 @@ import {
   storeHostProcesses,
   storePeerUrl,
 } from '@flotilla/cluster';
+import { nextRevision } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { runRenewal } from '@flotilla/supervisor';
 import { findInterface, type NetworkInfo, primaryAddress, readNetworkInfo } from '@flotilla/system';
 import { identityProblem } from '../preflight/probe-server.js';
 import type { Print } from '../steps/operation.js';
 import { saveMachine } from './configure-machine.js';
-import { nextRevision } from './endpoint-settings.js';
 import { moveHostsEntry } from './hosts-entry.js';
 
 export function hasAddress(wanted: string, { interfaces }: NetworkInfo = readNetworkInfo()): boolean {

@@ -1,19 +1,12 @@
-import { type Node, resourceTypes } from '@flotilla/api';
+import { resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { type Host, hasStoreMember, type Machine } from '@flotilla/cluster';
-import { StoreMembers } from './store-members.js';
+import { controlPlaneLabel, internalAddress } from '@flotilla/operations';
+import { withStore } from './store-members.js';
 
 /** All control planes, including those that are down: the store's members or, if the store runs elsewhere, the labelled Nodes. */
 export async function controlPlaneHosts(client: ApiClient, machine: Machine, pki: string): Promise<readonly Host[]> {
-  if (hasStoreMember(machine)) {
-    const members = new StoreMembers([machine.host.address], pki);
-    return members.hosts().finally(() => members.close());
-  }
-  const { items } = await client
-    .resource<Node>(resourceTypes.nodes)
-    .list({ labelSelector: 'node-role.kubernetes.io/control-plane' });
-  return items.flatMap(({ metadata: { name }, status }) => {
-    const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
-    return address === undefined ? [] : [{ name, address }];
-  });
+  if (hasStoreMember(machine)) return withStore([machine.host.address], pki, (members) => members.hosts());
+  const { items } = await client.resource(resourceTypes.nodes).list({ labelSelector: controlPlaneLabel });
+  return items.map((node) => ({ name: node.metadata.name, address: internalAddress(node) })).filter(({ address }) => address);
 }

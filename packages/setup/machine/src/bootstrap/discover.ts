@@ -1,12 +1,13 @@
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import { errorMessage, sleep } from '@flotilla/base';
 import { connectorOf, dial } from '@flotilla/http/dial';
+import { pollMs } from '@flotilla/operations';
 import { ConfigError, systemClock, withProgress } from '@flotilla/process';
 import { connectTcp } from '@flotilla/system';
 import { Agent, request } from 'undici';
 import type { BootstrapToken } from '../joining/bootstrap-token.js';
 import { type ClusterInfo, pinnedCas, signatureBy, verifyClusterInfo } from '../joining/cluster-info.js';
-import { discoveryTimeoutMs, pollMs, signatureWaitMs, slowDiscoveryTimeoutMs } from '../limits.js';
+import { discoveryTimeoutMs, signatureWaitMs, slowDiscoveryTimeoutMs } from '../limits.js';
 
 const path = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 

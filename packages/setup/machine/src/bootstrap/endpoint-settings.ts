@@ -1,23 +1,7 @@
-import type { Node } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { type ClusterSettings, keepsCidrs } from '@flotilla/cluster';
+import type { EndpointSettings } from '@flotilla/operations';
 import { allowNodesToJoin, downloadSettings, uploadSettings } from './publish-cluster-config.js';
-
-/** The settings that machines adopt with a revision of the API endpoint. */
-export type EndpointSettings = Pick<ClusterSettings, 'controlPlaneEndpoint' | 'virtualIp' | 'certSANs' | 'endpointRevision'> &
-  Partial<Pick<ClusterSettings, 'podSubnet' | 'serviceSubnet'>>;
-
-/** On a Node: the revision of the endpoint that its machine runs with. */
-export const revisionAnnotation = 'flotilla.local/endpoint-revision';
-
-export function adoptedRevision({ metadata }: Node): number {
-  return Number(metadata.annotations?.[revisionAnnotation] ?? 0);
-}
-
-/** The time is part of a revision, so that two machines that cannot reach each other do not choose the same one. */
-export function nextRevision({ endpointRevision = 0 }: EndpointSettings, nowMs: number): number {
-  return Math.max(endpointRevision + 1, Math.floor(nowMs));
-}
 
 export function withEndpoint({ virtualIp: _, ...settings }: ClusterSettings, endpoint: EndpointSettings): ClusterSettings {
   const { controlPlaneEndpoint, virtualIp, certSANs, endpointRevision = 0 } = endpoint;

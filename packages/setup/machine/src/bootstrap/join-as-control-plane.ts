@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type EndpointSlice, resourceTypes } from '@flotilla/api';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import {
   applyAddons,
@@ -11,8 +10,9 @@ import {
   type Machine,
   type StateDir,
 } from '@flotilla/cluster';
+import { apiServerAddresses } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
-import type { Print, Step } from '../steps/operation.js';
+import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
 import { configureMachine } from './configure-machine.js';
@@ -27,7 +27,7 @@ export function joinControlPlaneSteps(
   machine: Machine,
   { bootstrap, key }: { readonly bootstrap: ApiClient; readonly key: Buffer },
   say: Print,
-): readonly Step[] {
+): readonly NamedStep[] {
   const { pki } = state;
   const { host, taints } = machine;
   const withOthers = async <T>(use: (members: StoreMembers) => Promise<T>): Promise<T> => {
@@ -43,6 +43,7 @@ export function joinControlPlaneSteps(
   };
   return [
     {
+      id: 'certificates',
       title: 'Create the certificates',
       async run() {
         if (![keyFileNames.encryptionConfig, `${certificateNames.storeCa}.key`].every((name) => existsSync(join(pki, name))))
@@ -54,6 +55,7 @@ export function joinControlPlaneSteps(
       },
     },
     {
+      id: 'start',
       title: 'Start the control plane',
       async run() {
         const initialCluster =
@@ -66,6 +68,7 @@ export function joinControlPlaneSteps(
       },
     },
     {
+      id: 'promote',
       title: 'Promote the store member',
       isDone: () => !hasStoreMember(machine),
       async run() {
@@ -76,6 +79,7 @@ export function joinControlPlaneSteps(
       },
     },
     {
+      id: 'label',
       title: 'Label the node, and apply the add-ons',
       async run() {
         await withClient(connectAsAdmin(pki), async (client) => {
@@ -90,12 +94,4 @@ export function joinControlPlaneSteps(
       },
     },
   ];
-}
-
-/**
- * The addresses of the running API servers. In a stacked topology, each host has a store member.
- */
-export async function apiServerAddresses(client: ApiClient): Promise<readonly string[]> {
-  const slice = await client.resource<EndpointSlice>(resourceTypes.endpointSlices).get('kubernetes', { namespace: 'default' });
-  return slice.endpoints?.flatMap(({ addresses }) => addresses) ?? [];
 }

@@ -4,7 +4,7 @@ import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import { certificateNames, kubeconfigNames, type Machine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import type { ClusterInfo } from '../joining/cluster-info.js';
-import type { Print, Step } from '../steps/operation.js';
+import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { addonsServing } from './addons-serving.js';
 import { connect, withClient } from './api-clients.js';
@@ -20,7 +20,7 @@ export function joinNodeSteps(
   machine: Machine,
   { info, bootstrap }: { readonly info: ClusterInfo; readonly bootstrap: ApiClient },
   say: Print,
-): readonly Step[] {
+): readonly NamedStep[] {
   const { pki, data } = state;
   const { host, settings } = machine;
   const { server } = bootstrap.transport;
@@ -28,8 +28,9 @@ export function joinNodeSteps(
   const identity = join(pki, kubeconfigNames.kubelet(host.name));
   const asNode = async () => connect({ ...(await loadKubeconfig(identity, { servers: [server] })), ca: info.ca });
   return [
-    { title: 'Save the configuration', run: () => configureMachine(state, machine) },
+    { id: 'save', title: 'Save the configuration', run: () => configureMachine(state, machine) },
     {
+      id: 'certificates',
       title: 'Request the certificates',
       isDone: async () => existsSync(identity) && (await withClient(asNode(), isAuthenticated)),
       async run() {
@@ -39,6 +40,7 @@ export function joinNodeSteps(
       },
     },
     {
+      id: 'start',
       title: 'Start the node',
       async run() {
         recordApiServers(state, settings.controlPlaneEndpoint, [server.slice('https://'.length)]);

@@ -1,15 +1,16 @@
-import { ignoreNotFound, resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, jsonAnnotation, type Node, resourceTypes } from '@flotilla/api';
 import { type Logger, sleep } from '@flotilla/base';
-import { isTransientError } from '@flotilla/client';
+import { type ApiClient, isTransientError } from '@flotilla/client';
 import type { Machine, SavedCluster, StateDir } from '@flotilla/cluster';
+import { isControlPlane, isRetired, retirement } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { connectAsAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
-import { retiredAnnotation } from '../bootstrap/node-state.js';
+import { markControlPlane } from '../bootstrap/publish-cluster-config.js';
 import { withStore } from '../bootstrap/store-members.js';
 import { followPublishedCa, republishCa } from '../keys/follow-ca.js';
 import { followMs } from '../limits.js';
-import { isRunningElsewhere, readEntries, readEntry } from '../steps/journal.js';
+import { isRunningElsewhere, readEntries } from '../steps/journal.js';
 import { storeMemberOf } from '../store-repair/local-member.js';
 import { followEndpoint } from './follow-endpoint.js';
 import { followStoreHosts, recordMove } from './follow-store.js';
@@ -33,9 +34,7 @@ export async function followCluster(state: StateDir, log: Logger, signal: AbortS
 
 /** Until `init` has finished, the store may hold the settings of a backup's cluster. */
 function isBeingConfigured(state: StateDir): boolean {
-  if (readEntry(state, 'init') !== undefined) return true;
-  const waitsForFollowers = /^flotilla change (endpoint|cidrs|wireguard)/;
-  return readEntries(state).some((entry) => isRunningElsewhere(entry) && !waitsForFollowers.test(entry.command));
+  return readEntries(state).some((entry) => entry.name === 'init' || (isRunningElsewhere(entry) && entry.needsFollower !== true));
 }
 
 async function followOnce(state: StateDir, saved: SavedCluster): Promise<void> {
@@ -45,7 +44,10 @@ async function followOnce(state: StateDir, saved: SavedCluster): Promise<void> {
   if (machine === undefined || (await followStoreHosts(state, machine))) return;
   await withClient(machine.controlPlane ? connectAsAdmin(state.pki) : connectAsKubelet(state, machine), async (client) => {
     const node = await client.resource(resourceTypes.nodes).get(machine.host.name).catch(ignoreNotFound);
-    if (node?.metadata.annotations?.[retiredAnnotation] !== undefined) return stopForGood(state, saved, machine);
+    if (node !== undefined && isRetired(node)) return stopForGood(state, saved, machine, client, node);
+    // A Node that was deleted and has registered again has its taints, but a kubelet may not set these labels.
+    if (node !== undefined && machine.controlPlane && !isControlPlane(node))
+      await markControlPlane(client, machine.host.name, []);
     if (machine.controlPlane) await republishCa(state, client);
     else if (node !== undefined) await followPublishedCa(state, client, node);
     if (node !== undefined) await followEndpoint(state, machine, client, node);
@@ -54,12 +56,17 @@ async function followOnce(state: StateDir, saved: SavedCluster): Promise<void> {
 }
 
 /** The store member keeps running, because its own removal may need its vote. */
-async function stopForGood(state: StateDir, saved: SavedCluster, machine: Machine): Promise<void> {
+async function stopForGood(state: StateDir, saved: SavedCluster, machine: Machine, client: ApiClient, node: Node): Promise<void> {
   const control = new ControlClient(state);
   const specs = saved.specs.filter(({ component }) => component === 'store');
-  state.save({ ...saved, specs, machine: { ...machine, isRetired: true } });
+  const movedVolumes = jsonAnnotation<Record<string, string>>(node, retirement.moved);
+  state.save({ ...saved, specs, machine: { ...machine, isRetired: true, movedVolumes } });
   await control.terminatePods();
-  await control.reload();
+  const metadata = { annotations: { [retirement.state]: 'stopped' } };
+  await client
+    .resource(resourceTypes.nodes)
+    .patch(machine.host.name, { metadata })
+    .finally(() => control.reload());
 }
 
 async function stopRemovedMember(state: StateDir, saved: SavedCluster): Promise<void> {

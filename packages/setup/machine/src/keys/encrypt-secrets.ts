@@ -12,8 +12,9 @@ import {
 import { ConfigError } from '@flotilla/process';
 import { isStoreError } from '@flotilla/store-client';
 import type { Operation } from '../steps/operation.js';
+import { isRunning } from '../steps/preconditions.js';
 import { addEncryptionKeys, readEncryptionKeys } from './install-keys.js';
-import { checkKeyHolders, isRunning, loadKeyHolder, shareKeys } from './key-holders.js';
+import { checkKeyHolders, loadKeyHolder, shareKeys } from './key-holders.js';
 import { withStoreClient } from './store-access.js';
 import { reencryptSecrets } from './stored-secrets.js';
 
@@ -25,6 +26,7 @@ export function encryptSecrets(state: StateDir, action: 'enable' | 'rotate-keys'
   return {
     name: 'secrets-encrypt',
     command: `flotilla secrets-encrypt ${action}`,
+    isClusterWide: true,
     async prepare() {
       loadKeyHolder(state);
       const { keys, active } = readEncryptionKeys(state);
@@ -32,10 +34,10 @@ export function encryptSecrets(state: StateDir, action: 'enable' | 'rotate-keys'
       return keys.find(({ name }) => action === 'enable' && name === active) ?? createEncryptionKey();
     },
     steps: (key) => [
-      { title: 'Give the key to every control plane', run: () => share(state, [key]) },
-      { title: 'Encrypt new writes with the key', run: () => share(state, [key], key.name) },
-      { title: 'Rewrite the existing Secrets', run: () => reencryptSecrets(state) },
-      { title: "Compact the store's history", run: () => compactHistory(state) },
+      { id: 'share', title: 'Give the key to every control plane', run: () => share(state, [key]) },
+      { id: 'activate', title: 'Encrypt new writes with the key', run: () => share(state, [key], key.name) },
+      { id: 'rewrite', title: 'Rewrite the existing Secrets', run: () => reencryptSecrets(state) },
+      { id: 'compact', title: "Compact the store's history", run: () => compactHistory(state) },
     ],
   };
 }
@@ -45,6 +47,7 @@ export function importEncryptionKeys(state: StateDir, path: string): Operation<r
   return {
     name: 'import-keys',
     command: `flotilla secrets-encrypt import ${shellQuote(resolve(path))}`,
+    isClusterWide: state.loadSupervisor() !== undefined,
     async prepare() {
       loadKeyHolder(state);
       readEncryptionKeys(state);
@@ -57,8 +60,9 @@ export function importEncryptionKeys(state: StateDir, path: string): Operation<r
       return keys;
     },
     steps: (keys) => [
-      { title: 'Add the keys to this machine', run: () => addEncryptionKeys(state, { keys }) },
+      { id: 'add', title: 'Add the keys to this machine', run: () => addEncryptionKeys(state, { keys }) },
       {
+        id: 'share',
         title: 'Give the keys to every control plane',
         isDone: async () => !(await isRunning(state)),
         run: () => share(state, []),

@@ -1,9 +1,9 @@
 import { ignoreNotFound, isReady, type Node, resourceTypes, type Secret } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { applyAddons, type StateDir } from '@flotilla/cluster';
+import { controlPlaneLabel } from '@flotilla/operations';
 import { flotillaVersionIn, isOlderVersion, unnumberedVersion } from '@flotilla/process';
 import { bundleId, readCaBundle, readKeyFiles } from '../bootstrap/key-files.js';
-import { controlPlaneLabel } from '../bootstrap/node-state.js';
 import { allowNodesToJoin } from '../bootstrap/publish-cluster-config.js';
 import { tokenNamespace, tokenSecretType } from '../joining/bootstrap-token.js';
 import { nodeWaitMs } from '../limits.js';

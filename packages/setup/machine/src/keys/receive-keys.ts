@@ -1,8 +1,8 @@
 import { errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import { ensureStateSecrets, type StateDir } from '@flotilla/cluster';
+import { pollMs } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
-import { pollMs } from '../limits.js';
 import { completeInstall, installKeys } from './install-keys.js';
 import { KeyReceiver } from './key-channel.js';
 import { withStoreClient } from './store-access.js';

@@ -2,7 +2,7 @@ import { certificateNames, flagOf, keyFileNames, type StateDir } from '@flotilla
 import { ConfigError, systemClock } from '@flotilla/process';
 import { bundleId, caNames, readCaBundle, readKeyFiles } from '../bootstrap/key-files.js';
 import { readClusterInfo } from '../bootstrap/publish-cluster-config.js';
-import type { Operation, Step } from '../steps/operation.js';
+import type { NamedStep, Operation } from '../steps/operation.js';
 import { apiServersOf } from './install-keys.js';
 import { checkKeyHolders, loadKeyHolder, shareKeys, withApi } from './key-holders.js';
 import { nodesWithStaleCas, publishCa, removePreviousCredentials, waitForNodesToTrustCas } from './published-ca.js';
@@ -16,8 +16,10 @@ export function rotateCa(state: StateDir): Operation {
   return {
     name,
     command,
-    async prepare(abandoned) {
-      if (abandoned !== undefined) throw new ConfigError(`the previous rotation is not finished; run "${abandoned.command}"`);
+    isClusterWide: true,
+    async prepare(unfinished) {
+      if (unfinished !== undefined && unfinished.command !== command)
+        throw new ConfigError(`the previous rotation is not finished; run "${unfinished.command}"`);
       await nextKeys(state);
       if (flagOf(apiServersOf(state)[0], 'encryption-provider-config') === undefined)
         throw new ConfigError(
@@ -27,14 +29,20 @@ export function rotateCa(state: StateDir): Operation {
     },
     steps: () => [
       {
+        id: 'trust',
         title: 'Create new CAs and a service account key, and trust them beside the current ones',
         run: async () => enter(state, trustNextKeys(await nextKeys(state))),
       },
       {
+        id: 'sign',
         title: 'Sign with the new keys, and renew the certificates of the control planes',
         run: () => enter(state, signWithNextKeys, 'controller-manager'),
       },
-      { title: 'Restart kubelets, so that pods get new tokens', run: () => shareKeys(state, () => ({ restart: 'kubelet' })) },
+      {
+        id: 'restart-kubelets',
+        title: 'Restart kubelets, so that pods get new tokens',
+        run: () => shareKeys(state, () => ({ restart: 'kubelet' })),
+      },
       ...nodeSteps(state),
     ],
   };
@@ -45,15 +53,18 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
   return {
     name,
     command: `${command} --finish`,
-    async prepare(abandoned) {
+    isClusterWide: true,
+    async prepare(unfinished) {
       const { machine } = loadKeyHolder(state);
       const files = readKeyFiles(state.pki);
+      // The previous keys are gone here, so there is nothing left to protect.
+      if (!files[keyFileNames.rotation] && unfinished?.command.endsWith('--finish')) return checkKeyHolders(state);
       if (!files[keyFileNames.rotation]) throw new ConfigError(`no rotation is in progress; start one with "${command}"`);
       await checkKeyHolders(state);
       // The CAs are published only once every control plane signs with the new keys.
       const isPublished =
         machine === undefined || bundleId((await withApi(state, readClusterInfo)).ca) === bundleId(readCaBundle(state.pki));
-      if (!signsWithNextKeys(files) || !isPublished || (abandoned !== undefined && machine === undefined))
+      if (!signsWithNextKeys(files) || !isPublished || unfinished?.command === command)
         throw new ConfigError(`the new keys are not in use everywhere yet; run "${command}" again first`);
       // A node that has just joined or returned confirms the CAs within seconds.
       if (!force) await waitForNodesToTrustCas(state);
@@ -65,10 +76,12 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
     },
     steps: () => [
       {
+        id: 'drop',
         title: 'Stop trusting the previous CAs and service account key',
         run: () => enter(state, dropPreviousKeys, 'controller-manager'),
       },
       {
+        id: 'replace-tokens',
         title: 'Delete the join tokens, and replace the service account tokens in Secrets',
         run: () => withApi(state, (client) => removePreviousCredentials(state, client)),
       },
@@ -77,10 +90,14 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
   };
 }
 
-function nodeSteps(state: StateDir): readonly Step[] {
+function nodeSteps(state: StateDir): readonly NamedStep[] {
   return [
-    { title: 'Publish the CAs', run: () => withApi(state, (client) => publishCa(state, client)) },
-    { title: 'Wait until the nodes have renewed their certificates', run: () => waitForNodesToTrustCas(state) },
+    { id: 'publish', title: 'Publish the CAs', run: () => withApi(state, (client) => publishCa(state, client)) },
+    {
+      id: 'await-nodes',
+      title: 'Wait until the nodes have renewed their certificates',
+      run: () => waitForNodesToTrustCas(state),
+    },
   ];
 }
 

@@ -5,8 +5,9 @@ import { isTransientError } from '@flotilla/client';
 import { flagOf, keyFileNames, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { prefixEnd } from '@flotilla/store-client';
+import { refuseStopped } from '../steps/preconditions.js';
 import { apiServersOf, readEncryptionKeys } from './install-keys.js';
-import { refuseStopped, withApi } from './key-holders.js';
+import { withApi } from './key-holders.js';
 import { withStoreClient } from './store-access.js';
 
 interface StoredSecret {

@@ -12,9 +12,10 @@ import { publishStoreHosts } from '../follow/follow-store.js';
 import { nodeWaitMs } from '../limits.js';
 import { identityProblem } from '../preflight/probe-server.js';
 import type { Operation, Print } from '../steps/operation.js';
+import { loadMachine, refuseRetired } from '../steps/preconditions.js';
 import { storeMemberOf } from '../store-repair/local-member.js';
 import { waitFor } from '../wait-for.js';
-import { loadMachine, refuseRetired } from './preconditions.js';
+import { outageWarning } from './outage.js';
 import { waitForMachine } from './start.js';
 
 interface AddressRequest {
@@ -49,15 +50,16 @@ export function changeAddress(
   return {
     name: 'address',
     command: `flotilla change address ${address}${peersFlag}`,
-    async prepare(abandoned) {
+    async prepare(unfinished) {
       if (!hasAddress(host.address)) await refuseClonedMachine(state, saved);
       const others = peers.filter(({ name }) => name !== member?.name);
       const moved = others.length > 0 && (await readyPeers()).length === 0 ? others : [];
-      return { isNeeded: address !== host.address || moved.length > 0 || abandoned !== undefined, moved };
+      return { isNeeded: address !== host.address || moved.length > 0 || unfinished !== undefined, moved };
     },
     steps: ({ isNeeded, moved }) => [
       {
         // With two members, this is the last moment at which there is a quorum.
+        id: 'announce',
         title: 'Announce the address to the other store members',
         isDone: async () => !isNeeded || (await readyPeers()).length === 0,
         run: async () =>
@@ -65,13 +67,21 @@ export function changeAddress(
             store.move({ name: defined(member, 'it has peers').name, address }),
           ),
       },
-      { title: 'Stop the daemons; pods keep running', isDone: () => !isNeeded, run: () => stopDaemons(state) },
       {
+        id: 'stop',
+        title: 'Stop the daemons; pods keep running',
+        isDone: () => !isNeeded,
+        warning: () => outageWarning(state),
+        run: () => stopDaemons(state),
+      },
+      {
+        id: 'save',
         title: `Write the configuration and the certificates for ${address}`,
         isDone: () => !isNeeded,
         run: () => saveAddress(state, saved, address, moved, (line) => print(`[address] ${line}`)),
       },
       {
+        id: 'start',
         title: 'Start the daemons',
         async run() {
           await startService(state);
@@ -105,6 +115,7 @@ export function changeStoreHosts(state: StateDir, storeHosts: readonly string[])
     },
     steps: () => [
       {
+        id: 'restart',
         title: `Restart the API server with the store at ${storeHosts.join(', ')}`,
         async run() {
           saveMachine(state, { ...machine, settings: { ...machine.settings, storeHosts } });
@@ -115,7 +126,7 @@ export function changeStoreHosts(state: StateDir, storeHosts: readonly string[])
           await control.reload();
         },
       },
-      { title: 'Publish the addresses', run: () => publishStoreHosts(state, storeHosts) },
+      { id: 'publish', title: 'Publish the addresses', run: () => publishStoreHosts(state, storeHosts) },
     ],
   };
 }

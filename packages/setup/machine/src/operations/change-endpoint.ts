@@ -2,27 +2,31 @@ import { lookup } from 'node:dns/promises';
 import { isIPv4 } from 'node:net';
 import { isReady, type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { type ClusterSettings, cert, certificateNames, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
-import { ConfigError, flotillaVersionIn, systemClock } from '@flotilla/process';
-import { findInterface } from '@flotilla/system';
-import { asAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
+import { cert, certificateNames, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import {
   adoptedRevision,
-  type EndpointSettings,
-  nextRevision,
-  publishEndpoint,
-  withEndpoint,
-} from '../bootstrap/endpoint-settings.js';
+  type EndpointFacts,
+  type EndpointRequest,
+  internalAddress,
+  isControlPlane,
+  planEndpoint,
+  planEndpointChange,
+} from '@flotilla/operations';
+import { ConfigError } from '@flotilla/process';
+import { findInterface } from '@flotilla/system';
+import { connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
+import { withEndpoint } from '../bootstrap/endpoint-settings.js';
 import { recordApiServers } from '../bootstrap/known-api-servers.js';
-import { internalAddress, isControlPlane } from '../bootstrap/node-state.js';
 import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
 import { startService } from '../bootstrap/service.js';
 import { checkEndpoint, checkPool } from '../joining/cluster-settings.js';
 import { nodeWaitMs } from '../limits.js';
 import { identityProblem, probePort } from '../preflight/probe-server.js';
-import { type Operation, type Print, type RunOptions, runOperation } from '../steps/operation.js';
+import type { Operation, RunOptions } from '../steps/operation.js';
+import { loadMachine } from '../steps/preconditions.js';
 import { waitFor } from '../wait-for.js';
-import { listNodes, loadMachine, refuseOlderMachines } from './preconditions.js';
+import { observeRollout, publisher, rollout } from './rollout.js';
+import { runOperation } from './run-operation.js';
 
 /** On a control plane, changes the cluster's endpoint. On a node that has missed a change, says where the API is now. */
 export function changeEndpoint(
@@ -36,75 +40,33 @@ export function changeEndpoint(
   if (virtualIp !== undefined && !isIPv4(virtualIp)) throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
   const machine = loadMachine(state);
   const endpoint = checkEndpoint(given, 'endpoint', machine.bindPort);
-  if (machine.controlPlane) return runOperation(state, ofCluster(state, endpoint, virtualIp, options.print), options);
+  if (machine.controlPlane) return runOperation(state, ofCluster(state, { endpoint, virtualIp }), options);
   if (virtualIp !== undefined)
     throw new ConfigError('--virtual-ip changes the whole cluster; run this command on a control plane');
   return runOperation(state, ofNode(state, machine, endpoint), options);
 }
 
-function ofCluster(state: StateDir, endpoint: string, virtualIp: string | undefined, print: Print): Operation<EndpointSettings> {
+function ofCluster(state: StateDir, request: EndpointRequest): Operation {
+  const { endpoint, virtualIp } = request;
+  const { host } = splitEndpoint(endpoint);
+  async function observe(): Promise<EndpointFacts> {
+    const facts = await observeRollout(state);
+    const current = facts.settings;
+    if (current.controlPlaneEndpoint === endpoint && current.virtualIp === virtualIp)
+      return { ...facts, problem: await identityProblem(endpoint, isIPv4(host) ? '' : host, cert(state, certificateNames.ca)) };
+    checkPool(withEndpoint(current, planEndpoint(current, endpoint, virtualIp, [], 0)), '');
+    const addresses = await resolveEndpoint(endpoint);
+    if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
+      throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`);
+    if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, facts.nodes);
+    if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, endpoint);
+    return { ...facts, problem: 'it is not published' };
+  }
   return {
+    ...rollout,
     name: 'endpoint',
     command: `flotilla change endpoint ${endpoint}${virtualIp === undefined ? '' : ` --virtual-ip ${virtualIp}`}`,
-    async prepare() {
-      const nodes = await listNodes(state);
-      refuseOlderMachines(nodes);
-      const current = await asAdmin(state.pki, 'return the configuration', downloadSettings);
-      const next = planEndpoint(current, endpoint, virtualIp, nodes.map(internalAddress), systemClock.wallMs());
-      checkPool(withEndpoint(current, next), '');
-      const addresses = await resolveEndpoint(endpoint);
-      if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
-        throw new ConfigError(
-          `${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`,
-        );
-      if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, nodes);
-      if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, endpoint);
-      return next;
-    },
-    steps: (next) => [
-      {
-        title: `Publish the endpoint ${endpoint}`,
-        run: () => asAdmin(state.pki, 'store the configuration', (client) => publishEndpoint(client, state.pki, next)),
-      },
-      {
-        title: 'Wait for every machine to adopt it, one control plane at a time',
-        run: () => waitForEndpointAdoption(state, next, print),
-      },
-      {
-        title: `Check that the API responds at ${endpoint}`,
-        async run() {
-          const { host } = splitEndpoint(endpoint);
-          await waitFor(`the API at ${endpoint}`, nodeWaitMs, async () => {
-            const problem = await identityProblem(endpoint, isIPv4(host) ? '' : host, cert(state, certificateNames.ca));
-            if (problem !== undefined) throw new Error(problem);
-            return true;
-          });
-          print(`[endpoint] ${state.kubeconfig} now uses https://${endpoint}; set that server in other kubeconfigs`);
-        },
-      },
-    ],
-  };
-}
-
-/**
- * The previous endpoint stays in the API servers' certificates, so that old kubeconfigs work while it leads there.
- * A machine's address or a virtual IP does not, because it may go to a node later.
- */
-export function planEndpoint(
-  current: ClusterSettings,
-  controlPlaneEndpoint: string,
-  virtualIp: string | undefined,
-  machineAddresses: readonly string[],
-  nowMs: number,
-): EndpointSettings {
-  if (current.controlPlaneEndpoint === controlPlaneEndpoint && current.virtualIp === virtualIp) return current;
-  const { host } = splitEndpoint(current.controlPlaneEndpoint);
-  const kept = host === current.virtualIp || machineAddresses.includes(host) ? [] : [host];
-  return {
-    controlPlaneEndpoint,
-    ...(virtualIp !== undefined && { virtualIp }),
-    certSANs: [...new Set([...current.certSANs, ...kept])],
-    endpointRevision: nextRevision(current, nowMs),
+    next: async () => planEndpointChange(request, await observe(), publisher(state)),
   };
 }
 
@@ -138,31 +100,16 @@ async function checkApiAt(state: StateDir, endpoint: string): Promise<void> {
     );
 }
 
-export async function waitForEndpointAdoption(state: StateDir, next: EndpointSettings, print: Print): Promise<void> {
-  const isOurs = ({ status }: Node) => flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '') !== undefined;
-  const skipped = await waitFor('the machines', nodeWaitMs, async (reached) => {
-    const behind = (await listNodes(state)).filter((node) => adoptedRevision(node) < (next.endpointRevision ?? 0));
-    const names = behind.filter((node) => isReady(node) && isOurs(node)).map(({ metadata }) => metadata.name);
-    reached(names.join());
-    if (names.length > 0) throw new Error(`${names.join(', ')}; a failure appears in logs/supervisor.log or the journal there`);
-    return behind;
-  });
-  for (const node of skipped)
-    print(
-      isOurs(node)
-        ? `[endpoint] Warning: ${node.metadata.name} is not ready, and follows when it returns`
-        : `[endpoint] Warning: ${node.metadata.name} runs another kubelet; change the server in its kubeconfigs`,
-    );
-}
-
 function ofNode(state: StateDir, machine: Machine, endpoint: string): Operation {
   return {
     name: 'endpoint',
     command: `flotilla change endpoint ${endpoint}`,
+    needsFollower: true,
     prepare: () => checkApiAt(state, endpoint),
     steps: () => [
-      { title: `Add ${endpoint} to the API servers of this node`, run: () => recordApiServers(state, endpoint, []) },
+      { id: 'add', title: `Add ${endpoint} to the API servers of this node`, run: () => recordApiServers(state, endpoint, []) },
       {
+        id: 'await-node',
         title: "Wait for this node to adopt the cluster's endpoint",
         async run() {
           await startService(state);

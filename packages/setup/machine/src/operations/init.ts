@@ -12,7 +12,7 @@ import {
 import { waitForControlPlane, waitForNode } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import type { TokenOptions } from '../joining/bootstrap-token.js';
-import type { Print, Step } from '../steps/operation.js';
+import type { NamedStep, Print } from '../steps/operation.js';
 
 interface InitOptions {
   readonly tokens: readonly { readonly token: string; readonly options: TokenOptions }[];
@@ -22,12 +22,13 @@ interface InitOptions {
 }
 
 /** Makes this machine the first control plane. */
-export function initSteps(state: StateDir, machine: Machine, { tokens, key, print }: InitOptions): readonly Step[] {
+export function initSteps(state: StateDir, machine: Machine, { tokens, key, print }: InitOptions): readonly NamedStep[] {
   const { pki } = state;
   const { settings, host, taints } = machine;
   const cluster = clusterOf(machine);
   return [
     {
+      id: 'certificates',
       title: 'Create the certificates',
       async run() {
         const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
@@ -36,6 +37,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       },
     },
     {
+      id: 'start',
       title: 'Start the control plane',
       async run() {
         const specs = await configureMachine(state, machine);
@@ -45,6 +47,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       },
     },
     {
+      id: 'upload',
       title: 'Upload the configuration',
       async run() {
         await asAdmin(pki, 'store the configuration', (client) => uploadSettings(client, settings));
@@ -55,6 +58,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       },
     },
     {
+      id: 'label',
       title: 'Label the node',
       async run() {
         await withClient(connectAsAdmin(pki), (client) => waitForNode(state, client, host.name));
@@ -64,6 +68,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       },
     },
     {
+      id: 'allow-joining',
       title: 'Allow machines to join',
       async run() {
         await asAdmin(pki, 'store the rules for joining', (client) => allowNodesToJoin(client, settings, pki));
@@ -75,6 +80,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       },
     },
     {
+      id: 'addons',
       title: 'Apply the add-ons',
       async run() {
         await asAdmin(pki, 'apply the add-ons', async (client) => applyAddons(client, cluster, pki));

@@ -1,39 +1,43 @@
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { ignoreNotFound, type Node, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import {
-  flotillaCommand,
-  hasStoreMember,
-  type Machine,
-  openCluster,
-  type SavedCluster,
-  type StateDir,
-  type StoreHost,
-} from '@flotilla/cluster';
+import { flotillaCommand, hasStoreMember, type Machine, openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { apiServerAddresses, onlyCopies } from '@flotilla/operations';
 import { withProgress } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { withClient } from '../bootstrap/api-clients.js';
 import { controlPlaneHosts } from '../bootstrap/control-planes.js';
 import { removeHostsEntry } from '../bootstrap/hosts-entry.js';
-import { apiServerAddresses } from '../bootstrap/join-as-control-plane.js';
 import { removePodCgroups, removeService } from '../bootstrap/service.js';
-import { StoreMembers } from '../bootstrap/store-members.js';
-import type { Print, Step } from '../steps/operation.js';
+import { withStore } from '../bootstrap/store-members.js';
+import type { NamedStep, Print } from '../steps/operation.js';
+import { type LocalMember, storeMemberOf } from '../store-repair/local-member.js';
 import { stopCluster } from './stop-cluster.js';
-import { wipe } from './wipe.js';
+import { keptVolumesOf, localVolumes, wipe } from './wipe.js';
 
-/** Removes this machine from its cluster, and deletes its state. */
-export function resetSteps(state: StateDir, saved: SavedCluster | undefined, print: Print): readonly Step[] {
+/**
+ * Removes this machine from its cluster, and deletes its state.
+ * @param deletesVolumes also those of which it has the only copy
+ */
+export function resetSteps(
+  state: StateDir,
+  saved: SavedCluster | undefined,
+  print: Print,
+  deletesVolumes = false,
+): readonly NamedStep[] {
+  const { machine } = saved ?? {};
+  // A retired machine still has a member if its retirement is unfinished.
+  const member = saved && (machine === undefined || machine.isRetired) ? storeMemberOf(saved) : undefined;
   return [
     {
+      id: 'leave',
       title: 'Leave the cluster',
-      isDone: () => saved?.machine?.isRetired === true,
-      async run() {
-        if (saved?.machine !== undefined) await leave(state, saved.machine, print);
-        if (saved?.storeHost !== undefined) await leaveStore(state, saved.storeHost, print);
-      },
+      isDone: () => member === undefined && machine?.isRetired === true,
+      run: () => (member === undefined ? machine && leave(state, machine, print) : leaveStore(state, member, print)),
     },
     {
+      id: 'stop',
       title: 'Stop all processes and pods',
       async run() {
         removeService();
@@ -43,6 +47,7 @@ export function resetSteps(state: StateDir, saved: SavedCluster | undefined, pri
       },
     },
     {
+      id: 'cleanup',
       title: 'Remove the rules and routes of Services and pods',
       run() {
         const { status } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], {
@@ -53,10 +58,13 @@ export function resetSteps(state: StateDir, saved: SavedCluster | undefined, pri
       },
     },
     {
+      id: 'delete',
       title: `Delete ${state.root}`,
       async run() {
-        await wipe(state);
-        print(`[reset] Deleted ${state.root}`);
+        await wipe(state, deletesVolumes ? undefined : onlyCopies(localVolumes(state), machine));
+        print(
+          `[reset] Deleted ${state.root}${existsSync(keptVolumesOf(state)) ? ', except for the only copies of volumes' : ''}`,
+        );
       },
     },
   ];
@@ -68,21 +76,15 @@ async function stopAllButStore(state: StateDir): Promise<void> {
   await Promise.all(others.map(({ name }) => control.act(name, 'stop')));
 }
 
-async function leaveStore({ pki }: StateDir, { host, members }: StoreHost, print: Print): Promise<void> {
-  // Contact this machine's store member last, because it exits when it is removed, possibly before it responds.
-  const others = members.filter(({ address }) => address !== host.address);
-  const store = new StoreMembers(
-    [...others, host].map(({ address }) => address),
-    pki,
-  );
+async function leaveStore({ pki }: StateDir, member: LocalMember, print: Print): Promise<void> {
   try {
-    if (await store.remove(host)) print(`[reset] Removed the member ${host.name} from the store`);
+    // Contact this machine's store member last, because it exits when it is removed, possibly before it responds.
+    if (await withStore([...member.peerAddresses, member.address], pki, (store) => store.remove(member)))
+      print(`[reset] Removed the member ${member.name} from the store`);
   } catch (error) {
     print(
-      `[reset] Failed to remove the member ${host.name} (${errorMessage(error)}); use "etcdctl member remove" on another store host`,
+      `[reset] Failed to remove the member ${member.name} (${errorMessage(error)}); use "etcdctl member remove" on another of its hosts`,
     );
-  } finally {
-    await store.close();
   }
 }
 
@@ -105,8 +107,7 @@ async function leave(state: StateDir, machine: Machine, print: Print): Promise<v
         await client.resource<Node>(resourceTypes.nodes).delete(host.name).catch(ignoreNotFound);
         return print(`[reset] Removed the node ${host.name} from the cluster`);
       }
-      const members = new StoreMembers(await apiServerAddresses(client), state.pki);
-      try {
+      await withStore(await apiServerAddresses(client), state.pki, async (members) => {
         const left = (await members.hosts()).filter(({ address }) => address !== host.address);
         if (left.length === 0) return;
         await client.resource<Node>(resourceTypes.nodes).delete(host.name).catch(ignoreNotFound);
@@ -115,9 +116,7 @@ async function leave(state: StateDir, machine: Machine, print: Print): Promise<v
         await stopAllButStore(state);
         await members.remove(host);
         print(`[reset] Removed the node ${host.name} and its store member from the cluster`);
-      } finally {
-        await members.close();
-      }
+      });
     });
   } catch (error) {
     print(

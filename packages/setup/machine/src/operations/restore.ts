@@ -4,7 +4,7 @@ import { stopDaemons } from '../bootstrap/configure-machine.js';
 import { waitForControlPlane, waitForHealthyProcesses } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import { refuseUnreadableSnapshot } from '../keys/stored-secrets.js';
-import type { Print, Step } from '../steps/operation.js';
+import type { NamedStep, Print } from '../steps/operation.js';
 import { localMembers, runStoreCommand } from '../store-repair/local-member.js';
 import { refuseRunningPeers } from '../store-repair/restore.js';
 import { stopCluster } from './stop-cluster.js';
@@ -14,15 +14,26 @@ import { stopCluster } from './stop-cluster.js';
  * @param force skips the grace periods of a local cluster's pods
  * @throws ConfigError if the snapshot is invalid or cannot be decrypted, or another host's member runs
  */
-export async function restoreSteps(state: StateDir, snapshot: string, force: boolean, print: Print): Promise<readonly Step[]> {
+export async function restoreSteps(
+  state: StateDir,
+  snapshot: string,
+  force: boolean,
+  print: Print,
+): Promise<readonly NamedStep[]> {
   const { saved, members } = localMembers(state, 'restore');
   const isControlPlane = saved.machine !== undefined;
   runStoreCommand('snapshot', 'status', snapshot);
   await refuseUnreadableSnapshot(state, snapshot);
   for (const member of members) await refuseRunningPeers(saved, member, state.pki);
   return [
-    { title: 'Stop the processes', run: () => (isControlPlane ? stopDaemons(state) : stopCluster(state, { force })) },
     {
+      id: 'stop',
+      title: 'Stop the processes',
+      warning: () => 'the API stops until the restore is complete',
+      run: () => (isControlPlane ? stopDaemons(state) : stopCluster(state, { force })),
+    },
+    {
+      id: 'replace',
       title: "Replace the store's data, and keep the current data beside it",
       run() {
         for (const member of members) member.restore(snapshot, isControlPlane ? 'alone' : 'initial');
@@ -30,6 +41,7 @@ export async function restoreSteps(state: StateDir, snapshot: string, force: boo
       },
     },
     {
+      id: 'start',
       title: 'Start the control plane',
       isDone: () => !isControlPlane,
       async run() {

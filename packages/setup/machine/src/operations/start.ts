@@ -2,21 +2,21 @@ import { existsSync } from 'node:fs';
 import { hasReason, isReady, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { kubeconfigNames, type Machine, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { internalAddress } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { followAddress, hasAddress } from '../bootstrap/address-change.js';
 import { asAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
 import { stopDaemons } from '../bootstrap/configure-machine.js';
 import { publishEndpoint } from '../bootstrap/endpoint-settings.js';
-import { internalAddress } from '../bootstrap/node-state.js';
 import { reportProcessProgress, withProcessDiagnostics } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import { recordMove } from '../follow/follow-store.js';
 import { nodeWaitMs } from '../limits.js';
 import { probePort } from '../preflight/probe-server.js';
 import type { Print } from '../steps/operation.js';
+import { refuseRetired } from '../steps/preconditions.js';
 import { storeMemberOf } from '../store-repair/local-member.js';
 import { waitFor } from '../wait-for.js';
-import { refuseRetired } from './preconditions.js';
 
 const joinAgain =
   'run the command that "flotilla token create --print-join-command" prints on a control plane, which keeps the volumes';

@@ -1,4 +1,4 @@
-import { flotillaCommand, isMachine, type StateDir } from '@flotilla/cluster';
+import { flotillaCommand, isMachine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { ControlClient, longestGraceMs, Namespaces, stopPods, stopProcesses, terminatingPods } from '@flotilla/supervisor';
 import { stopService } from '../bootstrap/service.js';
@@ -36,8 +36,9 @@ export async function stopCluster(state: StateDir, { force = false, remove = fal
     }
     const stopped = await stopProcesses(state);
     if (saved?.cluster.bridge !== undefined) await new Namespaces(state.hosts).end(systemClock);
+    // A retired machine has no kubelet among its saved processes, but its pods may have left mounts.
     else
-      for (const { podsRootDir } of saved?.specs ?? [])
+      for (const { podsRootDir } of (saved?.machine?.isRetired ? machineProcesses(saved.machine, state) : saved?.specs) ?? [])
         if (podsRootDir !== undefined) await stopPods(flotillaCommand, podsRootDir, ...(remove ? (['--remove'] as const) : []));
     return stopped || processes !== undefined;
   } finally {

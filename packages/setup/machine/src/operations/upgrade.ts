@@ -1,6 +1,9 @@
 import { join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
 import {
   applyAddons,
+  cert,
+  certificateNames,
   clusterOf,
   kubeconfigNames,
   type Machine,
@@ -9,7 +12,7 @@ import {
   type StateDir,
   storeHostProcesses,
 } from '@flotilla/cluster';
-import { progressPrefix, systemClock, withProgress } from '@flotilla/process';
+import { ConfigError, progressPrefix, systemClock, unnumberedVersion, withProgress } from '@flotilla/process';
 import { hasPredecessor, stopAllBut } from '@flotilla/supervisor';
 import { addonsServing, addonsWithoutFailover } from '../bootstrap/addons-serving.js';
 import { withClient } from '../bootstrap/api-clients.js';
@@ -18,16 +21,27 @@ import { withCurrentAddons } from '../bootstrap/follow-addon-settings.js';
 import { allowProxyCertificates } from '../bootstrap/publish-cluster-config.js';
 import { waitForHealthyProcesses, withProcessDiagnostics } from '../bootstrap/readiness.js';
 import { startService, stopService } from '../bootstrap/service.js';
+import { readyMembers } from '../bootstrap/store-members.js';
 import { nodeWaitMs } from '../limits.js';
-import type { Print, Step } from '../steps/operation.js';
+import type { NamedStep, Print } from '../steps/operation.js';
+import { runStoreCommand, storeMemberOf } from '../store-repair/local-member.js';
 import { waitForReportedVersion } from '../upgrade/machine-versions.js';
 import { waitFor } from '../wait-for.js';
+import { outageWarning } from './outage.js';
 
 /** Restarts this machine's daemons with the installed version. */
-export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print): readonly Step[] {
+export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print, savesSnapshot = true): readonly NamedStep[] {
   const { pki, data } = state;
+  const member = savesSnapshot ? storeMemberOf(saved) : undefined;
   return [
     {
+      id: 'snapshot',
+      title: 'Save a snapshot of the store',
+      isDone: () => member === undefined,
+      run: () => member && saveSnapshot(state, saved, member.address, print),
+    },
+    {
+      id: 'save',
       title: 'Save the configuration of this version',
       async run() {
         const { machine, storeHost } = saved;
@@ -36,7 +50,9 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print)
       },
     },
     {
+      id: 'stop',
       title: 'Stop the daemons',
+      warning: () => outageWarning(state),
       async run() {
         // Print the progress line first, because stopping the unit blocks the event loop.
         console.error(`${progressPrefix}Stopping the processes of this machine`);
@@ -44,6 +60,7 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print)
       },
     },
     {
+      id: 'start',
       title: 'Start the daemons',
       async run() {
         print(`[upgrade] Processes run by ${await startService(state)}`);
@@ -52,6 +69,7 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print)
       },
     },
     {
+      id: 'addons',
       title: 'Update the add-ons',
       async run() {
         const machine = state.load()?.machine;
@@ -60,6 +78,28 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print)
       },
     },
   ];
+}
+
+/** The name has the version that ran before, so a repeated upgrade does not replace the snapshot of its first attempt. */
+async function saveSnapshot(
+  state: StateDir,
+  { version = unnumberedVersion }: SavedCluster,
+  address: string,
+  print: Print,
+): Promise<void> {
+  if ((await readyMembers([address], state.pki)).length === 0)
+    return print('[upgrade] Warning: no snapshot was saved, because the store member of this machine does not serve');
+  const file = join(state.root, `before-upgrade-from-${version}.snapshot`);
+  const client = join(state.pki, certificateNames.storeClient);
+  const tls = [`--cacert=${cert(state, certificateNames.storeCa)}`, `--cert=${client}.crt`, `--key=${client}.key`];
+  try {
+    runStoreCommand('snapshot', 'save', file, `--endpoints=https://${address}:2379`, ...tls);
+  } catch (error) {
+    throw new ConfigError(
+      `failed to save a snapshot: ${errorMessage(error)}; fix that, or upgrade without one with --no-snapshot`,
+    );
+  }
+  print(`[upgrade] Saved a snapshot of the store in ${file}`);
 }
 
 /** Stops the daemons. The cluster's only gateway or DNS server serves from its cache until its successor starts. */

@@ -177,7 +177,7 @@ export function refuseOtherCluster(state: StateDir, machine: Machine, isReturnin
   if (saved === undefined) return;
   const { machine: before } = saved;
   const other = (what: string) =>
-    new ConfigError(`${state.root} ${what}; run "flotilla reset" to delete it with its volumes, or use another --state-dir`);
+    new ConfigError(`${state.root} ${what}; run "flotilla reset" to delete it, or use another --state-dir`);
   if (saved.storeHost !== undefined) throw other('contains a store member');
   if (before === undefined) throw other('contains a local cluster created by "flotilla up"');
   if (before.isRetired === true && before.controlPlane) throw other('contains a control plane that was retired');

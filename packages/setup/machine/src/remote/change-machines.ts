@@ -5,7 +5,7 @@ import { localDomain } from './create-cluster.js';
 import { allOrFirstError } from './remote-machines.js';
 import type { RemoteCluster } from './run-on-machines.js';
 
-/** Runs a command on the first control plane that is not `except`, so that a repeated run finds its journal. */
+/** Runs a command on the first control plane that is not `except`. */
 export async function runOnControlPlane(
   { file, flotilla }: RemoteCluster,
   args: readonly string[],

@@ -177,7 +177,7 @@ async function isMember(machines: RemoteMachines, host: RemoteHost, endpoint: st
           ? 'a local cluster created by "flotilla up"'
           : `the cluster at ${other}`;
     throw new ConfigError(
-      `${host.name}: belongs to ${what}; if that is this cluster, run "flotilla change endpoint ${endpoint}" there, and otherwise "flotilla reset", which deletes its volumes`,
+      `${host.name}: belongs to ${what}; if that is this cluster, run "flotilla change endpoint ${endpoint}" there, and otherwise "flotilla reset"`,
     );
   }
   await machines.run(host, `${flotilla} start`);

@@ -1,55 +1,98 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
+import type { UnfinishedOperation } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
-import { isAlive, type ProcessIdentity, type StateDir } from '@flotilla/cluster';
+import { identify, isAlive, type ProcessIdentity, type StateDir } from '@flotilla/cluster';
+import { type Journal, unknownStep } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
-import { writeFileAtomic } from '@flotilla/system';
+import { isDiskFull, writeFileAtomic } from '@flotilla/system';
 
-/** The progress of an operation. It is stored from the start of the first step until the end of the last. */
-export interface JournalEntry<Input = unknown> {
+/** The format of `operation-NAME.json`. Release 0.5 reads it too, after an upgrade that was rolled back. */
+interface Stored {
   readonly command: string;
-  readonly input: Input;
-  /** The titles of the steps that have started, in order. All but the last have finished. */
+  /** The last is the title of the current step. */
   readonly started: readonly string[];
+  /** Absent if release 0.5 wrote the file. */
+  readonly step?: string;
   readonly owner: ProcessIdentity | undefined;
+  /** Whether the operation waits for this machine's supervisor to follow the cluster. */
+  readonly needsFollower?: boolean | undefined;
 }
 
-const prefix = 'operation-';
-const pathOf = ({ root }: StateDir, name: string): string => join(root, `${prefix}${name}.json`);
+type Entry = UnfinishedOperation & Stored & { readonly path: string };
 
-export function readEntry<Input>(state: StateDir, name: string): JournalEntry<Input> | undefined {
+/** The file of this name only marks the process of an operation whose journal is in the cluster. */
+const marker = 'cluster';
+
+const pathOf = ({ root }: StateDir, name: string): string => join(root, `operation-${name}.json`);
+
+function readEntry(state: StateDir, name: string): Entry | undefined {
+  const path = pathOf(state, name);
   try {
-    // The cast is safe, because only the operation of this name writes the file.
-    const entry = JSON.parse(readFileSync(pathOf(state, name), 'utf8')) as JournalEntry<Input> | null;
-    if (Array.isArray(entry?.started)) return entry;
+    const stored: Stored | null = JSON.parse(readFileSync(path, 'utf8'));
+    if (Array.isArray(stored?.started) && typeof stored.command === 'string') {
+      const node = name === 'retire' ? ` ${stored.command.split(' ')[2]}` : '';
+      return { step: unknownStep, ...stored, name: name + node, title: stored.started.at(-1) ?? '', path };
+    }
   } catch (error) {
     if (!(error instanceof SyntaxError)) return ignoreCodes('ENOENT', 'ENOTDIR')(error);
   }
-  throw new ConfigError(`${pathOf(state, name)} is damaged; delete it, and run the operation again`);
+  throw new ConfigError(`${path} is damaged; delete it, and run the operation again`);
 }
 
-export function writeEntry(state: StateDir, name: string, entry: JournalEntry): void {
-  writeFileAtomic(pathOf(state, name), JSON.stringify(entry), { mode: 0o600, directoryMode: 0o700 });
+export function readEntries(state: StateDir): readonly Entry[] {
+  const names = (existsSync(state.root) ? readdirSync(state.root) : []).map((file) => /^operation-(.+)\.json$/.exec(file)?.[1]);
+  return names.flatMap((name) => (name === undefined ? [] : (readEntry(state, name) ?? [])));
 }
 
-export function removeEntry(state: StateDir, name: string): void {
-  rmSync(pathOf(state, name), { force: true });
-}
-
-export function readEntries(state: StateDir): readonly JournalEntry[] {
-  const files = existsSync(state.root) ? readdirSync(state.root) : [];
-  return files
-    .filter((file) => file.startsWith(prefix) && file.endsWith('.json'))
-    .flatMap((file) => readEntry(state, basename(file, '.json').slice(prefix.length)) ?? []);
-}
-
-export function isRunningElsewhere({ owner }: JournalEntry): boolean {
+export function isRunningElsewhere({ owner }: Stored): boolean {
   return owner !== undefined && owner.pid !== process.pid && isAlive(owner);
 }
 
-/** A warning for each operation that failed or was interrupted on this machine. */
+const unfinished = (state: StateDir) => readEntries(state).filter((entry) => entry.name !== marker && !isRunningElsewhere(entry));
+
+/** A warning for each operation on this machine alone that failed or was interrupted. */
 export function unfinishedOperations(state: StateDir): readonly string[] {
-  return readEntries(state)
-    .filter((entry) => !isRunningElsewhere(entry))
-    .map(({ command, started }) => `"${command}" stopped at the step "${started.at(-1)}"; run it again to finish`);
+  return unfinished(state).map(({ command, title }) => `"${command}" stopped at the step "${title}"; run it again to finish`);
+}
+
+/** @param cluster keeps the entries of an operation on the whole cluster */
+export function machineJournal(state: StateDir, cluster: Journal | undefined, needsFollower = false): Journal {
+  const remove = (name: string) => {
+    for (const entry of readEntries(state))
+      if (entry.name === name && !isRunningElsewhere(entry)) rmSync(entry.path, { force: true });
+  };
+  return {
+    async read() {
+      return [...unfinished(state), ...((await cluster?.read()) ?? [])];
+    },
+    async lock(command, onLost) {
+      const rival = readEntries(state).find(isRunningElsewhere);
+      if (rival === undefined) return cluster?.lock(command, onLost);
+      throw new ConfigError(`"${rival.command}" is running on this machine as process ${rival.owner?.pid}; wait until it ends`);
+    },
+    async write(entry) {
+      try {
+        // A first step that fails on a new machine must leave nothing behind.
+        if (entry !== undefined && existsSync(state.root)) {
+          const { name, command, step, title } = entry;
+          const stored: Stored = { command, started: [title], step, owner: identify(process.pid), needsFollower };
+          writeFileAtomic(pathOf(state, cluster === undefined ? name : marker), JSON.stringify(stored), { mode: 0o600 });
+        }
+      } catch (error) {
+        // No operation depends on this file, and "reset" must work on a full disk.
+        if (!isDiskFull(error)) throw error;
+      }
+      await cluster?.write(entry);
+    },
+    async remove(name) {
+      remove(marker);
+      await cluster?.remove(name);
+      remove(name);
+    },
+    async unlock() {
+      await cluster?.unlock();
+      remove(marker);
+    },
+  };
 }

@@ -1,98 +1,75 @@
-import { existsSync } from 'node:fs';
-import { identify, type StateDir } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
-import { isDiskFull } from '@flotilla/system';
-import { isRunningElsewhere, type JournalEntry, readEntries, readEntry, removeEntry, writeEntry } from './journal.js';
+import type { UnfinishedOperation } from '@flotilla/api';
+import { unlessAborted } from '@flotilla/base';
+import { type Controller, printPlan, runController } from '@flotilla/operations';
+import { progressPrinter, systemClock } from '@flotilla/process';
 
 export type Print = (line: string) => void;
 
 /** One change. It can be interrupted at any point, so it must be safe to run again. */
 export interface Step {
-  /** An imperative sentence that is unique in its operation. It identifies the step in the journal. */
   readonly title: string;
   /** Whether there is nothing to do. A dry run calls this too, without having run the earlier steps. */
   isDone?(): boolean | Promise<boolean>;
+  /** What the user should know before the step, such as that it stops the API. */
+  warning?(): Promise<string | undefined> | string | undefined;
   run(): unknown;
 }
 
-/** A procedure that changes a machine or its cluster. */
-export interface Operation<Input = void> {
-  /** Names the journal's file, and prefixes the printed lines. */
-  readonly name: string;
-  /** What the user runs to resume, without secrets. An unfinished run is resumed only by the same command. */
-  readonly command: string;
-  /** A resumed run starts from the first step, because its flags may differ. The steps print their own output. */
-  readonly restarts?: true;
-  /**
-   * Checks the preconditions and changes nothing. A resumed run skips this, and gets the stored result.
-   * @param abandoned an unfinished run of this operation with another command, which this run replaces
-   * @returns what the steps need to know of the state before them, as JSON
-   */
-  prepare(abandoned: JournalEntry<Input> | undefined): Input | Promise<Input>;
-  steps(input: Input): readonly Step[];
+export type NamedStep = Step & { readonly id: string };
+
+/** Steps whose effects cannot all be observed, such as a restart. Every run checks again, and begins with the first. */
+interface Procedure<Input> extends Omit<Controller, 'next' | 'undo'> {
+  /** Checks the preconditions and changes nothing. */
+  prepare(unfinished: UnfinishedOperation | undefined): Input | Promise<Input>;
+  steps(input: Input): readonly NamedStep[];
 }
+
+export type Operation<Input = void> = (Controller | Procedure<Input>) & {
+  /** On a control plane, it takes the cluster's lock, and keeps its journal there. */
+  readonly isClusterWide?: boolean;
+  /** It waits for this machine's supervisor, which otherwise does not follow the cluster during an operation. */
+  readonly needsFollower?: boolean;
+};
 
 export interface RunOptions {
   readonly print: Print;
   readonly dryRun?: boolean;
+  readonly signal?: AbortSignal;
 }
 
-/** For tests: the process kills itself after the first run of each step, before that is recorded. Without a journal, after that many steps. */
-const killVariable = 'FLOTILLA_KILL_AFTER_STEPS';
-
-/**
- * Runs an operation, or resumes it at the step where it stopped.
- * @throws ConfigError if another operation is running on this machine; any error of a step
- */
-export async function runOperation<Input>(
-  state: StateDir,
-  operation: Operation<Input>,
-  { print, dryRun = false }: RunOptions,
-): Promise<void> {
-  const { name, command, restarts = false } = operation;
-  const unfinished = readEntry<Input>(state, name);
-  const earlier = unfinished?.command === command ? unfinished : undefined;
-  const resumed = restarts ? undefined : earlier;
-  const input = resumed === undefined ? await operation.prepare(unfinished) : resumed.input;
-  const started = resumed?.started.slice(0, -1) ?? [];
-  const pending = operation.steps(input).filter(({ title }) => !started.includes(title));
-  if (dryRun) return printPlan(pending, print);
-  const rival = readEntries(state).find(isRunningElsewhere);
-  if (rival !== undefined)
-    throw new ConfigError(`"${rival.command}" is running on this machine as process ${rival.owner?.pid}; wait until it ends`);
-  for (const step of pending) {
-    started.push(step.title);
-    try {
-      // A first step that fails on a new machine must leave nothing behind.
-      if (!restarts || existsSync(state.root)) writeEntry(state, name, { command, input, started, owner: identify(process.pid) });
-    } catch (error) {
-      // An operation that restarts does not depend on its journal, and "reset" must work on a full disk.
-      if (!restarts || !isDiskFull(error)) throw error;
-    }
-    if (await step.isDone?.()) continue;
-    if (!restarts) print(`[${name}] ${step.title}`);
-    await step.run();
-    if (process.env[killVariable] === '1' && !earlier?.started.includes(step.title)) process.kill(process.pid, 'SIGKILL');
-  }
-  removeEntry(state, name);
+/** Runs steps that need no state directory, and must not wait for another operation. */
+export function runWithoutJournal(steps: readonly Step[], options: RunOptions): Promise<void> {
+  const nothing = async () => undefined;
+  const journal = { read: async () => [], lock: nothing, write: nothing, remove: nothing, unlock: nothing };
+  const named = steps.map((step, i) => ({ ...step, id: String(i) }));
+  const controller = controllerOf({ name: '', command: '', isQuiet: true, prepare() {}, steps: () => named }, options);
+  const { print, dryRun, signal = new AbortController().signal } = options;
+  const context = { journal, clock: systemClock, signal, print, progress: progressPrinter(systemClock) };
+  return (dryRun ? printPlan : runController)(controller, context);
 }
 
-/** Runs the steps of `flotilla COMMAND`, which start from the first one on every run and print their own output. */
-export function runSteps(state: StateDir, command: string, steps: readonly Step[], options: RunOptions): Promise<void> {
-  const name = command.replaceAll(' ', '-');
-  return runOperation(state, { name, command: `flotilla ${command}`, restarts: true, prepare() {}, steps: () => steps }, options);
-}
-
-/** Runs steps from the first one. They need no state directory, and do not wait for another operation. */
-export async function runWithoutJournal(steps: readonly Step[], { print, dryRun = false }: RunOptions): Promise<void> {
-  if (dryRun) return printPlan(steps, print);
-  for (const [i, step] of steps.entries()) {
-    if (!(await step.isDone?.())) await step.run();
-    if (process.env[killVariable] === String(i + 1)) process.kill(process.pid, 'SIGKILL');
-  }
-}
-
-async function printPlan(steps: readonly Step[], print: Print): Promise<void> {
-  for (const step of steps) if (!(await step.isDone?.())) print(`[dry-run] ${step.title}`);
-  print('[dry-run] Nothing was changed');
+export function controllerOf<Input>(procedure: Procedure<Input>, { dryRun = false }: RunOptions): Controller {
+  let pending: NamedStep[] | undefined;
+  return {
+    ...procedure,
+    async next(unfinished) {
+      pending ??= [...procedure.steps(await procedure.prepare(unfinished))];
+      const due: NamedStep[] = [];
+      for (const step of [...pending]) {
+        if (due.length > 0 && !dryRun) break;
+        if (await step.isDone?.()) pending.splice(pending.indexOf(step), 1);
+        else due.push(step);
+      }
+      const warnings = (await Promise.all(due.map((step) => step.warning?.()))).filter((text) => text !== undefined);
+      const steps = due.map((step) => ({
+        id: step.id,
+        title: step.title,
+        async run(signal: AbortSignal) {
+          await unlessAborted(Promise.resolve(step.run()), signal);
+          return void pending?.shift();
+        },
+      }));
+      return { kind: 'steps', steps, warnings };
+    },
+  };
 }

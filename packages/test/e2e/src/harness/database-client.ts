@@ -4,6 +4,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 
+/** A request that takes longer counts as failed, because a visitor would have given up. */
+const latencyMsMax = 5_000;
+
 interface Failure {
   readonly row: number;
   /** When the request ended. */
@@ -60,7 +63,7 @@ export class DatabaseClient {
 
 async function send(method: string, url: string): Promise<string> {
   const response = await new Promise<IncomingMessage>((resolve, reject) =>
-    request(url, { method, agent: false, signal: AbortSignal.timeout(60_000) }, resolve)
+    request(url, { method, agent: false, signal: AbortSignal.timeout(latencyMsMax) }, resolve)
       .on('error', reject)
       .end(),
   );

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from '@flotilla/testing';
+import { killAfterStep } from './kill-after-step.js';
 import { TestMachines } from './machines.js';
 import { docsBlock, docsBlocks } from './readme.js';
 
@@ -34,6 +35,20 @@ spec:
   volumeClaimTemplates:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: db }
+spec: { selector: { matchLabels: { app: db } }, maxUnavailable: 1 }
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: agent }
+spec:
+  selector: { matchLabels: { app: agent } }
+  template:
+    metadata: { labels: { app: agent } }
+    spec: { terminationGracePeriodSeconds: 1, containers: [{ name: agent, image: flotilla/hello }] }
 `;
 
 /** Signs every certificate but the CAs again, without a lifetime. The CAs' keys are in $cas. */
@@ -115,8 +130,9 @@ export class Site {
   /** Runs an operation again and again, killed after one more step each time, until it completes. */
   async killedAtEachStep(name: string, command: string): Promise<string> {
     let output = '';
+    const killing = killAfterStep(this.shared);
     for (let kills = 0; kills < stepsMax; kills++) {
-      output += await this.sh(name, `FLOTILLA_KILL_AFTER_STEPS=1 ${command.trim()} && echo completed || test $? = 137`);
+      output += await this.sh(name, `${killing} ${command.trim()} && echo completed || test $? = 137`);
       if (!output.endsWith('completed\n')) continue;
       assert.ok(kills > 0, output);
       return output;
@@ -124,12 +140,38 @@ export class Site {
     assert.fail(`${command} never completes:\n${output}`);
   }
 
+  /** Runs an operation, and kills it after the step with that ID. */
+  killAfter(step: string, name: string, command: string): Promise<string> {
+    return this.sh(name, `${killAfterStep(this.shared, step)} ${command} && exit 1; test $? = 137`);
+  }
+
+  /**
+   * Presses Ctrl-C while the database's disruption budget holds up `flotilla retire`.
+   * @param meanwhile runs just before
+   * @returns the command's output
+   */
+  async interruptBlockedRetirement(name: string, node: string, meanwhile?: () => Promise<unknown>): Promise<string> {
+    const allow = (count: number) =>
+      this.sh(
+        name,
+        `kubectl patch pdb db -p '{"spec":{"maxUnavailable":${count}}}'; kubectl wait pdb/db --for=jsonpath={.status.disruptionsAllowed}=${count}`,
+      );
+    await allow(0);
+    const ended = this.sh(name, `sh -c 'echo $$ >retire.pid; exec flotilla retire ${node}' >retire.log 2>&1 || test $? = 130`);
+    await this.soon(name, 'cat retire.log', /disruption budget/);
+    await meanwhile?.();
+    await this.sh(name, 'kill -INT $(cat retire.pid)');
+    await ended;
+    await allow(1);
+    return this.sh(name, 'cat retire.log');
+  }
+
   async joinCommand(from: string, role: 'node' | 'control plane'): Promise<string> {
     const printed = await this.sh(from, role === 'node' ? manual('--print-join-command') : 'flotilla certs upload');
     return `${/flotilla join .*/.exec(printed)?.[0]} --schedulable`;
   }
 
-  /** Runs a small database on a `standard` volume, behind an Ingress. */
+  /** Runs a small database on a `standard` volume, with a disruption budget and behind an Ingress, and a DaemonSet. */
   async deployDatabase(name: string): Promise<void> {
     writeFileSync(join(this.shared, 'db.yaml'), database);
     await this.sh(

@@ -1,0 +1,31 @@
+import type { Machine, StateDir } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { ControlClient } from '@flotilla/supervisor';
+
+/** @throws ConfigError unless this is a control plane or node of a cluster */
+export function loadMachine(state: StateDir): Machine {
+  const machine = state.loadToChange()?.machine;
+  if (machine === undefined)
+    throw new ConfigError(
+      `${state.root} was not created by "flotilla init" or "join"; run this on a control plane, or pass --filename`,
+    );
+  refuseRetired(machine);
+  return machine;
+}
+
+export function refuseRetired(machine: Machine | undefined): void {
+  if (machine?.isRetired === true)
+    throw new ConfigError(
+      'this machine was retired from its cluster; "flotilla reset --dry-run" lists the volumes that are left here',
+    );
+}
+
+export async function isRunning(state: StateDir): Promise<boolean> {
+  return (await new ControlClient(state).supervisor()) !== undefined;
+}
+
+export async function refuseStopped(state: StateDir): Promise<void> {
+  refuseRetired(state.load()?.machine);
+  if (!(await isRunning(state)))
+    throw new ConfigError('the cluster is not running here; run "flotilla start" on a machine, or "flotilla up"');
+}

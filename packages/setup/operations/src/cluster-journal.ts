@@ -1,0 +1,129 @@
+import {
+  hasReason,
+  ignoreNotFound,
+  type Lease,
+  microTimeText,
+  operationAnnotations,
+  operationLease,
+  resourceTypes,
+  type UnfinishedOperation,
+  unfinishedOperationsIn,
+} from '@flotilla/api';
+import { type Cancel, type Clock, ConfigError } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { lockMs, lockRenewalMs } from './limits.js';
+import { type Journal, type Wait, wait } from './runner.js';
+
+export type Api = Pick<ApiClient, 'resource' | 'request'>;
+type Entries = readonly UnfinishedOperation[];
+
+/**
+ * The journal and lock that all control planes share, in a Lease. A holder that has not renewed it for `lockMs`, by the
+ * clock of the command that waits, loses it. One on the same host loses it immediately, because that host's own
+ * journal has shown that it is gone.
+ */
+export class ClusterJournal implements Journal {
+  readonly #withApi: <T>(use: (client: Api) => Promise<T>) => Promise<T>;
+  readonly #clock: Clock;
+  readonly #host: string;
+  readonly #pid: number;
+  #state:
+    | { readonly is: 'free' }
+    | { readonly is: 'watching'; readonly version: string | undefined; readonly sinceMs: number }
+    | { readonly is: 'held'; readonly holder: string; readonly onLost: (reason: Error) => void; cancelRenewal: Cancel } = {
+    is: 'free',
+  };
+
+  /** @param withApi connects for each call, because an operation may replace the credentials */
+  constructor(withApi: <T>(use: (client: Api) => Promise<T>) => Promise<T>, clock: Clock, host: string, pid: number) {
+    this.#withApi = withApi;
+    this.#clock = clock;
+    this.#host = host;
+    this.#pid = pid;
+  }
+
+  async read(): Promise<Entries> {
+    return unfinishedOperationsIn(await this.#get());
+  }
+
+  async lock(command: string, onLost: (reason: Error) => void): Promise<Wait | undefined> {
+    if (this.#state.is === 'held') return undefined;
+    const lease = await this.#get();
+    const rival = lease?.spec?.holderIdentity;
+    if (rival && !rival.startsWith(`${this.#host}, `)) {
+      const version = lease?.metadata.resourceVersion;
+      if (this.#state.is === 'free') this.#state = { is: 'watching', version, sinceMs: this.#clock.monotonicMs() };
+      if (this.#state.is !== 'watching' || this.#state.version !== version)
+        throw new ConfigError(`another operation is running (${rival}); wait until it ends, or press Ctrl-C there`);
+      if (this.#clock.monotonicMs() - this.#state.sinceMs < lockMs) return wait(`the lock of an earlier command (${rival})`);
+    }
+    const holder = `${this.#host}, process ${this.#pid}: ${command}`;
+    await this.#put(lease, holder, unfinishedOperationsIn(lease));
+    const state = { is: 'held' as const, holder, onLost, cancelRenewal: () => {} };
+    const renewLater = () => {
+      // A failed renewal needs no handling, because the lock is confirmed before each step.
+      if (this.#state === state)
+        state.cancelRenewal = this.#clock.after(lockRenewalMs, () => void this.write().then(renewLater, renewLater));
+    };
+    this.#state = state;
+    renewLater();
+    return undefined;
+  }
+
+  write(entry?: UnfinishedOperation): Promise<void> {
+    return this.#change((entries) =>
+      entry === undefined ? entries : [...entries.filter(({ name }) => name !== entry.name), entry],
+    );
+  }
+
+  remove(name: string): Promise<void> {
+    return this.#change((entries) => entries.filter((entry) => entry.name !== name));
+  }
+
+  async unlock(): Promise<void> {
+    if (this.#state.is !== 'held') return;
+    this.#state.cancelRenewal();
+    await Promise.allSettled([this.#change((entries) => entries, '')]); // Otherwise it expires.
+    this.#state = { is: 'free' };
+  }
+
+  /** Resolves only while at least half of the lock's time is left, even if this process was suspended meanwhile. */
+  async #change(change: (entries: Entries) => Entries, nextHolder?: ''): Promise<void> {
+    for (let state = this.#state; state.is === 'held'; state = this.#state) {
+      const startMs = this.#clock.monotonicMs();
+      const lease = await this.#get();
+      if (lease?.spec?.holderIdentity !== state.holder) {
+        const error = new ConfigError('another command has taken over the operation; "flotilla status" shows what is unfinished');
+        state.onLost(error);
+        throw error;
+      }
+      try {
+        await this.#put(lease, nextHolder ?? state.holder, change(unfinishedOperationsIn(lease)));
+        if (nextHolder === '' || this.#clock.monotonicMs() - startMs < lockMs / 2) return;
+      } catch (error) {
+        if (!hasReason(error, 'Conflict')) throw error;
+      }
+    }
+  }
+
+  #get(): Promise<Lease | undefined> {
+    return this.#withApi((client) =>
+      client.resource(resourceTypes.leases).get(operationLease.name, operationLease).catch(ignoreNotFound),
+    );
+  }
+
+  /** @throws StatusError with the code 409, if the Lease has changed since it was read */
+  async #put(read: Lease | undefined, holderIdentity: string, entries: Entries): Promise<void> {
+    const annotations = { [operationAnnotations.unfinished]: JSON.stringify(entries) };
+    const lease: Lease = {
+      apiVersion: 'coordination.k8s.io/v1',
+      kind: 'Lease',
+      metadata: { ...read?.metadata, ...operationLease, annotations },
+      spec: { holderIdentity, leaseDurationSeconds: lockMs / 1_000, renewTime: microTimeText(this.#clock.wallMs()) },
+    };
+    await this.#withApi((client) => {
+      const leases = client.resource(resourceTypes.leases);
+      return read === undefined ? leases.create(lease) : leases.update(lease);
+    });
+  }
+}

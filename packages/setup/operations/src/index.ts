@@ -1,0 +1,39 @@
+export { ClusterJournal } from './cluster-journal.js';
+export { planForwardOnly } from './forward-only.js';
+export { pollDelayMs, pollMs, waitMsMax } from './limits.js';
+export {
+  apiServerAddresses,
+  controlPlaneLabel,
+  internalAddress,
+  isControlPlane,
+  isRetired,
+  olderMachine,
+  retirement,
+  runsFlotilla,
+} from './node-state.js';
+export {
+  adoptedRevision,
+  type EndpointFacts,
+  type EndpointRequest,
+  type EndpointSettings,
+  nextRevision,
+  planEndpoint,
+  planEndpointChange,
+  revisionAnnotation,
+} from './plan-endpoint.js';
+export { type RetireSite, retireController, retirementsUnderWay, type VolumeAccess } from './retire/controller.js';
+export type { RetireRequest } from './retire/plan-retirement.js';
+export { onlyCopies } from './retire/volumes.js';
+export { awaitFollowers, type RolloutFacts, restartWarnings, waitStep } from './rollout.js';
+export {
+  type Context,
+  type Controller,
+  callOff,
+  type Journal,
+  type Plan,
+  printPlan,
+  refuse,
+  runController,
+  unknownStep,
+  wait,
+} from './runner.js';

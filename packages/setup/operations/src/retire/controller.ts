@@ -1,0 +1,198 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  hasReason,
+  ignoreNotFound,
+  moveOf,
+  operationAnnotations,
+  type Pod,
+  resourceTypes,
+  type UnfinishedOperation,
+} from '@flotilla/api';
+import { ConfigError, defined, errorMessage } from '@flotilla/base';
+import type { Host } from '@flotilla/cluster';
+import type { Api } from '../cluster-journal.js';
+import { apiServerAddresses, isRetired, retirement } from '../node-state.js';
+import { type Controller, unknownStep, wait } from '../runner.js';
+import {
+  movedFrom,
+  planCallingOff,
+  planRetirement,
+  podName,
+  type RetireActions,
+  type RetireFacts,
+  type RetireRequest,
+  type RunFacts,
+} from './plan-retirement.js';
+import { canCopy, heldVolume, type Inventory, isStandard, nodeOf, releasedVolume, type Volume } from './volumes.js';
+
+/** Access to the directories of `standard` volumes, and to the fields of PersistentVolumes that the API keeps immutable. */
+export interface VolumeAccess {
+  readonly client: Api;
+  /** Those of the volumes that have a directory on the node. */
+  present(node: string, names: readonly string[]): Promise<readonly string[]>;
+  discard(node: string, name: string): Promise<void>;
+  /** @returns the change that points a PersistentVolume to the copy */
+  copy(name: string, from: string, to: string, signal: AbortSignal): Promise<(volume: Volume) => Volume>;
+  /** Changes those that exist, in one transaction. */
+  update(names: readonly string[], change: (volumes: readonly Volume[]) => readonly Volume[]): Promise<void>;
+}
+
+/** What a retirement uses of the control plane that runs it. */
+export interface RetireSite extends VolumeAccess {
+  readonly self: string;
+  readonly runId: string;
+  members(): Promise<RetireFacts['members']>;
+  removeMember(member: Host): Promise<unknown>;
+  endpoint(): Promise<RetireFacts['endpoint']>;
+}
+
+export function retireController(request: RetireRequest, site: RetireSite): Controller & Required<Pick<Controller, 'undo'>> {
+  const { node, to, force } = request;
+  let run: RunFacts | undefined;
+  const runAfter = (step: string | undefined): RunFacts => {
+    run ??= {
+      id: site.runId,
+      hasBegun: step !== undefined,
+      ownsCordon: step === unknownStep,
+      earlierPods: new Set(),
+      copies: new Map(),
+    };
+    return run;
+  };
+  return {
+    name: `retire ${node}`,
+    command: `flotilla retire ${node}${to === undefined ? '' : ` --to ${to}`}${force ? ' --force' : ''}`,
+    async next(unfinished) {
+      const facts = await observe(node, site, runAfter(unfinished?.step));
+      return planRetirement(request, facts, actions(node, site, facts.run));
+    },
+    async undo(unfinished) {
+      const facts = { ...(await inventory(site.client)), run: runAfter(unfinished?.step) };
+      return planCallingOff(node, facts, actions(node, site, facts.run));
+    },
+  };
+}
+
+/** The retirements that hold a volume or have stopped a machine. Release 0.5 kept their journal on one machine, and a backup has none. */
+export async function retirementsUnderWay(client: Api): Promise<readonly UnfinishedOperation[]> {
+  const { nodes, volumes } = await inventory(client);
+  const entry = (node: string, step: string) => ({ name: `retire ${node}`, command: `flotilla retire ${node}`, step, title: '' });
+  return [
+    ...volumes.flatMap((volume) => moveOf(volume) ?? []).map(({ from, run }) => entry(from, run ? 'hold' : unknownStep)),
+    ...nodes.filter(isRetired).map(({ metadata }) => entry(metadata.name, 'stop')),
+  ];
+}
+
+async function inventory(client: Api): Promise<Inventory> {
+  const { items: nodes } = await client.resource(resourceTypes.nodes).list();
+  return { nodes, volumes: (await client.resource(resourceTypes.persistentVolumes).list()).items };
+}
+
+async function observe(name: string, site: RetireSite, run: RunFacts): Promise<RetireFacts> {
+  const { client, self } = site;
+  const [members, endpoint, apiServers] = await Promise.all([site.members(), site.endpoint(), apiServerAddresses(client)]);
+  const { nodes, volumes } = await inventory(client);
+  const { items: pods } = await client.resource(resourceTypes.pods).list({ fieldSelector: `spec.nodeName=${name}` });
+  const node = nodes.find(({ metadata }) => metadata.name === name);
+  const own = volumes.filter((volume) => isStandard(volume) && nodeOf(volume, nodes) === name);
+  const expected = [
+    ...own.flatMap((volume) => [name, moveOf(volume)?.to].map((at) => [volume.metadata.name, at] as const)),
+    ...movedFrom(name, { nodes, volumes }),
+  ];
+  const directories = new Set<string>();
+  for (const { metadata } of nodes.filter(canCopy)) {
+    const names = expected.flatMap(([volume, at]) => (at === metadata.name ? volume : []));
+    for (const found of names.length === 0 ? [] : await site.present(metadata.name, names))
+      directories.add(`${metadata.name}/${found}`);
+  }
+  if (
+    run.nodeUid === undefined ||
+    node?.spec?.unschedulable !== true ||
+    node.metadata.annotations?.[retirement.cordon] === undefined
+  )
+    for (const { metadata } of pods) run.earlierPods.add(metadata.uid);
+  run.nodeUid ??= node?.metadata.uid;
+  run.hasBegun ||= node !== undefined || members.some((member) => member.name === name);
+  return { self, nodes, volumes, pods, directories, members, endpoint, apiServers, run };
+}
+
+function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
+  const nodes = site.client.resource(resourceTypes.nodes);
+  /** @returns false, without a change, if one of them has been moved, held or released since it was observed */
+  const change = async (observed: readonly Volume[], to: (volume: Volume) => Volume) => {
+    const placeOf = (volume: Volume) => [volume.metadata.uid, volume.spec?.nodeAffinity, moveOf(volume)];
+    let isSame = false;
+    await site.update(
+      observed.map(({ metadata }) => metadata.name),
+      (stored) => {
+        isSame = isDeepStrictEqual(stored.map(placeOf), observed.map(placeOf));
+        return isSame ? stored.map(to) : stored;
+      },
+    );
+    return isSame;
+  };
+  return {
+    patch:
+      ({ metadata: { resourceVersion } }, annotations, spec = {}) =>
+      async () =>
+        void (await nodes.patch(from, { metadata: { resourceVersion, annotations }, spec }).catch(ignoreNotFound)),
+    evict: (pods) => async () =>
+      wait(`the pods of ${from} to stop: ${(await Promise.all(pods.map((pod) => evict(site.client, pod)))).join(', ')}`),
+    hold: (volumes, to) => async () => {
+      run.copies.clear();
+      return void (await change(volumes, (volume) => heldVolume(volume, { from, to, run: run.id })));
+    },
+    release: (volumes) => async (_, confirmLock) => {
+      if (!(await change(volumes, (volume) => releasedVolume(volume)))) return undefined;
+      for (const volume of volumes) {
+        const to = moveOf(volume)?.to;
+        await confirmLock();
+        // A copy that stays on an unreachable node does no harm, and the next move there replaces it.
+        if (to !== undefined) await Promise.allSettled([site.discard(to, volume.metadata.name)]);
+      }
+      return undefined;
+    },
+    copy:
+      ({ metadata: { name } }, to) =>
+      async (signal) => {
+        try {
+          await site.discard(to, name);
+          return void run.copies.set(name, await site.copy(name, from, to, signal));
+        } catch (error) {
+          signal.throwIfAborted();
+          // Not retried, because the volume's pods would stay down meanwhile.
+          throw new ConfigError(`failed to copy ${name} to ${to}: ${errorMessage(error)}; run the command again`, {
+            cause: error,
+          });
+        }
+      },
+    switchOver: (volumes) => async () =>
+      void (await change(volumes, (volume) => {
+        const place = defined(run.copies.get(volume.metadata.name), 'a volume is copied before it is switched');
+        return place(releasedVolume(volume, { [operationAnnotations.movedFrom]: from }));
+      })),
+    removeMember: (member) => async () => void (await site.removeMember(member)),
+    deleteNode:
+      ({ metadata: { uid, resourceVersion } }) =>
+      async () =>
+        void (await nodes.delete(from, { preconditions: { uid, resourceVersion } }).catch(ignoreNotFound)),
+  };
+}
+
+/** @returns the pod's name, and why it was not evicted, such as its disruption budget */
+async function evict(client: Api, pod: Pod): Promise<string> {
+  const { name, namespace, uid, deletionTimestamp } = pod.metadata;
+  const body = {
+    apiVersion: 'policy/v1',
+    kind: 'Eviction',
+    metadata: { name, namespace },
+    deleteOptions: { preconditions: { uid } },
+  };
+  try {
+    if (deletionTimestamp === undefined)
+      await client.request({ method: 'POST', path: `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, body });
+  } catch (error) {
+    if (!hasReason(error, 'NotFound', 'Conflict')) return `${podName(pod)} (${errorMessage(error)})`;
+  }
+  return podName(pod);
+}

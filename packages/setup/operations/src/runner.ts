@@ -1,0 +1,210 @@
+import { hasReason, type UnfinishedOperation } from '@flotilla/api';
+import { type Clock, ConfigError, errorMessage, sleep, unlessAborted } from '@flotilla/base';
+import { isTransientError } from '@flotilla/client';
+import { ProgressDeadline } from '@flotilla/supervisor';
+import { pollDelayMs, stepWaitMs, waitMsMax } from './limits.js';
+
+/** Something is still under way. A reason that is new counts as progress. */
+export type Wait = { readonly kind: 'wait'; readonly reason: string };
+export type Refusal = { readonly kind: 'refuse'; readonly reason: string; readonly fix: string };
+
+/** The step of an operation that release 0.5 left unfinished. */
+export const unknownStep = 'unknown';
+
+export const wait = (reason: string): Wait => ({ kind: 'wait', reason });
+export const refuse = (reason: string, fix: string): Refusal => ({ kind: 'refuse', reason, fix });
+
+export interface PlannedStep {
+  readonly id: string;
+  readonly title: string;
+  /** How long the step may wait without progress. */
+  readonly withinMs?: number;
+  /** @param confirmLock rejects if another command has taken over; call it before a change that no precondition guards */
+  run(signal: AbortSignal, confirmLock: () => Promise<void>): Promise<Wait | undefined> | Wait;
+}
+
+/** What is left to do, as of now. Only the first step is taken, and an operation without steps is done. */
+export type Plan =
+  | Refusal
+  | {
+      readonly kind: 'steps';
+      readonly steps: readonly PlannedStep[];
+      /** Printed before the next step. */
+      readonly warnings?: readonly string[];
+      /** Printed at the end. */
+      readonly notes?: readonly string[];
+    };
+
+/** Observes what is true now, and passes that to a pure planner. */
+export type Planner = (unfinished: UnfinishedOperation | undefined) => Promise<Plan>;
+
+export interface Controller {
+  /** Its first word prefixes the printed lines. */
+  readonly name: string;
+  /** What the user runs to finish it, without secrets. */
+  readonly command: string;
+  /** The steps print their own output. */
+  readonly isQuiet?: boolean;
+  readonly next: Planner;
+  /** Plans the way back, which is also taken after a failure or an interruption. */
+  readonly undo?: Planner;
+}
+
+/** The operations that have begun and not finished, and the lock that lets one of them run at a time. */
+export interface Journal {
+  read(): Promise<readonly UnfinishedOperation[]>;
+  /**
+   * @param onLost called if another command takes the lock over
+   * @throws ConfigError if a command that is running has the lock
+   */
+  lock(command: string, onLost: (reason: Error) => void): Promise<Wait | undefined>;
+  /** Confirms the lock, and stores the entry if there is one. */
+  write(entry?: UnfinishedOperation): Promise<void>;
+  remove(name: string): Promise<void>;
+  unlock(): Promise<void>;
+}
+
+export interface Context {
+  readonly journal: Journal;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  print(line: string): void;
+  progress(text: string): void;
+}
+
+/**
+ * Takes steps until none is left. It makes no difference whether an earlier run has taken some.
+ * @throws ConfigError for a refusal or a timeout; the signal's reason; any unexpected error of a step
+ */
+export function runController(controller: Controller, context: Context): Promise<void> {
+  const { name, command, next, undo } = controller;
+  return withLock(command, context, async (entries, lost) => {
+    const unfinished = entries.find((entry) => entry.name === name);
+    try {
+      await drive(controller, () => next(unfinished), { ...context, signal: AbortSignal.any([context.signal, lost]) });
+    } catch (error) {
+      if (undo === undefined || lost.aborted) throw error;
+      // Ignores the user's signal, which may be the reason for going back.
+      await drive(controller, () => undo(unfinished), { ...context, signal: lost }).catch((failure: unknown) =>
+        context.print(`${prefixOf(name)} Not undone: ${errorMessage(failure)}; "flotilla status" shows what is unfinished`),
+      );
+      throw error;
+    }
+  });
+}
+
+/**
+ * Calls off every unfinished operation.
+ * @param observed finds those whose journal is lost by their traces
+ * @returns how many there were
+ * @throws ConfigError with the reasons of those that can only go forward, after the others are undone
+ */
+export function callOff(
+  undoOf: (entry: UnfinishedOperation) => Planner,
+  observed: () => Promise<readonly UnfinishedOperation[]>,
+  context: Context,
+): Promise<number> {
+  return withLock('flotilla cancel', context, async (recorded, lost) => {
+    const all = [...recorded, ...(await observed())];
+    const entries = all.filter((entry) => entry === all.find(({ name }) => name === entry.name));
+    const signal = AbortSignal.any([context.signal, lost]);
+    const reasons: string[] = [];
+    for (const entry of entries) {
+      try {
+        await drive(entry, () => undoOf(entry)(entry), { ...context, signal });
+        context.print(`[cancel] Called off "${entry.command}"`);
+      } catch (error) {
+        if (!(error instanceof ConfigError) || signal.aborted) throw error;
+        reasons.push(`cannot call off "${entry.command}": ${error.message}`);
+      }
+    }
+    if (reasons.length > 0) throw new ConfigError(reasons.join('\n'));
+    return entries.length;
+  });
+}
+
+export async function printPlan({ name, next }: Controller, { journal, print }: Context): Promise<void> {
+  const { steps, warnings = [] } = accepted(await next((await journal.read()).find((entry) => entry.name === name)));
+  const lines = [...warnings.map((text) => `Warning: ${text}`), ...steps.map(({ title }) => title), 'Nothing was changed'];
+  for (const line of lines) print(`[dry-run] ${line}`);
+}
+
+async function withLock<T>(
+  command: string,
+  context: Context,
+  work: (entries: readonly UnfinishedOperation[], lost: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const { journal } = context;
+  const lost = new AbortController();
+  let entries: readonly UnfinishedOperation[] = [];
+  try {
+    await poll(context, stepWaitMs, async () => {
+      const outcome = await journal.lock(command, (reason) => lost.abort(reason));
+      if (outcome === undefined) entries = await journal.read();
+      return outcome;
+    });
+    return await work(entries, lost.signal);
+  } finally {
+    await journal.unlock();
+  }
+}
+
+async function drive(
+  { name, command, isQuiet = false }: Omit<Controller, 'next'>,
+  next: () => Promise<Plan>,
+  context: Context,
+): Promise<void> {
+  const { journal, signal } = context;
+  const say = (line: string) => context.print(`${prefixOf(name)} ${line}`);
+  const warned = new Set<string>();
+  let step: PlannedStep | undefined;
+  const observe = async () => {
+    const { steps, warnings = [], notes = [] } = accepted(await unlessAborted(next(), signal));
+    for (const text of warnings) if (warned.size < warned.add(text).size) say(`Warning: ${text}`);
+    const [first] = steps;
+    const isSame = first !== undefined && first.id === step?.id && first.title === step.title;
+    if (first === undefined) await journal.remove(name);
+    else await journal.write(isSame ? undefined : { name, command, step: first.id, title: first.title });
+    if (first === undefined) notes.forEach(say);
+    else if (!isSame && !isQuiet) say(first.title);
+    step = first;
+    return isSame;
+  };
+  await poll(context, stepWaitMs, async () => void (await observe()));
+  while (step !== undefined) {
+    let isFresh = true;
+    // Repeats one step until the plan begins with another. No step runs on an observation from before a pause.
+    await poll(context, step.withinMs ?? stepWaitMs, async () => {
+      if (!isFresh && !(await observe())) return undefined;
+      isFresh = false;
+      signal.throwIfAborted();
+      const outcome = await step?.run(signal, () => journal.write());
+      return outcome ?? ((await observe()) ? wait(`the step "${step?.title}" to take effect`) : undefined);
+    });
+  }
+}
+
+/** Repeats an attempt while it returns a Wait, or fails because the API is busy or an object has changed. */
+async function poll({ clock, signal, progress }: Context, withinMs: number, attempt: () => Promise<Wait | undefined>) {
+  const deadline = new ProgressDeadline(clock, withinMs, waitMsMax);
+  for (;;) {
+    signal.throwIfAborted();
+    const startMs = clock.monotonicMs();
+    const outcome = await attempt().catch((error: unknown) => {
+      if (signal.aborted || !(isTransientError(error) || hasReason(error, 'Conflict', 'AlreadyExists'))) throw error;
+      return wait(`the cluster: ${errorMessage(error)}`);
+    });
+    if (outcome === undefined) return;
+    deadline.reached(outcome.reason);
+    if (deadline.hasExpired) throw new ConfigError(`timed out waiting for ${outcome.reason}`);
+    progress(`Waiting for ${outcome.reason}`);
+    await sleep(clock, pollDelayMs(clock.monotonicMs() - startMs), signal);
+  }
+}
+
+function accepted(plan: Plan): Exclude<Plan, Refusal> {
+  if (plan.kind === 'refuse') throw new ConfigError(`${plan.reason}; ${plan.fix}`);
+  return plan;
+}
+
+const prefixOf = (name: string) => `[${name.split(' ')[0]}]`;

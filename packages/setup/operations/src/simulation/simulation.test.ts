@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Sabotage } from './operator.js';
+import { simulate } from './simulation.js';
+
+test('operators lose no data, and always reach a healthy cluster', async () => {
+  for (let seed = 1; seed <= 40; seed++)
+    assert.equal((await simulate(seed)).violation, undefined, `replay: scripts/pnpm sim operators --seed ${seed} --trace`);
+});
+
+test('a seed replays the same history', async () => {
+  assert.deepEqual((await simulate(7)).trace, (await simulate(7)).trace);
+});
+
+const controls: readonly (readonly [Sabotage, RegExp])[] = [
+  ['released retire', /has succeeded, and left \S+ behind/],
+  ['released retire', /acknowledged writes are lost/],
+  ['released reset', /the only copy of \S+ is deleted/],
+  ['no undo', /keeps applications down/],
+  ['no lock', /stays (down|cordoned)|no API server|writes are lost/],
+];
+
+for (const [sabotage, expected] of controls)
+  test(`with ${sabotage}, a check finds ${expected}`, async () => {
+    for (let seed = 1; seed <= 300; seed++) if (expected.test((await simulate(seed, sabotage)).violation ?? '')) return;
+    assert.fail('no seed found it');
+  });

@@ -1,0 +1,92 @@
+import { setImmediate } from 'node:timers/promises';
+import { pick, randomInt, seededRandom } from '@flotilla/base';
+import { checkData, checkHealthy, unfinishedOn } from './checks.js';
+import { Operator, type Sabotage } from './operator.js';
+import { tickMs, World } from './world.js';
+
+const actions = 14;
+const adviceRoundsMax = 12;
+
+export interface SimulationResult {
+  readonly violation: string | undefined;
+  readonly trace: readonly string[];
+}
+
+/** Runs one seed's operators against the real runner, lock and planners, on virtual time. */
+export async function simulate(seed: number, sabotage?: Sabotage): Promise<SimulationResult> {
+  const world = new World(seededRandom(seed));
+  const { clock, random } = world;
+  let failure: unknown;
+  const operator = new Operator(world, sabotage, (error) => {
+    failure ??= error;
+  });
+  const tick = () => {
+    clock.after(tickMs, tick);
+    world.tick();
+    checkData(world);
+  };
+  const runUntil = async (isOver: () => boolean) => {
+    while (failure === undefined && !isOver()) {
+      clock.advanceToNext();
+      if (operator.running.length > 0) await setImmediate();
+    }
+    if (failure !== undefined) throw failure;
+  };
+  const pass = (ms: number, endMs = clock.monotonicMs() + ms) => runUntil(() => clock.monotonicMs() >= endMs);
+  const finish = () => runUntil(() => operator.running.length === 0);
+  try {
+    for (let i = randomInt(random, 1, 4); i > 0; i--) world.join(`cp${i}`, true);
+    for (let i = randomInt(random, 1, 3); i > 0; i--) world.join(`n${i}`, false);
+    for (let i = 0; i < 3; i++) operator.deploy();
+    tick();
+    await pass(6_000);
+    if (random.next() < 0.25) {
+      const process = operator.run(pick(random, world.apiServers), 'flotilla retire n1', true);
+      process.fate = { kind: 'kill', requestsLeft: randomInt(random, 2, 25) };
+      // In release 0.5, these pods return to the node during the copy, and then write to the old directory.
+      if (sabotage === undefined && world.apps.some(({ toleratesCordon, volumes }) => toleratesCordon && volumes.length > 0))
+        process.fate.requestsLeft = Math.min(process.fate.requestsLeft, 8);
+      await finish();
+    }
+    for (let i = 0; i < actions; i++) {
+      operator.act();
+      await pass(randomInt(random, 0, pick(random, [1_000, 10_000, 40_000, 90_000])));
+    }
+    world.note('the faults end');
+    for (const machine of world.machines.values()) if (!machine.isOn) world.boot(machine);
+    for (const app of world.apps) app.isProtected = false;
+    await finish();
+    await pass(45_000);
+    await followAdvice(world, operator, finish);
+    // Only its journal says that release 0.5 has cordoned a node.
+    const [first] = operator.processes;
+    const node = world.nodes.get('n1');
+    if (node && first?.machine.oldJournal && !world.apiServers.includes(first.machine))
+      world.put(world.nodes, { ...node, spec: {} });
+    await pass(90_000);
+    checkHealthy(world);
+    return { violation: undefined, trace: world.trace };
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    return { violation: error.name === 'Violation' ? error.message : error.stack, trace: world.trace };
+  }
+}
+
+/** Finishes or calls off each operation that `flotilla status` lists, and does what the errors say. */
+async function followAdvice(world: World, operator: Operator, finish: () => Promise<void>): Promise<void> {
+  const { random } = world;
+  for (let round = 0; round < adviceRoundsMax; round++) {
+    const listed = world.apiServers.flatMap((machine) =>
+      unfinishedOn(world, machine).map(({ command }) => ({ machine, command })),
+    );
+    if (listed.length === 0) return;
+    const { machine, command } = pick(random, listed);
+    let next: string | undefined = pick(random, [command, 'flotilla cancel']);
+    for (let attempts = 0; next !== undefined && attempts < 3; attempts++) {
+      const process = operator.run(machine, next);
+      await finish();
+      const error: string = process.outcome instanceof Error ? process.outcome.message : '';
+      next = error.includes('with --force') ? `${next} --force` : /run "(flotilla [^"]+)" again/.exec(error)?.[1];
+    }
+  }
+}
