@@ -40,3 +40,5 @@ export const resticStopMs = 15_000;
 export const lockRetry = { baseMs: 2_000, maxMs: 60_000 } as const;
 /** The age at which a result without an archive is deleted. */
 export const orphanedResultMs = 24 * 3_600_000;
+/** How many of each kind of object the report of a restored snapshot names. */
+export const namesListedMax = 10;

@@ -9,6 +9,10 @@ export function backupFiles({ root }: Pick<StateDir, 'root'>) {
     restore,
     /** The backup's store entries. The file exists until they have been imported. */
     storeToImport: join(restore, 'store.jsonl'),
+    /** What the cluster had before `flotilla restore`. The file exists until the restored store has been compared with it. */
+    beforeRestore: join(root, 'before-restore.json'),
+    /** The result of that comparison, as text. */
+    restoreReport: join(root, 'restore-report.txt'),
     schedule: join(root, 'backup-schedule.json'),
     /** The time of the next scheduled backup, in RFC 3339. */
     nextBackup: join(root, 'backup-next'),

@@ -20,9 +20,10 @@ interface Deps {
   readonly signal: AbortSignal;
 }
 
-/** Imports a prepared backup into the store. No API server may start before this resolves. */
-export function importPreparedBackup(deps: Deps): Promise<void> {
-  return runWhile(deps, 'import-store', () => existsSync(backupFiles(deps.state).storeToImport));
+/** Imports a prepared backup into the store, or reviews a restored snapshot. No API server may start before this resolves. */
+export async function importPreparedBackup(deps: Deps): Promise<void> {
+  await runWhile(deps, 'import-store', () => existsSync(backupFiles(deps.state).storeToImport));
+  await runWhile(deps, 'review-restore', () => existsSync(backupFiles(deps.state).beforeRestore));
 }
 
 /** Restores the volumes of a prepared backup, and runs scheduled backups, until the signal aborts. */

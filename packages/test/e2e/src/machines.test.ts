@@ -243,11 +243,17 @@ describe('a cluster of machines, from the installed package', () => {
 
   test('restore returns the cluster to the state of the snapshot', async () => {
     await kubectl('create', 'configmap', 'before');
+    await kubectl('create', 'rolebinding', 'withdrawn', '--clusterrole=edit', '--user=ann');
     await saveSnapshot();
+    await kubectl('delete', 'configmap/before', 'rolebinding/withdrawn');
     await kubectl('create', 'configmap', 'after');
     await kubectl('scale', 'deployment/hello', '--replicas=0');
     assert.match((await machines.run('cp1', ['flotilla', 'restore', '/etc/passwd'])).stderr, /^Error: .*/);
-    await machines.output('cp1', 'flotilla', 'restore', '/var/lib/snapshot');
+    assert.match(
+      await machines.output('cp1', 'flotilla', 'restore', '/var/lib/snapshot'),
+      /Warning: the API stops.*Brought back configmaps: default\/before.*Still withdrawn: the role edit of User ann in default/s,
+    );
+    assert.doesNotMatch(await kubectl('get', 'rolebindings'), /withdrawn/);
     const names = await kubectl('get', 'configmaps', '-o', 'name');
     assert.match(names, /configmap\/before/);
     assert.doesNotMatch(names, /configmap\/after/);

@@ -11,6 +11,7 @@ export interface Flags {
   readonly recipient?: readonly string[];
   readonly identity?: string;
   readonly namespace?: string;
+  readonly restoreAccess?: boolean;
   readonly node?: readonly string[];
   readonly otherStateDirs?: readonly string[];
   readonly every?: number;

@@ -4,12 +4,14 @@ import {
   fileDestination,
   importStore,
   isPartial,
+  preparedCredentials,
   prepareRestore,
   readArchive,
   readOutline,
   recordManualBackup,
   restoreNamespace,
   restoreVolumes,
+  reviewRestoredStore,
   runSchedules,
   withControlPlane,
 } from '@flotilla/backup';
@@ -109,19 +111,24 @@ const restore: Subcommand = {
     addPkiFlag(command);
     addSourceFlags(command);
     command.option('-n, --namespace <name>', "create this namespace's missing objects and volumes in the running cluster");
+    command.option('--restore-access', 'with --namespace: also create the role bindings that may have been withdrawn', false);
     listFlag(command, 'node', 'OLD=NEW: the node that gets the volumes of an old node');
     listFlag(command, 'other-state-dirs', 'used by Docker Compose: the state directories of the other control planes');
   },
   async run([name], flags: Flags) {
     exitOnSignals();
-    const { namespace, node: nodePairs = [], otherStateDirs = [] } = flags;
+    const { namespace, node: nodePairs = [], otherStateDirs = [], restoreAccess: restoresAccess = false } = flags;
+    if (restoresAccess && namespace === undefined)
+      throw new ConfigError('--restore-access needs --namespace; a new cluster always gets all access of the backup');
     const state = stateOf(flags);
     const reporter = consoleReporter();
     const source = sourceOf(name, flags, reporter);
     if (namespace !== undefined) {
       if (otherStateDirs.length > 0)
         throw new ConfigError('--namespace restores into a running cluster; run it on a control plane');
-      await withControlPlane(state, (plane) => restoreNamespace(plane, source, { namespace, nodePairs, reporter }));
+      await withControlPlane(state, (plane) =>
+        restoreNamespace(plane, source, { namespace, nodePairs, restoresAccess, reporter }),
+      );
       return 0;
     }
     const contents = await prepareRestore(
@@ -131,6 +138,11 @@ const restore: Subcommand = {
       otherStateDirs.map((path) => new StateDir(path)),
     );
     for (const { kind, message } of contents.notes) if (kind === 'warning') reporter.warn(message);
+    const credentials = await preparedCredentials(state);
+    if (credentials.length > 0)
+      reporter.warn(
+        `these come back with the roles of the backup; revoke again what you have revoked since: ${credentials.join(', ')}`,
+      );
     const start =
       otherStateDirs.length > 0
         ? '"docker compose up -d --wait"'
@@ -147,6 +159,7 @@ Then run "flotilla backup schedule" again, if the cluster had a schedule.`);
 
 const tasks = new Map<string, typeof restoreVolumes>([
   ['import-store', importStore],
+  ['review-restore', reviewRestoredStore],
   ['restore-volumes', restoreVolumes],
   ['scheduled-backup', runSchedules],
 ]);

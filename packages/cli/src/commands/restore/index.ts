@@ -1,6 +1,11 @@
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { StateDir } from '@flotilla/cluster';
+import { recordBeforeRestore, withControlPlane } from '@flotilla/backup';
+import { errorMessage } from '@flotilla/base';
+import { backupFiles, StateDir } from '@flotilla/cluster';
 import { restoreSteps, runSteps } from '@flotilla/machine';
+import { systemClock } from '@flotilla/process';
+import { ControlClient } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import type { Subcommand } from '../command.js';
 import { forceHelp } from '../down/index.js';
@@ -13,16 +18,23 @@ export const restore: Subcommand = {
   options: (command) =>
     void command
       .option('--force', `${forceHelp} (on a machine, pods keep running)`, false)
+      .option('--restore-access', 'also bring back the users, join tokens and roles that have been withdrawn since', false)
       .option('--dry-run', 'only check the snapshot, and show the steps', false),
   async run([file = ''], options) {
     const state = new StateDir(String(options['stateDir']));
     const print = console.log;
     const dryRun = options['dryRun'] === true;
-    await runSteps(state, 'restore', await restoreSteps(state, resolve(file), options['force'] === true, print), {
-      print,
-      dryRun,
-    });
+    const record = {
+      id: 'record',
+      title: 'Record which objects, users and roles exist now',
+      run: () => recordCluster(state, options['restoreAccess'] === true),
+    };
+    const steps = await restoreSteps(state, resolve(file), options['force'] === true, print);
+    await runSteps(state, 'restore', [record, ...steps], { print, dryRun });
     if (dryRun) return 0;
+    const { beforeRestore, restoreReport } = backupFiles(state);
+    if (existsSync(restoreReport)) process.stdout.write(readFileSync(restoreReport, 'utf8').replace(/^(?=.)/gm, '[restore] '));
+    if (existsSync(beforeRestore)) print(`[restore] Once the cluster runs, ${restoreReport} lists what has come back`);
     const saved = state.load();
     if (saved?.machine !== undefined)
       print('[restore] The cluster is restored. On each other control plane, run "flotilla rejoin", then "flotilla start".');
@@ -32,3 +44,21 @@ export const restore: Subcommand = {
     return 0;
   },
 };
+
+/** The store is often broken when it has to be restored, so a failure only warns. */
+async function recordCluster(state: StateDir, restoresAccess: boolean): Promise<void> {
+  const { beforeRestore, restoreReport } = backupFiles(state);
+  rmSync(restoreReport, { force: true });
+  try {
+    if ((await new ControlClient(state).supervisor()) === undefined) throw new Error('it is stopped');
+    await withControlPlane(state, (plane) => recordBeforeRestore(plane, restoresAccess, systemClock.wallMs()));
+  } catch (error) {
+    // An interrupted restore may have left its record, which still applies.
+    if (!existsSync(beforeRestore))
+      console.log(
+        `[restore] Warning: cannot read the current cluster (${errorMessage(error)}), so access that was withdrawn after the snapshot ` +
+          'comes back; check "flotilla user list" and "flotilla token list" afterwards',
+      );
+    else if (restoresAccess) rmSync(beforeRestore);
+  }
+}

@@ -43,11 +43,12 @@ export class Registry {
   /**
    * Yields the store entries under a prefix at one revision. Skips keys with a lease: events, and the
    * addresses of API servers.
+   * @param serializable reads from one member, which needs no quorum
    */
-  async *entries(prefix: string, revision: number): AsyncGenerator<Entry> {
+  async *entries(prefix: string, revision: number, serializable = false): AsyncGenerator<Entry> {
     const rangeEnd = prefixEnd(this.fullKey(prefix));
     for (let start = this.fullKey(prefix); ; ) {
-      const { kvs, more } = await this.store.range({ key: start, rangeEnd, revision, limit: pageItems });
+      const { kvs, more } = await this.store.range({ key: start, rangeEnd, revision, serializable, limit: pageItems });
       for (const { key, value, lease } of kvs) {
         if (lease === 0n) yield { key: Buffer.from(key).toString().slice(this.#prefix.length), value: Buffer.from(value) };
         start = Buffer.concat([key, Buffer.of(0)]);

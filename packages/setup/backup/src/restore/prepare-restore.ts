@@ -4,9 +4,12 @@ import { ConfigError } from '@flotilla/base';
 import { backupFiles, keepsCidrs, type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
 import { encryptionConfigOf } from '../access/control-plane.js';
 import { encryptionConfigName, writeKeys } from '../access/keys.js';
+import type { SavedEntry } from '../access/registry.js';
 import { type Contents, sections } from '../archive/format.js';
+import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
 import { renameDurably, sync, withTemporary } from '../locations/files.js';
+import { credentialText, isCredential } from './access.js';
 import { parseNodeMap } from './placement.js';
 
 export interface RestorePlan extends Contents {
@@ -65,6 +68,14 @@ export async function prepareRestore(
     }
     return contents;
   });
+}
+
+/** The users and join tokens of a prepared backup, each as `user NAME` or `join token ID`. */
+export async function preparedCredentials(state: StateDir): Promise<readonly string[]> {
+  const names: string[] = [];
+  for await (const { key } of readJsonLines<SavedEntry>(backupFiles(state).storeToImport))
+    if (isCredential(key)) names.push(credentialText(key));
+  return names;
 }
 
 /** Fills a temporary directory, which then becomes the state directory's prepared backup. */

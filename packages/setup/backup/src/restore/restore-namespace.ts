@@ -8,6 +8,7 @@ import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
 import { temporaryPath, withTemporary } from '../locations/files.js';
 import type { Reporter } from '../reporter.js';
+import { subjectsOf, subjectText, withdrawnAccess } from './access.js';
 import { createObjects, findLiveObjects, titleOf } from './create-objects.js';
 import { changesTo, objectsToRestore } from './namespace-objects.js';
 import { type ExtractedBackup, restoreClaimedVolumes } from './namespace-volumes.js';
@@ -17,6 +18,8 @@ interface Options {
   readonly namespace: string;
   /** The `OLD=NEW` values of `--node`, which send an old node's volumes to a new node. */
   readonly nodePairs: readonly string[];
+  /** Also creates what gives access to identities that exist without the restore. */
+  readonly restoresAccess?: boolean;
   readonly reporter: Reporter;
 }
 
@@ -63,13 +66,24 @@ async function restoreExtracted(restore: ExtractedBackup & Options): Promise<voi
     else if ((metadata.namespace ?? metadata.name) === namespace) objects.push(object);
   }
   const changes = new Map<string, string[]>();
-  const name = (object: Persisted, change: string) => changes.set(change, [...(changes.get(change) ?? []), titleOf(object)]);
+  const name = (object: Persisted, change: string) => {
+    const subjects = subjectsOf(object).map(subjectText).join(' and ');
+    changes.set(change, [...(changes.get(change) ?? []), `${titleOf(object)}${subjects && ` (for ${subjects})`}`]);
+  };
   const errors: string[] = [];
   const wanted = objectsToRestore(objects, (object, reason) => name(object, `Left out, because ${reason}`));
-  const items = await restoreClaimedVolumes(restore, await findLiveObjects(client, wanted, errors), savedVolumes, errors);
+  const found = await findLiveObjects(client, wanted, errors);
+  const withheld = restore.restoresAccess ? [] : withdrawnAccess(found, namespace);
+  for (const { saved } of withheld)
+    name(saved, 'Left out, because the access may have been withdrawn; --restore-access creates them');
+  const allowed = found.filter((item) => !withheld.includes(item));
+  const items = await restoreClaimedVolumes(restore, allowed, savedVolumes, errors);
   errors.push(...(await createObjects(items, reporter)));
   for (const { saved, existing } of items)
-    for (const change of existing === undefined ? changesTo(saved) : ['Left unchanged, because they exist']) name(saved, change);
+    for (const change of existing === undefined
+      ? [errors.length === 0 ? 'Created' : 'Missing before this run', ...changesTo(saved)]
+      : ['Left unchanged, because they exist'])
+      name(saved, change);
   for (const [change, titles] of changes) reporter.step(`${change}: ${titles.join(', ')}`);
   if (errors.length > 0)
     throw new ConfigError(`the restore is incomplete; correct these errors and run it again:\n  ${errors.join('\n  ')}`);

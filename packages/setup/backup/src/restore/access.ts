@@ -1,0 +1,58 @@
+import type { KubernetesObject, Persisted, RoleBinding } from '@flotilla/api';
+
+export type Subject = NonNullable<RoleBinding['subjects']>[number];
+
+/** The ServiceAccounts of `flotilla user` are in this namespace. */
+export const usersNamespace = 'flotilla-users';
+
+export function subjectsOf(object: KubernetesObject): readonly Subject[] {
+  // The cast is safe, because both kinds of binding have the same subjects.
+  return /^(Cluster)?RoleBinding$/.test(object.kind) ? ((object as RoleBinding).subjects ?? []) : [];
+}
+
+export function subjectText({ kind, namespace, name }: Subject): string {
+  if (kind !== 'ServiceAccount') return `${kind} ${name}`;
+  return namespace === usersNamespace ? `user ${name}` : `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
+}
+
+interface Item {
+  readonly saved: Persisted;
+  readonly existing: Persisted | undefined;
+}
+
+/**
+ * The missing objects of a namespace that would give access to an identity that has outlived them. It may have been
+ * withdrawn on purpose. An application whose own ServiceAccount is restored too gets its permissions back.
+ */
+export function withdrawnAccess<T extends Item>(items: readonly T[], namespace: string): readonly T[] {
+  const isRestoredToo = ({ kind, name, namespace: home = namespace }: Subject) =>
+    kind === 'ServiceAccount' &&
+    home === namespace &&
+    !items.some(
+      ({ saved, existing }) =>
+        saved.kind === kind && saved.metadata.name === name && existing?.metadata.uid === saved.metadata.uid,
+    );
+  const grantsToOthers = (binding: Persisted | undefined) => binding !== undefined && !subjectsOf(binding).every(isRestoredToo);
+  const isBound = (role: Persisted) =>
+    items.some(({ existing }) => {
+      const { kind, name } = (existing as Partial<RoleBinding> | undefined)?.roleRef ?? {};
+      return kind === 'Role' && name === role.metadata.name && grantsToOthers(existing);
+    });
+  return items.filter(
+    ({ saved, existing }) =>
+      existing === undefined &&
+      (saved.kind === 'Role'
+        ? isBound(saved)
+        : grantsToOthers(saved) || isCredential(`${saved.kind.toLowerCase()}s/${namespace}/${saved.metadata.name}`)),
+  );
+}
+
+/** Whether a store key is that of a user or a join token. */
+export function isCredential(key: string): boolean {
+  if (key.startsWith('secrets/kube-system/bootstrap-token-')) return true;
+  return key.startsWith(`serviceaccounts/${usersNamespace}/`) && !key.endsWith('/default');
+}
+
+export function credentialText(key: string): string {
+  return key.replace(/^serviceaccounts\/.*\//, 'user ').replace(/^secrets\/.*-/, 'join token ');
+}

@@ -1,0 +1,113 @@
+import { readFileSync, rmSync } from 'node:fs';
+import type { KubernetesObject, Persisted, RoleBinding } from '@flotilla/api';
+import { ConfigError } from '@flotilla/base';
+import { backupFiles, writePrivate } from '@flotilla/cluster';
+import type { ControlPlane } from '../access/control-plane.js';
+import type { Registry } from '../access/registry.js';
+import { namesListedMax } from '../limits.js';
+import { credentialText, isCredential, type Subject, subjectsOf, subjectText, usersNamespace } from './access.js';
+
+type Plane = Pick<ControlPlane, 'state' | 'registry'>;
+
+/** What a cluster had just before a snapshot replaced its store. */
+interface Before {
+  readonly timeMs: number;
+  readonly restoresAccess: boolean;
+  /** The UID of each object that matters for access, and `''` for any other, by store key. */
+  readonly objects: Readonly<Record<string, string>>;
+  readonly grants: readonly string[];
+}
+
+const clusterKey = 'namespaces/kube-system';
+const mattersForAccess = (key: string) =>
+  key === clusterKey || /^((cluster)?rolebindings|serviceaccounts)\//.test(key) || isCredential(key);
+
+function grantText(binding: KubernetesObject, subject: Subject): string {
+  const { namespace } = binding.metadata;
+  // The cast is safe, because only bindings have subjects.
+  return `the role ${(binding as RoleBinding).roleRef.name} of ${subjectText(subject)} in ${namespace ?? 'all namespaces'}`;
+}
+
+/** Reads from one member, because the others are stopped for a restore. */
+async function* objectsIn(registry: Registry): AsyncGenerator<{ readonly key: string; readonly object?: Persisted }> {
+  for await (const entry of registry.entries('', 0, true)) {
+    if (!mattersForAccess(entry.key)) yield entry;
+    else
+      yield await registry.decode(entry).then(
+        (object) => ({ key: entry.key, object }),
+        (error: unknown) => {
+          // An object that no API server can read gives no access.
+          if (!(error instanceof ConfigError)) throw error;
+          return entry;
+        },
+      );
+  }
+}
+
+/** Saves what the cluster has now, for `reviewRestoredStore`. */
+export async function recordBeforeRestore({ state, registry }: Plane, restoresAccess: boolean, nowMs: number): Promise<void> {
+  const objects: Record<string, string> = {};
+  const grants: string[] = [];
+  for await (const { key, object } of objectsIn(registry)) {
+    objects[key] = object?.metadata.uid ?? '';
+    if (object !== undefined) grants.push(...subjectsOf(object).map((subject) => grantText(object, subject)));
+  }
+  writePrivate(
+    backupFiles(state).beforeRestore,
+    JSON.stringify({ timeMs: nowMs, restoresAccess, objects, grants } satisfies Before),
+  );
+}
+
+/**
+ * Runs before the first API server of a restored store. Lists what has come back, and removes the users, join tokens and
+ * role grants that the cluster no longer had. A ServiceAccount that has come back too keeps its roles.
+ */
+export async function reviewRestoredStore({ state, registry }: Plane): Promise<void> {
+  const files = backupFiles(state);
+  const before: Before = JSON.parse(readFileSync(files.beforeRestore, 'utf8'));
+  const all = [];
+  for await (const { key, object } of objectsIn(registry)) all.push({ key, object });
+  const uids = new Map(all.map(({ key, object }) => [key, object?.metadata.uid]));
+  const withdraws = !before.restoresAccess && uids.get(clusterKey) === before.objects[clusterKey];
+  const grants = new Set(before.grants);
+  const hasReturned = ({ kind, namespace, name }: Subject, key = `serviceaccounts/${namespace}/${name}`) =>
+    kind === 'ServiceAccount' && namespace !== usersNamespace && uids.has(key) && uids.get(key) !== before.objects[key];
+  const access: string[] = [];
+  const returned = new Map<string, string[]>();
+  for (const { key, object } of all) {
+    const isOlder = object !== undefined && Date.parse(object.metadata.creationTimestamp) <= before.timeMs;
+    const subjects = isOlder ? subjectsOf(object) : [];
+    const lost = isOlder
+      ? subjects.filter(
+          (one) => !grants.has(grantText(object, one)) && !hasReturned({ namespace: object.metadata.namespace ?? '', ...one }),
+        )
+      : [];
+    const isRevoked = isOlder && isCredential(key) && before.objects[key] !== object.metadata.uid;
+    if (isOlder) access.push(...lost.map((subject) => grantText(object, subject)));
+    if (isRevoked) access.push(`the ${credentialText(key)}`);
+    if (withdraws && (isRevoked || (lost.length > 0 && lost.length === subjects.length)))
+      await registry.store.deleteRange({ key: registry.fullKey(key) });
+    else if (withdraws && lost.length > 0)
+      await registry.update<RoleBinding>(key, (binding) => ({
+        ...binding,
+        subjects: subjects.filter((one) => !lost.includes(one)),
+      }));
+    else if (!Object.hasOwn(before.objects, key)) {
+      const [resource = '', ...name] = key.split('/');
+      returned
+        .set(resource, returned.get(resource) ?? [])
+        .get(resource)
+        ?.push(name.join('/'));
+    }
+  }
+  const more = (names: readonly string[]) => (names.length > namesListedMax ? ` and ${names.length - namesListedMax} more` : '');
+  const lines = [
+    ...[...returned].map(
+      ([resource, names]) => `Brought back ${resource}: ${names.slice(0, namesListedMax).join(', ')}${more(names)}`,
+    ),
+    ...access.map((text) => (withdraws ? `Still withdrawn: ${text}` : `Brought back ${text}`)),
+    ...(withdraws && access.length > 0 ? ['To bring that access back too, restore again with --restore-access'] : []),
+  ];
+  writePrivate(files.restoreReport, lines.map((line) => `${line}\n`).join(''));
+  rmSync(files.beforeRestore);
+}
