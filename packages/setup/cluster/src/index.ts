@@ -53,7 +53,7 @@ export {
   signalProcess,
 } from './process-identity.js';
 export { resourceMapper } from './resource-mapper.js';
-export { hasAdminKubeconfig, isMachine, refuseDowngrade, type SavedCluster, StateDir } from './state-dir.js';
+export { hasAdminKubeconfig, isMachine, placeOf, refuseDowngrade, type SavedCluster, StateDir, withKind } from './state-dir.js';
 export {
   type AddonName,
   disabledAddonsKey,

@@ -60,3 +60,14 @@ test('a cluster that a later release saved can be read, but not started or chang
   writeFileSync(file, JSON.stringify({ cluster: saved.cluster, specs: [] }));
   assert.deepEqual(state.loadToChange()?.specs, []);
 });
+
+test('the kind of a saved cluster follows from its fields, and is not stored', (t) => {
+  const { state } = newState(t);
+  const fieldsByKind = { local: {}, compose: { host: 'node-1' }, machine: { machine: {} }, 'store host': { storeHost: {} } };
+  for (const [kind, fields] of Object.entries(fieldsByKind)) {
+    state.save({ cluster: {}, specs: [], ...fields } as never);
+    state.save(state.load()!);
+    assert.equal(state.load()?.kind, kind);
+    assert.equal('kind' in JSON.parse(readFileSync(join(state.root, 'cluster.json'), 'utf8')), false);
+  }
+});

@@ -18,8 +18,8 @@ const supervisorSocket = 'supervisor.sock';
  */
 const downgradeGuard = 'This file needs Flotilla 0.5 or later. Release 0.4 calls it damaged, but it is not.';
 
-/** The saved configuration of a cluster, which later commands and the next `up` read. */
-export interface SavedCluster {
+/** The contents of cluster.json. At most one of the last four fields is set, and it decides the kind of `SavedCluster`. */
+export interface StoredCluster {
   /** The release that saved it. Absent up to 0.4. */
   readonly version?: string;
   readonly cluster: Cluster;
@@ -34,6 +34,25 @@ export interface SavedCluster {
   readonly up?: UpRecord;
 }
 
+type OfKind<Kind, Own extends keyof StoredCluster, Fields = Required<Pick<StoredCluster, Own>>> = Pick<
+  StoredCluster,
+  'version' | 'cluster' | 'specs'
+> &
+  Fields & { readonly kind: Kind } & { readonly [Other in Exclude<'machine' | 'storeHost' | 'host' | 'up', Own>]?: never };
+
+/** The saved configuration of a cluster, which later commands and the next `up` read. */
+export type SavedCluster =
+  | OfKind<'local', 'up', Pick<StoredCluster, 'up'>>
+  | OfKind<'compose', 'host'>
+  | OfKind<'machine', 'machine'>
+  | OfKind<'store host', 'storeHost'>;
+
+export function withKind({ machine, storeHost, host, up, ...common }: StoredCluster): SavedCluster {
+  if (machine !== undefined) return { ...common, kind: 'machine', machine };
+  if (storeHost !== undefined) return { ...common, kind: 'store host', storeHost };
+  return host === undefined ? { ...common, kind: 'local', ...(up && { up }) } : { ...common, kind: 'compose', host };
+}
+
 /** The flags and state that `up` saves besides the topology. */
 interface UpRecord {
   /** True if `--bare` disabled the example application. Undefined if an older version created the cluster. */
@@ -44,14 +63,37 @@ interface UpRecord {
 }
 
 /** Whether `flotilla init`, `join` or `init-store` created the saved cluster, as opposed to `flotilla up`. */
-export function isMachine(saved: SavedCluster | undefined): boolean {
-  return saved?.machine !== undefined || saved?.storeHost !== undefined;
+export function isMachine(saved: StoredCluster | undefined): boolean {
+  return placeOf(saved && withKind(saved)) !== undefined;
+}
+
+/** The name and address of a machine or store host, and its pending change of address. */
+export function placeOf(saved: SavedCluster | undefined): Pick<Machine, 'host' | 'move'> | undefined {
+  switch (saved?.kind) {
+    case 'machine':
+      return saved.machine;
+    case 'store host':
+      return saved.storeHost;
+    case 'local':
+    case 'compose':
+    case undefined:
+      return undefined;
+  }
 }
 
 /** Whether this host has the administrator's kubeconfig. Worker nodes and store-only hosts do not. */
-export function hasAdminKubeconfig({ cluster, host, machine, storeHost }: SavedCluster): boolean {
-  if (host !== undefined) return cluster.controlPlanes.some(({ name }) => name === host);
-  return storeHost === undefined && machine?.controlPlane !== false;
+export function hasAdminKubeconfig(stored: StoredCluster): boolean {
+  const saved = withKind(stored);
+  switch (saved.kind) {
+    case 'local':
+      return true;
+    case 'compose':
+      return saved.cluster.controlPlanes.some(({ name }) => name === saved.host);
+    case 'machine':
+      return saved.machine.controlPlane;
+    case 'store host':
+      return false;
+  }
 }
 
 /**
@@ -185,9 +227,10 @@ export class StateDir {
   #read(): SavedCluster | undefined {
     try {
       // The cast is safe, because the file's shape is checked below.
-      const saved = JSON.parse(readFileSync(this.#saved, 'utf8')) as SavedCluster | null;
+      const saved = JSON.parse(readFileSync(this.#saved, 'utf8')) as StoredCluster | null;
       const specs = Array.isArray(saved?.specs) ? saved.specs.filter((spec) => spec !== downgradeGuard) : undefined;
-      if (saved?.cluster instanceof Object && specs?.every((spec) => spec instanceof Object)) return { ...saved, specs };
+      if (saved?.cluster instanceof Object && specs?.every((spec) => spec instanceof Object))
+        return withKind({ ...saved, specs });
     } catch (error) {
       if (!(error instanceof SyntaxError)) return ignoreCodes('ENOENT', 'ENOTDIR')(error);
     }
@@ -218,8 +261,8 @@ export class StateDir {
   }
 
   /** Saves the cluster's configuration. An unchanged file is not rewritten, so that a host can restart on a full disk. */
-  save(saved: SavedCluster): void {
-    const text = `${JSON.stringify({ ...saved, specs: [...saved.specs, downgradeGuard], version: flotillaVersion }, null, 2)}\n`;
+  save(saved: StoredCluster): void {
+    const text = `${JSON.stringify({ ...saved, kind: undefined, specs: [...saved.specs, downgradeGuard], version: flotillaVersion }, null, 2)}\n`;
     if (existsSync(this.#saved) && readFileSync(this.#saved, 'utf8') === text) return;
     writeFileAtomic(this.#saved, text, { directoryMode: 0o700 });
   }

@@ -46,7 +46,7 @@ export const host: Subcommand = {
     const cluster = readClusterFlags(options);
     const runtime = options['containerRuntimeEndpoint'] === 'builtin://' ? 'builtin' : 'process';
     const specs = withExtraArgs(processesOf(cluster, name, state, runtime), readComponentArgs(options));
-    const saved = { cluster, specs, host: name };
+    const saved = { kind: 'compose', cluster, specs, host: name } as const;
     state.save(saved);
     // Link the credentials into the state directory, where other commands look for them.
     link(state.pki, new StateDir(state.root).pki);

@@ -2,13 +2,20 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { recordBeforeRestore, withControlPlane } from '@flotilla/backup';
 import { errorMessage } from '@flotilla/base';
-import { backupFiles, StateDir } from '@flotilla/cluster';
+import { backupFiles, type SavedCluster, StateDir } from '@flotilla/cluster';
 import { restoreSteps, runSteps } from '@flotilla/machine';
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import type { Subcommand } from '../command.js';
 import { forceHelp } from '../down/index.js';
+
+const nextSteps: Readonly<Record<SavedCluster['kind'], string>> = {
+  machine: '[restore] The cluster is restored. On each other control plane, run "flotilla rejoin", then "flotilla start".',
+  'store host': 'Restore the same file on every other store host, then run "flotilla start" on each.',
+  local: 'Run "flotilla up" to start the cluster.',
+  compose: 'Run "docker compose up -d" to start the cluster.',
+};
 
 export const restore: Subcommand = {
   name: 'restore',
@@ -36,11 +43,10 @@ export const restore: Subcommand = {
     if (existsSync(restoreReport)) process.stdout.write(readFileSync(restoreReport, 'utf8').replace(/^(?=.)/gm, '[restore] '));
     if (existsSync(beforeRestore)) print(`[restore] Once the cluster runs, ${restoreReport} lists what has come back`);
     const saved = state.load();
-    if (saved?.machine !== undefined)
-      print('[restore] The cluster is restored. On each other control plane, run "flotilla rejoin", then "flotilla start".');
-    else if (saved?.storeHost !== undefined)
-      print('Restore the same file on every other store host, then run "flotilla start" on each.');
-    else print(withSelectedCluster('Run "flotilla up" to start the cluster.', options['selection']));
+    if (saved !== undefined) {
+      const text = nextSteps[saved.kind];
+      print(saved.kind === 'local' ? withSelectedCluster(text, options['selection']) : text);
+    }
     return 0;
   },
 };

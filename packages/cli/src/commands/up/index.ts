@@ -69,7 +69,7 @@ async function confirmRunning(
 ): Promise<SavedCluster> {
   const finished = isMachine(saved) || existsSync(state.upFinished);
   console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');
-  if (isMachine(saved)) return saved;
+  if (saved.kind === 'machine' || saved.kind === 'store host') return saved;
   const running = readUpOptions(withRememberedFlags({ stateDir: state.root }, saved, state), saved.cluster.instance);
   for (const warning of [unappliedFlagsWarning(options, running), restartWarning(state)])
     if (warning !== undefined) console.error(withSelectedCluster(warning, selection));

@@ -28,7 +28,7 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
   const removedNodes = before === undefined ? [] : nodesToRemove(before, cluster.nodes.length);
   const up = { bare: options.bare, extraArgs: options.extraArgs, ...(removedNodes.length > 0 && { removedNodes }) };
-  const saved = { cluster, specs: processesOf(cluster, options, state), up };
+  const saved = { kind: 'local', cluster, specs: processesOf(cluster, options, state), up } as const;
   checkPreparedRestore(state, saved);
   const written = await ensureStatePki(state, cluster, systemClock.wallMs(), renamed);
   state.save(saved);

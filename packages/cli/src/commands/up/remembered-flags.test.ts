@@ -24,9 +24,9 @@ function read(args: readonly string[], saved?: SavedCluster): UpOptions {
 }
 
 /** Returns the state as an older version saves it, without the flags. */
-function savedBy(options: UpOptions): SavedCluster {
+function savedBy(options: UpOptions): SavedCluster & { kind: 'local' } {
   const cluster = options.hosts === 'loopback' ? options.loopbackCluster : options.namespaceCluster;
-  return { cluster, specs: processesOf(cluster, options, state) };
+  return { kind: 'local', cluster, specs: processesOf(cluster, options, state) };
 }
 
 test('up without flags recreates the same cluster from its topology and processes', () => {

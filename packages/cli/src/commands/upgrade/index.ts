@@ -1,4 +1,4 @@
-import { isMachine, refuseDowngrade, type SavedCluster, StateDir } from '@flotilla/cluster';
+import { isMachine, placeOf, refuseDowngrade, type SavedCluster, StateDir } from '@flotilla/cluster';
 import {
   addIgnorePreflightFlag,
   kubeadmManifestChecks,
@@ -77,7 +77,7 @@ const apply: Subcommand = {
         ...(savesSnapshot ? [] : ['--no-snapshot']),
       ]);
     await runSteps(state, 'upgrade apply', upgradeSteps(state, saved, console.log, savesSnapshot), { print: console.log });
-    console.log(`[upgrade] ${(saved.machine ?? saved.storeHost)?.host.name} runs ${flotillaVersion}`);
+    console.log(`[upgrade] ${placeOf(saved)?.host.name} runs ${flotillaVersion}`);
     return 0;
   },
 };

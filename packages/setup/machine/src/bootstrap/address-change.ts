@@ -8,6 +8,7 @@ import {
   type Host,
   hasStoreMember,
   type Machine,
+  placeOf,
   type SavedCluster,
   type StateDir,
   type StoreHost,
@@ -33,7 +34,7 @@ export function hasAddress(wanted: string, { interfaces }: NetworkInfo = readNet
  * @returns the configuration to run; `saved` itself if nothing changed
  */
 export async function followAddress(state: StateDir, saved: SavedCluster, print: Print): Promise<SavedCluster> {
-  const host = (saved.machine ?? saved.storeHost)?.host;
+  const host = placeOf(saved)?.host;
   const address = host && movedTo({ host, controlPlane: saved.machine?.controlPlane ?? true }, readNetworkInfo());
   if (address === undefined || saved.machine?.isRetired === true) return saved;
   await refuseClonedMachine(state, saved);

@@ -1,7 +1,7 @@
 import { ignoreNotFound, jsonAnnotation, type Node, resourceTypes } from '@flotilla/api';
 import { type Logger, sleep } from '@flotilla/base';
 import { type ApiClient, isTransientError } from '@flotilla/client';
-import type { Machine, SavedCluster, StateDir } from '@flotilla/cluster';
+import { type Machine, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { isControlPlane, isRetired, retirement } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
@@ -40,7 +40,7 @@ function isBeingConfigured(state: StateDir): boolean {
 async function followOnce(state: StateDir, saved: SavedCluster): Promise<void> {
   const { machine } = saved;
   if (machine?.isRetired === true) return stopRemovedMember(state, saved);
-  if ((machine ?? saved.storeHost)?.move !== undefined) return recordMove(state);
+  if (placeOf(saved)?.move !== undefined) return recordMove(state);
   if (machine === undefined || (await followStoreHosts(state, machine))) return;
   await withClient(machine.controlPlane ? connectAsAdmin(state.pki) : connectAsKubelet(state, machine), async (client) => {
     const node = await client.resource(resourceTypes.nodes).get(machine.host.name).catch(ignoreNotFound);

@@ -1,5 +1,5 @@
 import { resourceTypes } from '@flotilla/api';
-import type { Machine, StateDir } from '@flotilla/cluster';
+import { type Machine, placeOf, type StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
 import { saveStoreHost } from '../bootstrap/address-change.js';
 import { asAdmin } from '../bootstrap/api-clients.js';
@@ -14,7 +14,7 @@ import { storeMemberOf } from '../store-repair/local-member.js';
  */
 export async function recordMove(state: StateDir): Promise<void> {
   const saved = state.load();
-  const move = (saved?.machine ?? saved?.storeHost)?.move;
+  const move = placeOf(saved)?.move;
   const member = saved && storeMemberOf(saved);
   if (saved === undefined || move === undefined || member === undefined) return;
   const attempts = [member.address, ...member.peerAddresses].map((address) =>

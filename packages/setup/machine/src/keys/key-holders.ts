@@ -18,7 +18,7 @@ export function loadKeyHolder(state: StateDir): SavedCluster {
   const saved = state.loadToChange();
   if (saved === undefined || apiServersOf(state).length === 0)
     throw new ConfigError(`${state.root} contains no control plane; run this command on one, or check --state-dir`);
-  if (saved.host !== undefined)
+  if (saved.kind === 'compose')
     throw new ConfigError(
       'the hosts of Docker Compose and "flotilla host" cannot change their keys; to get new ones, restore the namespaces of a backup into a new cluster',
     );

@@ -17,7 +17,7 @@ const unfinishedRotation = {
 /** What the owner of a control plane still has to do about its keys. */
 export function keyWarnings(state: StateDir): readonly Record<'reason' | 'cause' | 'fix', string>[] {
   const [apiServer] = apiServersOf(state);
-  if (apiServer === undefined || state.load()?.host !== undefined) return [];
+  if (apiServer === undefined || state.load()?.kind === 'compose') return [];
   const { encryptionConfig, rotation } = keyFileNames;
   const files = readKeyFiles(state.pki, [encryptionConfig, rotation]);
   const isManaged = flagOf(apiServer, 'encryption-provider-config') === join(state.pki, encryptionConfig);

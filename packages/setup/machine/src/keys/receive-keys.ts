@@ -1,5 +1,5 @@
 import { errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
-import { ensureStateSecrets, type StateDir } from '@flotilla/cluster';
+import { ensureStateSecrets, placeOf, type StateDir } from '@flotilla/cluster';
 import { pollMs } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
@@ -24,8 +24,7 @@ async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): P
   const poll = async (store: KeyValueStore) => {
     for (let busyUntilMs = 0; !signal.aborted; ) {
       // The address can change while the supervisor runs.
-      const { machine, storeHost } = state.load() ?? {};
-      if (await receiver.respond(store, (machine ?? storeHost)?.host.address ?? '', signal))
+      if (await receiver.respond(store, placeOf(state.load())?.host.address ?? '', signal))
         busyUntilMs = systemClock.monotonicMs() + busyMs;
       isFailing = false;
       await sleepUnlessAborted(systemClock, systemClock.monotonicMs() < busyUntilMs ? pollMs : idlePollMs, signal);

@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { defined } from '@flotilla/base';
-import { cert, certificateNames, type Host, type StateDir } from '@flotilla/cluster';
+import { cert, certificateNames, type Host, placeOf, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { primaryAddress, readNetworkInfo } from '@flotilla/system';
@@ -33,7 +33,7 @@ export function changeAddress(
   print: Print,
 ): Operation<{ readonly isNeeded: boolean; readonly moved: readonly Host[] }> {
   const saved = state.loadToChange();
-  const host = (saved?.machine ?? saved?.storeHost)?.host;
+  const host = placeOf(saved)?.host;
   if (saved === undefined || host === undefined)
     throw new ConfigError(`${state.root} was not created by "flotilla init", "join" or "init-store"; check --state-dir`);
   refuseRetired(saved.machine);

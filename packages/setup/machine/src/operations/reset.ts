@@ -27,15 +27,9 @@ export function resetSteps(
   deletesVolumes = false,
 ): readonly NamedStep[] {
   const { machine } = saved ?? {};
-  // A retired machine still has a member if its retirement is unfinished.
-  const member = saved && (machine === undefined || machine.isRetired) ? storeMemberOf(saved) : undefined;
+  const leaveCluster = saved && departure(state, saved, print);
   return [
-    {
-      id: 'leave',
-      title: 'Leave the cluster',
-      isDone: () => member === undefined && machine?.isRetired === true,
-      run: () => (member === undefined ? machine && leave(state, machine, print) : leaveStore(state, member, print)),
-    },
+    { id: 'leave', title: 'Leave the cluster', isDone: () => leaveCluster === undefined, run: () => leaveCluster?.() },
     {
       id: 'stop',
       title: 'Stop all processes and pods',
@@ -68,6 +62,21 @@ export function resetSteps(
       },
     },
   ];
+}
+
+function departure(state: StateDir, saved: SavedCluster, print: Print): (() => Promise<void>) | undefined {
+  const member = storeMemberOf(saved);
+  const removeMember = member && (() => leaveStore(state, member, print));
+  switch (saved.kind) {
+    case 'machine':
+      // A retired machine still has a member if its retirement is unfinished.
+      return saved.machine.isRetired ? removeMember : () => leave(state, saved.machine, print);
+    case 'store host':
+      return removeMember;
+    case 'local':
+    case 'compose':
+      return undefined;
+  }
 }
 
 async function stopAllButStore(state: StateDir): Promise<void> {

@@ -21,7 +21,7 @@ export async function restoreSteps(
   print: Print,
 ): Promise<readonly NamedStep[]> {
   const { saved, members } = localMembers(state, 'restore');
-  const isControlPlane = saved.machine !== undefined;
+  const isControlPlane = saved.kind === 'machine';
   runStoreCommand('snapshot', 'status', snapshot);
   await refuseUnreadableSnapshot(state, snapshot);
   for (const member of members) await refuseRunningPeers(saved, member, state.pki);

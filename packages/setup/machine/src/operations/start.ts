@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { hasReason, isReady, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { kubeconfigNames, type Machine, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { kubeconfigNames, type Machine, placeOf, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { internalAddress } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { followAddress, hasAddress } from '../bootstrap/address-change.js';
@@ -31,8 +31,8 @@ export async function startMachine(state: StateDir, saved: SavedCluster, waits: 
 
 /** What keeps this machine from working until its owner acts, with the fix. */
 export function machineProblem(state: StateDir, nowMs: number = systemClock.wallMs()): string | undefined {
-  const { machine, storeHost } = state.load() ?? {};
-  const host = (machine ?? storeHost)?.host;
+  const saved = state.load();
+  const [machine, host] = [saved?.machine, placeOf(saved)?.host];
   if (machine?.isRetired === true) return 'this machine was retired from its cluster';
   if (host !== undefined && !hasAddress(host.address))
     return `this machine no longer has its address ${host.address}; give it back, or run "flotilla change address"`;
@@ -73,7 +73,7 @@ export async function waitForMachine(state: StateDir, warn: Print): Promise<void
 async function lacksPeers(saved: SavedCluster, warn: Print): Promise<boolean> {
   const member = storeMemberOf(saved);
   if (member === undefined || (await probePort(member.address, 2380)) !== 'open') return false;
-  const moved = (saved.machine ?? saved.storeHost)?.move?.peers ?? [];
+  const moved = placeOf(saved)?.move?.peers ?? [];
   const peers = member.peers.map((peer) => (moved.find(({ name }) => name === peer.name) ?? peer).address);
   const ports = await Promise.all(peers.map((address) => probePort(address, 2380)));
   const off = peers.filter((_, i) => ports[i] !== 'open');

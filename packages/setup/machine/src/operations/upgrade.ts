@@ -44,9 +44,14 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
       id: 'save',
       title: 'Save the configuration of this version',
       async run() {
-        const { machine, storeHost } = saved;
-        if (machine !== undefined) saveMachine(state, await withCurrentAddons(state, machine, console.error));
-        if (storeHost !== undefined) state.save({ ...saved, specs: storeHostProcesses(storeHost, { pki, data }) });
+        switch (saved.kind) {
+          case 'machine':
+            return saveMachine(state, await withCurrentAddons(state, saved.machine, console.error));
+          case 'store host':
+            return state.save({ ...saved, specs: storeHostProcesses(saved.storeHost, { pki, data }) });
+          default:
+            return saved.kind satisfies 'local' | 'compose'; // These save their configuration at each start.
+        }
       },
     },
     {

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { SavedCluster } from '@flotilla/cluster';
+import { type SavedCluster, withKind } from '@flotilla/cluster';
 import type { RemoteHost } from './cluster-file.js';
 import { RemoteShell } from './ssh.js';
 
@@ -40,8 +40,7 @@ export class RemoteMachines {
   /** @returns undefined for a host that is not part of any cluster */
   async saved(host: RemoteHost): Promise<SavedCluster | undefined> {
     const text = await this.#shell(host).run(`cat ${stateDir}/cluster.json 2>/dev/null || true`);
-    // The cast is safe, because `StateDir.save` wrote the file on that host.
-    return text === '' ? undefined : (JSON.parse(text) as SavedCluster);
+    return text === '' ? undefined : withKind(JSON.parse(text));
   }
 
   close(): void {

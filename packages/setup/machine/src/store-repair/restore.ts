@@ -11,8 +11,8 @@ const answerMs = 1_000;
  * A restore replaces the data under the other hosts' clients, so their members must be stopped first.
  * @throws ConfigError if one of them runs
  */
-export async function refuseRunningPeers({ machine, storeHost }: SavedCluster, member: LocalMember, pki: string): Promise<void> {
-  if (machine === undefined && storeHost === undefined) return;
+export async function refuseRunningPeers({ kind }: SavedCluster, member: LocalMember, pki: string): Promise<void> {
+  if (kind === 'local' || kind === 'compose') return;
   const store = new StoreMembers([member.address], pki);
   // The store is usually down when it has to be restored.
   const [listed] = await Promise.allSettled([store.hosts().finally(() => store.close())]);
@@ -22,7 +22,7 @@ export async function refuseRunningPeers({ machine, storeHost }: SavedCluster, m
     if (attempt.status === 'rejected') continue;
     attempt.value.destroy();
     throw new ConfigError(
-      machine === undefined
+      (kind satisfies 'machine' | 'store host') === 'store host'
         ? `the store member at ${host} is still running; run "flotilla down" on every store host first`
         : `the control plane at ${host} is still running; run "flotilla down" on every other control plane first`,
     );
