@@ -42,7 +42,7 @@ async function serveRegistry(): Promise<void> {
   await Promise.all(relays.map((server) => once(server, 'listening')));
 }
 
-/** Runs a pod to its end. @returns its log */
+/** Runs a pod to its end, and returns its log. */
 async function runPod(name: string, image: string, script: string, container: object = {}, spec: object = {}): Promise<string> {
   const containers = [{ name, image, command: ['sh', '-ec', script], ...container }];
   await kubectl(
