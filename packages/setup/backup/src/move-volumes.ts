@@ -1,7 +1,14 @@
 import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { backupAnnotations, ignoreNotFound, matchesTerm, type Persisted, type PersistentVolume, resourceTypes } from '@flotilla/api';
+import {
+  backupAnnotations,
+  ignoreNotFound,
+  matchesTerm,
+  type Persisted,
+  type PersistentVolume,
+  resourceTypes,
+} from '@flotilla/api';
 import type { ControlPlane } from './access/control-plane.js';
 import { kubeletPath } from './access/nodes.js';
 import { downloadVolumes } from './create/download-volumes.js';

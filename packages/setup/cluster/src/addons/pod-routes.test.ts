@@ -5,7 +5,9 @@ import { planPodRoutes } from './pod-routes.js';
 const cluster = { clusterCidr: '10.244.0.0/16', nodes: [{ name: 'node-1', address: '192.0.2.21' }] };
 const routesOf = (name: string, podCIDR: string) => {
   const status = { addresses: [{ type: 'InternalIP' as const, address: '192.0.2.99' }] };
-  return Object.fromEntries(planPodRoutes(cluster, [{ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: { podCIDR }, status }]));
+  return Object.fromEntries(
+    planPodRoutes(cluster, [{ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: { podCIDR }, status }]),
+  );
 };
 
 test("a node's pods are routed through its configured address, not the one that it reports", () => {
