@@ -24,6 +24,11 @@ export const podRetry = { baseMs: 500, maxMs: 10_000 } as const;
 export const slowStartMs = 300;
 /** How often a pod's status is refreshed while an image pull or a `postStart` hook is running. Flotilla-specific. */
 export const slowStartReportMs = 2_000;
+/**
+ * How long a pod's status waits for a container that is replaced for a new image. Kubernetes' waits however long that takes, so
+ * clients expect the pod to stay Ready. The limit keeps traffic from a pod whose image is still being pulled.
+ */
+export const replacementReportMs = 3_000;
 /** The shortest grace period of a pod's termination, so that `preStop` hooks always start. */
 export const terminationGraceMsMin = 1_000;
 /** A critical pod waits for the pods that it preempts for 1.5 times their grace period, but at least this long. */

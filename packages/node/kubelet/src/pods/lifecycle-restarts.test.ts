@@ -72,6 +72,30 @@ test('a new image restarts a container with restartPolicy Never, even across a k
   assert.deepEqual([rig.pod('p').status?.phase, rig.status('p')?.image, rig.status('p')?.restartCount], ['Running', 'b', 1]);
 });
 
+test('a pod stays Ready while a container is quickly replaced for a new image', async (t) => {
+  const rig = new WorkerRig(t);
+  await rig.add('p');
+  rig.written.length = 0;
+  rig.runtime.onSigterm.set('main', 0);
+  rig.pulling.add('main');
+  await rig.change('p', { image: 'b' });
+  await rig.run(1_000);
+  rig.pulling.clear();
+  await rig.run(200);
+  assert.equal(rig.status('p')?.image, 'b');
+  assert.deepEqual(new Set(rig.written.map(({ status }) => status?.containerStatuses?.[0]?.ready)), new Set([true]));
+});
+
+test('a pod is not Ready while a new image takes long to pull', async (t) => {
+  const rig = new WorkerRig(t);
+  await rig.add('p');
+  rig.runtime.onSigterm.set('main', 0);
+  rig.pulling.add('main');
+  await rig.change('p', { image: 'b' });
+  await rig.run(3_500);
+  assert.equal(rig.condition('p', 'Ready')?.status, 'False');
+});
+
 test('a new image ends the crash loop backoff', async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('p');

@@ -51,6 +51,7 @@ export class PodReporter {
     // outdated container states.
     const state = subject.state();
     const run = 'run' in state ? state.run : undefined;
+    if (run?.isReplacing) return;
     const seen = known ?? (await runtimePod(uid));
     const found = await withTerminationMessages(subject.pod(), run?.visible(seen) ?? seen, volumes.podDir(subject.pod()));
     if (subject.isGone() || sequence < this.#lastReported) return;

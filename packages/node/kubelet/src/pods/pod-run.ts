@@ -1,6 +1,7 @@
 import { durationMs, equalJson, type Pod, type PodSpec } from '@flotilla/api';
+import type { Cancel } from '@flotilla/base';
 import { StopDeadline } from '@flotilla/runtimes';
-import { slowStartMs, slowStartReportMs } from '../limits.js';
+import { replacementReportMs, slowStartMs, slowStartReportMs } from '../limits.js';
 import { type Restarts, withHistory } from '../pod-model/history.js';
 import {
   activeMsLeft,
@@ -10,7 +11,16 @@ import {
   type Plan,
   plan,
 } from '../pod-model/plan.js';
-import { backoffKey, containersOf, graceMs, podKey, podText, podUid, type RuntimePod } from '../pod-model/pod-state.js';
+import {
+  backoffKey,
+  containersOf,
+  graceMs,
+  podKey,
+  podText,
+  podUid,
+  type RuntimePod,
+  specHashOf,
+} from '../pod-model/pod-state.js';
 import type { TerminalPhase } from '../pod-model/progress.js';
 import { removeOldContainers, removeOldSandboxes } from './container-gc.js';
 import { ContainerStop } from './container-stopper.js';
@@ -50,6 +60,8 @@ export class PodRun {
   #waiting: Plan['waiting'] = new Map();
   #checkpointed: PodSpec | undefined;
   #refreshVolumesAtMs: number;
+  /** Set from the kill of containers that have a new image until their successors have started, or that takes too long. */
+  #cancelReplacementTimer: Cancel | undefined;
 
   constructor(deps: PodWorkerDeps, owner: RunOwner) {
     const pod = owner.pod();
@@ -76,9 +88,15 @@ export class PodRun {
     return this.#activity.kind === 'killing' ? this.#activity.stop : undefined;
   }
 
+  /** Whether the status must wait, because containers are about to be back. */
+  get isReplacing(): boolean {
+    return this.#cancelReplacementTimer !== undefined;
+  }
+
   /** Cancels a start in progress. No container is started or killed from now on. */
   interrupt(): void {
     this.#isInterrupted = true;
+    this.#endReplacement();
     if (this.#activity.kind === 'starting') this.#activity.cancel.abort();
   }
 
@@ -108,10 +126,12 @@ export class PodRun {
     }
     const wakeAtMs = clock.monotonicMs() + (next.wakeInMs ?? Number.POSITIVE_INFINITY);
     const result = await this.#carryOut(pod, next, runtime).catch((error: unknown) => {
+      this.#endReplacement();
       this.#owner.reporter.reportInBackground();
       throw error;
     });
     if (this.#isInterrupted) return {};
+    if (next.kill.length === 0) this.#endReplacement();
     await this.#owner.reporter.report();
     await this.#refreshVolumes(pod, found);
     await removeOldContainers(containerRuntime, await runtimePod(podUid(pod)), (path) => endedLogs.keepRun(pod, path));
@@ -174,12 +194,27 @@ export class PodRun {
     this.#decideRestarts(pod, runtime, restarted, 'container');
     await this.#owner.reporter.report(); // Report the status before stopping containers, because the grace period may be long.
     if (this.#isInterrupted) return;
+    const hasNewImage = ({ status }: ContainerToKill) =>
+      containersOf(pod.spec).some((one) => one.name === status.name && specHashOf(one) !== status.specHash);
+    if (kills.length > 0 && kills.every(hasNewImage)) this.#beginReplacement();
     const stops = kills.map(({ status, message, graceSeconds }) => {
       const ms = graceSeconds === undefined ? graceMs(pod) : durationMs(graceSeconds);
       return { status, message, deadline: new StopDeadline(this.#deps.clock.monotonicMs() + ms) };
     });
     const stop = new ContainerStop(this.#deps, pod, runtime, stops);
     await this.#during({ kind: 'killing', stop }, () => stop.done);
+  }
+
+  #beginReplacement(): void {
+    this.#cancelReplacementTimer ??= this.#deps.clock.after(replacementReportMs, () => {
+      this.#endReplacement();
+      if (!this.#deps.shutdown.aborted) this.#owner.reporter.reportInBackground();
+    });
+  }
+
+  #endReplacement(): void {
+    this.#cancelReplacementTimer?.();
+    this.#cancelReplacementTimer = undefined;
   }
 
   /**
