@@ -120,13 +120,14 @@ describe('the Gateway API on a local cluster', () => {
   });
 
   test('Ingresses keep working after the CRDs are deleted', { timeout: 60_000 }, async () => {
-    await kubectl('create', 'ingress', 'hello', '--rule=ingress.localhost/*=hello:80');
+    // The namespace infra owns *.localhost, also once its Gateway is gone.
+    await kubectl('create', 'ingress', 'hello', '--rule=ingress.test/*=hello:80');
     await kubectl('delete', 'crd', '--all', '--timeout=40s');
     await eventually('the route is gone', async () =>
       assert.match(await get('http://hello.localhost:30081/app'), /^no Ingress or HTTPRoute matches this host and path/),
     );
     await eventually('the Ingress answers', async () =>
-      assert.match(await get('http://ingress.localhost:30081/'), /^Hello from Flotilla!/),
+      assert.match(await get('-H', 'Host: ingress.test', 'http://127.0.0.1:30081/'), /^Hello from Flotilla!/),
     );
   });
 });
