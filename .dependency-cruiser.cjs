@@ -33,7 +33,7 @@ const directoryLayers = {
     ['pod-security', 'warnings'],
     ['kinds'],
     ['conventions', 'custom', 'quota'],
-    ['strategy'],
+    ['namespace-boundary', 'strategy'],
   ],
 
   apiserver: [

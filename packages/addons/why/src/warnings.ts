@@ -8,9 +8,9 @@ import {
   unfinishedOperationsIn,
 } from '@flotilla/api';
 import { backupScheduleOf } from './infrastructure/backup.js';
-import { trustWarnings } from './infrastructure/trusted-namespaces.js';
 import { backupAgeDaysMax, warnAboveFraction } from './limits.js';
 import { listText } from './text.js';
+import { trustWarnings } from './trusted-namespaces.js';
 import { conditionOf, type Disk, secondsSince, type View } from './view.js';
 
 /** Something that does no harm yet, but will if it is left alone. */

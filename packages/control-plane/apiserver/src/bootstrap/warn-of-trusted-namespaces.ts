@@ -1,8 +1,8 @@
 import { addressOwnerTypes, definitionOf, objectsReferringOutside, type ResourceNames, referringTypes } from '@flotilla/api';
 import { defined, type Logger } from '@flotilla/base';
 import { keepsLegacy, legacyAnnotation, trustedNamespaces } from '../legacy-behaviors.js';
+import { cachedLists } from '../requests/cached-lists.js';
 import type { Registry } from '../requests/registry.js';
-import { cachedLists } from '../storage/cached-lists.js';
 
 const objectsListedMax = 100;
 

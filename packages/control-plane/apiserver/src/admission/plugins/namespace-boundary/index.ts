@@ -11,8 +11,8 @@ import {
 } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import { keepsLegacy, trustedNamespaces } from '../../../legacy-behaviors.js';
+import { cachedLists } from '../../../requests/cached-lists.js';
 import { nodesGroup } from '../../../requests/user-info.js';
-import { cachedLists } from '../../../storage/cached-lists.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { allowsLegacy } from '../../allows-legacy.js';
 import { admissionDenied } from '../rejection.js';

@@ -5,14 +5,13 @@ import {
   resourceTypes,
   trustedNamespacesAnnotation,
 } from '@flotilla/api';
-import { gateways } from '../kinds/gateway.js';
-import { eventTime, type View } from '../view.js';
-import type { Warning } from '../warnings.js';
+import { gateways } from './kinds/gateway.js';
+import { eventTime, type View } from './view.js';
 
 const objectsListedMax = 100;
 
 /** Warns of an upgraded cluster that trusts the users of single namespaces, and lists what opting in would affect. */
-export function trustWarnings(view: View): readonly Warning[] {
+export function trustWarnings(view: View): readonly Readonly<Record<'reason' | 'cause' | 'fix', string>>[] {
   const system = view.get(resourceTypes.namespaces, undefined, 'kube-system');
   if (system?.metadata.annotations?.[trustedNamespacesAnnotation] !== 'true') return [];
   const written = objectsReferringOutside((type) => view.list(type) ?? [], [...referringTypes, gateways]);
