@@ -15,6 +15,8 @@ export const podRequestTimeoutMs = 5_000;
 export const controllerGraceSeconds = 10;
 /** A container that has run this long since its last crash counts as recovered. */
 export const recoveredSeconds = 60;
+/** A crash after a run of this length is no crash loop. Kubelets reset their backoff after the same time. */
+export const stableRunSeconds = 600;
 /** Maximum number of names listed in one line of text. */
 export const listedMax = 8;
 /** Maximum size of the cache of open ports. */
@@ -24,8 +26,8 @@ export const openPortsMax = 10_000;
  * lost.
  */
 export const diskTimeoutMs = 2_000;
-/** A disk is full when less than both of these is available. */
-export const fullDisk = { bytes: 256 * 1024 * 1024, fraction: 0.02 };
+/** A disk is full when less than this fraction of its space or inodes is available, and also less than the amount. */
+export const fullDisk = { bytes: 256 * 1024 * 1024, inodes: 1_000, fraction: 0.02 };
 /** The timeout of the API read that confirms a loss of quorum after every store member has failed its health probe. */
 export const quorumReadTimeoutMs = 3_000;
 /** How long a `NotEnforced` event counts. A proxy repeats it every ten minutes while it applies. */

@@ -18,13 +18,17 @@ import {
   podRequestTimeoutMs,
   quorumReadTimeoutMs,
 } from './limits.js';
-import type { Disk, View } from './view.js';
+import type { Disk, FileSystem, View } from './view.js';
 
 export interface SnapshotOptions {
   /** List each kind once for all namespaces. */
   readonly allNamespaces?: boolean;
   /** Ports found open by earlier reports. A caller that polls passes the same set, so that each port is probed once. */
   readonly openPorts?: Set<string> | undefined;
+}
+
+interface StatsSummary {
+  readonly node?: { readonly fs?: FileSystem; readonly runtime?: { readonly imageFs?: FileSystem } };
 }
 
 interface Listed {
@@ -134,9 +138,10 @@ export class Snapshot implements View {
       // Ignore errors. If the user may not access nodes/proxy, the node's DiskPressure condition is still
       // checked, and an unreachable kubelet is reported separately.
       const summary = await this.#client
-        .request<{ readonly node?: { readonly fs?: Disk } }>({ method: 'GET', path, signal: AbortSignal.timeout(diskTimeoutMs) })
+        .request<StatsSummary>({ method: 'GET', path, signal: AbortSignal.timeout(diskTimeoutMs) })
         .catch(() => undefined);
-      return summary?.node?.fs;
+      const { fs, runtime } = summary?.node ?? {};
+      return fs && { ...fs, images: runtime?.imageFs };
     });
   }
 

@@ -33,9 +33,16 @@ export interface View {
   disk(node: Persisted<Node>): Disk | undefined;
 }
 
-export interface Disk {
+export interface FileSystem {
   readonly availableBytes: number;
   readonly capacityBytes: number;
+  readonly inodes?: number;
+  readonly inodesFree?: number;
+}
+
+export interface Disk extends FileSystem {
+  /** The file system of the container images, which may be the same one. */
+  readonly images?: FileSystem | undefined;
 }
 
 export function eventTime({ series, lastTimestamp, eventTime: first, metadata }: Event): string {

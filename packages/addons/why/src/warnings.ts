@@ -1,13 +1,15 @@
 import {
   acmeAnnotations,
   acmeNames,
-  backupAnnotations,
   operationAnnotations,
   operationLease,
   resourceTypes,
   unfinishedOperationsIn,
 } from '@flotilla/api';
 import { backupScheduleOf } from './infrastructure/backup.js';
+import { inodesFix, scarcest } from './infrastructure/disk.js';
+import { lastCompleteBackup } from './infrastructure/restore-advice.js';
+import { isFirstAttempt } from './kinds/certificate.js';
 import { backupAgeDaysMax, warnAboveFraction } from './limits.js';
 import { listText } from './text.js';
 import { trustWarnings } from './trusted-namespaces.js';
@@ -58,12 +60,19 @@ function quotaWarnings(view: View): readonly Warning[] {
 /** @param disks by the name that the warning uses */
 export function diskWarnings(disks: ReadonlyMap<string, Disk | undefined>): readonly Warning[] {
   const filling = [...disks].flatMap(([name, disk]) => {
-    const used = disk === undefined ? 0 : 1 - disk.availableBytes / disk.capacityBytes;
-    return used >= warnAboveFraction ? `${name} (${percent(used)} used)` : [];
+    const usage = disk && scarcest(disk);
+    return usage !== undefined && usage.usedFraction >= warnAboveFraction ? [{ name, ...usage }] : [];
   });
-  if (filling.length === 0) return [];
-  const fix = 'Free space or enlarge the disk, before pods are evicted and the store refuses writes.';
-  return [{ reason: 'DiskFilling', cause: `Disk space is running out on ${listText(filling)}`, fix }];
+  const kinds = [
+    ['bytes', 'Disk space is', 'Free space or enlarge the disk, before pods are evicted and the store refuses writes.'],
+    ['inodes', 'Inodes are', inodesFix],
+  ] as const;
+  return kinds.flatMap(([resource, subject, fix]) => {
+    const names = filling
+      .filter((one) => one.resource === resource)
+      .map((one) => `${one.name} (${percent(one.usedFraction)} used)`);
+    return names.length === 0 ? [] : { reason: 'DiskFilling', cause: `${subject} running out on ${listText(names)}`, fix };
+  });
 }
 
 /** Applies to clusters on machines, from their second day. A schedule that fails is a finding instead. */
@@ -72,10 +81,7 @@ function backupWarnings(view: View): readonly Warning[] {
   if (secondsSince(view, config?.metadata.creationTimestamp) < daySeconds) return [];
   const configMaps = view.list(resourceTypes.configMaps, 'kube-system') ?? [];
   if (configMaps.some((one) => backupScheduleOf(one)?.next !== undefined)) return [];
-  const last = configMaps
-    .flatMap(({ metadata }) => metadata.annotations?.[backupAnnotations.lastSuccess] ?? [])
-    .sort()
-    .at(-1);
+  const last = lastCompleteBackup(view);
   const days = Math.floor(secondsSince(view, last) / daySeconds);
   if (last !== undefined && days < backupAgeDaysMax) return [];
   const cause = `${last === undefined ? 'No backup is recorded' : `The last complete backup is ${days} days old`}, and none is scheduled`;
@@ -112,7 +118,7 @@ function operationWarnings(view: View): readonly Warning[] {
 function acmeWarnings(view: View): readonly Warning[] {
   if (!view.get(resourceTypes.configMaps, acmeNames.namespace, acmeNames.settings)) return [];
   const secrets = (view.list(resourceTypes.configMaps) ?? []).flatMap(({ metadata: { namespace, annotations = {} } }) =>
-    (annotations[acmeAnnotations.reason] ?? 'Ordering') === 'Ordering'
+    annotations[acmeAnnotations.reason] === undefined || isFirstAttempt(annotations)
       ? []
       : `${namespace}/${annotations[acmeAnnotations.secret]}`,
   );

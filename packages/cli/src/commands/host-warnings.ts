@@ -29,8 +29,8 @@ export function hostWarnings(state: StateDir, nowMs: number, kubeconfig?: string
   const saved = ifReadable(() => state.load());
   if (saved === undefined) return kubeconfigWarnings(selected, nowMs);
   const copies = [...selected, ...homes(environment).map((home) => join(home, '.kube/config'))].map((path) => resolve(path));
-  const { bavail, blocks, bsize } = statfsSync(state.root);
-  const disk = { availableBytes: bavail * bsize, capacityBytes: blocks * bsize };
+  const { bavail, blocks, bsize, files, ffree } = statfsSync(state.root);
+  const disk = { availableBytes: bavail * bsize, capacityBytes: blocks * bsize, inodes: files, inodesFree: ffree };
   const renew =
     saved.host === undefined
       ? 'Run "flotilla certs renew", which names the cause if it fails.'

@@ -7,7 +7,7 @@ export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 /** The annotations of a Node that is being retired. */
 export const retirement = {
   /** Marks the cordon that `flotilla retire` has set or found. */
-  cordon: 'flotilla.local/retiring',
+  cordon: operationAnnotations.retiring,
   /** `true` tells the machine to stop for good, and it answers with `stopped`. */
   state: operationAnnotations.retired,
   /** The node that has each volume now, as JSON. The machine keeps this for `flotilla reset`. */

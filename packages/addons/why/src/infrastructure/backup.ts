@@ -99,7 +99,7 @@ function partialRestore(volume: Persisted): readonly Finding[] {
       reason: 'VolumeRestoredPartly',
       cause: `The restore left out or changed data of volume ${name}`,
       evidence: changes.split('\n'),
-      fix: 'To use another backup, delete the claim and its workload, and run "flotilla backup restore --namespace". Otherwise dismiss this.',
+      fix: 'If the application works, dismiss this with the command below. To use another backup, which drops the writes since the restore, delete the claim and its workload, and run "flotilla backup restore --namespace".',
       command: kubectl(undefined, 'annotate', 'pv', name, `${backupAnnotations.restoreChanges}-`),
     }),
   ];

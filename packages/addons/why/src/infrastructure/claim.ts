@@ -10,7 +10,8 @@ import {
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { controllerGraceSeconds } from '../limits.js';
 import { kubectl, listText } from '../text.js';
-import { lastWarning, namesOf, secondsSince, type View } from '../view.js';
+import { eventTime, lastWarning, namesOf, secondsSince, type View } from '../view.js';
+import { lastCompleteBackup, restoreCommand } from './restore-advice.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 
@@ -38,10 +39,13 @@ export function claimProblems(view: View, claim: Claim): readonly Finding[] {
     const users = usersOf(view, claim, ({ spec }) => Boolean(spec.nodeName));
     if (users.length === 0) return [];
     const cause = `PersistentVolumeClaim ${name} cannot be deleted while pod ${listText(users)} uses it`;
+    const volume = claim.spec.volumeName ? view.get(resourceTypes.persistentVolumes, undefined, claim.spec.volumeName) : null;
+    const isKept = volume === null || volume?.spec?.persistentVolumeReclaimPolicy === 'Retain';
+    const keep = `To keep the data, first set persistentVolumeReclaimPolicy to Retain on PersistentVolume ${claim.spec.volumeName}.`;
     return report({
       reason: 'ClaimInUse',
       cause,
-      fix: 'Delete the pod first.',
+      fix: isKept ? 'Delete the pod first.' : `Deleting the pod also deletes the claim and its data. ${keep}`,
       command: kubectl(namespace, 'delete', 'pod', ...users),
     });
   }
@@ -51,7 +55,19 @@ export function claimProblems(view: View, claim: Claim): readonly Finding[] {
     return report({
       reason: 'ClaimLost',
       cause,
-      fix: 'Recreate the PersistentVolume, or recreate the claim and restore its data.',
+      fix: 'If the data still exists, recreate the PersistentVolume. Otherwise delete the claim and its workload, and restore them from a backup.',
+      command: restoreCommand(namespace),
+    });
+  }
+  const awaited = claim.spec.volumeName;
+  if (awaited && view.get(resourceTypes.persistentVolumes, undefined, awaited) === null) {
+    const last = lastCompleteBackup(view);
+    return report({
+      reason: 'MissingVolume',
+      cause: `PersistentVolumeClaim ${name} waits for volume ${awaited}, which does not exist`,
+      evidence: ['A restore from a partial backup leaves such a claim.', last && `Last complete backup: ${last}`],
+      fix: 'Keep the claim, and restore the namespace from a backup that has the volume, which "flotilla backup list" shows. Or create that PersistentVolume.',
+      command: restoreCommand(namespace),
     });
   }
   const className = storageClassOf(claim);
@@ -70,9 +86,12 @@ export function claimProblems(view: View, claim: Claim): readonly Finding[] {
     });
   }
   const warning = lastWarning(view, claim);
-  if (warning !== undefined) {
+  // A warning from before the StorageClass existed is outdated.
+  if (warning !== undefined && !(Date.parse(eventTime(warning)) < Date.parse(storageClass?.metadata.creationTimestamp ?? ''))) {
     const cause = `PersistentVolumeClaim ${name} gets no volume: ${warning.message}`;
-    const fix = 'Recreate the claim with a size and access mode that its StorageClass supports.';
+    const fix = /access ?mode|volume ?mode|block|size|capacity|too small|selector|data ?source/i.test(warning.message ?? '')
+      ? 'Recreate the claim with a size and access mode that its StorageClass supports.'
+      : 'Correct the error, which the provisioner or its storage reports. It is retried automatically.';
     return report({ reason: warning.reason ?? 'ProvisioningFailed', cause, evidence: [`Requested: ${wanted}`], fix });
   }
   const isDue =

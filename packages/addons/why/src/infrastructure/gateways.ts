@@ -1,6 +1,6 @@
 import { gatewayIdentity, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
-import type { View } from '../view.js';
+import { conditionOf, type View } from '../view.js';
 
 const namespace = 'kube-system';
 const { nodeLabel, legacyAnnotation } = gatewayIdentity;
@@ -15,6 +15,8 @@ export function gatewayProblems(view: View): readonly Finding[] {
   const isFixed = view.get(resourceTypes.namespaces, undefined, namespace)?.metadata.annotations?.[legacyAnnotation] === 'true';
   return labelled.flatMap((node) => {
     const { name } = node.metadata;
+    // The node's own finding explains this.
+    if (conditionOf(node, 'Ready', 'Unknown') !== undefined) return [];
     const endpoint = slice.endpoints?.find(({ nodeName }) => nodeName === name);
     if (endpoint?.conditions?.ready === true) return [];
     if (endpoint !== undefined)

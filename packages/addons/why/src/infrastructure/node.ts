@@ -1,10 +1,11 @@
-import { isReady, type Node, type Persisted, resourceTypes, WireguardTopology } from '@flotilla/api';
+import { isReady, type Node, operationAnnotations, type Persisted, resourceTypes, WireguardTopology } from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
-import { fullDisk } from '../limits.js';
-import { kubectl } from '../text.js';
+import { listText } from '../text.js';
 import { conditionOf, type View } from '../view.js';
+import { diskFull } from './disk.js';
 import { dnsRedundancy } from './dns.js';
-import { failingUnstages } from './volume.js';
+import { cordonAdvice, retirementAdvice } from './retirement.js';
+import { failingUnstages, volumesOn } from './volume.js';
 
 const pressures: Readonly<Record<string, string>> = {
   MemoryPressure: 'Move pods to other nodes, or set memory limits on the largest.',
@@ -23,42 +24,12 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
   });
   if (node.spec?.unschedulable === true) {
     const cause = `Node ${name} is cordoned and accepts no new pods`;
-    const command = kubectl(undefined, 'uncordon', name);
-    findings.push(
-      finding(node, { reason: 'NodeCordoned', cause, fix: 'Uncordon it when its maintenance is finished.', command }),
-    );
+    findings.push(finding(node, { reason: 'NodeCordoned', cause, ...cordonAdvice(node) }));
   }
   return {
     summary: `Node ${name} is ${conditionOf(node, 'Ready', 'True') ? 'Ready' : 'NotReady'}.`,
     findings: [...down, ...diskFull(view, node), ...tunnelDown(view, node), ...failingUnstages(view, node), ...findings],
   };
-}
-
-/**
- * Reports a node with DiskPressure or a full disk. Disk usage is also read directly, because a local cluster
- * has no disk-based eviction and so never sets DiskPressure.
- */
-function diskFull(view: View, node: Persisted<Node>): readonly Finding[] {
-  const { name } = node.metadata;
-  const pressure = conditionOf(node, 'DiskPressure', 'True');
-  const disk = isReady(node) ? view.disk(node) : undefined;
-  const isFull = disk !== undefined && disk.availableBytes < Math.min(fullDisk.bytes, fullDisk.fraction * disk.capacityBytes);
-  if (!isFull && pressure === undefined) return [];
-  const mebibytes = (bytes: number) => `${Math.floor(bytes / 2 ** 20)}Mi`;
-  return [
-    finding(node, {
-      reason: pressure === undefined ? 'DiskFull' : 'DiskPressure',
-      cause: isFull ? `The disk of node ${name} is full` : `Node ${name} has DiskPressure: its disk is nearly full`,
-      evidence: [
-        disk && `${mebibytes(disk.availableBytes)} of ${mebibytes(disk.capacityBytes)} are available.`,
-        pressure?.message,
-        pressure === undefined
-          ? 'Image pulls, logs and writes to volumes fail.'
-          : 'The node evicts pods and accepts no new ones.',
-      ],
-      fix: 'Free disk space on the node: unused images, logs and emptyDir volumes.',
-    }),
-  ];
 }
 
 function tunnelDown(view: View, node: Persisted<Node>): readonly Finding[] {
@@ -88,6 +59,11 @@ export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] 
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
   if (ready?.status === 'True') return [];
   const isSilent = ready?.status !== 'False';
+  const claims = volumesOn(view, node).flatMap(({ spec }) =>
+    spec?.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : [],
+  );
+  const restore = claims.length === 0 ? '' : ' --force" and restore its volumes from a backup';
+  const forGood = `If it is gone for good, run "flotilla retire ${name}${restore || '"'}.`;
   return [
     finding(node, {
       reason: isSilent ? 'NodeUnreachable' : 'NodeNotReady',
@@ -98,11 +74,13 @@ export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] 
         ready?.lastTransitionTime && `Ready is ${ready.status} since ${ready.lastTransitionTime}.`,
         redundancy(view, node),
         isControlPlane(node) ? dnsRedundancy(view) : undefined,
+        claims.length === 0 ? undefined : `It has the volumes of ${listText(claims)}, whose pods can run nowhere else.`,
       ],
       fix: isSilent
-        ? 'Check that the host is up, its kubelet runs, and it can reach the API server.'
+        ? `Check that the host is up, its kubelet runs, and it can reach the API server. ${forGood}`
         : "Check the kubelet's log on that host.",
       command: 'flotilla status',
+      ...(node.metadata.annotations?.[operationAnnotations.retired] !== undefined && retirementAdvice(node)),
     }),
   ];
 }

@@ -38,7 +38,7 @@ export function storeQuorumProblems(view: View): readonly Finding[] {
       reason: 'NoQuorum',
       cause: 'The store has no quorum: the API server can read from none of its members',
       evidence: [...members.map(({ title, error }) => `${title}: ${error}`), 'Pods keep running, but nothing can change.'],
-      fix: 'Start or reconnect a majority of the members. If they are gone for good, run "flotilla recover" on the host that is left.',
+      fix: 'If the API works on another control plane, only this one is cut off or removed. Otherwise start or reconnect a majority of the members. Only if they are gone for good, run "flotilla recover" on the host that is left, which can lose writes.',
       command: 'flotilla status',
     }),
   ];
@@ -69,7 +69,7 @@ export function storeProblems(view: View): readonly Finding[] {
         ? `The control plane of store member ${title} is down or cut off`
         : `Store member ${title} is down or cut off`,
       evidence: [quorumCost(members), apiTally, lacksApiServer ? dnsRedundancy(view) : undefined, `Probe: ${error}`],
-      fix: 'Start or reconnect that host before any other maintenance. If the member keeps exiting, run "flotilla rejoin" there. If it is gone for good, replace the member.',
+      fix: 'Start or reconnect that host before any other maintenance. If the member keeps exiting, run "flotilla rejoin" there. If it is gone for good, remove it with "flotilla retire", and join another.',
       command: 'flotilla status',
     });
   });

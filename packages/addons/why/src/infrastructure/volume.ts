@@ -1,6 +1,8 @@
 import {
+  backupAnnotations,
   claimNamesOf,
   type Event,
+  isReady,
   matchesTerm,
   type Node,
   type Persisted,
@@ -9,47 +11,91 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import { attributeTo, type Finding, finding } from '../finding.js';
-import { kubectl, listText } from '../text.js';
+import { listText } from '../text.js';
 import { conditionOf, eventsOf, lastWarning, type View } from '../view.js';
 import { pendingRestore } from './backup.js';
+import { restoreAdvice } from './restore-advice.js';
+import { cordonAdvice } from './retirement.js';
 
 const unmountFix =
   'Check that the CSI driver runs on that node, and stop any process there that still uses the volume. The kubelet keeps retrying.';
 
-/** Why a pod cannot be scheduled: it needs a volume that only drained, lost or deleted nodes can reach. */
-export function strandedVolumes(view: View, pod: Persisted<Pod>): readonly Finding[] {
+type Volume = Persisted<PersistentVolume>;
+
+/** The volumes that a pod's claims are bound to. */
+export function volumesOf(view: View, pod: Persisted<Pod>): readonly { readonly claim: Persisted; readonly volume: Volume }[] {
   return claimNamesOf(pod).flatMap((claimName) => {
     const claim = view.get(resourceTypes.persistentVolumeClaims, pod.metadata.namespace, claimName);
     const volume = claim?.spec.volumeName
       ? view.get(resourceTypes.persistentVolumes, undefined, claim.spec.volumeName)
       : undefined;
-    return claim && volume ? attributeTo(pod, attributeTo(claim, stranded(view, volume))) : [];
+    return claim && volume ? { claim, volume } : [];
   });
 }
 
-function stranded(view: View, volume: Persisted<PersistentVolume>): readonly Finding[] {
+export function canReach(node: Node, { spec }: Volume): boolean {
+  return spec?.nodeAffinity?.required?.nodeSelectorTerms.some((term) => matchesTerm(term, node)) ?? true;
+}
+
+/** The volumes whose data is on the node's own disks. */
+export function volumesOn(view: View, node: Node): readonly Volume[] {
+  return (view.list(resourceTypes.persistentVolumes) ?? []).filter((one) => one.spec?.local !== undefined && canReach(node, one));
+}
+
+/** Why a pod cannot be scheduled: it needs a volume that only drained, lost or deleted nodes can reach. */
+export function strandedVolumes(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  return volumesOf(view, pod).flatMap(({ claim, volume }) => attributeTo(pod, attributeTo(claim, stranded(view, volume))));
+}
+
+function stranded(view: View, volume: Volume): readonly Finding[] {
   const restoring = pendingRestore(volume);
   if (restoring.length > 0) return restoring;
-  const terms = volume.spec?.nodeAffinity?.required?.nodeSelectorTerms;
-  const nodes = terms && view.list(resourceTypes.nodes)?.filter((node) => terms.some((term) => matchesTerm(term, node)));
-  const isReady = (node: Node) => conditionOf(node, 'Ready', 'True') !== undefined;
+  const nodes = volume.spec?.nodeAffinity?.required && view.list(resourceTypes.nodes)?.filter((node) => canReach(node, volume));
   if (nodes === undefined || nodes.some((node) => isReady(node) && node.spec?.unschedulable !== true)) return [];
-  const { name } = volume.metadata;
-  const evidence = ['The volume cannot move, so its pod can run nowhere else.'];
-  const abandon = 'To start over without the data, delete the claim and the pod.';
-  const drained = nodes.find(isReady)?.metadata.name;
+  const { name, annotations } = volume.metadata;
+  const pinned = 'Its pod can run nowhere else.';
+  const drained = nodes.find(isReady);
   if (drained !== undefined) {
-    const cause = `Volume ${name} is on node ${drained}, which is drained or cordoned`;
-    const fix = `Uncordon the node when its maintenance is finished. ${abandon}`;
-    return [
-      finding(volume, { reason: 'VolumeOnDrainedNode', cause, evidence, fix, command: kubectl(undefined, 'uncordon', drained) }),
-    ];
+    const cause = `Volume ${name} is on node ${drained.metadata.name}, which is drained or cordoned`;
+    return [finding(volume, { reason: 'VolumeOnDrainedNode', cause, evidence: [pinned], ...cordonAdvice(drained) })];
   }
-  const cause =
-    nodes.length === 0
-      ? `Volume ${name} is on a node that is no longer in the cluster`
-      : `Volume ${name} is on node ${listText(nodes.map(({ metadata }) => metadata.name))}, which is not Ready`;
-  return [finding(volume, { reason: 'VolumeOnLostNode', cause, evidence, fix: `Bring the node back. ${abandon}` })];
+  const names = nodes.map(({ metadata }) => metadata.name);
+  const { evidence, steps, command } = restoreAdvice(view, volume);
+  return [
+    finding(volume, {
+      reason: 'VolumeOnLostNode',
+      cause:
+        names.length === 0
+          ? `Volume ${name} is on a node that is no longer in the cluster`
+          : `Volume ${name} is on node ${listText(names)}, which is not Ready`,
+      evidence: [pinned, ...(annotations?.[backupAnnotations.restoreChanges]?.split('\n') ?? []), evidence],
+      fix:
+        names.length === 0
+          ? `If that machine still has the data, join it again under the same name. Otherwise ${steps}`
+          : `Bring the node back, which loses nothing. If it is gone for good, run "flotilla retire ${names[0]} --force", ${steps}`,
+      command,
+    }),
+  ];
+}
+
+/**
+ * Explains a local volume whose directory is missing, as after a restore from a backup that lacks it.
+ * @param message the kubelet's error for the pod's volumes
+ */
+export function missingVolumeData(view: View, pod: Persisted<Pod>, message: string): readonly Finding[] {
+  return volumesOf(view, pod).flatMap(({ claim, volume }) => {
+    const path = volume.spec?.local?.path;
+    if (path === undefined || !message.includes(`${path}" does not exist`)) return [];
+    const { evidence, steps, command } = restoreAdvice(view, volume);
+    const missing = finding(volume, {
+      reason: 'VolumeDataMissing',
+      cause: `The directory of volume ${volume.metadata.name} is missing on node ${pod.spec.nodeName}`,
+      evidence: [message, evidence],
+      fix: `Mount the disk that has it, or create it if the volume is new. If the data is lost, ${steps}`,
+      command,
+    });
+    return attributeTo(pod, attributeTo(claim, [missing]));
+  });
 }
 
 /** Why a pod stays Terminating although its containers have stopped. */
@@ -69,6 +115,7 @@ export function failingUnmount(view: View, pod: Persisted<Pod>): readonly Findin
 
 /** Volumes that stay mounted on a node although their pods are gone. */
 export function failingUnstages(view: View, node: Persisted<Node>): readonly Finding[] {
+  if (conditionOf(node, 'Ready', 'Unknown') !== undefined) return []; // its events are outdated
   // Event timestamps have one-second resolution, so on a tie treat UnmountResolved as later than FailedUnmount.
   const rank = ({ lastTimestamp, reason }: Event) => Date.parse(lastTimestamp ?? '') + Number(reason === 'UnmountResolved');
   const events = eventsOf(view, node)

@@ -1,4 +1,5 @@
 import { type KubernetesObject, type Persisted, resourceTypes, type ValidatingWebhook } from '@flotilla/api';
+import { shellWords } from '@flotilla/base';
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { count, kubectlOn } from '../text.js';
 import type { View } from '../view.js';
@@ -10,7 +11,7 @@ export function analyseWebhooks(view: View, configuration: Configuration): Analy
   const { kind, metadata, webhooks = [] } = configuration;
   const findings = webhooks.flatMap((webhook) => {
     const problem = webhook.failurePolicy === 'Ignore' ? undefined : backendProblem(view, webhook);
-    return problem === undefined ? [] : report(configuration, webhook.name, problem);
+    return problem === undefined ? [] : report(view, configuration, webhook, problem);
   });
   return { summary: `${kind} ${metadata.name} has ${count(webhooks.length, 'webhook')}.`, findings };
 }
@@ -27,7 +28,7 @@ export function deadWebhook(view: View, name: string, error: string): readonly F
   return configurations.flatMap((configuration) =>
     (configuration.webhooks ?? [])
       .filter((webhook) => webhook.name === name)
-      .map((webhook) => report(configuration, name, backendProblem(view, webhook) ?? 'calls to it fail', error)),
+      .map((webhook) => report(view, configuration, webhook, backendProblem(view, webhook) ?? 'calls to it fail', error)),
   );
 }
 
@@ -46,13 +47,19 @@ function backendProblem(view: View, { clientConfig: { service } }: ValidatingWeb
   return isServed ? undefined : `its Service ${namespace}/${name} has no ready endpoints`;
 }
 
-function report(configuration: Configuration, name: string, problem: string, error?: string): Finding {
+function report(view: View, configuration: Configuration, webhook: ValidatingWebhook, problem: string, error?: string): Finding {
+  const { name } = webhook;
+  const { service } = webhook.clientConfig;
+  const isUninstalled = service !== undefined && view.get(resourceTypes.services, service.namespace, service.name) === null;
   return finding(configuration, {
     reason: 'DeadWebhook',
     cause: `Admission webhook ${name} blocks requests: ${problem}`,
     evidence: ['Its failurePolicy is Fail, so every matching request is rejected.', error],
     fix: "Restore the webhook's backend. If it was uninstalled, delete its configuration.",
-    command: kubectlOn(configuration, 'delete'),
+    // Deleting the configuration of a backend that is only down would turn off its checks for good.
+    command: isUninstalled
+      ? kubectlOn(configuration, 'delete')
+      : service && shellWords('flotilla', 'why', `--namespace=${service.namespace}`, `service/${service.name}`),
     scope: `${configuration.metadata.name} ${name}`,
   });
 }

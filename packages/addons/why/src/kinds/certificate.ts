@@ -14,12 +14,17 @@ const fixes: Readonly<Record<string, string>> = {
   AccountUnusable: `Have a new account registered, with "kubectl -n ${acmeNames.namespace} delete secret ${acmeNames.account}". Then retry:`,
   ExternalAccountRequired: 'This CA needs external account binding: use cert-manager, or another server.',
   UserActionRequired: "Follow the CA's link, usually to accept new terms of service. Then retry:",
-  SecretConflict: 'Delete that Secret, or name another. Then retry:',
+  SecretConflict: 'Name another Secret, or delete that one if nothing else uses it. Then retry:',
   WrongClock: 'Correct the clocks of the control planes.',
   ValidationFailed: "Point the hostname's A and AAAA records at the gateway, and open port 80 to the internet. Then retry:",
   ServerUnavailable: 'Check the settings "server" and "caBundle", and that the control planes can reach that server. Then retry:',
   OrderFailed: 'Correct the error. Then retry:',
 } satisfies Record<AcmeReason, string>;
+
+/** Whether an order's record shows no failure so far. A retry that is running has not ended the problem yet. */
+export function isFirstAttempt(annotations: Readonly<Record<string, string>> = {}): boolean {
+  return annotations[acmeAnnotations.reason] === 'Ordering' && Number(annotations[acmeAnnotations.attempts] ?? 1) <= 1;
+}
 
 /** Explains why ACME has not issued or renewed a Secret that an Ingress or a listener names. */
 export function certificateProblems(view: View, object: Persisted, secretName: string): readonly Finding[] {
@@ -40,7 +45,7 @@ export function certificateProblems(view: View, object: Persisted, secretName: s
   const reason = read('reason') ?? '';
   const fix = (Object.hasOwn(fixes, reason) && fixes[reason]) || 'Correct the error.';
   const isExpired = secondsSince(view, notAfter) > 0;
-  if (reason === 'Ordering' && notAfter !== undefined && !isExpired) return [];
+  if (isFirstAttempt(record.metadata.annotations) && notAfter !== undefined && !isExpired) return [];
   return [
     finding(object, {
       ...common,

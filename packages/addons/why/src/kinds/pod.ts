@@ -1,8 +1,9 @@
 import { isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Analysis, attributeTo, type Finding, finding } from '../finding.js';
 import { nodeDown } from '../infrastructure/node.js';
-import { failingUnmount } from '../infrastructure/volume.js';
+import { failingUnmount, missingVolumeData } from '../infrastructure/volume.js';
 import { containerProblems } from '../pods/containers.js';
+import { missingNode } from '../pods/missing-node.js';
 import { missingReferences } from '../pods/references.js';
 import { schedulingProblems } from '../pods/scheduling.js';
 import { kubectlOn, listText } from '../text.js';
@@ -21,18 +22,15 @@ export function analysePod(view: View, pod: Persisted<Pod>): Analysis {
 
 function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const { metadata, spec, status } = pod;
+  const node = spec.nodeName ? view.get(resourceTypes.nodes, undefined, spec.nodeName) : undefined;
+  const down = node ? attributeTo(pod, nodeDown(view, node)) : [];
   const unmount = failingUnmount(view, pod);
-  if (unmount.length > 0) return unmount;
+  if (unmount.length > 0 && node !== null) return down.length > 0 ? down : unmount;
   if (status?.phase === 'Succeeded') return [];
   if (status?.phase === 'Failed') return status.reason === undefined ? containerProblems(view, pod) : [failed(view, pod)];
   if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? schedulingProblems(view, pod) : [];
-  const node = view.get(resourceTypes.nodes, undefined, spec.nodeName);
-  if (node === null) {
-    const cause = `Pod ${metadata.name} is bound to node "${spec.nodeName}", which does not exist`;
-    return [finding(pod, { reason: 'MissingNode', cause, fix: 'Correct or remove nodeName in the pod spec.' })];
-  }
-  const down = node === undefined ? [] : nodeDown(view, node);
-  if (down.length > 0) return attributeTo(pod, down);
+  if (node === null) return missingNode(view, pod);
+  if (down.length > 0) return down;
   if (metadata.deletionTimestamp !== undefined) return [];
   const isWaiting = status?.phase !== 'Running' || status.containerStatuses?.some(({ state }) => state?.waiting !== undefined);
   const missing = isWaiting ? missingReferences(view, pod) : [];
@@ -47,13 +45,16 @@ function failed(view: View, pod: Persisted<Pod>): Finding {
   return finding(pod, {
     reason,
     cause: `Pod ${pod.metadata.name} failed (${reason})${message === undefined ? '' : `: ${message}`}`,
-    fix:
-      reason === 'Evicted'
-        ? 'Raise its requests and limits or free up the node, then recreate the pod.'
-        : 'Remove the cause, then recreate the pod.',
+    fix: `${reason === 'Evicted' ? evictionFix(message) : 'Remove the cause'}. Then delete the pod, and create it again from its manifest.`,
     command: kubectlOn(pod, 'delete'),
     scope: workloadScope(view, pod),
   });
+}
+
+function evictionFix(message = ''): string {
+  if (/exceed(s|ed) .*limit/.test(message)) return 'Raise that limit, or make the application write less';
+  if (/resource: memory|MemoryPressure/.test(message)) return 'Raise its memory request, or free memory on the node';
+  return 'Relieve the node if it still has that pressure';
 }
 
 function notSetUp(view: View, pod: Persisted<Pod>): readonly Finding[] {
@@ -64,7 +65,14 @@ function notSetUp(view: View, pod: Persisted<Pod>): readonly Finding[] {
     /^(FailedMount|FailedMapVolume|FailedAttachVolume|FailedCreatePodSandBox|NetworkNotReady)$/,
   );
   if (warning === undefined) return [];
-  const { reason = '', message } = warning;
+  const { reason = '', message = '' } = warning;
+  // The kubelet has not retried since that object was created.
+  const [, kind, name = ''] = /\b(secret|configmap) "([^"]+)" not found/.exec(message) ?? [];
+  const { namespace } = pod.metadata;
+  if (kind === 'secret' && view.get(resourceTypes.secrets, namespace, name)) return [];
+  if (kind === 'configmap' && view.get(resourceTypes.configMaps, namespace, name)) return [];
+  const lost = missingVolumeData(view, pod, message);
+  if (lost.length > 0) return lost;
   const fix = /Mount|Volume/.test(reason)
     ? 'Correct the volume, or create what it refers to.'
     : "Check the node's container runtime and network.";

@@ -1,8 +1,16 @@
-import { type Container, type ContainerStatus, type Persisted, type Pod, type Probe, parseQuantity } from '@flotilla/api';
+import {
+  type Container,
+  type ContainerStateTerminated,
+  type ContainerStatus,
+  type Persisted,
+  type Pod,
+  type Probe,
+  parseQuantity,
+} from '@flotilla/api';
 import { type Finding, finding, refInSameNamespace } from '../finding.js';
-import { recoveredSeconds } from '../limits.js';
+import { controllerGraceSeconds, recoveredSeconds, stableRunSeconds } from '../limits.js';
 import { count, flag, kubectl, patchCommand } from '../text.js';
-import { eventsOf, secondsSince, type View } from '../view.js';
+import { eventsOf, eventTime, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
 import { deviceProblem } from './devices.js';
 import { imageProblem, imageReasons } from './image.js';
@@ -85,10 +93,12 @@ function crashed(subject: Subject): Cause | undefined {
   const exit = terminated ?? status.lastState?.terminated;
   if (exit === undefined || (exit.exitCode === 0 && mayFinish)) return undefined;
   const isOom = exit.reason === 'OOMKilled';
-  const probe = failedProbe(subject, /^(Liveness|Startup) probe/, true);
-  // One restart, as after a reboot, is not a crash loop.
+  if (wasLost(exit)) return pod.status?.phase === 'Failed' ? lost(subject) : undefined;
+  // Kubelets drop repeated events, so older ones still count if the exit code fits a kill.
+  const mayBeKilled = [0, 137, 143].includes(exit.exitCode);
+  const probe = failedProbe(subject, /^(Liveness|Startup) probe/, mayBeKilled ? undefined : exit.startedAt, true);
   const isLooping = status.restartCount > 1 || isOom || probe !== undefined;
-  if (running !== undefined && (!isLooping || secondsSince(view, running.startedAt) > recoveredSeconds)) return undefined;
+  if (running !== undefined && (!isLooping || hasRecovered(subject, exit, isOom || probe !== undefined))) return undefined;
   const restarts = status.restartCount > 0 ? `Restarted ${count(status.restartCount, 'time')}.` : undefined;
   if (isOom) return outOfMemory(subject, restarts);
   if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun') {
@@ -137,6 +147,34 @@ function crashed(subject: Subject): Cause | undefined {
   };
 }
 
+/** Whether the node ended the container, as by a power cut, so that its exit code and its log say nothing about the cause. */
+function wasLost({ reason, message = '' }: ContainerStateTerminated): boolean {
+  return (
+    reason === 'ContainerStatusUnknown' || reason === 'Unknown' || message.startsWith('the shim of the container was killed')
+  );
+}
+
+function lost({ pod, title }: Subject): Cause {
+  return {
+    reason: 'ContainerLost',
+    cause: `${title} was lost when node ${pod.spec.nodeName} or its container runtime stopped`,
+    fix: 'Run the pod or its Job again. The application did not fail.',
+  };
+}
+
+/**
+ * Whether a running container has left its crash loop. The restart count does not tell, because it never falls.
+ * @param wasKilled by the kernel or a probe, which happens again while it is ready
+ */
+function hasRecovered({ view, container, status }: Subject, exit: ContainerStateTerminated, wasKilled: boolean): boolean {
+  const seconds = secondsSince(view, status.state?.running?.startedAt);
+  if (seconds > recoveredSeconds) return true;
+  if (wasKilled || !status.ready) return false;
+  const lastRunSeconds = (Date.parse(exit.finishedAt ?? '') - Date.parse(exit.startedAt ?? '')) / 1_000;
+  const hasOutlasted = seconds > 2 * lastRunSeconds + controllerGraceSeconds;
+  return container.readinessProbe !== undefined || lastRunSeconds > stableRunSeconds || hasOutlasted;
+}
+
 function outOfMemory({ view, pod, container, title }: Subject, restarts: string | undefined): Cause {
   const limit = container.resources?.limits?.['memory'];
   const evidence = ['The kernel killed it (OOMKilled).', restarts];
@@ -160,16 +198,19 @@ function outOfMemory({ view, pod, container, title }: Subject, restarts: string 
 }
 
 function notReady(subject: Subject): Cause | undefined {
-  const { container, status, title } = subject;
+  const { view, container, status, title } = subject;
   if (status.state?.running === undefined || status.ready) return undefined;
   const isStartup = status.started === false;
-  const failure = failedProbe(subject, isStartup ? /^Startup probe/ : /^Readiness probe/);
+  // A container that has just started is not judged by the events of an earlier run.
+  const { startedAt } = status.state.running;
+  const since = secondsSince(view, startedAt) > recoveredSeconds ? undefined : startedAt;
+  const failure = failedProbe(subject, isStartup ? /^Startup probe/ : /^Readiness probe/, since);
   if (failure === undefined) return undefined;
   return {
     reason: 'ProbeFails',
     cause: `${title} fails its ${isStartup ? 'startup' : 'readiness'} probe: ${failure.replace(/^\w+ probe \w+: /, '')}`,
     evidence: [probeText(isStartup ? container.startupProbe : container.readinessProbe)],
-    fix: "Check the probe's port, path or command against what the application serves.",
+    fix: "Check the application's log and what it depends on. If it works, correct the probe's port, path or command.",
   };
 }
 
@@ -185,9 +226,19 @@ function blocking({ view, pod, container, status, title }: Subject): Cause | und
   };
 }
 
-/** @param isFatal only a failure for which the kubelet killed the container counts */
-function failedProbe({ view, pod, container }: Subject, kind: RegExp, isFatal = false): string | undefined {
-  const events = eventsOf(view, pod).filter(({ involvedObject }) => involvedObject.fieldPath?.includes(`{${container.name}}`));
+/**
+ * @param since earlier events do not count
+ * @param isFatal only a failure for which the kubelet killed the container counts
+ */
+function failedProbe(
+  { view, pod, container }: Subject,
+  kind: RegExp,
+  since: string | undefined,
+  isFatal = false,
+): string | undefined {
+  const events = eventsOf(view, pod)
+    .filter(({ involvedObject }) => involvedObject.fieldPath?.includes(`{${container.name}}`))
+    .filter((event) => since === undefined || Date.parse(eventTime(event)) >= Date.parse(since));
   if (isFatal && !events.some(({ message = '' }) => /failed (liveness|startup) probe/.test(message))) return undefined;
   return events.find(({ reason, message = '' }) => reason === 'Unhealthy' && kind.test(message))?.message?.trim();
 }

@@ -18,9 +18,17 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
   const report = (parts: Parameters<typeof finding>[1]) => [
     finding(owner, { evidence: [`${title} cannot create pods.`], ...parts }),
   ];
+  const outdated = (change: string) =>
+    report({
+      reason: 'RetryPending',
+      cause: `${title} has not tried to create its pods since ${change}`,
+      evidence: [`The last attempt failed: ${detail}`],
+      fix: 'Wait: its controller retries, with a backoff of up to 17 minutes.',
+    });
 
   const [, failure, quota = '', amounts] = /(exceeded|failed) quota: ([^,:]+)[,:] (.*)/.exec(message) ?? [];
   if (failure !== undefined) {
+    if (view.get(resourceTypes.resourceQuotas, namespace, quota) === null) return outdated(`ResourceQuota ${quota} was deleted`);
     const root = refInSameNamespace(owner, 'ResourceQuota', quota);
     return report(
       failure === 'exceeded'
@@ -41,6 +49,7 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
   }
   const account = /serviceaccount "([^"]+)" not found/.exec(message)?.[1];
   if (account !== undefined) {
+    if (view.get(resourceTypes.serviceAccounts, namespace, account)) return outdated(`ServiceAccount ${account} was created`);
     return report({
       reason: 'MissingServiceAccount',
       cause: `ServiceAccount "${account}" does not exist in namespace ${namespace}${didYouMean(account, namesOf(view, resourceTypes.serviceAccounts, namespace))}`,
@@ -52,6 +61,12 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
   const webhook = /failed calling webhook "([^"]+)"/.exec(message)?.[1];
   const dead = webhook === undefined ? [] : deadWebhook(view, webhook, detail);
   if (dead.length > 0) return attributeTo(owner, dead);
+  if (
+    webhook !== undefined &&
+    view.list(resourceTypes.validatingWebhookConfigurations) &&
+    view.list(resourceTypes.mutatingWebhookConfigurations)
+  )
+    return outdated(`webhook ${webhook} was removed`);
   const [, prefix, policy] =
     /(ValidatingAdmissionPolicy|\bpolicy) ['"]([^'"]+)['"](?: with binding '[^']+')? denied request: /.exec(message) ?? [];
   if (policy !== undefined) {

@@ -2,17 +2,22 @@ import {
   claimNamesOf,
   compareQuantities,
   type Draft,
+  hardEffects,
+  isReady,
+  matchesTerm,
   type Node,
   type Persisted,
   type Pod,
   type PodSpec,
   podAmounts,
   resourceTypes,
+  type Taint,
+  untoleratedTaint,
 } from '@flotilla/api';
 import { attributeTo, type Finding, finding, refInSameNamespace } from '../finding.js';
 import { claimProblems } from '../infrastructure/claim.js';
 import { analyseNode } from '../infrastructure/node.js';
-import { strandedVolumes } from '../infrastructure/volume.js';
+import { canReach, strandedVolumes, volumesOf } from '../infrastructure/volume.js';
 import { controllerGraceSeconds } from '../limits.js';
 import { didYouMean, flag, kubectl, listText, patchCommand } from '../text.js';
 import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
@@ -52,15 +57,30 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
   const selected = nodes.filter(({ metadata }) =>
     Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => metadata.labels?.[key] === value),
   );
+  const volumes = volumesOf(view, pod).map(({ volume }) => volume);
+  const terms = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const candidates = selected.filter(
+    (node) => volumes.every((volume) => canReach(node, volume)) && (terms?.some((term) => matchesTerm(term, node)) ?? true),
+  );
   const own = nodes.length > 0 && selected.length === 0 ? noSelectedNode(pod, nodes) : tooLarge(view, pod, selected);
   if (own !== undefined) return report({ ...own, evidence: [...(own.evidence ?? []), `Scheduler: ${message}`] });
-  const unavailable = selected.filter((node) => node.spec?.unschedulable === true || !conditionOf(node, 'Ready', 'True'));
-  if (selected.length > 0 && unavailable.length === selected.length)
-    return attributeTo(
-      pod,
-      unavailable.flatMap((node) => analyseNode(view, node).findings),
-    );
-  return report(rejected(pod, selected, message));
+  // These would take the pod if they were healthy.
+  const willing = candidates.filter((node) => obstaclesOn(node, pod).every(isConditionTaint));
+  const isUsable = (node: Node) => isReady(node) && node.spec?.unschedulable !== true && obstaclesOn(node, pod).length === 0;
+  const ailments = willing.some(isUsable) ? [] : willing.flatMap((node) => analyseNode(view, node).findings);
+  if (ailments.length > 0) return attributeTo(pod, ailments);
+  const isPinned = volumes.some(({ spec }) => spec?.local !== undefined);
+  return report(rejected(pod, { candidates, hasWilling: willing.length > 0, isPinned }, message));
+}
+
+/** The node's taints that keep the pod away. */
+function obstaclesOn({ spec }: Node, pod: Pod): readonly Taint[] {
+  return (spec?.taints ?? []).filter((taint) => untoleratedTaint([taint], pod.spec.tolerations, hardEffects) !== undefined);
+}
+
+/** A controller sets such a taint while the node has a problem, so removing or tolerating it fixes nothing. */
+function isConditionTaint({ key }: Taint): boolean {
+  return /^node\.kubernetes\.io\/(not-ready|unreachable|unschedulable|network-unavailable|\w+-pressure)$/.test(key);
 }
 
 function notAttempted(view: View, pod: Persisted<Pod>): Cause | undefined {
@@ -91,8 +111,10 @@ function noSelectedNode({ metadata, spec }: Persisted<Pod>, nodes: readonly Pers
   return {
     reason: 'NodeSelectorMismatch',
     cause: `No node matches the nodeSelector ${absent ?? wanted.join(',')} of pod ${metadata.name}${didYouMean(absent ?? '', labels)}`,
-    fix: 'Label a node, or correct the nodeSelector.',
-    command: kubectl(undefined, 'label', 'node', 'NODE', ...wanted),
+    // These labels describe the machine, and its kubelet sets them.
+    ...(/^kubernetes\.io\/(hostname|os|arch)=/.test(absent ?? '')
+      ? { fix: 'Correct the nodeSelector, or join such a node.' }
+      : { fix: 'Label a node, or correct the nodeSelector.', command: kubectl(undefined, 'label', 'node', 'NODE', ...wanted) }),
   };
 }
 
@@ -125,13 +147,21 @@ const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
   [/free ports/, 'Remove hostPort and use a Service, or run at most one such pod per node.'],
   [/anti-affinity/, 'Add a node, run fewer replicas, or make the anti-affinity preferred instead of required.'],
   [/topology spread/, 'Label the nodes with the topologyKey, or set whenUnsatisfiable to ScheduleAnyway.'],
-  [/taint/, 'Add a toleration to the pod, or remove the taint.'],
   [/affinity/, 'Correct the affinity rules, or label a node or pod to match them.'],
 ];
 
-function rejected(pod: Persisted<Pod>, nodes: readonly Persisted<Node>[], message: string): Cause {
+interface Choice {
+  /** The nodes that the pod's selector, node affinity and volumes allow. */
+  readonly candidates: readonly Persisted<Node>[];
+  /** Whether one of them has no lasting taint against the pod. */
+  readonly hasWilling: boolean;
+  /** Whether a local volume ties the pod to its node. */
+  readonly isPinned: boolean;
+}
+
+function rejected(pod: Persisted<Pod>, choice: Choice, message: string): Cause {
   const reasons = message.replace(/^0\/\d+ nodes are available: /, '').replace(/\.?\s*(preemption:|no new claims).*$|\.$/s, '');
-  const taints = nodes.flatMap(({ spec }) => spec?.taints ?? []).filter(({ effect }) => effect !== 'PreferNoSchedule');
+  const taints = choice.candidates.flatMap((node) => obstaclesOn(node, pod));
   const taintList = listText(taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`));
   const requests = requestsOf(pod).map(([resource, amount]) => `${resource}=${amount}`);
   return {
@@ -141,6 +171,16 @@ function rejected(pod: Persisted<Pod>, nodes: readonly Persisted<Node>[], messag
       /taint/.test(reasons) && taints.length > 0 ? `Node taints: ${taintList}` : undefined,
       /Insufficient/.test(reasons) ? `Requests: ${listText(requests)}` : undefined,
     ],
-    fix: fixes.find(([pattern]) => pattern.test(reasons))?.[1] ?? 'Change the pod spec or the nodes so that one node fits.',
+    fix: fixFor(reasons, choice),
   };
+}
+
+/** The scheduler counts the reasons of all nodes, including those that the pod could never use. */
+function fixFor(reasons: string, { candidates, hasWilling, isPinned }: Choice): string {
+  const isTainted = candidates.length > 0 ? !hasWilling : /taint/.test(reasons) && !/affinity/.test(reasons);
+  if (isTainted) return 'Add a toleration to the pod, or remove the taint.';
+  const [home] = candidates;
+  if (isPinned && home !== undefined && /Insufficient|Too many pods/.test(reasons))
+    return `Lower the requests, or move other pods off node ${home.metadata.name}. The pod's volume is there, so another node does not help.`;
+  return fixes.find(([pattern]) => pattern.test(reasons))?.[1] ?? 'Change the pod spec or the nodes so that one node fits.';
 }

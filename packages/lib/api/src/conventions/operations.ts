@@ -9,6 +9,8 @@ export const operationLease = { name: 'flotilla-operations', namespace: 'kube-sy
 export const operationAnnotations = {
   /** On the Lease: `UnfinishedOperation[]`, as JSON. */
   unfinished: 'flotilla.local/unfinished-operations',
+  /** On a Node: marks the cordon that `flotilla retire` has set or found. */
+  retiring: 'flotilla.local/retiring',
   /** On a Node whose machine must stop for good. */
   retired: 'flotilla.local/retired',
   /** On a PersistentVolume that no pod may use until it has moved or the move is called off: a `VolumeMove`, as JSON. */

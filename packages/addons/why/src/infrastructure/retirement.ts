@@ -1,0 +1,21 @@
+import { type Node, operationAnnotations, type Persisted } from '@flotilla/api';
+import { kubectl } from '../text.js';
+
+interface Advice {
+  readonly fix: string;
+  readonly command: string | undefined;
+}
+
+/** For a node that `flotilla retire` has begun to remove. Starting or uncordoning it would work against that. */
+export function retirementAdvice({ metadata: { name } }: Persisted<Node>): Advice {
+  return {
+    fix: 'It is being retired. If that command has stopped, run it again on a control plane.',
+    command: `flotilla retire ${name}`,
+  };
+}
+
+export function cordonAdvice(node: Persisted<Node>): Advice {
+  const { name, annotations } = node.metadata;
+  if (annotations?.[operationAnnotations.retiring] !== undefined) return retirementAdvice(node);
+  return { fix: 'Uncordon the node when its maintenance is finished.', command: kubectl(undefined, 'uncordon', name) };
+}
