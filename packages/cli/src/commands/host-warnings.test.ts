@@ -32,6 +32,7 @@ test("certificates that were not renewed, and copies of this cluster's kubeconfi
   writeFileSync(copy, `users:\n${user(new TestAuthority())}${user(authority)}`);
   const { validUntilMs } = readCertificates(state.pki).at(-1)!;
   assert.deepEqual(warnings(Date.now()), []);
+  assert.match(warnings(0)[0]!.cause, /kubelet\.crt is valid only from .*, and this machine's clock says 1970/);
   assert.deepEqual(
     warnings(validUntilMs - 60_000).map(({ reason }) => reason),
     ['CertificateExpiry', 'KubeconfigExpiry'],

@@ -62,8 +62,20 @@ function certificateWarnings({ pki }: StateDir, { specs }: SavedCluster, nowMs: 
   // The files of removed nodes and components are no longer renewed.
   const isUsed = (name: string) =>
     name === kubeconfigNames.admin || specs.some(({ args }) => args.some((arg) => arg.endsWith(`/${name}`)));
-  const [first, ...others] = (ifReadable(() => readCertificates(pki)) ?? [])
-    .filter((one) => isUsed(one.name) && isExpiring(one, nowMs - renewalGraceMs))
+  const used = (ifReadable(() => readCertificates(pki)) ?? []).filter((one) => isUsed(one.name));
+  const premature = used.find(({ validFromMs }) => validFromMs > nowMs);
+  if (premature !== undefined) {
+    const [from, now] = [premature.validFromMs, nowMs].map((ms) => new Date(ms).toISOString());
+    return [
+      {
+        reason: 'CertificateNotYetValid',
+        cause: `The certificate ${join(pki, premature.name)} is valid only from ${from}, and this machine's clock says ${now}`,
+        fix: `Synchronize the clock, for example with "timedatectl set-ntp true". If it is right: ${fix}`,
+      },
+    ];
+  }
+  const [first, ...others] = used
+    .filter((one) => isExpiring(one, nowMs - renewalGraceMs))
     .sort((a, b) => a.validUntilMs - b.validUntilMs);
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : `, and ${others.length} more need renewal`;

@@ -9,6 +9,7 @@ export {
   sleepUnlessAborted,
   timerMsMax,
 } from './clock.js';
+export { ClockSteps, onClockStep } from './clock-steps.js';
 export { compareText } from './compare-text.js';
 export { ConfigError } from './config-error.js';
 export { errorMessage } from './error-message.js';

@@ -23,6 +23,12 @@ export interface CertificateRequest {
   readonly validDays: number;
 }
 
+/** A span of wall time. */
+export interface Period {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 /** The certificate fields that the signer chooses, regardless of what the CSR requests. */
 export interface SigningPolicy {
   /** Key usages by their Kubernetes names, such as `digital signature` and `client auth`. */
@@ -69,10 +75,11 @@ export class CertificateAuthority {
 
   /**
    * Renews the CA certificate with the same subject and key. Certificates issued under the old CA
-   * certificate verify against the new one, and vice versa.
+   * certificate verify against the new one, and vice versa. The new one is valid whenever the old one is.
    */
   async renew(validDays: number, nowMs: number): Promise<{ authority: CertificateAuthority; pair: KeyPair }> {
-    const cert = await this.#certify(this.#cert, validity(validDays, nowMs), []);
+    const period = validity(validDays, nowMs, { fromMs: this.validFromMs, untilMs: this.validToMs });
+    const cert = await this.#certify(this.#cert, period, []);
     return { authority: new CertificateAuthority(cert, this.#key), pair: { cert: pem(cert), key: await exportKey(this.#key) } };
   }
 
@@ -113,7 +120,8 @@ export class CertificateAuthority {
     return new CertificateAuthority(new x509.X509Certificate(pair.cert), imported);
   }
 
-  async issue(request: CertificateRequest, nowMs: number): Promise<KeyPair> {
+  /** @param alsoValid a period that the certificate's validity includes, besides `validDays` from now */
+  async issue(request: CertificateRequest, nowMs: number, alsoValid?: Period): Promise<KeyPair> {
     const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
     const usages = request.usages.map((usage) =>
       usage === 'server' ? x509.ExtendedKeyUsage.serverAuth : x509.ExtendedKeyUsage.clientAuth,
@@ -123,7 +131,7 @@ export class CertificateAuthority {
       subject: nameOf(request.commonName, request.organizations ?? []),
       issuer: this.#cert.subjectName, // Reuse the CA's encoded subject, because Go compares issuer and subject byte by byte.
       serialNumber: serialNumber(),
-      ...validity(request.validDays, nowMs, this.#cert.notAfter),
+      ...validity(request.validDays, nowMs, alsoValid, this.#cert.notAfter),
       signingAlgorithm: { ...this.#key.algorithm, hash: 'SHA-256' },
       publicKey: keys.publicKey,
       signingKey: this.#key,
@@ -240,9 +248,10 @@ export function nameOf(commonName: string, organizations: readonly string[]): x5
 }
 
 /** @param latest the issuer's expiry, which caps `notAfter` */
-function validity(days: number, nowMs: number, latest?: Date): { notBefore: Date; notAfter: Date } {
-  const notAfterMs = Math.min(nowMs + days * 86_400_000, latest?.getTime() ?? Number.POSITIVE_INFINITY);
-  return { notBefore: new Date(nowMs - clockSkewMs), notAfter: new Date(notAfterMs) };
+function validity(days: number, nowMs: number, alsoValid?: Period, latest?: Date): { notBefore: Date; notAfter: Date } {
+  const { fromMs, untilMs } = alsoValid ?? { fromMs: nowMs, untilMs: nowMs };
+  const notAfterMs = Math.min(Math.max(nowMs + days * 86_400_000, untilMs), latest?.getTime() ?? Number.POSITIVE_INFINITY);
+  return { notBefore: new Date(Math.min(nowMs - clockSkewMs, fromMs)), notAfter: new Date(notAfterMs) };
 }
 
 export function generalName(host: string): { type: 'ip' | 'dns'; value: string } {

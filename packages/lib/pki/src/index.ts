@@ -5,6 +5,7 @@ export {
   type CertificateRequest,
   createSigningKey,
   type KeyPair,
+  type Period,
   type SigningPolicy,
 } from './authority.js';
 export {

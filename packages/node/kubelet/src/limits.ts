@@ -145,3 +145,22 @@ export const signingPoll = { baseMs: 200, maxMs: 10_000 } as const;
 export const certificateRetry = { baseMs: 2_000, maxMs: 120_000 } as const;
 /** How often rotated certificates are compared with the clock and the Node's addresses. */
 export const certificateCheckMs = 60_000;
+/** A certificate that is not valid yet is renewed at most this often: if this node's clock is behind, the next one is no better. */
+export const prematureRenewalMs = 15 * 60_000;
+
+/**
+ * Local volumes are measured once per period if the free space or inodes of the disk have changed by this much, and
+ * otherwise once per idle period. The pause after a measurement is a multiple of its duration, which bounds the CPU time.
+ * An eviction waits `waitMs` for the result.
+ */
+export const volumeMeasuring = {
+  periodMs: 60_000,
+  idlePeriodMs: 30 * 60_000,
+  changedBytes: 4 * 2 ** 20,
+  changedInodes: 1_000,
+  pauseFactor: { usual: 200, urgent: 3 },
+  waitMs: 15_000,
+  claimTimeoutMs: 2_000,
+} as const;
+/** Usage below this share of an eviction threshold is too small to have caused disk pressure, or to relieve it. */
+export const significantFraction = 0.1;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { ManualClock, silentLogger } from '@flotilla/base';
+import { ManualClock, onClockStep, silentLogger } from '@flotilla/base';
 import { certificateInKubeconfig, localCluster, needsRenewal, readCertificates } from '@flotilla/cluster';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { longRun, requires } from '@flotilla/testing';
@@ -78,4 +78,22 @@ test('a failed renewal is retried', async () => {
   await setImmediate();
   assert.deepEqual([due, outcomes.length], [false, 0]);
   cancel();
+});
+
+test('certificates are checked within seconds of a step of the clock', async () => {
+  const clock = new ManualClock();
+  const checked: number[] = [];
+  const cancel = keepCertificatesValid({
+    clock,
+    log: silentLogger,
+    everyMs: dayMs,
+    onClockStep: (fn) => onClockStep(clock, fn),
+    isDue: (nowMs) => checked.push(nowMs) < 0,
+    async renew() {},
+  });
+  clock.jumpWall(500 * dayMs);
+  clock.advance(10_000);
+  assert.deepEqual(checked.slice(1), [clock.wallMs()]);
+  cancel();
+  assert.equal(clock.pending, 0);
 });

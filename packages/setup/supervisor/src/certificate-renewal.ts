@@ -9,6 +9,8 @@ export interface RenewalDeps {
   readonly log: Logger;
   /** The interval between checks. */
   readonly everyMs: number;
+  /** Subscribes to the steps of the wall clock, each of which causes a check. */
+  onClockStep?(fn: () => void): Cancel;
   /** Whether any certificate is due for renewal. */
   isDue(nowMs: number): boolean;
   /** Renews the certificates. A failure, such as an unreachable cluster, is retried. */
@@ -16,10 +18,14 @@ export interface RenewalDeps {
 }
 
 /** Renews certificates before they expire. Checks immediately, and then periodically. */
-export function keepCertificatesValid({ clock, log, everyMs, isDue, renew }: RenewalDeps): Cancel {
+export function keepCertificatesValid({ clock, log, everyMs, onClockStep, isDue, renew }: RenewalDeps): Cancel {
   let cancel: Cancel = () => {};
   let ended = false;
+  let isChecking = false;
+  let hasStepped = false;
   const check = async () => {
+    isChecking = true;
+    hasStepped = false;
     let delayMs = everyMs;
     try {
       if (isDue(clock.wallMs())) {
@@ -30,11 +36,18 @@ export function keepCertificatesValid({ clock, log, everyMs, isDue, renew }: Ren
       log.warn({ err: error }, 'failed to renew certificates; retrying');
       delayMs = Math.min(everyMs, renewalRetryMs);
     }
-    if (!ended) cancel = clock.after(delayMs, () => void check());
+    isChecking = false;
+    if (!ended) cancel = clock.after(hasStepped ? 0 : delayMs, () => void check());
   };
+  const unsubscribe = onClockStep?.(() => {
+    hasStepped = true;
+    cancel();
+    if (!isChecking) void check();
+  });
   void check();
   return () => {
     ended = true;
+    unsubscribe?.();
     cancel();
   };
 }

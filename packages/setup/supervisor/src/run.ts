@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Cancel, Logger } from '@flotilla/base';
+import { type Cancel, type Logger, onClockStep } from '@flotilla/base';
 import { flotillaCommand, isMachine, needsRenewal, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import type { AddonManager } from '@flotilla/cluster/addon-manager';
 import { collectWhenQuiet, createLogger, systemClock, systemRandom } from '@flotilla/process';
@@ -150,6 +150,7 @@ function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logg
     clock: systemClock,
     log,
     everyMs: renewalCheckMs,
+    onClockStep: (fn) => onClockStep(systemClock, fn),
     isDue: (nowMs) =>
       readCertificates(state.pki).some((certificate) => needsRenewal(certificate, nowMs)) ||
       machine?.needsCertificates() === true,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createSecureContext } from 'node:tls';
-import { type CertificateSigningRequest, kinds, type Node, reservedNameReason } from '@flotilla/api';
+import { type CertificateSigningRequest, kinds, type Node, reservedNameReason, statusErrors } from '@flotilla/api';
 import { type Clock, silentLogger } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
@@ -121,6 +121,7 @@ test('bootstraps a kubeconfig, renews its certificate as the node, and bootstrap
   pass(22);
   await uses(await decide());
   assert.equal(tokens.length, 0);
+  assert.ok(parseCertificate(await readPem(`${config.certificates.clientFile}.previous`)));
   await staysIdle();
   pass(101);
   await uses(await decide());
@@ -172,4 +173,18 @@ test("the serving certificate is self-signed until it is issued, and follows the
   await decide(reservedNameReason);
   assert.equal(await served(await decide()), 'IP Address:192.0.2.2');
   await staysIdle();
+});
+
+test('a certificate that was signed by a clock that was ahead is replaced with the help of its predecessor', async (t) => {
+  const { api, config, manager, tokens, decide, uses, embedCertificate } = await setUp(t, { bootstrapKubeconfig: undefined });
+  const first = await embedCertificate();
+  const client = api.client();
+  const premature = await CertificateAuthority.create('future', 100, Date.now() + 95 * dayMs);
+  mkdirSync(dirname(config.certificates.clientFile));
+  writeFileSync(`${config.certificates.clientFile}.previous`, first + (await loadNodeKubeconfig(config)).key);
+  writeFileSync(config.certificates.clientFile, premature.pair.cert + premature.pair.key);
+  t.mock.method(client, 'resource', () => ({ create: () => Promise.reject(statusErrors.unauthorized()) }));
+  void manager.rotate(client);
+  await uses(await decide());
+  assert.deepEqual(tokens, [undefined]);
 });

@@ -7,7 +7,7 @@ import type { Metrics } from '@flotilla/process';
 import { parseCertificate } from '@flotilla/system';
 import { Counter } from 'prom-client';
 import type { KubeletConfig } from '../config.js';
-import { certificateCheckMs, certificateRetry } from '../limits.js';
+import { certificateCheckMs, certificateRetry, prematureRenewalMs } from '../limits.js';
 import { isUnexpired, loadNodeKubeconfig, readPem, writePrivate } from './certificate-files.js';
 import { type CertificateOrder, requestCertificate, SigningRejected } from './request-certificate.js';
 
@@ -35,6 +35,8 @@ export class CertificateManager {
   readonly #renewAfter: number;
   /** Set once the cluster has denied the node's DNS name. API servers dial its IP address. */
   #isNameReserved = false;
+  /** When each certificate was last renewed, in monotonic time. */
+  readonly #renewedAtMs: Partial<Record<Role, number>> = {};
 
   constructor(options: CertificateManagerOptions) {
     this.#options = options;
@@ -115,12 +117,27 @@ export class CertificateManager {
   }
 
   async #renewClient(client: ApiClient, file: string): Promise<void> {
-    const { config, signal } = this.#options;
+    const { config, master, connect, signal } = this.#options;
     const bootstrapKubeconfig = config.certificates?.bootstrapKubeconfig;
-    const current = parseCertificate((await loadNodeKubeconfig(config)).cert);
-    if (current !== undefined && !this.#isDue(current)) return;
+    const { cert = '', key = '' } = await loadNodeKubeconfig(config);
+    const current = parseCertificate(cert);
+    if (current !== undefined && !this.#isDue('client', current)) return;
     if (bootstrapKubeconfig !== undefined && !(await this.#hasCredentials())) return this.#bootstrap(bootstrapKubeconfig, file);
-    writePrivate(file, await requestCertificate(client, { role: 'client', nodeName: config.nodeName }, signal));
+    const order = { role: 'client', nodeName: config.nodeName } as const;
+    // A certificate that was signed while the cluster's clock was ahead is rejected after the correction, so its
+    // predecessor is kept to request another.
+    const previous = `${file}.previous`;
+    const isPremature = current !== undefined && this.#isPremature(current);
+    const renewed = await requestCertificate(client, order, signal).catch(async (error: unknown) => {
+      const pem = isPremature && hasReason(error, 'Unauthorized') ? await readPem(previous) : '';
+      if (pem === '') throw error;
+      const connection = await loadKubeconfig(config.kubeconfig, master === undefined ? {} : { servers: [master] });
+      const fallback = connect({ ...connection, cert: pem, key: pem });
+      return requestCertificate(fallback, order, signal).finally(() => fallback.close());
+    });
+    if (current !== undefined && !isPremature) writePrivate(previous, cert === key ? cert : `${cert}\n${key}`);
+    writePrivate(file, renewed);
+    this.#renewedAtMs.client = this.#options.clock.monotonicMs();
   }
 
   async #renewServing(client: ApiClient): Promise<void> {
@@ -130,10 +147,11 @@ export class CertificateManager {
     const current = parseCertificate(await readPem(tls.cert));
     const isIssued = current?.subject.split('\n').includes(`CN=system:node:${nodeName}`) === true;
     const covers = (host: string) => (isIP(host) === 0 ? current?.checkHost(host) : current?.checkIP(host)) !== undefined;
-    if (isIssued && !this.#isDue(current) && hosts.every(covers)) return;
+    if (isIssued && !this.#isDue('server', current) && hosts.every(covers)) return;
     const annotations = isIssued ? { [currentCertificateAnnotation]: current.toString() } : {};
     try {
       writePrivate(tls.cert, await requestCertificate(client, { role: 'server', nodeName, hosts, annotations }, signal));
+      this.#renewedAtMs.server = this.#options.clock.monotonicMs();
     } catch (error) {
       this.#isNameReserved ||= error instanceof SigningRejected && error.reason === reservedNameReason;
       throw error;
@@ -156,9 +174,16 @@ export class CertificateManager {
     }
   }
 
-  #isDue({ validFrom, validTo }: X509Certificate): boolean {
-    const fromMs = Date.parse(validFrom);
-    return this.#options.clock.wallMs() >= fromMs + this.#renewAfter * (Date.parse(validTo) - fromMs);
+  #isDue(role: Role, certificate: X509Certificate): boolean {
+    const { clock } = this.#options;
+    if (this.#isPremature(certificate))
+      return clock.monotonicMs() - (this.#renewedAtMs[role] ?? Number.NEGATIVE_INFINITY) >= prematureRenewalMs;
+    const fromMs = Date.parse(certificate.validFrom);
+    return clock.wallMs() >= fromMs + this.#renewAfter * (Date.parse(certificate.validTo) - fromMs);
+  }
+
+  #isPremature({ validFrom }: X509Certificate): boolean {
+    return Date.parse(validFrom) > this.#options.clock.wallMs();
   }
 
   /** Generates a self-signed certificate. With `serverTLSBootstrap`, it serves health checks until the cluster has issued one. */

@@ -9,7 +9,7 @@ import { program, requires } from '@flotilla/testing';
 import { parse } from 'yaml';
 import { localCluster } from '../topology/cluster.js';
 import { ensureClusterPki } from './cluster-pki.js';
-import { userInKubeconfig } from './expiry.js';
+import { readCertificates, userInKubeconfig } from './expiry.js';
 
 const cluster = localCluster({
   controlPlanes: 1,
@@ -72,6 +72,27 @@ test('regenerates certificates and CAs that were issued while the clock was ahea
   assert.equal(await ensureClusterPki(folder, cluster, nowMs), 0);
 });
 
+for (const days of [-20_000, -500, -1, 340, 2_000, 5_000]) {
+  test(`a clock that is off by ${days} days keeps the CAs' keys, and leaves certificates that are valid by both times`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
+    t.after(() => rmSync(folder, { recursive: true }));
+    const nowMs = Date.now();
+    const wrongMs = nowMs + days * dayMs;
+    const keys = () => ['ca.key', 'store-ca.key'].map((name) => readFileSync(join(folder, name), 'utf8'));
+    const invalidAt = (atMs: number) =>
+      readCertificates(folder).flatMap(({ name, validFromMs, validUntilMs }) =>
+        validFromMs > atMs || validUntilMs < atMs ? name : [],
+      );
+    await ensureClusterPki(folder, cluster, nowMs);
+    const before = keys();
+    await ensureClusterPki(folder, cluster, wrongMs);
+    assert.deepEqual(keys(), before);
+    assert.deepEqual(invalidAt(wrongMs), []);
+    assert.deepEqual(invalidAt(nowMs), []);
+    assert.equal(await ensureClusterPki(folder, cluster, nowMs), 0);
+  });
+}
+
 test('uses a CA created by OpenSSL, never replaces it, and requires its key', requires(program('openssl')), async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(folder, { recursive: true }));
@@ -99,6 +120,8 @@ test('uses a CA created by OpenSSL, never replaces it, and requires its key', re
   for (const name of ['apiserver-control-plane-1', 'kubelet-node-1'])
     assert.match(openssl('verify', '-CAfile', cert, join(folder, `${name}.crt`)), /: OK/);
   assert.equal(await ensureClusterPki(folder, cluster, Date.now()), 0);
+  await ensureClusterPki(folder, cluster, Date.now() - 500 * dayMs);
+  assert.equal(readFileSync(cert, 'utf8'), before, 'also with a clock that is behind');
   rmSync(key);
   await assert.rejects(ensureClusterPki(folder, cluster, Date.now()), /ca\.crt exists, but ca\.key is missing/);
 });

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { gatewayIdentity, proxyIdentity } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { CertificateAuthority, type CertificateRequest, createSigningKey, type KeyPair } from '@flotilla/pki';
+import { CertificateAuthority, type CertificateRequest, createSigningKey, type KeyPair, type Period } from '@flotilla/pki';
 import { ConfigError, certificatesIn } from '@flotilla/process';
 import { serviceAddress } from '../topology/addresses.js';
 import { allHosts, apiUrl, type Cluster, defaultDnsDomain, type Host } from '../topology/cluster.js';
@@ -21,11 +21,12 @@ export const caValidityDays = 3_650;
  */
 const authorityRenewWithinDays = caValidityDays / 2;
 const certificateDays = 365;
+const dayMs = 86_400_000;
 
 /**
  * Creates a cluster's missing certificates, keys and kubeconfigs in `folder`. Renews those that
- * expire soon, or are not valid yet because the clock was ahead when they were issued. Valid files
- * are kept, so a second run changes nothing.
+ * expire soon or are not valid yet. Valid files are kept, so a second run changes nothing. The clock may be
+ * wrong now, so a CA keeps its key, and a renewed certificate is also valid in its predecessor's last year.
  * @param all also renews valid certificates, except the CAs
  * @returns the number of files written
  * @throws ConfigError if an external CA certificate is present without its key
@@ -226,7 +227,7 @@ class Writer {
               `cannot load ${join(this.#folder, name)}.crt and its key: ${errorMessage(error)}; restore both from a backup`,
             );
           });
-    if (known === undefined || known.validFromMs > this.#nowMs) {
+    if (known === undefined) {
       const { authority, pair } = await CertificateAuthority.create(commonName, caValidityDays, this.#nowMs);
       this.#writePair(name, pair);
       return authority;
@@ -234,7 +235,8 @@ class Writer {
     this.#crossCertificates.set(known.commonName, this.#read(keyFileNames.crossCertificate(name)));
     // An external CA is never renewed.
     const isOurs = known.commonName.split('@')[0] === commonName;
-    if (!isOurs || known.validToMs - this.#nowMs > authorityRenewWithinDays * 86_400_000) return known;
+    const lasts = known.validFromMs <= this.#nowMs && known.validToMs - this.#nowMs > authorityRenewWithinDays * dayMs;
+    if (!isOurs || lasts) return known;
     const { authority, pair } = await known.renew(caValidityDays, this.#nowMs);
     const alsoTrusted = certificatesIn(existing?.cert ?? '').slice(1);
     this.#writePair(name, { ...pair, cert: [pair.cert, ...alsoTrusted].join('') });
@@ -244,7 +246,7 @@ class Writer {
   async certificate(authority: CertificateAuthority, name: string, request: CertificateRequest): Promise<void> {
     const existing = this.#readPair(name);
     if (existing !== undefined && (await this.#lasts(authority, existing.cert)) && covers(existing.cert, request)) return;
-    const { cert, key } = await authority.issue(request, this.#nowMs);
+    const { cert, key } = await authority.issue(request, this.#nowMs, await this.#keptPeriod(authority, existing?.cert ?? ''));
     this.#writePair(name, { cert: cert + (this.#crossCertificates.get(authority.commonName) ?? ''), key });
   }
 
@@ -262,7 +264,7 @@ class Writer {
       valueInKubeconfig(existing, 'server') === serverUrl &&
       valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');
     if (cert !== '' && isCurrent && (await this.#lasts(authority, cert))) return;
-    const pair = await authority.issue(request, this.#nowMs);
+    const pair = await authority.issue(request, this.#nowMs, await this.#keptPeriod(authority, cert));
     this.#write(name, kubeconfig({ serverUrl, userName, context, cluster, caCert, pair, json: !isForPeople }));
   }
 
@@ -278,6 +280,16 @@ class Writer {
     if (this.#all || (await authority.validUntilMs(cert, this.#nowMs).catch(() => undefined)) === undefined) return false;
     const { validFrom, validTo } = new X509Certificate(cert);
     return !needsRenewal({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }, this.#nowMs);
+  }
+
+  /** The part of a certificate's validity that its successor keeps. Renewing a valid one on request starts a new period. */
+  async #keptPeriod(authority: CertificateAuthority, cert: string): Promise<Period | undefined> {
+    const untilMs = await authority.validUntilMs(cert).catch(() => undefined);
+    if (untilMs === undefined) return undefined;
+    const validFromMs = Date.parse(new X509Certificate(cert).validFrom);
+    if (this.#all && validFromMs <= this.#nowMs && this.#nowMs < untilMs) return undefined;
+    // One day more than a lifetime covers the backdating of its start.
+    return { fromMs: Math.max(validFromMs, untilMs - (certificateDays + 1) * dayMs), untilMs };
   }
 
   #readPair(name: string): KeyPair | undefined {

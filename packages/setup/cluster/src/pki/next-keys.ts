@@ -5,7 +5,7 @@ import { ConfigError } from '@flotilla/process';
 import { keyFileNames } from '../topology/credential-names.js';
 import { caValidityDays } from './cluster-pki.js';
 
-/** A host replaces a CA that is not valid yet, so a new one must be valid also where the clock is behind. */
+/** A new CA must be valid also where the clock is behind. */
 const backdateMs = 86_400_000;
 
 /**

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadKubeconfig } from '@flotilla/client';
+import { type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import {
   certificateNames,
   kubeconfigNames,
@@ -8,8 +8,10 @@ import {
   needsRenewal,
   readCertificates,
   type StateDir,
+  writePrivate,
 } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { parseCertificate } from '@flotilla/system';
 import { servesForOldAddress } from './address-change.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
 import { hasGatewayCredentials, requestGatewayCredentials } from './gateway-credentials.js';
@@ -41,12 +43,40 @@ export async function renewCertificates(state: StateDir, nowMs: number, all: boo
   return written;
 }
 
-/** Renews a node's certificates through CSRs, authenticated as the node. */
+/**
+ * Renews a node's certificates through CSRs, authenticated as the node. A certificate that was signed while the cluster's
+ * clock was ahead is rejected after the correction, so its predecessor is kept to request another.
+ */
 async function renewNode(state: StateDir, machine: Machine, nowMs: number, all: boolean): Promise<number> {
+  const path = join(state.pki, kubeconfigNames.kubelet(machine.host.name));
+  const previous = `${path}.previous`;
+  const servers = knownApiServers(state).map((server) => `https://${server}`);
+  const connection = await loadKubeconfig(path, servers.length > 0 ? { servers } : {});
+  const isPremature = Date.parse(parseCertificate(connection.cert)?.validFrom ?? '') > nowMs;
+  const keepPrevious = () => {
+    if (!isPremature) writePrivate(previous, readFileSync(path, 'utf8'));
+  };
+  try {
+    return await requestNodeCertificates(state, machine, { connection, nowMs, all, keepPrevious });
+  } catch (error) {
+    if (!isPremature || !existsSync(previous)) throw error;
+    const { cert = '', key = '' } = await loadKubeconfig(previous);
+    return requestNodeCertificates(state, machine, { connection: { ...connection, cert, key }, nowMs, all, keepPrevious });
+  }
+}
+
+interface NodeRenewal {
+  readonly connection: ConnectionConfig;
+  readonly nowMs: number;
+  readonly all: boolean;
+  /** Called before the client certificate is replaced. */
+  keepPrevious(): void;
+}
+
+async function requestNodeCertificates(state: StateDir, machine: Machine, renewal: NodeRenewal): Promise<number> {
+  const { connection, nowMs, all, keepPrevious } = renewal;
   const { pki } = state;
   const { host } = machine;
-  const servers = knownApiServers(state).map((server) => `https://${server}`);
-  const connection = await loadKubeconfig(join(pki, kubeconfigNames.kubelet(host.name)), servers.length > 0 ? { servers } : {});
   return withClient(connect(connection), async (client) => {
     const published = await readClusterInfo(client);
     const own = readCaBundle(pki);
@@ -60,6 +90,7 @@ async function renewNode(state: StateDir, machine: Machine, nowMs: number, all: 
       hasNewCa || isDueFile(kubeconfigNames.kubelet(host.name)) || isDueFile(`${certificateNames.healthClient}.crt`);
     if (renewsClient) {
       const pair = await requestCertificate(client, nodeClient(host.name));
+      keepPrevious();
       writeNodeClient(pki, host.name, info, pair, !proxyHasOwnIdentity(pki, host.name));
       written += 2;
     }
