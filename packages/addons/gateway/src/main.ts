@@ -162,13 +162,19 @@ export const daemon = defineDaemon<Options>({
     const hostnames: StoredHostnames = new StoredHostnames({
       factory: optional,
       changed: reload.request,
-      plan: (records) => {
+      plan: (records, hasExpired) => {
         const { namespaces } = settings;
         // A record outlasts its objects, so none is written from a partial or restored view.
         const isCurrent = [ingresses, namespaces].every(({ hasSynced, isRestored }) => hasSynced && !isRestored);
         const facts = isCurrent && configuration.isComplete ? ownership.recordFacts(records) : undefined;
         return (
-          facts && planRecords({ ...facts, namespaceExists: (name) => namespaces.get(name) !== undefined, nowMs: clock.wallMs() })
+          facts &&
+          planRecords({
+            ...facts,
+            namespaceExists: (name) => namespaces.get(name) !== undefined,
+            nowMs: clock.wallMs(),
+            hasExpired,
+          })
         );
       },
       clock,

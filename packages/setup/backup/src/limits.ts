@@ -42,3 +42,5 @@ export const lockRetry = { baseMs: 2_000, maxMs: 60_000 } as const;
 export const orphanedResultMs = 24 * 3_600_000;
 /** How many of each kind of object the report of a restored snapshot names. */
 export const namesListedMax = 10;
+/** A time that is further in the future than this comes from a wrong clock. */
+export const clockSkewMs = 5 * 60_000;

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { backoffMs, type Clock, errorMessage, type Logger, type Random, sleep } from '@flotilla/base';
+import { backoffMs, type Clock, ClockSteps, errorMessage, type Logger, type Random, sleep } from '@flotilla/base';
 import { backupFiles, certificateNames, flotillaCommand, type SavedCluster, type StateDir } from '@flotilla/cluster';
 
 const pollMs = 10_000;
@@ -43,8 +43,10 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
   // Schedules are encrypted with the service account key, so a new one needs that too.
   const keyVersion = () => statSync(join(state.pki, 'sa.key'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   let sharedWith: number | undefined;
+  const steps = new ClockSteps(clock);
   for (let elapsedMs = pollMs; ; elapsedMs += pollMs) {
     await sleep(clock, pollMs, signal);
+    if (steps.hasStepped()) sharedWith = undefined; // The run corrects a time that a wrong clock has set.
     const key = keyVersion();
     let isLate = elapsedMs % takeoverPollMs === 0 && (await isAnotherLate(deps, saved));
     const isDue = () => isLate || (existsSync(schedule) && !(sharedWith === key && isPostponed()));

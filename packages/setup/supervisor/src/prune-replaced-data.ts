@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
+import { type Clock, ClockSteps, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
 import { writeFileAtomic } from '@flotilla/system';
 import { pruneIntervalMs, replacedData } from './limits.js';
@@ -15,24 +15,36 @@ interface Copy {
 
 /** Prunes replaced data until the signal aborts. Never rejects. */
 export async function keepReplacedDataPruned(state: StateDir, clock: Clock, log: Logger, signal: AbortSignal): Promise<void> {
+  const steps = new ClockSteps(clock);
   while (!signal.aborted) {
-    await pruneReplacedData(state, clock.wallMs(), log).catch((err: unknown) =>
+    let delayMs = pruneIntervalMs;
+    const hasExpired = (expiryMs: number) => {
+      const waitMs = steps.msUntilExpired(expiryMs);
+      if (waitMs > 0) delayMs = Math.min(delayMs, waitMs);
+      return waitMs === 0;
+    };
+    await pruneReplacedData(state, clock.wallMs(), log, hasExpired).catch((err: unknown) =>
       log.warn({ err }, 'failed to prune replaced data'),
     );
-    await sleepUnlessAborted(clock, pruneIntervalMs, signal);
+    await sleepUnlessAborted(clock, delayMs, signal);
   }
 }
 
 /** Deletes old data directories of store members, and old snapshots of the stores that came before the current one. */
-export async function pruneReplacedData({ root, data }: StateDir, nowMs: number, log: Logger): Promise<void> {
+export async function pruneReplacedData(
+  { root, data }: StateDir,
+  nowMs: number,
+  log: Logger,
+  hasExpired = (expiryMs: number) => expiryMs < nowMs,
+): Promise<void> {
   // Earlier releases left such data to its owner, so whatever is older than this file stays.
   const marker = join(root, 'prune-since');
   if (!existsSync(marker)) writeFileAtomic(marker, new Date(nowMs).toISOString());
   const sinceMs = Date.parse(readFileSync(marker, 'utf8'));
   const copies = [...replacedDirectories(data), ...formerSnapshots(join(data, 'snapshots'))];
   for (const { path, series, timeMs } of copies) {
-    const newer = copies.filter((one) => one.series === series && one.timeMs > timeMs);
-    const isExpired = timeMs >= sinceMs && nowMs - timeMs > replacedData.keptMs && newer.length >= replacedData.keptCopies;
+    const newer = copies.filter((one) => one.series === series && one.timeMs > timeMs && one.timeMs <= nowMs);
+    const isExpired = timeMs >= sinceMs && newer.length >= replacedData.keptCopies && hasExpired(timeMs + replacedData.keptMs);
     if (!isExpired) continue;
     await rm(path, { recursive: true, force: true });
     log.info({ path }, 'deleted replaced data of the store');

@@ -7,6 +7,8 @@ export interface RecordFacts {
   holderOf(host: string): string | undefined;
   namespaceExists(name: string): boolean;
   readonly nowMs: number;
+  /** Whether a wall time has passed, by a clock that can be trusted. Defaults to a comparison with `nowMs`. */
+  hasExpired?(expiryMs: number): boolean;
 }
 
 /** The room that a record may need for its time and its quotes. */
@@ -17,7 +19,8 @@ const overheadBytes = 48;
  * is gone. It never gives a recorded host to another namespace.
  * @returns the changes to the data of the ConfigMap, with null for a deleted key
  */
-export function planRecords({ records, claims, holderOf, namespaceExists, nowMs }: RecordFacts): Record<string, string | null> {
+export function planRecords(facts: RecordFacts): Record<string, string | null> {
+  const { records, claims, holderOf, namespaceExists, nowMs, hasExpired = (expiryMs) => expiryMs <= nowMs } = facts;
   const changes = new Map<string, string | null>();
   const used = new Set(claims.flatMap(({ host, namespace, source }) => [`${host} ${namespace}`, `${host} ${source?.namespace}`]));
   const bytes = new Map<string, number>();
@@ -34,8 +37,9 @@ export function planRecords({ records, claims, holderOf, namespaceExists, nowMs 
     const set = (value: string | null) => changes.set(hostnameKey(host), value);
     if (used.has(`${host} ${namespace}`)) {
       if (unusedSinceMs !== undefined) set(namespace);
-    } else if (!namespaceExists(namespace) || nowMs - (unusedSinceMs ?? nowMs) >= hostnameHoldMs) set(null);
+    } else if (!namespaceExists(namespace)) set(null);
     else if (unusedSinceMs === undefined) set(hostnameValue({ namespace, unusedSinceMs: nowMs }));
+    else if (hasExpired(unusedSinceMs + hostnameHoldMs)) set(null);
   }
   const fresh = [...new Set(claims.map(({ host }) => host))].filter((host) => isRecordable(host) && !records.has(host));
   const skipped: string[] = [];

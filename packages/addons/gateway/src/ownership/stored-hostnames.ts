@@ -1,5 +1,5 @@
 import { type ConfigMap, hasReason, resourceTypes } from '@flotilla/api';
-import { type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
+import { type Clock, ClockSteps, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
 import { type HostnameRecords, hostnamesConfigMap, parseHostnameRecords } from '@flotilla/controller-kit';
 import { Debouncer } from '../debouncer.js';
@@ -9,7 +9,7 @@ interface StoredHostnamesDeps {
   readonly factory: InformerFactory;
   changed(): void;
   /** Returns the changes that the ConfigMap's data needs; undefined while that is unknown. */
-  plan(records: HostnameRecords): Readonly<Record<string, string | null>> | undefined;
+  plan(records: HostnameRecords, hasExpired: (expiryMs: number) => boolean): Readonly<Record<string, string | null>> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
@@ -22,10 +22,13 @@ export class StoredHostnames {
   records: HostnameRecords = new Map();
   readonly #deps: StoredHostnamesDeps;
   readonly #informer: Informer<ConfigMap>;
+  readonly #steps: ClockSteps;
+  #isWaiting = false;
   readonly writer: Debouncer;
 
   constructor(deps: StoredHostnamesDeps) {
     this.#deps = deps;
+    this.#steps = new ClockSteps(deps.clock);
     this.writer = new Debouncer(deps.clock, settleMs, () => this.#write());
     this.#informer = deps.factory.informer(resourceTypes.configMaps, { namespace, fieldSelector: `metadata.name=${name}` });
     const adopt = (stored?: ConfigMap) => {
@@ -35,10 +38,24 @@ export class StoredHostnames {
     this.#informer.addHandler({ added: adopt, updated: (_before, stored) => adopt(stored), deleted: () => adopt() });
   }
 
+  /** If only the doubt about the clock delays an expiry, the records are planned again afterwards. */
+  #hasExpired(expiryMs: number): boolean {
+    const { clock, signal } = this.#deps;
+    const waitMs = this.#steps.msUntilExpired(expiryMs);
+    if (waitMs > 0 && expiryMs < clock.wallMs() && !this.#isWaiting) {
+      this.#isWaiting = true;
+      void sleepUnlessAborted(clock, waitMs, signal).then(() => {
+        this.#isWaiting = false;
+        if (!signal.aborted) this.writer.request();
+      });
+    }
+    return waitMs === 0;
+  }
+
   async #write(): Promise<void> {
     const { plan, clock, log, signal } = this.#deps;
     const [stored] = this.#informer.list();
-    const data = stored && plan(this.records);
+    const data = stored && plan(this.records, (expiryMs) => this.#hasExpired(expiryMs));
     if (stored === undefined || data === undefined || Object.keys(data).length === 0 || signal.aborted) return;
     try {
       const patch = { metadata: { resourceVersion: stored.metadata.resourceVersion }, data };

@@ -19,7 +19,7 @@ import {
 import { basename, dirname, extname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import type { Clock } from '@flotilla/base';
+import { type Clock, ClockSteps } from '@flotilla/base';
 import { auditFileBytesByDefault } from '../limits.js';
 
 export interface LogFileOptions {
@@ -36,6 +36,8 @@ export interface LogFileOptions {
   readonly compress: boolean;
   readonly clock: Clock;
 }
+
+const clockSkewMs = 5 * 60_000;
 
 type Retention = Pick<LogFileOptions, 'backupsMax' | 'ageMaxMs'>;
 
@@ -63,7 +65,7 @@ export class LogFile {
     this.#onError = onError;
     mkdirSync(dirname(options.path), { recursive: true });
     this.#open();
-    this.#cleanUpBackups();
+    this.#cleanUpBackups(true);
   }
 
   write(line: string): void {
@@ -135,9 +137,9 @@ export class LogFile {
       .catch((error: unknown) => this.#onError(error, 0));
   }
 
-  #cleanUpBackups(): void {
+  #cleanUpBackups(isStart = false): void {
     try {
-      this.#removeOld(this.#options);
+      this.#removeOld(this.#options, isStart);
     } catch (error) {
       this.#onError(error, 0);
     }
@@ -175,18 +177,22 @@ export class LogFile {
     }
   }
 
-  #removeOld({ backupsMax, ageMaxMs }: Retention): void {
+  /** @param isStart the clock may not be set yet, so files that seem long overdue stay until the next rotation */
+  #removeOld({ backupsMax, ageMaxMs }: Retention, isStart = false): void {
     const { path, clock } = this.#options;
     const backups = readdirSync(dirname(path))
       .map((name) => ({ name, timeMs: backupTimeMs(path, name) }))
       .filter(({ timeMs }) => !Number.isNaN(timeMs))
+      // Files that a wrong clock has dated in the future must not displace the one that was just rotated.
+      .filter(({ timeMs }) => timeMs <= clock.wallMs() + clockSkewMs)
       .sort((a, b) => b.timeMs - a.timeMs);
     // A file that is being compressed exists under two names, and counts once.
     const rotations = new Set<number>();
     for (const { name, timeMs } of backups) {
       rotations.add(timeMs);
       const tooMany = backupsMax > 0 && rotations.size > backupsMax;
-      const tooOld = ageMaxMs > 0 && timeMs < clock.wallMs() - ageMaxMs;
+      const isOverdue = ageMaxMs > 0 && timeMs < clock.wallMs() - ageMaxMs;
+      const tooOld = isOverdue && (!isStart || new ClockSteps(clock).msUntilExpired(timeMs + ageMaxMs) === 0);
       if (tooMany || tooOld) unlinkSync(join(dirname(path), name));
     }
   }

@@ -27,16 +27,18 @@ export function snapshotName({ clusterId, memberName }: SchedulePlanOptions, wal
 /**
  * Decides when the next snapshot is due and which of the files in `names` to delete. Any member's
  * snapshot counts, so members that share a directory share the work. A partial file counts too,
- * until it is one interval old and its writer is presumed dead.
+ * until it is one interval old and its writer is presumed dead. Files that are dated in the future are left alone and do
+ * not count: either their clock or this one is wrong, and they must neither delay nor displace new snapshots.
  */
 export function planSnapshots(names: readonly string[], options: SchedulePlanOptions, wallMs: number): SchedulePlan {
   const { intervalMs, retention } = options;
-  const ours = names.flatMap((name) => parseName(name, options)).sort((a, b) => b.wallMs - a.wallMs);
+  const ours = names
+    .flatMap((name) => parseName(name, options))
+    .filter((file) => file.wallMs <= wallMs + intervalMs)
+    .sort((a, b) => b.wallMs - a.wallMs);
   const whole = ours.filter(({ part }) => !part);
   const dead = ours.filter(({ part, wallMs: begun }) => part && begun + intervalMs <= wallMs);
   const newest = ours.find((file) => !dead.includes(file));
-  // A future timestamp, from clock skew or a clock change, must not delay the next snapshot by more
-  // than one interval.
   const waitMs = newest === undefined ? 0 : Math.min(intervalMs, Math.max(0, newest.wallMs + intervalMs - wallMs));
   return { waitMs, remove: [...whole.slice(retention), ...dead].map(({ name }) => name) };
 }

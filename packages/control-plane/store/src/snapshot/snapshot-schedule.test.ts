@@ -34,7 +34,9 @@ test('planSnapshots uses the existing file names to decide when the next snapsho
     ],
     ['one is being written', [`${at(5_000, 'n2')}.part`], 55_000, []],
     ['its writer died', [`${at(60_000, 'n2')}.part`], 0, [`${at(60_000, 'n2')}.part`]],
-    ['a clock was ahead', [at(-600_000)], 60_000, []],
+    ['the clock of another member is slightly ahead', [at(-5_000, 'n2')], 60_000, []],
+    ['a clock was far ahead', [at(-600_000)], 0, []],
+    ['this clock is behind', [at(-700_000), at(-600_000), at(-500_000), at(1_000)], 59_000, []],
     [
       'files of others',
       ['c2-20260102T030405Z-n1.snapshot', 'c1-20260102T030405Z-n1.txt', 'notes', 'c1-nonsense.snapshot'],

@@ -45,11 +45,12 @@ export function planCollection(
   disk: Disk,
   policy: CollectionPolicy,
   nowMs: number,
+  hasExpired = (expiryMs: number) => expiryMs < nowMs,
 ): CollectionPlan {
   const { imageGCHighThresholdPercent: high, imageGCLowThresholdPercent: low, imageMinimumGCAgeMs, imageMaximumGCAgeMs } = policy;
   const oldestFirst = [...unused].sort((a, b) => a.lastUsedMs - b.lastUsedMs || a.addedMs - b.addedMs);
   const isTooOld = (image: CollectionCandidate) =>
-    imageMaximumGCAgeMs > 0 && nowMs - Math.max(image.lastUsedMs, image.addedMs) > imageMaximumGCAgeMs;
+    imageMaximumGCAgeMs > 0 && hasExpired(Math.max(image.lastUsedMs, image.addedMs) + imageMaximumGCAgeMs);
   const remove = oldestFirst.filter(isTooOld);
   let availableBytes = disk.availableBytes + totalBytes(remove);
   const usedPercent = 100 - Math.floor((availableBytes * 100) / disk.capacityBytes);
@@ -58,7 +59,8 @@ export function planCollection(
   const enoughBytes = availableBytes + wantedBytes;
   for (const image of oldestFirst) {
     if (availableBytes >= enoughBytes) break;
-    if (remove.includes(image) || nowMs - image.addedMs < imageMinimumGCAgeMs) continue;
+    // An image that is dated far in the future is not new: the clock was set back.
+    if (remove.includes(image) || Math.abs(nowMs - image.addedMs) < imageMinimumGCAgeMs) continue;
     remove.push(image);
     availableBytes += image.sizeBytes;
   }

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock } from '@flotilla/base';
+import { type Clock, ClockSteps } from '@flotilla/base';
 import { digestOf } from '../digest.js';
 import { type CollectionPlan, type CollectionPolicy, planCollection } from '../garbage-collection/plan-collection.js';
 import type { StoredImage } from '../image.js';
@@ -34,6 +34,7 @@ export class ImageIndex {
   readonly #inUse: ImagesInUse;
   readonly #dir: string;
   readonly #clock: Clock;
+  readonly #steps: ClockSteps;
   /**
    * Serializes `markInUse` calls: each replaces the whole set, so the latest must be written last.
    */
@@ -46,6 +47,7 @@ export class ImageIndex {
     this.#inUse = new ImagesInUse(dir);
     this.#dir = dir;
     this.#clock = clock;
+    this.#steps = new ClockSteps(clock);
   }
 
   async open(): Promise<void> {
@@ -144,7 +146,13 @@ export class ImageIndex {
     const unused = (await this.records.records())
       .filter(({ id, isOwn }) => isOwn !== true && !nodes.some(({ inUse }) => inUse[id] !== undefined))
       .map((image) => ({ ...image, lastUsedMs: Math.max(0, ...nodes.map(({ lastUsedMs }) => lastUsedMs[image.id] ?? 0)) }));
-    const plan = planCollection(unused, disk, policy, this.#clock.wallMs());
+    const plan = planCollection(
+      unused,
+      disk,
+      policy,
+      this.#clock.wallMs(),
+      (expiryMs) => this.#steps.msUntilExpired(expiryMs) === 0,
+    );
     for (const id of plan.remove) {
       const names = (await this.remove(id))?.untagged ?? [];
       // Every pull adds a digest reference, so an image without one counts as loaded from an archive.

@@ -2,7 +2,7 @@ import type { Stats } from 'node:fs';
 import { copyFile, lstat, mkdir, readdir, readFile, rename, rm, rmdir, statfs, utimes, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
-import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
+import { type Cancel, type Clock, ClockSteps, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { findLogDirectory, type PinnedPath, removeTree } from '@flotilla/runtimes';
 import { archivedLogsTrimMs, diskKeptFreeBytes } from '../limits.js';
 
@@ -40,10 +40,12 @@ const podFile = 'pod.json';
  */
 export class ArchivedLogs {
   readonly #options: EndedLogsOptions;
+  readonly #steps: ClockSteps;
   #cancel: Cancel | undefined;
 
   constructor(options: EndedLogsOptions) {
     this.#options = options;
+    this.#steps = new ClockSteps(options.clock);
     this.#scheduleCheck();
   }
 
@@ -78,14 +80,14 @@ export class ArchivedLogs {
    * Deletes the files that exceed the age or size limit, or all of them if the disk is almost full.
    */
   async trim(): Promise<void> {
-    const { dir, ageMaxMs, bytesMax, clock } = this.#options;
+    const { dir, ageMaxMs, bytesMax } = this.#options;
     const files = await this.#files();
     if (files.length === 0) return;
     const { bavail, bsize } = await statfs(dir);
     let left = bavail * bsize < diskKeptFreeBytes ? 0 : bytesMax;
     for (const { path, bytes, atMs } of files.toReversed()) {
       left -= bytes;
-      if (left < 0 || atMs < clock.wallMs() - ageMaxMs) await rm(path, { force: true });
+      if (left < 0 || this.#steps.msUntilExpired(atMs + ageMaxMs) === 0) await rm(path, { force: true });
     }
     for (const uid of await namesIn(dir)) {
       // rmdir removes only empty directories.

@@ -33,7 +33,9 @@ export class RestartBackoff {
   remainingMs(key: string, failedAtMs: number): number {
     const entry = this.#entries.get(key);
     if (entry === undefined || this.#expired(entry, failedAtMs)) return 0;
-    return Math.max(0, failedAtMs + entry.backoffMs - this.#clock.wallMs());
+    const sinceMs = this.#clock.wallMs() - failedAtMs;
+    // A failure far in the future means that the clock was set back.
+    return sinceMs < -this.#limits.maxMs ? 0 : Math.max(0, entry.backoffMs - sinceMs);
   }
 
   /** The current total delay in milliseconds, for messages. */

@@ -57,3 +57,11 @@ test("TokenCache.forget evicts the given pod's tokens and keeps those of other p
   assert.equal(await cache.get(other, 'vault'), 'token-2');
   assert.equal(await get(), 'token-3');
 });
+
+test('renews a token that was issued before the clock was set back', async () => {
+  const { clock, get } = open(600);
+  await get();
+  clock.jumpWall(-86_400_000);
+  assert.equal(await get(), 'token-2');
+  assert.equal(await get(), 'token-2');
+});

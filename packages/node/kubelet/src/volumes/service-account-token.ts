@@ -1,11 +1,13 @@
 import type { Pod } from '@flotilla/api';
-import type { Clock } from '@flotilla/base';
+import { type Clock, ClockSteps } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 
 interface Token {
   readonly text: string;
   readonly renewAtMs: number;
   readonly expiresAtMs: number;
+  /** The same moment as `renewAtMs` in monotonic time, which also holds if the API server's clock was ahead. */
+  readonly staleAtMs: number;
 }
 
 interface TokenAnswer {
@@ -25,11 +27,13 @@ const useMsMax = 24 * 3_600_000;
 export class TokenCache {
   readonly #client: ApiClient;
   readonly #clock: Clock;
+  readonly #steps: ClockSteps;
   readonly #tokens = new Map<string, Token>();
 
   constructor(client: ApiClient, clock: Clock) {
     this.#client = client;
     this.#clock = clock;
+    this.#steps = new ClockSteps(clock);
   }
 
   /**
@@ -41,11 +45,13 @@ export class TokenCache {
     const expirationSeconds = Number(wanted);
     const nowMs = this.#clock.wallMs();
     for (const [key, { expiresAtMs }] of this.#tokens) if (expiresAtMs <= nowMs) this.#tokens.delete(key);
+    // Tokens from before a correction of the clock may not be valid yet.
+    if (this.#steps.hasStepped()) for (const [key, token] of this.#tokens) this.#tokens.set(key, { ...token, renewAtMs: 0 });
     const key = JSON.stringify([pod.metadata.uid, audience, expirationSeconds]);
     const known = this.#tokens.get(key);
-    if (known !== undefined && nowMs < known.renewAtMs) return known.text;
+    if (known !== undefined && nowMs < known.renewAtMs && this.#clock.monotonicMs() < known.staleAtMs) return known.text;
     try {
-      const token = tokenOf(await this.#request(pod, audience, expirationSeconds), expirationSeconds);
+      const token = tokenOf(await this.#request(pod, audience, expirationSeconds), expirationSeconds, this.#clock);
       this.#tokens.set(key, token);
       return token.text;
     } catch (error) {
@@ -79,9 +85,9 @@ export class TokenCache {
   }
 }
 
-function tokenOf({ spec, status }: TokenAnswer, askedSeconds: number): Token {
+function tokenOf({ spec, status }: TokenAnswer, askedSeconds: number, clock: Clock): Token {
   const expiresAtMs = Date.parse(status.expirationTimestamp);
   const lifeMs = (spec?.expirationSeconds ?? askedSeconds) * 1_000;
-  const renewAtMs = expiresAtMs - lifeMs + Math.min(lifeMs * renewAfterFraction, useMsMax);
-  return { text: status.token, renewAtMs, expiresAtMs };
+  const useMs = Math.min(lifeMs * renewAfterFraction, useMsMax);
+  return { text: status.token, renewAtMs: expiresAtMs - lifeMs + useMs, expiresAtMs, staleAtMs: clock.monotonicMs() + useMs };
 }

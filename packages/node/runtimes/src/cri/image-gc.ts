@@ -49,7 +49,7 @@ export class ImageCollector {
       client.call(runtimeService.listContainers, {}), // includes the containers of the runtime's other clients
       client.call(imageService.imageFsInfo, {}),
     ]);
-    const nowMs = clock.wallMs();
+    const nowMs = clock.monotonicMs();
     const used = new Set(
       containers.flatMap((container) => [
         container.imageRef,

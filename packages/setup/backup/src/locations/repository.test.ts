@@ -58,6 +58,24 @@ test("retention keeps the last complete backup and other clusters' backups, and 
   await assert.rejects(new Repository({ ...settings, RESTIC_PASSWORD: 'guess' }, silentReporter).ensure(), /wrong password/);
 });
 
+test('a backup that is dated in the future does not displace a later one', async (t) => {
+  const { repository, restic, reports, contents } = await setUp(t);
+  restic(
+    'ahead',
+    'backup',
+    '--stdin',
+    '--stdin-filename=flotilla-backup.tar',
+    '--host=own',
+    '--tag=flotilla',
+    '--time=2099-01-01 00:00:00',
+  );
+  await repository.save(writing('now'), 'own');
+  await repository.retain('own', 1, () => false);
+  assert.deepEqual(await contents(), ['now', 'ahead']);
+  await text(repository.read('latest'));
+  assert.match(reports.at(-1) ?? '', /dated in the future/);
+});
+
 test('reads backups of format 1, even one that was never tagged as finished', async (t) => {
   const { repository, restic } = await setUp(t);
   const backup = await sampleBackup({ manifest: { version: 1, warnings: ['no NFS'] } });

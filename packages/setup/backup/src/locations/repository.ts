@@ -6,7 +6,7 @@ import { backoffMs, type Clock, ConfigError, errorMessage, sleep } from '@flotil
 import { systemClock, systemRandom } from '@flotilla/process';
 import { type BackupOutline, isPartial } from '../archive/format.js';
 import { readOutline } from '../archive/read-archive.js';
-import { lockRetry, resticStallMs } from '../limits.js';
+import { clockSkewMs, lockRetry, resticStallMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import type { Destination, Output } from './files.js';
 import { directoryOf, type RepositorySettings } from './repository-settings.js';
@@ -111,7 +111,8 @@ export class Repository implements Destination {
   async retain(clusterId: string, keep: number, keepsWaiting: () => boolean | Promise<boolean>): Promise<void> {
     const attempt = async () => {
       const listing = await this.#listing();
-      const own = backupsIn(listing.snapshots).filter(({ hostname }) => hostname === clusterId);
+      // Backups that are dated in the future stay, and do not displace the one that was just created.
+      const own = backupsIn(listing.snapshots).filter((one) => one.hostname === clusterId && !this.#isFuture(one));
       const expired = await expiredBackups(own, keep, (backup) => this.#outlineOf(backup));
       await this.#prune([...expired.flatMap(snapshotIdsOf), ...this.#leftovers(listing, clusterId)]);
     };
@@ -136,6 +137,10 @@ export class Repository implements Destination {
     return this.#outlineOf(await this.#find(name));
   }
 
+  #isFuture({ time }: Snapshot): boolean {
+    return Date.parse(time) > this.#clock.wallMs() + clockSkewMs;
+  }
+
   async #outlineOf({ id, resultId }: Pick<StoredBackup, 'id' | 'resultId'>): Promise<BackupOutline> {
     if (resultId === undefined) return readOutline(this.#dump(id, fileNames.archive));
     return JSON.parse(await text(this.#dump(resultId, fileNames.result)));
@@ -157,6 +162,8 @@ export class Repository implements Destination {
       this.#reporter.warn(
         `the latest backup is partial; the last complete one is ${complete.id.slice(0, 8)} of ${complete.time}`,
       );
+    if (name === 'latest' && this.#isFuture(snapshot))
+      this.#reporter.warn(`the latest backup is dated in the future, ${snapshot.time}, so another may be newer; ${advice}`);
     return backup ?? snapshot;
   }
 

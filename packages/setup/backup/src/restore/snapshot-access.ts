@@ -48,14 +48,14 @@ async function* objectsIn(registry: Registry): AsyncGenerator<{ readonly key: st
 export async function recordBeforeRestore({ state, registry }: Plane, restoresAccess: boolean, nowMs: number): Promise<void> {
   const objects: Record<string, string> = {};
   const grants: string[] = [];
+  let timeMs = nowMs;
   for await (const { key, object } of objectsIn(registry)) {
+    // With a clock that is behind, everything in the snapshot would look too new to have been revoked.
+    timeMs = Math.max(timeMs, Date.parse(object?.metadata.creationTimestamp ?? '') || 0);
     objects[key] = object?.metadata.uid ?? '';
     if (object !== undefined) grants.push(...subjectsOf(object).map((subject) => grantText(object, subject)));
   }
-  writePrivate(
-    backupFiles(state).beforeRestore,
-    JSON.stringify({ timeMs: nowMs, restoresAccess, objects, grants } satisfies Before),
-  );
+  writePrivate(backupFiles(state).beforeRestore, JSON.stringify({ timeMs, restoresAccess, objects, grants } satisfies Before));
 }
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { backupFiles, writePrivate } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
-import { dueMs, type Schedule, type Settings } from './schedule.js';
+import { nextAttemptMs, type Schedule, type Settings } from './schedule.js';
 import type { SharedSchedules } from './shared-schedules.js';
 
 type Plane = Pick<ControlPlane, 'state' | 'host' | 'client'>;
@@ -31,6 +31,6 @@ export function saveOwnSchedule(plane: Plane, schedule: Schedule): void {
   if (settings === undefined) for (const path of [files.schedule, files.nextBackup]) rmSync(path, { force: true });
   else {
     writePrivate(files.schedule, JSON.stringify({ ...settings, setAtMs }));
-    writePrivate(files.nextBackup, new Date(dueMs(schedule, plane.host)).toISOString());
+    writePrivate(files.nextBackup, new Date(nextAttemptMs(schedule, plane.host, plane.client.clock.wallMs())).toISOString());
   }
 }

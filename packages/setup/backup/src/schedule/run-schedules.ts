@@ -10,8 +10,8 @@ import { publish, type Status, timeText, writeStatus } from './publish.js';
 import {
   type BackupOutcome,
   beginAttempt,
-  dueMs,
   finishAttempt,
+  nextAttemptMs,
   renewAttempt,
   retryMs,
   type Schedule,
@@ -38,7 +38,7 @@ export async function runSchedules(plane: ControlPlane, reporter: Reporter): Pro
   for (const { owner, attempt } of await schedules.list()) {
     const nowMs = client.clock.wallMs();
     const schedule = await schedules.update(owner, (current) =>
-      current?.settings !== undefined && dueMs(current, host) <= nowMs
+      current?.settings !== undefined && nextAttemptMs(current, host, nowMs) <= nowMs
         ? beginAttempt(current, current.settings, host, nowMs)
         : undefined,
     );

@@ -10,7 +10,7 @@ import { Registry } from '../access/registry.js';
 import { scheduleLeaseMs, takeoverDelayMs } from '../limits.js';
 import { temporaryDirectory } from '../testing/fixtures.js';
 import { saveOwnSchedule, shareOwnSchedule } from './own-schedule.js';
-import { type BackupOutcome, beginAttempt, dueMs, finishAttempt, type Schedule } from './schedule.js';
+import { type BackupOutcome, beginAttempt, dueMs, finishAttempt, nextAttemptMs, type Schedule } from './schedule.js';
 import { SharedSchedules } from './shared-schedules.js';
 
 const hourMs = 3_600_000;
@@ -76,4 +76,13 @@ test("an older release's schedule is shared with its next time, and stays remove
   await shareOwnSchedule(plane, schedules);
   saveOwnSchedule(plane, (await schedules.list())[0]!);
   assert.ok(!existsSync(files.schedule));
+});
+
+test('a backup by a clock that was ahead does not postpone the schedule', () => {
+  const [nowMs, aheadMs] = [1_000 * hourMs, 9_000 * hourMs];
+  const run = (schedule: Schedule, host: string, atMs: number) =>
+    finishAttempt(beginAttempt(schedule, settings, host, atMs), settings, 'complete', atMs);
+  assert.equal(nextAttemptMs(run(fresh, 'cp1', aheadMs), 'cp1', nowMs), nowMs);
+  const takenOver = run(run(fresh, 'cp1', nowMs), 'cp2', aheadMs);
+  assert.equal(nextAttemptMs(takenOver, 'cp1', nowMs), nowMs + settings.everyMs, 'two hosts do not take turns without a pause');
 });

@@ -1,4 +1,4 @@
-import { scheduleLeaseMs, scheduleRetryMs, takeoverDelayMs } from '../limits.js';
+import { clockSkewMs, scheduleLeaseMs, scheduleRetryMs, takeoverDelayMs } from '../limits.js';
 import type { RepositorySettings } from '../locations/repository-settings.js';
 
 /**
@@ -25,11 +25,25 @@ export interface Schedule {
   /** The backup in progress, which was interrupted if its lease has ended. */
   readonly attempt?: { readonly host: string; readonly leaseEndMs: number } | undefined;
   readonly lastOutcome?: BackupOutcome | undefined;
+  /** When the owner last began a backup, by its own clock. */
+  readonly ownerBeganMs?: number | undefined;
 }
 
 /** When a host may start the next backup. */
 export function dueMs({ owner, nextMs, attempt }: Schedule, host: string | undefined): number {
   return Math.max(nextMs, attempt?.leaseEndMs ?? 0) + (host === owner ? 0 : takeoverDelayMs);
+}
+
+/**
+ * `dueMs`, but the owner does not wait for a time that a wrong clock has set. It then starts one backup per interval, so
+ * that two hosts whose clocks disagree cannot take turns until retention has deleted every older backup.
+ */
+export function nextAttemptMs(schedule: Schedule, host: string, nowMs: number): number {
+  const { owner, settings, ownerBeganMs = 0 } = schedule;
+  const plannedMs = dueMs(schedule, host);
+  if (host !== owner || settings === undefined || plannedMs <= nowMs + settings.everyMs + scheduleLeaseMs + clockSkewMs)
+    return plannedMs;
+  return ownerBeganMs > nowMs + clockSkewMs ? nowMs : Math.max(nowMs, ownerBeganMs + settings.everyMs);
 }
 
 export function retryMs({ everyMs }: Settings): number {
@@ -42,7 +56,7 @@ export function retryMs({ everyMs }: Settings): number {
  */
 export function beginAttempt(schedule: Schedule, settings: Settings, host: string, nowMs: number): Schedule {
   const nextMs = schedule.attempt === undefined ? schedule.nextMs : nowMs + retryMs(settings);
-  return renewAttempt({ ...schedule, nextMs }, host, nowMs);
+  return renewAttempt({ ...schedule, nextMs, ...(host === schedule.owner && { ownerBeganMs: nowMs }) }, host, nowMs);
 }
 
 export function renewAttempt(schedule: Schedule, host: string, nowMs: number): Schedule {

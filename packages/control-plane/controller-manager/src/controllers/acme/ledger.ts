@@ -27,7 +27,11 @@ export class Ledger {
     const options = { namespace, signal: this.#signal };
     const stored = await configMaps.get(name, options).catch(ignoreNotFound);
     const placed = (stored === undefined ? this.#initial() : parseOrders(stored)).toSorted((a, b) => a.atMs - b.atMs);
-    const data = { orders: withinSize(stillCounting(change(placed), this.#client.clock.wallMs())).join('\n') };
+    const nowMs = this.#client.clock.wallMs();
+    // Orders that a wrong clock has dated in the future would block others until then. They stay, because this clock may be the wrong one.
+    const isFuture = ({ atMs }: PlacedOrder) => atMs > nowMs + accountOrders.windowMs;
+    const changed = stillCounting(change(placed.filter((order) => !isFuture(order))), nowMs);
+    const data = { orders: withinSize([...changed, ...placed.filter(isFuture)]).join('\n') };
     if (stored !== undefined) await configMaps.update({ ...stored, data }, options);
     else await configMaps.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data }, options);
   }

@@ -12,7 +12,7 @@ import { type Informer, joinKey, keyOf } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import { AcmeError } from './acme-error.js';
 import type { Issuer } from './issuer.js';
-import { messageLengthMax, resyncMs, retryDelayMsMax, retryDelaysMs } from './limits.js';
+import { messageLengthMax, resyncMs, retryAfterMsMax, retryDelayMsMax, retryDelaysMs } from './limits.js';
 import { backoffOf, type OrderState, orderRecord, recordName, shortHash } from './order-record.js';
 import type { RenewalWindows } from './renewal-windows.js';
 import type { CertificateRequest } from './requests.js';
@@ -104,7 +104,9 @@ async function reconcileDue(
   if (settings instanceof AcmeError) return refuse(settings);
   if (request.problem !== undefined) return refuse(request.problem);
   const backoff = backoffOf(cached, request, settingsHash);
-  if (backoff.retryAtMs > clock.wallMs()) return backoff.retryAtMs;
+  const waitMs = backoff.retryAtMs - clock.wallMs();
+  // A wait that is longer than any backoff comes from a wrong clock.
+  if (waitMs > 0 && waitMs <= retryAfterMsMax + retryDelayMsMax) return backoff.retryAtMs;
 
   const attempts = backoff.attempts + 1;
   const retryTime = () => clock.wallMs() + (retryDelaysMs[backoff.attempts] ?? retryDelayMsMax);

@@ -1,6 +1,9 @@
 import { resourceTypes } from '@flotilla/api';
+import { ClockSteps } from '@flotilla/base';
+import { keyOf } from '@flotilla/client';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { followingClockSteps } from '../../shared/clock-steps.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 import { expiryMs, tokenSecrets } from './tokens.js';
 
@@ -13,16 +16,20 @@ export const tokenCleanerController: Controller = {
   offByDefault: true,
   start({ informers, clock, newController }) {
     const secrets = informers.informer(resourceTypes.secrets, tokenSecrets);
+    const steps = new ClockSteps(clock);
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const secret = secrets.get(key);
       if (secret === undefined) return done;
-      const leftMs = (expiryMs(secret) ?? 0) - clock.wallMs();
+      const leftMs = steps.msUntilExpired(expiryMs(secret) ?? clock.wallMs());
       if (leftMs > 0) return leftMs === Infinity ? done : { requeueAfterMs: leftMs };
       const { namespace, uid } = secret.metadata;
       await unlessNotFound(secrets.resource.delete(secret.metadata.name, { namespace, preconditions: { uid }, signal }));
       return done;
     };
-    return newController(name).for(secrets).complete(reconcile);
+    const controller = newController(name).for(secrets);
+    return followingClockSteps(controller.complete(reconcile), clock, () => {
+      for (const secret of secrets.list()) controller.queue.add(keyOf(secret));
+    });
   },
 };

@@ -6,7 +6,8 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { ttlAfterFinishedController } from '../ttl-after-finished/index.js';
 import { cronJobController } from './index.js';
-import { jobAt } from './plan.js';
+import { jobAt, planCleanup } from './plan.js';
+import { findDueRun, type ZonedSchedule, zonedScheduleOf } from './schedule.js';
 
 const namespace = 'default';
 const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'i' }] } };
@@ -195,4 +196,32 @@ test('Replace records FailedGet and starts no Job if the running one cannot be r
   cluster.fault = (line) => (/^GET .*\/jobs\/tick-1/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
   await eventually('the warning', () => reasons().includes('FailedGet'));
   assert.equal(jobs().length, 1);
+});
+
+test('a schedule whose last run is dated in the future resumes at its next regular time', () => {
+  const nowMs = Date.parse('2026-01-01T10:00:30Z');
+  for (const [schedule, next] of [
+    ['0 * * * *', '2026-01-01T11:00:00Z'],
+    ['@every 10m', '2026-01-01T10:10:30Z'],
+  ] as const) {
+    const cronJob = {
+      metadata: {},
+      spec: { schedule },
+      status: { lastScheduleTime: '2030-01-01T00:00:00Z' },
+    } as Persisted<CronJob>;
+    const timetable = zonedScheduleOf({ ...cronJob, spec: { ...cronJob.spec, timeZone: 'UTC' } }) as ZonedSchedule;
+    const nextMs = Date.parse(next);
+    assert.deepEqual(findDueRun(cronJob, timetable, nowMs, nowMs), { tooMany: false, nextMs });
+    assert.equal(Reflect.get(findDueRun(cronJob, timetable, nextMs + 100, nowMs), 'atMs'), nextMs);
+  }
+});
+
+test('a Job that is dated in the future does not displace later ones from the history', () => {
+  const conditions = [{ type: 'Complete', status: 'True' }];
+  const jobs = ['2030', '2024', '2025'].map((name) => ({
+    metadata: { name },
+    status: { conditions, startTime: `${name}-01-01T00:00:00Z` },
+  }));
+  const cronJob = { spec: { successfulJobsHistoryLimit: 1 } } as CronJob;
+  assert.deepEqual(planCleanup(cronJob, jobs as never, Date.parse('2026-01-01')), [jobs[1]]);
 });

@@ -1,6 +1,7 @@
 import { type CronJob, type Persisted, resourceTypes } from '@flotilla/api';
 import { keyOf } from '@flotilla/client';
 import type { Controller } from '../../controller.js';
+import { followingClockSteps } from '../../shared/clock-steps.js';
 import { marginMs, reconcile } from './reconcile.js';
 import { nextAfterEdit } from './schedule.js';
 
@@ -19,7 +20,9 @@ export const cronJobController: Controller = {
       "The time from a Job's scheduled start to its creation.",
       { first: 1, count: 10 },
     );
-    const deps = { cronJobs, jobs, written: new Map<string, string>(), recorder: recorder(name), clock, skew };
+    let steadyMs = clock.monotonicMs();
+    const steadySinceMs = () => clock.wallMs() - (clock.monotonicMs() - steadyMs);
+    const deps = { cronJobs, jobs, written: new Map<string, string>(), recorder: recorder(name), clock, skew, steadySinceMs };
     const controller = newController(name, { workers });
     const update = (before: Persisted<CronJob>, after: Persisted<CronJob>) => {
       const nowMs = clock.wallMs();
@@ -27,9 +30,13 @@ export const cronJobController: Controller = {
       if (nextMs !== undefined) controller.queue.addAfter(keyOf(after), nextMs + marginMs - nowMs);
       return nextMs === undefined;
     };
-    return controller
+    const run = controller
       .for(cronJobs, { update })
       .owns(jobs)
       .complete((key, signal) => reconcile(key, deps, signal));
+    return followingClockSteps(run, clock, () => {
+      steadyMs = clock.monotonicMs();
+      for (const cronJob of cronJobs.list()) controller.queue.add(keyOf(cronJob));
+    });
   },
 };

@@ -2,16 +2,17 @@ import { type CronJob, type Job, type ObjectReference, type Persisted, resourceT
 import { controllerReference } from '@flotilla/controller-kit';
 import { jobFinishedCondition } from '../../shared/job-end.js';
 import type { ZoneOffset } from './next-time.js';
+import { aheadMsMax } from './schedule.js';
 
 const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 
-/** The finished Jobs beyond the history limits, oldest first. */
-export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[]): readonly Persisted<Job>[] {
+/** The finished Jobs beyond the history limits, oldest first. Those that are dated in the future do not displace later ones. */
+export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[], nowMs: number): readonly Persisted<Job>[] {
   const startOf = ({ metadata, status }: Persisted<Job>) => `${status?.startTime ?? '~'} ${metadata.name}`; // unstarted Jobs sort last
   const limits = { Complete: spec.successfulJobsHistoryLimit, Failed: spec.failedJobsHistoryLimit };
   return (['Complete', 'Failed'] as const).flatMap((end) => {
     const finished = jobs
-      .filter((job) => jobFinishedCondition(job)?.type === end)
+      .filter((job) => jobFinishedCondition(job)?.type === end && !(Date.parse(job.status?.startTime ?? '') > nowMs + aheadMsMax))
       .sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
     return finished.slice(0, Math.max(0, finished.length - (limits[end] ?? Infinity)));
   });

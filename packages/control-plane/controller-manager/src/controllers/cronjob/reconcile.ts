@@ -30,6 +30,8 @@ export interface CronJobDeps {
   readonly recorder: EventRecorder;
   readonly clock: Clock;
   readonly skew: Histogram;
+  /** The wall time of the controller's start, or of the clock's last step. A schedule that is dated in the future resumes from it. */
+  steadySinceMs(): number;
 }
 
 type Active = NonNullable<CronJobStatus['active']>;
@@ -76,7 +78,7 @@ async function cleanUp(
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
   const deleted = new Set<string>();
-  for (const job of planCleanup(cronJob, owned)) {
+  for (const job of planCleanup(cronJob, owned, deps.clock.wallMs())) {
     try {
       await remove(cronJob, job, deps, signal);
       deleted.add(job.metadata.uid);
@@ -119,7 +121,7 @@ async function start(
     const text = `CRON_TZ or TZ used in schedule ${JSON.stringify(cronJob.spec.schedule)} is not officially supported`;
     recorder.warning(cronJob, 'UnsupportedSchedule', `${text}; use spec.timeZone instead`);
   }
-  const due = findDueRun(cronJob, timetable, clock.wallMs());
+  const due = findDueRun(cronJob, timetable, clock.wallMs(), deps.steadySinceMs());
   if ('reason' in due) {
     recorder.warning(cronJob, due.reason, due.message);
     return { status };

@@ -10,6 +10,8 @@ export interface ZonedSchedule {
 
 /** This many missed starts trigger a warning. */
 const manyMissed = 100;
+/** A time that is further ahead than this comes from a wrong clock. Unlike in Kubernetes, the schedule does not wait for it. */
+export const aheadMsMax = 86_400_000;
 
 /** The reason and message of the warning event for an invalid schedule or time zone. */
 export interface ScheduleProblem {
@@ -49,9 +51,11 @@ export function findDueRun(
   cronJob: Persisted<CronJob>,
   { schedule, offsetAt }: ZonedSchedule,
   nowMs: number,
+  resumeMs = nowMs,
 ): DueRun | ScheduleProblem {
   const { startingDeadlineSeconds = Infinity } = cronJob.spec;
-  const lastMs = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp);
+  const recordedMs = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp);
+  const lastMs = recordedMs > nowMs + aheadMsMax ? resumeMs : recordedMs;
   const firstMs = nextTime(schedule, offsetAt, Math.max(lastMs, nowMs - durationMs(startingDeadlineSeconds)));
   if (firstMs !== undefined && firstMs > nowMs) return { tooMany: false, nextMs: firstMs };
   const atMs = firstMs === undefined ? undefined : latestTime(schedule, offsetAt, firstMs, nowMs);

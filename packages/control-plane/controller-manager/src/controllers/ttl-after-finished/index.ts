@@ -1,7 +1,9 @@
 import { type Job, resourceTypes } from '@flotilla/api';
-import { splitKey } from '@flotilla/client';
+import { ClockSteps } from '@flotilla/base';
+import { keyOf, splitKey } from '@flotilla/client';
 import { done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { followingClockSteps } from '../../shared/clock-steps.js';
 import { jobFinishedCondition } from '../../shared/job-end.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 
@@ -25,6 +27,7 @@ export const ttlAfterFinishedController: Controller = {
   alias: 'ttl-after-finished',
   start({ informers, clock, metrics, newController }) {
     const jobs = informers.informer(resourceTypes.jobs);
+    const steps = new ClockSteps(clock);
     const delay = metrics.histogram(
       'ttl_after_finished_controller_job_deletion_duration_seconds',
       "The time from the expiry of a Job's TTL to its deletion.",
@@ -39,7 +42,8 @@ export const ttlAfterFinishedController: Controller = {
       const job = isExpired ? await unlessNotFound(jobs.resource.get(jobName, { ...scope, signal })) : cached;
       const left = job === undefined ? undefined : msLeft(job, clock.wallMs());
       if (job === undefined || left === undefined) return done;
-      if (left > 0) return { requeueAfterMs: left };
+      const waitMs = steps.msUntilExpired(clock.wallMs() + left);
+      if (waitMs > 0) return { requeueAfterMs: waitMs };
       const { namespace, uid, resourceVersion } = job.metadata;
       const preconditions = { uid, resourceVersion };
       await unlessNotFound(
@@ -48,11 +52,10 @@ export const ttlAfterFinishedController: Controller = {
       delay.observe(-left / 1_000);
       return done;
     };
-    return newController(name, { workers: 5 })
-      .for(
-        jobs,
-        matching((job) => msLeft(job, clock.wallMs()) !== undefined),
-      )
-      .complete(reconcile);
+    const expires = (job: Job) => msLeft(job, clock.wallMs()) !== undefined;
+    const controller = newController(name, { workers: 5 }).for(jobs, matching(expires));
+    return followingClockSteps(controller.complete(reconcile), clock, () => {
+      for (const job of jobs.list().filter(expires)) controller.queue.add(keyOf(job));
+    });
   },
 };
