@@ -28,7 +28,11 @@ export interface SnapshotOptions {
 }
 
 interface StatsSummary {
-  readonly node?: { readonly fs?: FileSystem; readonly runtime?: { readonly imageFs?: FileSystem } };
+  readonly node?: {
+    readonly localVolumes?: Disk['volumes'];
+    readonly fs?: FileSystem;
+    readonly runtime?: { readonly imageFs?: FileSystem };
+  };
 }
 
 interface Listed {
@@ -140,8 +144,8 @@ export class Snapshot implements View {
       const summary = await this.#client
         .request<StatsSummary>({ method: 'GET', path, signal: AbortSignal.timeout(diskTimeoutMs) })
         .catch(() => undefined);
-      const { fs, runtime } = summary?.node ?? {};
-      return fs && { ...fs, images: runtime?.imageFs };
+      const { fs, runtime, localVolumes } = summary?.node ?? {};
+      return fs && { ...fs, images: runtime?.imageFs, volumes: localVolumes };
     });
   }
 

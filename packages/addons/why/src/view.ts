@@ -41,6 +41,8 @@ export interface FileSystem {
 }
 
 export interface Disk extends FileSystem {
+  /** What the volumes of the class `standard` hold, by the name of the PersistentVolume. */
+  readonly volumes?: readonly { readonly name: string; readonly usedBytes: number }[] | undefined;
   /** The file system of the container images, which may be the same one. */
   readonly images?: FileSystem | undefined;
 }

@@ -11,7 +11,7 @@ import { pressureRejection } from './eviction/admit.js';
 import type { EvictionManager } from './eviction/eviction-manager.js';
 import { createEvictionManager } from './eviction/make-eviction.js';
 import type { KubeletDeps } from './kubelet-deps.js';
-import { lastStatusTimeoutMs, statusRetry } from './limits.js';
+import { lastStatusTimeoutMs, statusRetry, volumeMeasuring } from './limits.js';
 import type { ArchivedLogs } from './logs/ended-logs.js';
 import { registerCertificateTtls } from './metrics/certificate-ttls.js';
 import { measuredRuntime } from './metrics/measured-runtime.js';
@@ -49,6 +49,7 @@ import { tracedRuntime } from './tracing/traced-runtime.js';
 import { ClaimedVolumes } from './volumes/claims.js';
 import type { Csi } from './volumes/csi/open-csi.js';
 import { VolumeOperations } from './volumes/operation-metrics.js';
+import { VolumeUsage } from './volumes/volume-usage.js';
 
 /** The kubelet's composition root: creates, connects and runs its components. */
 export class Kubelet {
@@ -70,6 +71,7 @@ export class Kubelet {
   readonly #range: PodCidr;
   readonly #endedLogs: ArchivedLogs;
   readonly #claims: ClaimedVolumes;
+  readonly #volumeUsage: VolumeUsage;
   readonly #probeResults = new ProbeResults();
   readonly #traces: PodTraces | undefined;
   readonly #backupHolds = new BackupHolds();
@@ -133,6 +135,17 @@ export class Kubelet {
       rootDir: config.rootDir,
       node: () => this.#node,
     });
+    this.#volumeUsage = new VolumeUsage({
+      rootDir: config.rootDir,
+      claims: this.#claims,
+      clock,
+      log,
+      getClaim: (namespace, name) =>
+        client
+          .resource(resourceTypes.persistentVolumeClaims)
+          .get(name, { namespace, signal: AbortSignal.timeout(volumeMeasuring.claimTimeoutMs) }),
+      warn: (claim, reason, message) => recorder.warning(claim, reason, message),
+    });
     const countTerminations = terminationCounter(deps.metrics);
     this.#statuses = new StatusWriter({
       pods: client.resource(resourceTypes.pods),
@@ -168,6 +181,7 @@ export class Kubelet {
       recorder,
       events,
       endedLogs: this.#endedLogs,
+      volumeUsage: this.#volumeUsage,
       workers: () => this.#workers,
       node: () => this.#node,
       onChange: () => void this.#agent.report(),
@@ -206,6 +220,7 @@ export class Kubelet {
       endedLogs: this.#endedLogs,
       backupHolds: this.#backupHolds,
       claims: this.#claims,
+      volumeUsage: this.#volumeUsage,
       csi: this.#csi,
       readiness: () => this.#readiness,
     });

@@ -15,6 +15,7 @@ import type { ClaimedVolumes } from './volumes/claims.js';
 import type { Csi } from './volumes/csi/open-csi.js';
 import type { VolumeStats } from './volumes/csi/volume-stats.js';
 import { localStats } from './volumes/local-stats.js';
+import type { VolumeUsage } from './volumes/volume-usage.js';
 
 interface ServeDeps extends KubeletDeps {
   readonly sources: PodSources;
@@ -24,6 +25,7 @@ interface ServeDeps extends KubeletDeps {
   readonly endedLogs: ArchivedLogs;
   readonly backupHolds: BackupHolds;
   readonly claims: ClaimedVolumes;
+  readonly volumeUsage: VolumeUsage;
   readonly csi: Csi;
   readiness(): Readiness;
 }
@@ -57,6 +59,7 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
       pods,
       readiness: deps.readiness,
       volumeStats: () => volumeStats(deps),
+      localVolumes: () => deps.volumeUsage.volumes,
       backups: {
         runtime: deps.runtime,
         rootDir,
@@ -74,7 +77,7 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
 }
 
 async function volumeStats(deps: ServeDeps): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
-  const [drivers, local] = await Promise.all([deps.csi.volumes.stats(), localStats(deps.claims, deps.clock)]);
+  const [drivers, local] = await Promise.all([deps.csi.volumes.stats(), localStats(deps.claims, deps.volumeUsage, deps.clock)]);
   return new Map(
     [...drivers.keys(), ...local.keys()].map((uid) => [uid, [...(drivers.get(uid) ?? []), ...(local.get(uid) ?? [])]]),
   );

@@ -11,13 +11,14 @@ import { type Analysis, type Finding, finding } from '../finding.js';
 import { controllerGraceSeconds } from '../limits.js';
 import { kubectl, listText } from '../text.js';
 import { eventTime, lastWarning, namesOf, secondsSince, type View } from '../view.js';
+import { claimSizeProblems } from './claim-size.js';
 import { lastCompleteBackup, restoreCommand } from './restore-advice.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 
 export function analyseClaim(view: View, claim: Claim): Analysis {
   const { metadata, spec, status } = claim;
-  const findings = claimProblems(view, claim);
+  const findings = [...claimProblems(view, claim), ...claimSizeProblems(view, claim)];
   const users = usersOf(view, claim, (pod) => !podIsTerminal(pod));
   const pending = users.length === 0 ? 'is Pending, and no pod uses it yet' : `is Pending, for pod ${listText(users)}`;
   const state =

@@ -2,6 +2,7 @@ import { isReady, type Node, operationAnnotations, type Persisted, resourceTypes
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { listText } from '../text.js';
 import { conditionOf, type View } from '../view.js';
+import { oversizedClaimsOn } from './claim-size.js';
 import { diskFull } from './disk.js';
 import { dnsRedundancy } from './dns.js';
 import { cordonAdvice, retirementAdvice } from './retirement.js';
@@ -28,7 +29,14 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
   }
   return {
     summary: `Node ${name} is ${conditionOf(node, 'Ready', 'True') ? 'Ready' : 'NotReady'}.`,
-    findings: [...down, ...diskFull(view, node), ...tunnelDown(view, node), ...failingUnstages(view, node), ...findings],
+    findings: [
+      ...down,
+      ...oversizedClaimsOn(view, node),
+      ...diskFull(view, node),
+      ...tunnelDown(view, node),
+      ...failingUnstages(view, node),
+      ...findings,
+    ],
   };
 }
 

@@ -1,10 +1,17 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
-import { type PressureCondition, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.js';
-import { evictionCheckMs, hardEvictionGraceSeconds } from '../limits.js';
+import {
+  absoluteAmount,
+  type PressureCondition,
+  type StarvedResource,
+  signals,
+  type Threshold,
+} from '../configuration/eviction-thresholds.js';
+import { evictionCheckMs, hardEvictionGraceSeconds, significantFraction } from '../limits.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from '../pods/pod-worker.js';
 import { contentsOf, type DiskContents, type NodeSignals } from './node-signals.js';
+import { chooseVictim, type OversizedClaim } from './oversized-claims.js';
 import { evaluateThresholds, isRelieved, noPressure, type PressureState } from './pressure.js';
 import { describeEviction, type PodUsage, rankForEviction } from './rank.js';
 import type { PodOverLimit } from './storage-usage.js';
@@ -22,6 +29,8 @@ export interface EvictionOptions {
   pods(): readonly Pod[];
   /** Resource usage by pod UID. Only the files on `disk` count. */
   uses(pods: readonly Pod[], resource: StarvedResource, disk: DiskContents): Promise<ReadonlyMap<string, PodUsage>>;
+  /** The claims that take more of the node's own disk than their size allows. */
+  oversizedClaims?(resource: 'ephemeral-storage' | 'inodes'): Promise<readonly OversizedClaim[]>;
   /** The pods that exceed their ephemeral storage limits. */
   storageExcesses(pods: readonly Pod[]): Promise<readonly PodOverLimit[]>;
   /** Deletes the containers of finished pods, and then the images that are unused, as far as `disk` has them. */
@@ -43,6 +52,11 @@ export class EvictionManager {
   #state: PressureState = noPressure;
   #conditions: ReadonlySet<PressureCondition> = new Set();
   #isBlind = false;
+  /**
+   * The thresholds that oversized claims have crossed, and that no eviction would relieve. Measuring every pod is
+   * skipped until the available amount changes by the margin.
+   */
+  readonly #futile = new Map<Threshold, { readonly available: number; readonly margin: number }>();
 
   constructor(options: EvictionOptions) {
     this.#options = options;
@@ -82,12 +96,16 @@ export class EvictionManager {
     this.#state = pressure.state;
     this.#setConditions(pressure.conditions);
     if (await this.#evictOverStorageLimit()) return true;
-    if (pressure.act === undefined) return false;
-    const { resource } = signals[pressure.act.signal];
-    log.warn({ resource, signal: pressure.act.signal }, 'an eviction threshold is exceeded');
+    for (const [threshold, { available, margin }] of this.#futile)
+      if (Math.abs((seen.observations.get(threshold.signal)?.available ?? 0) - available) >= margin)
+        this.#futile.delete(threshold);
+    const act = [pressure.act, ...pressure.state.acting].find((one) => one !== undefined && !this.#futile.has(one));
+    if (act === undefined) return false;
+    const { resource } = signals[act.signal];
+    log.warn({ resource, signal: act.signal }, 'an eviction threshold is exceeded');
     recordNodeEvent('EvictionThresholdMet', `Attempting to reclaim ${resource}`);
-    if (await this.#reclaim(pressure.act, seen)) return false;
-    return this.#evictOne(pressure.act, seen);
+    if (await this.#reclaim(act, seen)) return false;
+    return this.#evictOne(act, seen);
   }
 
   /** @returns whether a pod was evicted for exceeding its ephemeral storage limits */
@@ -117,18 +135,31 @@ export class EvictionManager {
     const { pods, uses, readSignals, terminate, softGraceSeconds, log } = this.#options;
     const { resource } = signals[threshold.signal];
     const running = pods();
-    const used = await uses(running, resource, contentsOf(threshold.signal, layout));
+    const disk = contentsOf(threshold.signal, layout);
+    const isOnOwnDisk = (resource === 'ephemeral-storage' || resource === 'inodes') && disk.podFiles;
+    const claims = (isOnOwnDisk && (await this.#options.oversizedClaims?.(resource))) || [];
+    const used = await uses(running, resource, disk);
     // Measuring disk usage takes seconds, in which the pressure may end.
     if (isRelieved([threshold], (await readSignals()).observations)) return false;
-    const pod = rankForEviction(running, resource, used).find((one) => !isCritical(one));
+    const ranked = rankForEviction(running, resource, used).filter((one) => !isCritical(one));
     const seen = observations.get(threshold.signal);
-    if (pod === undefined || seen === undefined) {
+    if (ranked.length === 0 || seen === undefined) {
       log.warn({ resource }, 'eviction thresholds are exceeded, but no pod can be evicted');
       return false;
     }
-    const { message, annotations } = describeEviction(pod, threshold, seen, used.get(pod.metadata.uid ?? ''));
-    const ofPod = Number(pod.spec.terminationGracePeriodSeconds ?? softGraceSeconds);
-    const graceSeconds = threshold.hard ? hardEvictionGraceSeconds : Math.min(softGraceSeconds, ofPod);
+    const least = absoluteAmount(threshold.least, seen.capacity);
+    const usageOf = ({ metadata }: Pod) => used.get(metadata.uid ?? '')?.total[resource] ?? 0;
+    const victim = chooseVictim({ ranked, claims, usageOf, available: seen.available, least });
+    if (victim === undefined) {
+      log.warn({ resource }, 'volumes that exceed their claims fill the disk, so evicting other pods would not help');
+      this.#futile.set(threshold, { available: seen.available, margin: least * significantFraction });
+      return false;
+    }
+    const { pod } = victim;
+    const { message: ofPod, annotations } = describeEviction(pod, threshold, seen, used.get(pod.metadata.uid ?? ''));
+    const message = ofPod + victim.message;
+    const podGraceSeconds = Number(pod.spec.terminationGracePeriodSeconds ?? softGraceSeconds);
+    const graceSeconds = threshold.hard ? hardEvictionGraceSeconds : Math.min(softGraceSeconds, podGraceSeconds);
     await terminate(pod, { reason: 'Evicted', message, graceSeconds }, threshold.signal, annotations);
     return true;
   }

@@ -13,6 +13,7 @@ import type { Termination } from '../pods/pod-worker.js';
 import { pressureRejection } from './admit.js';
 import { EvictionManager } from './eviction-manager.js';
 import { contentsOf, readSignals } from './node-signals.js';
+import { oversizedClaim } from './oversized-claims.js';
 import { measurePodUsage } from './pod-usage.js';
 import { evaluateThresholds, noPressure, type Observations, type PressureState } from './pressure.js';
 import { describeEviction, type PodUsage, rankForEviction } from './rank.js';
@@ -346,4 +347,55 @@ test('writable layers count toward the file system that has them, and containerf
   assert.deepEqual(contentsOf('imagefs.inodesFree', split), { images: true, layers: false, podFiles: false });
   assert.equal(contentsOf('imagefs.available', await readSignals({ ...source, layerDir: '/dev' })).layers, true);
   assert.deepEqual(thresholds({ evictionHard: { 'containerfs.available': '5%' } }), []);
+});
+
+test('the pods of an oversized claim are evicted first, and pods that hold little are spared', async () => {
+  let pods = [pod('bystander'), pod('hog'), pod('writer', { priority: 10 })];
+  const megabytes: Record<string, number> = { bystander: 0.1, hog: 0.1, writer: 0 };
+  let free = 5;
+  let measurements = 0;
+  const evicted: string[] = [];
+  const volume = {
+    name: 'pv',
+    usedBytes: 60 * mebi,
+    inodesUsed: 2,
+    isOnNodeDisk: true,
+    claim: { namespace: 'default', name: 'data', size: '10Mi' },
+  };
+  const disk = { diskBytes: 100 * mebi, inodes: 1_000 };
+  const manager = new EvictionManager({
+    thresholds: thresholds({ evictionHard: { 'nodefs.available': '10%' } }),
+    transitionMs: 0,
+    softGraceSeconds: 60,
+    clock: new ManualClock(),
+    log: silentLogger,
+    readSignals: async () => ({ observations: left({ 'nodefs.available': free }), ownImageDisk: false }),
+    pods: () => pods,
+    async uses() {
+      measurements++;
+      const of = (amount: number): PodUsage => ({
+        total: { ...use(0).total, 'ephemeral-storage': amount * mebi },
+        containers: [],
+      });
+      return new Map(Object.entries(megabytes).map(([name, amount]) => [name, of(amount)]));
+    },
+    oversizedClaims: async (resource) => [oversizedClaim(volume, ['writer'], resource, disk)!],
+    storageExcesses: async () => [],
+    async reclaimDisk() {},
+    async terminate(victim, { message }) {
+      evicted.push(`${victim.metadata.name}: ${message}`);
+      pods = pods.filter((one) => one !== victim);
+    },
+    recordNodeEvent() {},
+    onChange() {},
+  });
+  for (let check = 0; check < 5; check++) await manager.synchronize();
+  assert.match(evicted.splice(0).join('\n'), /^writer: .* PersistentVolumeClaim data was using 60Mi, its size is 10Mi. $/);
+  assert.equal(measurements, 2, 'an unchanged disk is not measured again');
+  megabytes['hog'] = 3;
+  free = 2;
+  for (let check = 0; check < 5; check++) await manager.synchronize();
+  assert.match(evicted.join('\n'), /^hog: .*$/);
+  assert.equal(oversizedClaim(volume, [], 'inodes', disk), undefined);
+  assert.equal(oversizedClaim({ ...volume, inodesUsed: 900 }, [], 'inodes', disk)?.excess, 800);
 });

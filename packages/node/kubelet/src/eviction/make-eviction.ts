@@ -1,20 +1,23 @@
 import { join } from 'node:path';
 import type { Node, Persisted, Pod } from '@flotilla/api';
-import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import type { Metrics } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { Counter } from 'prom-client';
 import type { KubeletConfig } from '../config.js';
 import { signals } from '../configuration/eviction-thresholds.js';
+import { volumeMeasuring } from '../limits.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
 import { PodLogs } from '../logs/pod-logs.js';
 import type { Machine } from '../node/machine.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { PodWorkers } from '../pods/pod-workers.js';
+import type { VolumeUsage } from '../volumes/volume-usage.js';
 import { AllocatableEnforcer, withAllocatableThreshold } from './allocatable.js';
 import { EvictionManager } from './eviction-manager.js';
 import { readSignals } from './node-signals.js';
+import { oversizedClaim } from './oversized-claims.js';
 import { measurePodUsage } from './pod-usage.js';
 import { storageSignals } from './storage-limits.js';
 import { podsOverStorageLimit } from './storage-usage.js';
@@ -28,6 +31,7 @@ export interface EvictionDeps {
   readonly recorder: EventRecorder;
   readonly events: EventSink;
   readonly endedLogs: ArchivedLogs;
+  readonly volumeUsage: VolumeUsage;
   readMachine(dir: string): Promise<Machine>;
   workers(): PodWorkers;
   node(): Persisted<Node> | undefined;
@@ -62,7 +66,8 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
   // A series must exist before its first eviction, or `rate()` misses that one.
   for (const signal of [...Object.keys(signals), ...storageSignals]) evictions.inc({ eviction_signal: signal }, 0);
   let directories: readonly (string | undefined)[] | undefined;
-  return new EvictionManager({
+  const { volumeUsage } = deps;
+  const manager: EvictionManager = new EvictionManager({
     thresholds: withAllocatableThreshold(thresholds),
     transitionMs: settings.evictionPressureTransitionPeriod,
     softGraceSeconds: settings.evictionMaxPodGracePeriod,
@@ -76,10 +81,18 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
       });
       const [imageDir, layerDir] = directories ?? [];
       const machine = await deps.readMachine(rootDir);
+      void volumeUsage.refresh(machine, manager.conditions.has('DiskPressure'));
       return readSignals({ machine, rootDir, imageDir, layerDir, allocatableMemory: await allocatable.check(machine) });
     },
     pods: () => deps.workers().active(),
     uses: (pods, resource, disk) => measurePodUsage({ runtime, clock, foldersOf }, pods, resource, disk),
+    async oversizedClaims(resource) {
+      const machine = await deps.readMachine(rootDir);
+      const measured = new AbortController();
+      void volumeUsage.refresh(machine, true).then(() => measured.abort());
+      await sleepUnlessAborted(clock, volumeMeasuring.waitMs, measured.signal);
+      return volumeUsage.volumes.flatMap((one) => oversizedClaim(one, volumeUsage.usersOf(one), resource, machine) ?? []);
+    },
     storageExcesses: async (pods) =>
       settings.localStorageCapacityIsolation ? podsOverStorageLimit({ runtime, volumesDirOf, logsDirOf }, pods) : [],
     async reclaimDisk({ images, layers, podFiles }) {
@@ -95,4 +108,5 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
     recordNodeEvent,
     onChange: deps.onChange,
   });
+  return manager;
 }

@@ -4,6 +4,7 @@ import type { Clock } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { type Machine, readMachine } from '../node/machine.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
+import type { MeasuredVolume } from '../volumes/volume-usage.js';
 import type { NodeUsage, SharedHostUsage } from './own-usage.js';
 
 export interface StatsDeps {
@@ -16,6 +17,7 @@ export interface StatsDeps {
   pods(): readonly Pod[];
   /** Volume statistics by pod UID. */
   volumeStats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>>;
+  localVolumes?(): readonly MeasuredVolume[];
 }
 
 /** Reads the current resource usage of the node and its containers. */

@@ -7,6 +7,7 @@ import type { VolumeBackupDeps } from '../backup/copy-volumes.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
 import type { Readiness } from '../node/node-object.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
+import type { MeasuredVolume } from '../volumes/volume-usage.js';
 import { addContainerLogRoute } from './container-logs.js';
 import { addArchivedLogRoute } from './ended-log-route.js';
 import { addImageRoutes } from './image-routes.js';
@@ -42,6 +43,7 @@ export interface RouteDeps {
   /** Every pod of this node with its newest status. */
   pods(): readonly Pod[];
   volumeStats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>>;
+  localVolumes?(): readonly MeasuredVolume[];
 }
 
 const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';

@@ -22,6 +22,8 @@ export async function statsSummary(deps: StatsDeps): Promise<object> {
       },
       io: io(time, ofNode),
       runtime: await runtimeFileSystems(deps.runtime, time),
+      // Not in Kubernetes, whose summary omits a volume once its pods have been evicted.
+      localVolumes: deps.localVolumes?.().map(({ name, usedBytes, inodesUsed }) => ({ name, usedBytes, inodesUsed })),
       rlimit: { time, maxpid: machine.pidsMax, curproc: machine.pids },
       fs: {
         time,

@@ -1,11 +1,14 @@
 import { statfs } from 'node:fs/promises';
+import { quantityValue } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { ClaimedVolumes } from './claims.js';
 import type { VolumeStats } from './csi/volume-stats.js';
+import type { MeasuredVolume, VolumeUsage } from './volume-usage.js';
 
 /** File system statistics of local PersistentVolumes, by pod UID. Omits unreadable volumes. */
 export async function localStats(
   claims: Pick<ClaimedVolumes, 'locals'>,
+  usage: Pick<VolumeUsage, 'at'>,
   clock: Pick<Clock, 'wallMs'>,
 ): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
   const time = new Date(clock.wallMs()).toISOString();
@@ -13,9 +16,23 @@ export async function localStats(
   const read = async ({ podUid, name, path, pvcRef }: ReturnType<ClaimedVolumes['locals']>[number]) => {
     const { blocks, bfree, bavail, bsize, files: inodes, ffree: inodesFree } = await statfs(path);
     const bytes = { capacityBytes: blocks * bsize, availableBytes: bavail * bsize, usedBytes: (blocks - bfree) * bsize };
-    const stats = { time, name, pvcRef, ...bytes, inodes, inodesFree, inodesUsed: inodes - inodesFree };
+    const own = ownFigures(usage.at(path), bytes.availableBytes);
+    const stats = { time, name, pvcRef, ...bytes, inodes, inodesFree, inodesUsed: inodes - inodesFree, ...own };
     found.set(podUid, [...(found.get(podUid) ?? []), stats]);
   };
   await Promise.allSettled(claims.locals().map(read));
   return found;
+}
+
+/** A volume that shares the node's disk reports its own files, against the size of its claim. */
+function ownFigures(volume: MeasuredVolume | undefined, diskAvailableBytes: number): Partial<VolumeStats> {
+  if (volume?.claim === undefined) return {};
+  const { usedBytes, inodesUsed } = volume;
+  const capacityBytes = quantityValue(volume.claim.size);
+  return {
+    capacityBytes,
+    usedBytes,
+    inodesUsed,
+    availableBytes: Math.max(0, Math.min(capacityBytes - usedBytes, diskAvailableBytes)),
+  };
 }

@@ -1,0 +1,147 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type Persisted, type PersistentVolumeClaim, quantityValue } from '@flotilla/api';
+import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
+import { writeFileAtomic } from '@flotilla/system';
+import { directoryBytes, directoryInodes } from '../eviction/disk-usage.js';
+import { volumeMeasuring } from '../limits.js';
+import type { Machine } from '../node/machine.js';
+import type { ClaimedVolumes } from './claims.js';
+
+/** A volume of the class `standard`. It is a directory on the node's disk, so nothing enforces its size. */
+export interface MeasuredVolume {
+  /** The name of the PersistentVolume. */
+  readonly name: string;
+  readonly usedBytes: number;
+  readonly inodesUsed: number;
+  /** False if an administrator has mounted another file system for it. */
+  readonly isOnNodeDisk: boolean;
+  /** Undefined until a pod has used the volume on this node. */
+  readonly claim: ClaimSize | undefined;
+}
+
+interface ClaimSize {
+  readonly namespace: string;
+  readonly name: string;
+  /** A quantity. */
+  readonly size: string;
+}
+
+type Disk = Pick<Machine, 'diskAvailableBytes' | 'inodesFree'>;
+
+interface VolumeUsageOptions {
+  readonly rootDir: string;
+  readonly claims: Pick<ClaimedVolumes, 'locals'>;
+  readonly clock: Clock;
+  readonly log: Logger;
+  getClaim(namespace: string, name: string): Promise<Persisted<PersistentVolumeClaim>>;
+  warn(claim: Persisted<PersistentVolumeClaim>, reason: string, message: string): void;
+}
+
+/** Measures the volumes of the class `standard`. That takes a walk of their files, so it is skipped while the disk is unchanged. */
+export class VolumeUsage {
+  readonly #options: VolumeUsageOptions;
+  readonly #dir: string;
+  /** Keeps the sizes across a restart, because the API shows a claim only to a node that has one of its pods. */
+  readonly #sizesFile: string;
+  #sizes: Readonly<Record<string, ClaimSize>> | undefined;
+  #volumes: readonly MeasuredVolume[] = [];
+  #last: { readonly endMs: number; readonly tookMs: number; readonly disk: Disk; readonly inUse: string } | undefined;
+  #measuring: Promise<void> | undefined;
+
+  constructor(options: VolumeUsageOptions) {
+    this.#options = options;
+    this.#dir = join(options.rootDir, 'volumes');
+    this.#sizesFile = join(options.rootDir, 'volume-sizes.json');
+  }
+
+  get volumes(): readonly MeasuredVolume[] {
+    return this.#volumes;
+  }
+
+  at(path: string): MeasuredVolume | undefined {
+    return this.#volumes.find(({ name }) => join(this.#dir, name) === path);
+  }
+
+  /** The UIDs of the pods that use a volume. */
+  usersOf({ name }: MeasuredVolume): readonly string[] {
+    return this.#inUse().flatMap(({ path, podUid }) => (path === join(this.#dir, name) ? podUid : []));
+  }
+
+  /**
+   * Measures the volumes if that is due. Never rejects.
+   * @param isUrgent whether the disk is under pressure
+   */
+  refresh(disk: Disk, isUrgent: boolean): Promise<void> {
+    if (this.#measuring !== undefined || !this.#isDue(disk, isUrgent)) return this.#measuring ?? Promise.resolve();
+    const { clock, log } = this.#options;
+    const startMs = clock.monotonicMs();
+    const inUse = this.#inUseText();
+    this.#measuring = this.#measure()
+      .catch((error: unknown) => log.warn({ error: errorMessage(error) }, 'failed to measure the local volumes'))
+      .finally(() => {
+        this.#last = { endMs: clock.monotonicMs(), tookMs: clock.monotonicMs() - startMs, disk, inUse };
+        this.#measuring = undefined;
+      });
+    return this.#measuring;
+  }
+
+  #isDue(disk: Disk, isUrgent: boolean): boolean {
+    if (this.#last === undefined) return existsSync(this.#dir);
+    const { endMs, tookMs, disk: before, inUse } = this.#last;
+    const { periodMs, idlePeriodMs, changedBytes, changedInodes, pauseFactor } = volumeMeasuring;
+    const sinceMs = this.#options.clock.monotonicMs() - endMs;
+    const hasChanged =
+      this.#volumes.some(({ isOnNodeDisk }) => !isOnNodeDisk) ||
+      Math.abs(disk.diskAvailableBytes - before.diskAvailableBytes) >= changedBytes ||
+      Math.abs(disk.inodesFree - before.inodesFree) >= changedInodes;
+    const isNewlyUsed = inUse !== this.#inUseText();
+    if (isUrgent && (hasChanged || isNewlyUsed))
+      return sinceMs >= Math.min(tookMs * pauseFactor.urgent, periodMs) || tookMs < 1_000;
+    return sinceMs >= Math.max(tookMs * pauseFactor.usual, isNewlyUsed ? 0 : hasChanged ? periodMs : idlePeriodMs);
+  }
+
+  #inUse(): ReturnType<ClaimedVolumes['locals']> {
+    return this.#options.claims.locals().filter(({ path }) => dirname(path) === this.#dir);
+  }
+
+  #inUseText(): string {
+    return [...new Set(this.#inUse().map(({ path }) => path))].sort().join();
+  }
+
+  async #measure(): Promise<void> {
+    const known = this.#sizes ?? this.#readSizes();
+    const volumes: MeasuredVolume[] = [];
+    let canAsk = true;
+    for (const name of existsSync(this.#dir) ? readdirSync(this.#dir) : []) {
+      const path = join(this.#dir, name);
+      const used = { usedBytes: await directoryBytes(path), inodesUsed: await directoryInodes(path) };
+      const ref = this.#inUse().find((one) => one.path === path)?.pvcRef;
+      const object: Persisted<PersistentVolumeClaim> | undefined =
+        ref && canAsk ? await this.#options.getClaim(ref.namespace, ref.name).catch(() => undefined) : undefined;
+      // While the API is down, the saved sizes apply, and one timeout is enough.
+      if (ref !== undefined && object === undefined) canAsk = false;
+      const size = object?.status?.capacity?.['storage'] ?? object?.spec.resources?.requests?.['storage'];
+      const claim = ref && size !== undefined ? { ...ref, size } : known[name];
+      if (object !== undefined && size !== undefined && used.usedBytes > quantityValue(size)) {
+        const message = `the volume holds more than the claim's size of ${size}, so its pods are evicted first if the node's disk fills up; delete data or expand the claim`;
+        this.#options.warn(object, 'VolumeSizeExceeded', message);
+      }
+      const device = statSync(path, { throwIfNoEntry: false })?.dev;
+      if (device !== undefined)
+        volumes.push({ name, ...used, claim, isOnNodeDisk: device === statSync(this.#options.rootDir).dev });
+    }
+    this.#volumes = volumes;
+    this.#sizes = Object.fromEntries(volumes.flatMap(({ name, claim }) => (claim === undefined ? [] : [[name, claim]])));
+    if (JSON.stringify(this.#sizes) !== JSON.stringify(this.#readSizes()))
+      writeFileAtomic(this.#sizesFile, JSON.stringify(this.#sizes));
+  }
+
+  #readSizes(): Readonly<Record<string, ClaimSize>> {
+    try {
+      return JSON.parse(readFileSync(this.#sizesFile, 'utf8'));
+    } catch (error) {
+      return error instanceof SyntaxError ? {} : (ignoreCodes('ENOENT')(error) ?? {});
+    }
+  }
+}
