@@ -32,6 +32,7 @@ export interface StoreFlags {
   readonly snapshotCount: number;
   readonly strictReconfigCheck: boolean;
   readonly quotaBackendBytes: number;
+  readonly diskReserveBytes?: number;
   readonly maxRequestBytes: number;
   readonly experimentalWatchProgressNotifyInterval: number;
   readonly watchProgressNotifyInterval?: number;
@@ -88,6 +89,7 @@ export interface StoreConfig {
   readonly snapshotCount: number;
   readonly strictReconfigCheck: boolean;
   readonly quotaBytes: number;
+  readonly diskReserveBytes: number;
   readonly maxRequestBytes: number;
   readonly watchProgressMs: number;
   readonly autoCompaction: AutoCompaction;
@@ -155,6 +157,7 @@ export function readConfig(flags: StoreFlags): StoreConfig {
     snapshotCount: flags.snapshotCount,
     strictReconfigCheck: flags.strictReconfigCheck,
     quotaBytes: flags.quotaBackendBytes === 0 ? defaultQuotaBytes : Math.max(0, flags.quotaBackendBytes),
+    diskReserveBytes: flags.diskReserveBytes ?? 0,
     maxRequestBytes: flags.maxRequestBytes,
     watchProgressMs: flags.watchProgressNotifyInterval || flags.experimentalWatchProgressNotifyInterval,
     autoCompaction: parseAutoCompaction(flags.autoCompactionMode, flags.autoCompactionRetention),

@@ -71,6 +71,9 @@ function addTuningFlags(command: Command): void {
     'size of the stored history at which the NOSPACE alarm is raised (0: 2 GiB, negative: no quota)',
     0,
   );
+  integerFlag(command, 'disk-reserve-bytes', 'disk space to hold for writes on a full disk, at most 1/16 of the disk', 0, {
+    min: 0,
+  });
   command
     .option('--auto-compaction-mode <mode>', 'unit of --auto-compaction-retention: periodic (a duration) or revision', 'periodic')
     .option('--auto-compaction-retention <retention>', 'how much history to keep: 1h, or a number of revisions (0: all)', '0');

@@ -93,13 +93,14 @@ function ifConnected({ member, ask }: Pick<RunningMember<MvccStore>, 'member' | 
 
 function watchSpace(
   { dataDir }: StoreConfig,
-  { member, ask, budget }: RunningMember<MvccStore>,
+  { member, ask, budget, logReserve }: RunningMember<MvccStore>,
   alarms: Alarms,
   { clock, log }: DaemonContext,
 ): SpaceWatch {
   const space = new SpaceWatch({
     dataDir,
     freeBytesMin: budget.freeBytesMin,
+    logReserve,
     alarms,
     clock,
     log,

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { availableParallelism, hostname } from 'node:os';
+import { availableParallelism, hostname, totalmem } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { Taint } from '@flotilla/api';
+import { isRecord, type Taint } from '@flotilla/api';
 import { errorMessage, parseSubnet, type Subnet } from '@flotilla/base';
 import { ConfigError, hasCloudController, requiredFlag, tlsPolicy } from '@flotilla/process';
+import { defaultReservedMemory } from './configuration/allocatable-default.js';
 import { type CertificateSettings, certificateSettings } from './configuration/certificate-settings.js';
 import { isDerivedSignal, readThresholds, type Threshold } from './configuration/eviction-thresholds.js';
 import { withFieldFlags } from './configuration/field-flags.js';
@@ -75,6 +76,8 @@ export interface KubeletConfig {
 }
 
 export interface GivenConfiguration {
+  /** Receives the warning for a default that an upgraded node does not have. */
+  warnOfLegacy?(message: string): void;
   /** Fields of the `KubeletConfiguration` file. */
   readonly members?: Readonly<Record<string, unknown>>;
   /** Whether a flag was set explicitly. Explicit flags override the file. */
@@ -144,8 +147,15 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   };
 }
 
-function resolveSettings(flags: KubeletFlags, { members = {}, isGiven = () => true, warn }: GivenConfiguration) {
-  const fields = withFieldFlags({ ...members, ...fieldsFromFlags(flags, isGiven) }, flags);
+function resolveSettings(
+  flags: KubeletFlags,
+  { members = {}, isGiven = () => true, warn, warnOfLegacy = () => {} }: GivenConfiguration,
+) {
+  let fields = withFieldFlags({ ...members, ...fieldsFromFlags(flags, isGiven) }, flags);
+  const { defaultReservedMemory: quantity, rootDir } = flags;
+  const memory = quantity && defaultReservedMemory(fields, { quantity, memoryBytes: totalmem(), rootDir, warn: warnOfLegacy });
+  const reserved = fields['kubeReserved'] ?? {};
+  if (memory && isRecord(reserved)) fields = { ...fields, kubeReserved: { ...reserved, memory } };
   try {
     const resolved = resolveConfiguration(kubeletConfiguration, fields);
     const ineffective = [...resolved.ineffective, ...ineffectiveValues(resolved.settings)];

@@ -93,6 +93,10 @@ export const daemon = defineDaemon<KubeletFlags>({
     integerFlag(command, 'port', 'HTTPS port to listen on', 10_250, { min: 0, max: 65_535 });
     integerFlag(command, 'max-pods', 'maximum number of pods on this node', 110, { min: 1 });
     listFlag(command, 'eviction-hard', 'hard eviction thresholds, such as memory.available<100Mi,nodefs.available<10%');
+    command.option(
+      '--default-reserved-memory <quantity>',
+      'kubeReserved memory if the configuration reserves none; at most a third of the memory',
+    );
     durationFlag(command, 'ended-logs-max-age', 'how long to keep the logs of deleted containers', '24h');
     integerFlag(command, 'ended-logs-max-mib', 'maximum size in MiB of the logs of deleted containers; 0 keeps none', 256, {
       min: 0,
@@ -128,6 +132,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     const members = await readFields(flags, log);
     const config = readConfig(flags, {
       members,
+      warnOfLegacy: (message) => log.warn({}, message),
       ...(isGiven !== undefined && { isGiven }),
       warn: (fields) =>
         log.warn({ fields }, 'these KubeletConfiguration fields are ignored: the kubelet does not implement them'),

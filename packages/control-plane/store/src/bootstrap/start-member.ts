@@ -5,6 +5,7 @@ import { RaftNode, type RestoredState } from '@flotilla/raft';
 import type { StoreConfig } from '../config.js';
 import { openDatabase } from '../database/level-database.js';
 import { type DiskBudget, diskBudget, diskBytesOf } from '../disk/disk-budget.js';
+import { LogReserve } from '../disk/log-reserve.js';
 import { nodeFiles } from '../disk/node-files.js';
 import {
   appendBytesMax,
@@ -12,6 +13,7 @@ import {
   dialTimeoutMs,
   inflightBytesMax,
   inflightMessagesMax,
+  logReserve,
   requestOverheadBytesMax,
   requestTimeoutMs,
   reserveFileBytes,
@@ -54,6 +56,8 @@ export interface RunningMember<S extends StateMachine<unknown>> {
   readonly ask: QueryMember;
   /** The member's disk usage limits. */
   readonly budget: DiskBudget;
+  /** Undefined without `--disk-reserve-bytes`. */
+  readonly logReserve: LogReserve | undefined;
   /** Resolves when each peer has admitted or refused this member, or could not be reached. */
   dialed(): Promise<void>;
   close(): Promise<void>;
@@ -74,7 +78,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
   const resolve = () =>
     resolveBootstrap({ request, isManaged, membersFile: known && membersFile, fetch, clock, log, signal: options.signal });
   const forcedClusterId = config.forceNewCluster ? randomId(random) : undefined;
-  const { storage, restored, machine, reserve, records, budget } = await openDataDir(options, {
+  const { storage, restored, machine, reserve, records, budget, diskBytes } = await openDataDir(options, {
     request,
     resolve,
     forcedClusterId,
@@ -133,23 +137,33 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
     throw error;
   }
   stopJoining = finishJoining({ member, request, fetch, clock, log });
-  return { member, budget, close, ask, dialed: async () => transport?.dialed() };
+  const bytes = Math.floor(Math.min(config.diskReserveBytes, diskBytes * logReserve.diskFraction));
+  const dir = join(config.dataDir, 'member', 'wal');
+  return {
+    member,
+    budget,
+    logReserve: bytes > 0 ? new LogReserve({ dir, wal: storage.wal, bytes, log }) : undefined,
+    close,
+    ask,
+    dialed: async () => transport?.dialed(),
+  };
 }
 
 /** Opens the data directory and the state machine. */
 async function openDataDir<S extends StateMachine<unknown>>(
   { config, openMachine, log }: StartMemberOptions<S>,
   open: OpenOptions,
-): Promise<OpenedDisk<S> & { readonly budget: DiskBudget }> {
+): Promise<OpenedDisk<S> & { readonly budget: DiskBudget; readonly diskBytes: number }> {
   const { dataDir, quotaBytes } = config;
   const database = await openDatabase(dataDir, log);
   try {
     const files = nodeFiles(join(dataDir, 'member', 'wal'));
-    const budget = diskBudget(await diskBytesOf(dataDir), quotaBytes);
+    const diskBytes = await diskBytesOf(dataDir);
+    const budget = diskBudget(diskBytes, quotaBytes);
     const how = { ...open, openMachine, reserveBytes: reserveFileBytes };
     const opened = await openDisk({ dataDir, files, database, log }, how);
     opened.storage.wal.segmentBytes = budget.segmentBytes;
-    return { ...opened, budget };
+    return { ...opened, budget, diskBytes };
   } catch (error) {
     await database.close();
     throw error;

@@ -102,7 +102,7 @@ export class DiskWriter {
     const { reserve, log, onFull } = this.#options;
     if (!this.#full) {
       this.#full = true;
-      log.error({}, 'the disk is full: writes are rejected until space is freed');
+      log.error({}, 'the disk is full; free disk space');
       onFull();
     }
     if (kind !== 'state' || attempt > 1) {

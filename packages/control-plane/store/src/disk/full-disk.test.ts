@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { silentLogger } from '@flotilla/base';
-import { eventually, fileRequires, longRun, privileged, requires } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, privileged, program, requires } from '@flotilla/testing';
 import { openDatabase } from '../database/level-database.js';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 
@@ -26,9 +26,9 @@ function mountSmallDisk(mebibytes: number) {
 }
 
 /** Starts a cluster whose first member has its own disk of `mebibytes`. */
-function startOnSmallDisk(t: TestContext, mebibytes: number, net: string, size: number) {
+function startOnSmallDisk(t: TestContext, mebibytes: number, net: string, size: number, ...flags: readonly string[]) {
   const { folder, disk, unmount } = mountSmallDisk(mebibytes);
-  const members = startCluster(t, { net, size, flags: ['--log-level', 'info'], folder });
+  const members = startCluster(t, { net, size, flags: ['--log-level', 'info', ...flags], folder });
   t.after(unmount);
   return { members, disk };
 }
@@ -69,6 +69,36 @@ test('a full disk on a member needed for quorum raises NOSPACE until space is fr
     assert.match(full.output, /disarmed alarm/);
   }, 40_000);
   for (const key of acknowledged) assert.equal(await full.get(key), big(key));
+});
+
+test('a member with a reserve accepts writes on a full disk until the reserve runs out, and loses none', {
+  ...requires(longRun, program('fallocate')),
+  timeout: 90_000,
+}, async (t) => {
+  const { members, disk } = startOnSmallDisk(t, 160, '127.21.137', 1, '--disk-reserve-bytes=134217728');
+  const [alone] = members;
+  assert(alone !== undefined);
+  await findLeader([alone]);
+  await eventually('the ballast file and the reserve are allocated', () => freeBytes(disk) < (160 - 16 - 9) * 1_048_576);
+  const filler = join(disk, 'filler');
+  const value = randomBytes(75_000).toString('base64');
+  let puts = 0;
+  await assert.rejects(async () => {
+    for (; puts < 1_000; puts++) {
+      // Another program takes whatever becomes free.
+      assert.throws(
+        () => {
+          for (;;) appendFileSync(filler, Buffer.alloc(1_048_576));
+        },
+        { code: 'ENOSPC' },
+      );
+      await alone.put(`k${puts}`, value);
+    }
+  }, /database space exceeded/);
+  assert.ok(puts > 70, `${puts} puts of 100 kB found room in a reserve of 10 MiB`);
+  rmSync(filler);
+  await eventually(() => alone.put('after', 'all'), 40_000);
+  assert.equal(await alone.get(`k${puts - 1}`), value);
 });
 
 test('a cluster of three keeps writing with one full disk, and that member catches up later', {

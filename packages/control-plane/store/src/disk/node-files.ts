@@ -1,6 +1,7 @@
 import { constants, mkdirSync } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoreCodes } from '@flotilla/base';
 import type { AppendFile, Files } from './files.js';
 
 const { O_CREAT, O_DSYNC, O_RDWR, O_TRUNC } = constants;
@@ -73,7 +74,13 @@ class NodeAppendFile implements AppendFile {
     this.#cut = false;
   }
 
-  close(): Promise<void> {
-    return this.#handle.close();
+  async close(): Promise<void> {
+    try {
+      // Truncating a file to its own size frees the space that `LogReserve` has allocated beyond its end.
+      const { size, blocks, blksize } = await this.#handle.stat();
+      if (blocks * 512 > size + 16 * blksize) await this.#handle.truncate(size).catch(ignoreCodes('ENOSPC', 'EDQUOT'));
+    } finally {
+      await this.#handle.close();
+    }
   }
 }

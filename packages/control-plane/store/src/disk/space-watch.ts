@@ -4,11 +4,14 @@ import { join } from 'node:path';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
 import type { Alarms } from '../alarms.js';
 import { alarmRetryMs, databaseBytesPeriodMs, freeAgainFactor, spaceCheckBytesMin, spaceCheckFraction } from '../limits.js';
+import type { LogReserve } from './log-reserve.js';
 
 export interface SpaceWatchOptions {
   readonly dataDir: string;
   /** The NOSPACE alarm is raised when free space falls below this. */
   readonly freeBytesMin: number;
+  /** While it lasts, a full disk raises no alarm. */
+  readonly logReserve?: Pick<LogReserve, 'keep'> | undefined;
   readonly alarms: Pick<Alarms, 'raise' | 'lower' | 'isUp'>;
   /**
    * Gives up leadership if the other members have a quorum without this one, whose disk is full.
@@ -27,8 +30,8 @@ export interface SpaceWatchOptions {
 
 /**
  * Checks the database size and the free disk space, periodically and after enough WAL writes. If
- * space is low and the other members have no quorum without this one, raises NOSPACE while the
- * alarm can still be written, and disarms it once space is freed. A NOSPACE alarm caused by the
+ * space is low and the other members have no quorum without this one, raises NOSPACE once the
+ * log's reserve runs out, while the alarm can still be written, and disarms it once space is freed. A NOSPACE alarm caused by the
  * quota is left to the operator; a marker file, which survives restarts, tells the two apart.
  */
 export class SpaceWatch {
@@ -44,6 +47,7 @@ export class SpaceWatch {
   #low: boolean;
   /** True while this member's disk is nearly full and the other members have a quorum without it. */
   #aside = false;
+  #hasReserve = false;
   /**
    * True if the NOSPACE alarm is no longer needed but not yet disarmed, for example because a member that has
    * just started has no leader yet.
@@ -73,7 +77,7 @@ export class SpaceWatch {
    */
   async full(): Promise<void> {
     this.#low = true;
-    if (!this.#options.alarms.isUp('no-space') && !(await this.#stepAside())) await this.#raise();
+    if (!this.#options.alarms.isUp('no-space') && !(await this.#stepAside()) && !this.#hasReserve) await this.#raise();
   }
 
   async #stepAside(): Promise<boolean> {
@@ -122,8 +126,12 @@ export class SpaceWatch {
     const written = logBytesWritten();
     const free = await freeBytes(dataDir);
     this.#checkAtBytes = written + Math.max((free - freeBytesMin) * spaceCheckFraction, spaceCheckBytesMin);
-    this.#low = free < freeBytesMin * (this.#low ? freeAgainFactor : 1);
-    const isNeeded = this.#low && !(await this.#stepAside());
+    const wasLow = this.#low;
+    this.#low = free < freeBytesMin * (wasLow ? freeAgainFactor : 1);
+    this.#hasReserve = (await this.#options.logReserve?.keep(free, this.#low)) === true;
+    if (this.#low && !wasLow && this.#hasReserve)
+      log.error({ dataDir, free }, 'the disk is nearly full: writes continue until the reserve is used up; free disk space');
+    const isNeeded = this.#low && !(await this.#stepAside()) && !this.#hasReserve;
     if (!this.#low) this.#aside = false;
     if (isNeeded && free < freeBytesMin && !alarms.isUp('no-space')) {
       log.error({ dataDir, free, reserve: freeBytesMin }, 'the disk is nearly full: raising alarm NOSPACE');

@@ -111,6 +111,11 @@ export class WriteAheadLog {
     return this.#start;
   }
 
+  /** The file name of the segment that gets the next batch. */
+  get currentName(): string {
+    return segmentName(this.#current.number);
+  }
+
   /** Total size of the segment files. */
   get sizeBytes(): number {
     return this.#segments.reduce((sum, segment) => sum + (segment === this.#current ? this.#file.size : segment.bytes), 0);

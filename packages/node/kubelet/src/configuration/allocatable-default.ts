@@ -1,9 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isRecord } from '@flotilla/api';
+import { isRecord, quantityValue } from '@flotilla/api';
+import { ConfigError } from '@flotilla/base';
 
 /** A marker file in the root directory. With it, the node enforces its reservations by default. */
 export const enforcementMarker = 'enforce-allocatable';
+/** With this marker, `--default-reserved-memory` applies. */
+export const reservationMarker = 'reserve-memory';
 /** With this marker, a `hostPath` PersistentVolume that has mount options is not mounted. */
 export const mountOptionsMarker = 'check-mount-options';
 
@@ -24,4 +27,38 @@ export function keepsReservationsUnenforced(rootDir: string, fields: Readonly<Re
     (one) => isRecord(one) && ('memory' in one || 'pid' in one),
   );
   return reserves && !fields['enforceNodeAllocatable'] && isUsedRootDir(rootDir) && !existsSync(join(rootDir, enforcementMarker));
+}
+
+/** On a small machine, the default reservation takes at most this share of the memory. */
+const reservedFractionMax = 1 / 3;
+
+interface DefaultReservation {
+  /** `--default-reserved-memory`. */
+  readonly quantity: string;
+  readonly memoryBytes: number;
+  readonly rootDir: string;
+  warn(message: string): void;
+}
+
+/**
+ * The `kubeReserved.memory` of a node whose configuration reserves no memory.
+ * @param fields the KubeletConfiguration's, with flags applied
+ * @returns undefined if it reserves some, or if the node comes from an earlier release and has not opted in
+ * @throws ConfigError
+ */
+export function defaultReservedMemory(
+  fields: Readonly<Record<string, unknown>>,
+  { quantity, memoryBytes, rootDir, warn }: DefaultReservation,
+): string | undefined {
+  if (!/^\d+([KMG]i|[kMG])?$/.test(quantity))
+    throw new ConfigError(`--default-reserved-memory: invalid quantity "${quantity}", want one such as 512Mi`);
+  if ([fields['systemReserved'], fields['kubeReserved']].some((one) => isRecord(one) && 'memory' in one)) return undefined;
+  const marker = join(rootDir, reservationMarker);
+  if (isUsedRootDir(rootDir) && !existsSync(marker)) {
+    warn(
+      `this node keeps a behavior of an earlier release: pods can use all of its memory, and starve the cluster's own processes. To disable it, run "touch ${marker}" and restart the kubelet`,
+    );
+    return undefined;
+  }
+  return `${Math.floor(Math.min(quantityValue(quantity), memoryBytes * reservedFractionMax) / 2 ** 20)}Mi`;
 }

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
-import { enforcementMarker, isUsedRootDir, mountOptionsMarker } from './allocatable-default.js';
+import { enforcementMarker, isUsedRootDir, mountOptionsMarker, reservationMarker } from './allocatable-default.js';
 import type { KubeletSettings } from './kubelet-configuration.js';
 
 export type VerificationSettings = Pick<
@@ -60,7 +60,8 @@ export function predatesVerification(rootDir: string): boolean {
 export function markNewNode(rootDir: string): void {
   if (isUsedRootDir(rootDir)) return;
   mkdirSync(rootDir, { recursive: true, mode: 0o750 });
-  for (const marker of [verificationMarker, enforcementMarker, mountOptionsMarker]) writeFileSync(join(rootDir, marker), '');
+  for (const marker of [verificationMarker, enforcementMarker, mountOptionsMarker, reservationMarker])
+    writeFileSync(join(rootDir, marker), '');
 }
 
 export function legacyVerificationWarning(rootDir: string): string {

@@ -31,6 +31,7 @@ export interface KubeletFlags extends CheckpointFlags {
   readonly clusterDns: readonly string[];
   readonly clusterDomain: string;
   readonly sharedMachine?: boolean;
+  readonly defaultReservedMemory?: string;
   readonly privateHostPaths?: readonly string[];
   readonly sharedHostPaths?: readonly string[];
   readonly imageDir?: string;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { AllPodsLimits } from '@flotilla/runtimes';
-import { keepsReservationsUnenforced } from '../configuration/allocatable-default.js';
+import { defaultReservedMemory, keepsReservationsUnenforced } from '../configuration/allocatable-default.js';
 import { withFieldFlags } from '../configuration/field-flags.js';
 import { markNewNode } from '../configuration/image-pulls.js';
 import { eventOf, isReady } from '../testing/node-objects.js';
@@ -59,4 +59,21 @@ test('an upgraded node does not enforce its reservations until it opts in', (t) 
 
 test('an empty --enforce-node-allocatable enforces nothing', () => {
   assert.deepEqual(withFieldFlags({}, { enforceNodeAllocatable: '' }), { enforceNodeAllocatable: [] });
+});
+
+test('the default reservation fits a small machine, yields to a configured one, and waits until an upgraded node opts in', (t) => {
+  const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-allocatable-'));
+  t.after(() => rmSync(rootDir, { recursive: true }));
+  const warnings: string[] = [];
+  const reserved = (memoryBytes: number, fields = {}, quantity = '768Mi') =>
+    defaultReservedMemory(fields, { quantity, memoryBytes, rootDir, warn: (message) => warnings.push(message) });
+  assert.equal(reserved(8 * gibi), '768Mi');
+  assert.equal(reserved(gibi), '341Mi');
+  assert.equal(reserved(8 * gibi, { kubeReserved: { cpu: '1' } }), '768Mi');
+  assert.equal(reserved(8 * gibi, { systemReserved: { memory: '0' } }), undefined);
+  assert.throws(() => reserved(gibi, {}, 'much'), /invalid quantity "much"/);
+  mkdirSync(join(rootDir, 'pods'));
+  assert.equal(reserved(8 * gibi), undefined);
+  writeFileSync(/"touch (.*)"/.exec(warnings.join())![1]!, '');
+  assert.equal(reserved(8 * gibi), '768Mi');
 });

@@ -97,6 +97,9 @@ export interface PendingAddressChange {
 const statsPort = 8404;
 /** The interval between store snapshots. Two days of snapshots are kept. */
 const snapshotEvery = '7h';
+const storeReserveBytes = 128 * 2 ** 20;
+/** The memory that pods leave to Flotilla's processes and the system: about twice what those use in a small cluster. */
+const reservedMemory = { controlPlane: '768Mi', node: '384Mi' } as const;
 /** The conventional offset of the DNS Service's address in the Service CIDR. */
 const dnsOffset = 10;
 /** Keeps workloads off control planes until it is removed. */
@@ -178,7 +181,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   ];
   const viaBalancer = hasNodeBalancer(machine) ? [`--master=${nodeBalancerUrl}`] : [];
   const own: ExtraArgs = {
-    store: [...storeSnapshotArgs(paths), ...movedPeerArgs(machine.move)],
+    store: [...storeDiskArgs(paths), ...movedPeerArgs(machine.move)],
     // With a virtual IP, the load balancer binds the same port, so the API server cannot bind
     // 0.0.0.0.
     apiserver: [
@@ -207,6 +210,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       ...viaBalancer,
       ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
       ...(sets(settings.kubeletConfiguration, 'staticPodPath', true) ? [] : [`--pod-manifest-path=${staticPodPath}`]),
+      `--default-reserved-memory=${reservedMemory[machine.controlPlane ? 'controlPlane' : 'node']}`,
       ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
       ...(machine.externalIp === undefined ? [] : [`--node-external-ip=${machine.externalIp}`]),
       ...kubeletArgs,
@@ -238,8 +242,12 @@ function sets(configuration: string | undefined, field: string, evenEmpty = fals
   return (typeof value === 'string' || Array.isArray(value)) && (evenEmpty || value.length > 0);
 }
 
-export function storeSnapshotArgs({ data }: Pick<StatePaths, 'data'>): readonly string[] {
-  return [`--snapshot-schedule-interval=${snapshotEvery}`, `--snapshot-schedule-dir=${join(data, 'snapshots')}`];
+export function storeDiskArgs({ data }: Pick<StatePaths, 'data'>): readonly string[] {
+  return [
+    `--disk-reserve-bytes=${storeReserveBytes}`,
+    `--snapshot-schedule-interval=${snapshotEvery}`,
+    `--snapshot-schedule-dir=${join(data, 'snapshots')}`,
+  ];
 }
 
 export function movedPeerArgs(move: PendingAddressChange | undefined): readonly string[] {

@@ -1,6 +1,6 @@
 import type { Cluster, Host } from './cluster.js';
 import { store, storePeerUrl } from './components.js';
-import { movedPeerArgs, type PendingAddressChange, storeSnapshotArgs } from './machine.js';
+import { movedPeerArgs, type PendingAddressChange, storeDiskArgs } from './machine.js';
 import type { ProcessSpec, StatePaths } from './process-spec.js';
 
 /** A machine that runs only a store member. */
@@ -39,5 +39,5 @@ export function storeHostProcesses(storeHost: StoreHost, paths: StatePaths): Pro
     { cluster: clusterOfStoreHost(storeHost), paths, quiet: false, member: { name: host.name, initialCluster, state } },
     host,
   );
-  return [{ ...spec, args: [...spec.args, ...storeSnapshotArgs(paths), ...movedPeerArgs(storeHost.move)] }];
+  return [{ ...spec, args: [...spec.args, ...storeDiskArgs(paths), ...movedPeerArgs(storeHost.move)] }];
 }
