@@ -96,6 +96,8 @@ describe('a multi-machine cluster survives machine faults', { timeout: 600_000 }
       `apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 apiServer: { certSANs: [${balancedIp}] }
+# Without a reserve, a full disk stops a member at once instead of after a day.
+etcd: { local: { extraArgs: [{ name: disk-reserve-bytes, value: '0' }] } }
 controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }] }
 `,
     );
