@@ -41,6 +41,9 @@ export interface Member<S extends StateMachine<unknown>> {
    */
   onLeadership(listener: (leadership: Leadership) => void): Cancel;
 
+  /** A monotonic time that advances only while this member is in contact with a quorum. */
+  quorumTimeMs(): number;
+
   /** Releases the space of deleted data to the file system. Reads and writes continue meanwhile. */
   defragment(): Promise<void>;
   /** Adds a learner or voter by the URLs of its peer listener. Resolves when applied here. */

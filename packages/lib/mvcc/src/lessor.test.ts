@@ -200,6 +200,17 @@ test('each of two leader changes extends a lease by at most promotionMarginMs, i
   assert.deepEqual([members.leases(0), members.leases(1), members.leases(2)], [0, 0, 0]);
 });
 
+test('a lease expires although no leader lasts as long as promotionMarginMs', () => {
+  const members = new Members(3);
+  members.lead(0);
+  members.propose({ leaseGrant: { id: 1n, ttlSeconds: 10 } });
+  for (let term = 1; term <= 40; term++) {
+    members.lead(term % 3);
+    members.clock.advance(300);
+  }
+  assert.equal(members.leases(0), 0);
+});
+
 test('after all members restart, a lease resumes from its checkpointed TTL and expires at most one checkpoint interval late', async () => {
   const members = new Members(3);
   members.lead(0);

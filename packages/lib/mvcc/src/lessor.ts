@@ -16,12 +16,17 @@ interface Countdown extends DeadlineItem {
   readonly ttlMs: number;
   renewals: number;
   deadlineMs: number;
+  /** Whether this member has added the promotion margin since the last renewal. */
+  isExtended: boolean;
 }
+
+/** The time that counts against leases. It may stop, so a timer may fire before it has advanced by the timer's delay. */
+type LeaseClock = Pick<Clock, 'monotonicMs' | 'after'>;
 
 export interface LessorOptions {
   /**
    * The time that a new leader adds to every lease, so that clients can find it and renew. etcd
-   * uses the election timeout.
+   * uses the election timeout. A member adds it once per renewal, or frequent elections would keep a lease forever.
    */
   readonly promotionMarginMs: number;
   /** How often the leader replicates the remaining TTLs of long leases. Defaults to 5 minutes, as in etcd. */
@@ -41,7 +46,7 @@ export interface LessorOptions {
  * can shorten it.
  */
 export class Lessor implements LeaseObserver {
-  readonly #clock: Clock;
+  readonly #clock: LeaseClock;
   readonly #propose: (command: Command) => void;
   readonly #promotionMarginMs: number;
   readonly #checkpointIntervalMs: number;
@@ -54,7 +59,7 @@ export class Lessor implements LeaseObserver {
   #cancelCheckpoint: Cancel | undefined;
 
   /** @param propose replicates a command; an expiry that is not applied is proposed again later */
-  constructor(clock: Clock, propose: (command: Command) => void, options: LessorOptions) {
+  constructor(clock: LeaseClock, propose: (command: Command) => void, options: LessorOptions) {
     this.#clock = clock;
     this.#propose = propose;
     this.#promotionMarginMs = options.promotionMarginMs;
@@ -83,7 +88,15 @@ export class Lessor implements LeaseObserver {
     const seconds = lease.remainingSeconds > 0 ? lease.remainingSeconds : lease.ttlSeconds;
     const deadlineMs = this.#clock.monotonicMs() + seconds * 1000;
     const { id, renewals } = lease;
-    const countdown = { id, ttlMs: lease.ttlSeconds * 1000, renewals, deadlineMs, dueMs: deadlineMs, slot: -1 };
+    const countdown = {
+      id,
+      ttlMs: lease.ttlSeconds * 1000,
+      renewals,
+      deadlineMs,
+      isExtended: false,
+      dueMs: deadlineMs,
+      slot: -1,
+    };
     this.#countdowns.set(id, countdown);
     this.#byDue.push(countdown);
     this.#schedule();
@@ -94,6 +107,7 @@ export class Lessor implements LeaseObserver {
     const countdown = this.#countdowns.get(lease.id);
     if (countdown === undefined) return;
     countdown.renewals = lease.renewals;
+    countdown.isExtended = false;
     // The expiry timer needs no reset: if it now fires too early, it reschedules itself.
     this.#setDeadline(countdown, this.#clock.monotonicMs() + countdown.ttlMs);
   }
@@ -136,12 +150,12 @@ export class Lessor implements LeaseObserver {
     this.#byDue.moved(countdown);
   }
 
-  /** Extends every lease by the same margin, so the heap is not reordered. */
   #extendAll(): void {
     const nowMs = this.#clock.monotonicMs();
     for (const countdown of this.#countdowns.values()) {
-      countdown.deadlineMs = Math.max(countdown.deadlineMs, nowMs) + this.#promotionMarginMs;
-      countdown.dueMs = countdown.deadlineMs;
+      const { deadlineMs, isExtended } = countdown;
+      this.#setDeadline(countdown, isExtended ? deadlineMs : Math.max(deadlineMs, nowMs) + this.#promotionMarginMs);
+      countdown.isExtended = true;
     }
   }
 

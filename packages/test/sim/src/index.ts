@@ -1,6 +1,6 @@
 export { canonical } from './checkers/canonical.js';
 export { type CommittedCommand, CommittedHistory, checkKv, type KvOperation, type KvOutcome } from './checkers/kv.js';
-export { checkLeases, type LeaseLimits, type TimedCommand } from './checkers/lease.js';
+export { checkLeases, type LeaseLimits, type Outage, type TimedCommand } from './checkers/lease.js';
 export { type LogView, RaftChecker } from './checkers/raft.js';
 export {
   checkWatch,

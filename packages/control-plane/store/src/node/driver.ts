@@ -41,6 +41,7 @@ export interface DriverOptions<S extends StateMachine<unknown>> {
 
 /** Callbacks from the driver to the rest of the node, always called from the driver's loop. */
 interface DriverEvents {
+  ticked(): void;
   send(message: Message): void;
   /** Requests that a snapshot of the current database contents be sent. */
   sendSnapshot(message: SnapshotMessage): void;
@@ -132,6 +133,7 @@ export class Driver<S extends StateMachine<unknown>> {
   #tickLater(): void {
     this.#cancelTick = this.#options.clock.after(this.#options.tickMs, () => {
       this.#options.raft.tick();
+      this.#options.events.ticked();
       this.wake();
       this.#tickLater();
     });

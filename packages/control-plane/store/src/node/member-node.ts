@@ -28,6 +28,7 @@ import { LeadershipWatch } from './leadership.js';
 import { LogEntries } from './log-entries.js';
 import { MembershipChanges, type QueryMember } from './membership-changes.js';
 import { Proposals } from './proposals.js';
+import { QuorumClock } from './quorum-clock.js';
 import { ReadIndexBatcher } from './read-index.js';
 import { SnapshotService } from './snapshot-service.js';
 
@@ -90,6 +91,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
   readonly changes: MembershipChanges;
   readonly entries: LogEntries<S>;
   readonly leadership: LeadershipWatch;
+  readonly #quorumClock: QuorumClock;
   #cancelEnd: Cancel | undefined;
   #databaseBytes = 0;
   #dialed: readonly ClusterMember[] = [];
@@ -126,6 +128,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     });
     this.changes = new MembershipChanges(raft, storage, this.proposals, () => this.driver.wake(), options.ask);
     this.leadership = new LeadershipWatch(options.id, () => raft.term);
+    this.#quorumClock = new QuorumClock(options.id, clock, Math.max(options.electionMs / 2, 2 * options.heartbeatMs));
     this.entries = new LogEntries({
       self: options,
       raft,
@@ -239,6 +242,10 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     return this.leadership.subscribe(listener);
   }
 
+  quorumTimeMs(): number {
+    return this.#quorumClock.elapsedMs();
+  }
+
   addMember(peerUrls: readonly string[], options: { readonly isLearner: boolean }): Promise<ClusterMember> {
     return this.changes.add(this.#view(), peerUrls, options.isLearner);
   }
@@ -298,6 +305,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       unflushedBytesMax,
       tickMs: heartbeatMs,
       events: {
+        ticked: () => this.#quorumClock.tick(this.leadership.leader, storage.membership.conf.voters),
         send: (message) => this.#send(message),
         sendSnapshot: (message) => this.#snapshots.send(message),
         apply: (entry) => this.entries.apply(entry),
@@ -338,6 +346,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     if (this.guard.isStopped || (message.type.startsWith('vote') && this.#awaitsFounder)) return;
     const isChange = message.type === 'propose' && message.entryType === 'conf-change';
     if (isChange && !this.changes.acceptsForwarded(decodeConfChange(message.data))) return;
+    this.#quorumClock.received(message);
     try {
       this.#runAndWake(() => this.#raft.step(message));
     } catch (error) {

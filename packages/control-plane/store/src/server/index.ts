@@ -41,7 +41,7 @@ export interface ServeClientsOptions {
   readonly quotaBytes: number;
   /** `--experimental-watch-progress-notify-interval`: how often idle watches that request progress notifications get one. */
   readonly watchProgressMs: number;
-  /** `--election-timeout`: a new leader extends every lease by this much. */
+  /** `--election-timeout`: what a new leader adds to a lease. */
   readonly electionMs: number;
   /** Token and password settings, used when authentication is enabled. */
   readonly auth: {

@@ -11,8 +11,8 @@ interface TtlAnswer {
 }
 
 /**
- * Runs a `Lessor` on this member's clock. While the member is the leader, it proposes the
- * revocation of expired leases and checkpoints the remaining TTL of long ones.
+ * Runs a `Lessor`. Time without a quorum does not count, because no client can renew a lease then. While the member is
+ * the leader, it proposes the revocation of expired leases and checkpoints the remaining TTL of long ones.
  */
 export function startLeaseClock(
   member: Member<MvccStore>,
@@ -26,7 +26,11 @@ export function startLeaseClock(
       log.debug({ err: error, command: Object.keys(command)[0] }, 'failed to propose a lease command; will retry');
     });
   };
-  const lessor = new Lessor(clock, propose, options);
+  const leaseTime: Pick<Clock, 'monotonicMs' | 'after'> = {
+    monotonicMs: () => member.quorumTimeMs(),
+    after: (delayMs, work) => clock.after(delayMs, work),
+  };
+  const lessor = new Lessor(leaseTime, propose, options);
   member.store.observeLeases(lessor);
   const cancel = member.onLeadership(({ leading }) => lessor.setLeading(leading));
   return {

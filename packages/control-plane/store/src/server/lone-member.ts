@@ -1,5 +1,6 @@
 import type { Cancel } from '@flotilla/base';
 import { type ApplyResult, MemoryBackend, MvccStore, StoreError } from '@flotilla/mvcc';
+import { systemClock } from '@flotilla/process';
 import type { ClusterMember, Leadership, Member, MemberStatus } from '../member.js';
 
 /**
@@ -47,6 +48,10 @@ export class FakeMember implements Member<MvccStore> {
   onLeadership(listener: (leadership: Leadership) => void): Cancel {
     listener({ leading: true, term: 2 });
     return () => {};
+  }
+
+  quorumTimeMs(): number {
+    return systemClock.monotonicMs();
   }
 
   addMember(): Promise<ClusterMember> {

@@ -49,7 +49,7 @@ export interface DiskImage {
 }
 
 const heartbeatMs = 50;
-const electionMs = 500;
+export const electionMs = 500;
 /** The `--snapshot-count` of simulated members. It is small, so that logs are compacted and snapshots are sent often. */
 const snapshotCount = 40;
 const limits = {

@@ -56,6 +56,12 @@ test("a cluster keeps all invariants under an operator's faults", requires(longR
   }
 });
 
+for (const fault of ['pause', 'move of the leader'] as const) {
+  test(`leases expire neither early nor late under the repeated fault: ${fault}`, requires(longRun), async () => {
+    for (const seed of seedsFrom(1, 4)) await simulate({ seed, members: 3, faults: [fault] });
+  });
+}
+
 test('the same seed produces the same history', async () => {
   const options = { seed: 42, members: 3, durationMs: 3_000 } as const;
   const first = await simulate(options);

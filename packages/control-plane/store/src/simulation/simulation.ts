@@ -10,13 +10,15 @@ import {
   EventQueue,
   microtasksSettled,
   Nemesis,
+  type Outage,
 } from '@flotilla/sim';
 import { Cluster } from './cluster.js';
 import { request } from './connection.js';
 import { clockRates, type FaultKind, healFaults, type Scenario, storeFaults } from './faults.js';
 import { Operator } from './operator.js';
+import { recordOutages } from './outages.js';
 import { Recorder } from './recorder.js';
-import type { Plant } from './sim-member.js';
+import { electionMs, type Plant } from './sim-member.js';
 import { addressOf } from './sim-transport.js';
 import { WatchClient } from './watch-client.js';
 import { bytes, Client } from './workload.js';
@@ -81,9 +83,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const recorder = new Recorder(queue);
   try {
     const cluster = new Cluster({ queue, random, recorder, plant: options.plant ?? {}, founders: options.members });
-    await run({ queue, random, recorder, cluster, durationMs, scenario, faults: options.faults });
+    const outages = recordOutages(queue, cluster);
+    const healthySinceMs = await run({ queue, random, recorder, cluster, durationMs, scenario, faults: options.faults });
     await checkConverged(cluster, queue);
-    return check(cluster, queue);
+    return check(cluster, queue, { outages, healthySinceMs });
   } catch (error) {
     throw new SimulationFailure(error, recorder.tail);
   }
@@ -99,7 +102,8 @@ interface Running {
   readonly faults: readonly FaultKind[] | undefined;
 }
 
-async function run({ queue, random, recorder, cluster, durationMs, scenario, faults }: Running): Promise<void> {
+/** @returns the time from which leases must expire on time. Changes of the leader alone are no excuse for a delay. */
+async function run({ queue, random, recorder, cluster, durationMs, scenario, faults }: Running): Promise<number> {
   const advance = async (byMs: number) => {
     const untilMs = queue.nowMs + byMs;
     // Advance in slices, so that a violation ends the run early.
@@ -110,6 +114,7 @@ async function run({ queue, random, recorder, cluster, durationMs, scenario, fau
   };
   cluster.start();
   await advance(1_000);
+  abandonLease({ queue, random, cluster });
   const operator = new Operator(queue, random, cluster);
   const workload = new Workload(queue, random, cluster);
   if (scenario === 'replaced disks') {
@@ -124,6 +129,7 @@ async function run({ queue, random, recorder, cluster, durationMs, scenario, fau
   nemesis.stop();
   recorder.note('nemesis', 'mends everything');
   healFaults(cluster);
+  const healedMs = queue.nowMs;
   await advance(writeWithinMs);
   if (scenario !== 'hardware') {
     await advance(writeWithinMs);
@@ -138,6 +144,15 @@ async function run({ queue, random, recorder, cluster, durationMs, scenario, fau
   await advance(recoveryMs);
   workload.stop();
   await advance(faultFreeMs);
+  return faults?.every((kind) => kind === 'move of the leader') ? 0 : Math.max(healedMs, cluster.recorder.lastElectionMs);
+}
+
+/** Grants a lease that no client renews, if there is a leader already. */
+function abandonLease({ queue, random, cluster: { leader } }: Pick<Running, 'queue' | 'random' | 'cluster'>): void {
+  if (leader === undefined) return;
+  const command = { leaseGrant: { id: 1n, ttlSeconds: 2 } };
+  // A fault may fail the request. The checker follows the log, and needs no response.
+  void Promise.allSettled([request(queue, random, leader, ({ service }) => service.command(command, {}))]);
 }
 
 /** The clients of the newest cluster. */
@@ -186,7 +201,11 @@ async function writeOne({ queue, random, cluster }: Pick<Running, 'queue' | 'ran
   assert(outcome === undefined, `recovery: the cluster takes a write (${String(outcome)})`);
 }
 
-function check({ recorder, histories }: Cluster, queue: EventQueue): SimulationResult {
+function check(
+  { recorder, histories }: Cluster,
+  queue: EventQueue,
+  { outages, healthySinceMs }: { readonly outages: readonly Outage[]; readonly healthySinceMs: number },
+): SimulationResult {
   // A cluster that was replaced owes no progress, but what it has answered must be consistent.
   for (const { commands, operations, watches } of histories.slice(0, -1)) {
     const history = new CommittedHistory(commands);
@@ -198,11 +217,11 @@ function check({ recorder, histories }: Cluster, queue: EventQueue): SimulationR
   checkKv(history, operations);
   for (const watch of watches) checkWatch(history.model, watch);
   for (const watch of watches) checkWatchComplete(history.model, watch);
-  checkLeases(commands, recorder.lastElectionMs, queue.nowMs, {
-    clockRateMin: clockRates.min,
-    clockRateMax: clockRates.max,
-    graceMs: 2_500,
-  });
+  // A leader without a majority sends heartbeats for up to two election timeouts, and a minority counts that time.
+  const unnoticedMs = (2.6 * electionMs) / clockRates.min;
+  const noticed = outages.map(({ fromMs, toMs }) => ({ fromMs: fromMs + unnoticedMs, toMs }));
+  const leaseLimits = { clockRateMin: clockRates.min, clockRateMax: clockRates.max, graceMs: 2_500 };
+  checkLeases(commands, healthySinceMs, queue.nowMs, leaseLimits, noticed);
   return {
     commands: commands.length,
     operations: operations.length,

@@ -29,6 +29,7 @@ const cases: readonly (readonly [string, RegExp | undefined, readonly TimedComma
   ],
   ['accepts a revoked lease without an expiry', undefined, log([0, grant], [1, { leaseRevoke: { id: 7n } }]), 60_000],
   ['rejects a lease that never expires', /should have expired/, log([0, grant]), 60_000],
+  ['rejects a late expiry', /should have expired/, log([0, grant], [13_000, expire(0)]), 60_000],
   ['accepts a lease that is only slightly overdue', undefined, log([0, grant]), 12_000],
 ];
 for (const [name, promise, commands, endMs] of cases) {
@@ -38,3 +39,10 @@ for (const [name, promise, commands, endMs] of cases) {
     else assert.throws(check, promise);
   });
 }
+
+test('checkLeases does not count an outage towards the TTL', () => {
+  const outages = [{ fromMs: 1_000, toMs: 21_000 }];
+  const expiringAt = (atMs: number) => () => checkLeases(log([0, grant], [atMs, expire(0)]), 21_000, 60_000, limits, outages);
+  assert.throws(expiringAt(22_000), /expired after 2000 ms/);
+  expiringAt(30_000)();
+});

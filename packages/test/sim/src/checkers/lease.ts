@@ -15,6 +15,12 @@ export interface LeaseLimits {
   readonly graceMs: number;
 }
 
+/** A time without a quorum. It is empty if it ends before it begins. */
+export interface Outage {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
 interface Span {
   readonly ttlMs: number;
   renewals: number;
@@ -25,12 +31,22 @@ interface Span {
 /**
  * Checks that no lease expires early: its full TTL, measured on the cluster's fastest clock, must
  * pass after any member first applied its last renewal. (An acknowledged renewal has been applied.)
- * Also checks that every lease eventually expires.
+ * Outages do not count towards the TTL. Also checks that no lease expires late, or never.
  * @param commands in log order
- * @param stableSinceMs the time since which there have been no faults and no leader changes
+ * @param stableSinceMs the time since which no fault has excused a delay
  * @throws AssertionError
  */
-export function checkLeases(commands: readonly TimedCommand[], stableSinceMs: number, endMs: number, limits: LeaseLimits): void {
+export function checkLeases(
+  commands: readonly TimedCommand[],
+  stableSinceMs: number,
+  endMs: number,
+  limits: LeaseLimits,
+  outages: readonly Outage[] = [],
+): void {
+  const checkNotOverdue = (id: bigint, { ttlMs, sinceMs }: Span, atMs: number) => {
+    const lastMs = Math.max(sinceMs, stableSinceMs) + ttlMs / limits.clockRateMin + limits.graceMs;
+    assert(atMs <= lastMs, `lease: ${id} should have expired by ${lastMs}, and is there at ${atMs}`);
+  };
   const leases = new Map<bigint, Span>();
   for (const { command, atMs, index } of commands) {
     const decoded = decodeCommand(command);
@@ -47,15 +63,14 @@ export function checkLeases(commands: readonly TimedCommand[], stableSinceMs: nu
       const { id, renewals } = decoded.leaseExpire;
       const lease = leases.get(id);
       if (lease?.renewals !== renewals) continue;
-      const livedMs = atMs - lease.sinceMs;
+      checkNotOverdue(id, lease, atMs);
+      const overlaps = outages.map(({ fromMs, toMs }) => Math.max(0, Math.min(toMs, atMs) - Math.max(fromMs, lease.sinceMs)));
+      const livedMs = overlaps.reduce((rest, ms) => rest - ms, atMs - lease.sinceMs);
       const dueMs = lease.ttlMs / limits.clockRateMax;
       // Allow 1 ms for rounding.
       assert(livedMs > dueMs - 1, `lease: ${id} expired after ${livedMs} ms of at least ${dueMs} (entry ${index})`);
       leases.delete(id);
     }
   }
-  for (const [id, { ttlMs, sinceMs }] of leases) {
-    const lastMs = Math.max(sinceMs, stableSinceMs) + ttlMs / limits.clockRateMin + limits.graceMs;
-    assert(endMs <= lastMs, `lease: ${id} should have expired by ${lastMs}, and is there at ${endMs}`);
-  }
+  for (const [id, lease] of leases) checkNotOverdue(id, lease, endMs);
 }

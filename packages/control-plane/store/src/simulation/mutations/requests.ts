@@ -117,11 +117,33 @@ export const requestMutations: readonly Mutation[] = [
     name: 'durations by the wall clock',
     broken: /lease: \d+ expired after|recovery/,
     plant: () => ({
-      assembled({ member }) {
+      assembled({ member, node }) {
         const { clock } = member.host;
-        clock.monotonicMs = clock.wallMs;
+        node.quorumTimeMs = () => clock.wallMs();
         // Jump the wall clock here, so that exposing the bug does not depend on a random clock fault.
         clock.after(1_500, () => member.host.jumpWall(3_600_000));
+      },
+    }),
+  },
+  {
+    name: 'count time without a quorum against leases',
+    broken: /lease: \d+ expired after/,
+    faults: ['pause'],
+    plant: () => ({
+      assembled({ member, node }) {
+        node.quorumTimeMs = () => member.host.clock.monotonicMs();
+      },
+    }),
+  },
+  {
+    name: 'restart every lease at an election',
+    broken: /should have expired/,
+    faults: ['move of the leader'],
+    plant: () => ({
+      assembled({ node, lessor }) {
+        node.onLeadership(({ leading }) => {
+          if (leading) node.store.observeLeases(lessor);
+        });
       },
     }),
   },
