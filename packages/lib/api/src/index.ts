@@ -249,7 +249,7 @@ export { looseDateTimeErrors } from './structural/date-times.js';
 export { isUnchanged } from './structural/is-unchanged.js';
 export { pruneObject } from './structural/prune.js';
 export { ruleErrorPath } from './structural/rule-path.js';
-export { dropForbiddenFields } from './structural/strict-values.js';
+export { dropForbiddenFields, nonportableValueErrors } from './structural/strict-values.js';
 export { additionalSchema, type StructuralSchema } from './structural/structural-schema.js';
 export { validateDomainPrefixedPath } from './validation/domain-prefixed-path.js';
 export { equalSpecs } from './validation/equal-specs.js';
@@ -271,6 +271,7 @@ export { goDurationText, parseGoDuration } from './values/go-duration.js';
 export { goEscapes, goJson, goQuoted } from './values/go-quoted.js';
 export { compileGoRegexp } from './values/go-regexp.js';
 export { type IntOrString, isPercent, scaledValue } from './values/int-or-string.js';
+export { mayKubeletSetLabel } from './values/node-labels.js';
 export {
   addQuantities,
   canonicalQuantity,
@@ -283,3 +284,4 @@ export {
   quantityValue,
 } from './values/quantity.js';
 export { durationMs, microTimeText, parseTime, timeText } from './values/time.js';
+export { isMiscasedZone, isNonIanaZone } from './values/time-zones.js';

@@ -18,6 +18,19 @@ export function strictValueErrors(root: StructuralSchema, object: object): Field
   });
 }
 
+const findHostnames = valueFinder(({ format }) => format === 'hostname');
+
+/**
+ * Reports the hostnames that Kubernetes rejects although they resolve: a single label with a hyphen after its second character,
+ * and a last label that is not a word.
+ */
+export function nonportableValueErrors(root: StructuralSchema, object: object): FieldError[] {
+  return findHostnames(root, object).flatMap(({ path, value }) => {
+    if (typeof value !== 'string' || (value.includes('.') ? /\.\p{L}{2,63}$/u.test(value) : !/^..+-/u.test(value))) return [];
+    return [typeInvalid(path, value, `${path} in body must be of type hostname: ${goQuoted(value)}`)];
+  });
+}
+
 const findClosed = valueFinder(({ additionalProperties }) => additionalProperties === false);
 
 /**

@@ -3,6 +3,7 @@ import { type FieldError, invalid, notSupported, required } from '../../errors/f
 import type { CronJob, JobSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { nonNegative, oneOf } from '../../validation/check.js';
+import { isNonIanaZone } from '../../values/time-zones.js';
 import { warningsOfJob } from '../../warnings/workload-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -86,14 +87,6 @@ export const cronJobs = define<CronJob>({
 function warnOfZone(schedule: string): string[] {
   const documented = 'see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
   return schedule.includes('TZ') ? [`cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, ${documented}`] : [];
-}
-
-const threeLetterIanaZones = new Set('CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET'.split(' '));
-
-/** Recognizes the abbreviations and withdrawn names that `Intl` knows, but the IANA database does not. */
-function isNonIanaZone(zone: string): boolean {
-  if (zone.length === 3) return !threeLetterIanaZones.has(zone.toUpperCase());
-  return /^(SystemV\/|US\/Pacific-New$|Canada\/East-Saskatchewan$)/i.test(zone);
 }
 
 /** `Intl` also accepts ambiguous abbreviations: its `BST` is in Bangladesh, not in Britain. */
