@@ -9,6 +9,7 @@ import {
   diskPressurePolicy,
   ensureBuiltinImages,
   ImageStore,
+  parseReference,
   type RegistrySettings,
   type StoredImage,
 } from '@flotilla/images';
@@ -325,6 +326,7 @@ export class BuiltinRuntime extends LocalRuntime {
       const { uid, gid, additionalGids } = spec.process.user;
       return {
         ...commonRecord(identity, config, this.options),
+        image: config.image.image === image.id ? image.id : parseReference(config.image.image).name,
         imageRef: toImage(image).ref,
         imageId: image.id,
         user: { uid, gid, supplementalGroups: additionalGids },

@@ -1,21 +1,18 @@
 import { realpathSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import type { CdiDeviceNode, CdiEdits, ContainerDevices, OciHook } from '../../container-devices.js';
 import { lockedOptions, readMounts } from '../../mount-table.js';
 import { RuntimeError } from '../../runtime.js';
 import type { NodeSetup } from '../node-setup.js';
 import type { Spec, SpecMount } from '../oci/spec.js';
-import { deviceNumber } from './devices.js';
+import { deviceNumber, hostDevices } from './devices.js';
 
 /** Adds the devices that device plugins allocated to a container's spec. */
 export async function withPluginDevices(spec: Spec, devices: ContainerDevices, { engine, host }: NodeSetup): Promise<Spec> {
   const { process, linux } = spec;
   const edits = await devices.resolveCdi();
   // As in containerd, a plain device keeps its owner, and a CDI device belongs to the container's user.
-  const plain = devices.nodes.map(({ containerPath: path, ...node }) => {
-    const entry = statSync(node.hostPath, { throwIfNoEntry: false });
-    return { ...node, path, uid: entry?.uid, gid: entry?.gid };
-  });
+  const plain = devices.nodes.flatMap(plainNodes);
   const nodes = [...plain, ...edits.flatMap(({ deviceNodes = [] }) => deviceNodes)].map((node) => resolveNode(node, spec));
   const inUserNamespace = host.rootless || linux.uidMappings !== undefined;
   const canCreateNodes = engine !== 'fallback' && !inUserNamespace;
@@ -45,6 +42,21 @@ export async function withPluginDevices(spec: Spec, devices: ContainerDevices, {
       ...(linux.resources?.devices && { resources: { ...linux.resources, devices: [...linux.resources.devices, ...rules] } }),
     },
   };
+}
+
+/** A directory stands for all devices below it. */
+function plainNodes({ containerPath, hostPath, permissions }: ContainerDevices['nodes'][number]): CdiDeviceNode[] {
+  const entry = statSync(hostPath, { throwIfNoEntry: false });
+  if (entry?.isDirectory() !== true) return [{ path: containerPath, hostPath, permissions, uid: entry?.uid, gid: entry?.gid }];
+  const below = hostDevices(hostPath);
+  if (below.length === 0) throw missingDevice(`in ${hostPath}`);
+  return below.map(({ path, uid, gid }) => ({
+    path: join(containerPath, relative(hostPath, path)),
+    hostPath: path,
+    permissions,
+    uid,
+    gid,
+  }));
 }
 
 function resolveNode(node: CdiDeviceNode, { process: { user } }: Spec) {

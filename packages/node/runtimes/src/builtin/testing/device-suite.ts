@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readFile, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { probe } from '@flotilla/testing';
+import { privileged, probe } from '@flotilla/testing';
 import type { CdiEdits, ContainerDevices } from '../../container-devices.js';
 import { cgroups, type EngineTest, outputWith } from './subject.js';
 
@@ -24,6 +25,22 @@ export function deviceSuite(test: EngineTest): void {
     },
     cgroups,
     probe('loop devices', 'test', '-c', '/dev/loop-control'),
+  );
+
+  test(
+    "a plugin's directory gives the container the devices below it, and no other files",
+    async (subject) => {
+      const hostPath = join(subject.dir, 'snd');
+      const directory = withDevices([{ hostPath, containerPath: '/dev/snd', permissions: 'rw' }]);
+      await mkdir(join(hostPath, 'card'), { recursive: true });
+      await writeFile(join(hostPath, 'notes'), '');
+      await assert.rejects(outputWith(subject, 'true', directory), /the node has no device in /);
+      execFileSync('mknod', [join(hostPath, 'card/control'), 'c', '1', '5']);
+      const script = 'busybox ls /dev/snd; busybox stat -c %t:%T /dev/snd/card/control';
+      assert.deepEqual(await outputWith(subject, script, directory), ['card', '1:5']);
+    },
+    cgroups,
+    privileged,
   );
 
   test("a plugin's CDI device adds variables, nodes, mounts, groups and hooks", async (subject) => {
