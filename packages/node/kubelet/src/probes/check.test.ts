@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
-import { createServer as createHttp2Server } from 'node:http2';
+import { createServer as createHttp2Server, createSecureServer } from 'node:http2';
+import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { Probe } from '@flotilla/api';
 import { seededRandom } from '@flotilla/base';
+import { CertificateAuthority } from '@flotilla/pki';
 import { systemClock } from '@flotilla/process';
 import { type ContainerRuntime, RuntimeError } from '@flotilla/runtimes';
 import { fallbackWarner, runHook } from '../pods/lifecycle-hooks.js';
@@ -225,4 +227,31 @@ test('an exec probe expands variables, is retried after a runtime error, and has
   const { output } = await runProbe({ exec: { command: ['check', '$(PORT)', '$(date)'] } }, container, target, 1_000);
   assert.deepEqual(commands, Array(3).fill(['check', '80', '$(date)']));
   assert.equal(output.length, 10_240);
+});
+
+test('an HTTPS probe uses HTTP/2 if the server offers it, and HTTP/1.1 otherwise', async (t) => {
+  const { pair } = await CertificateAuthority.create('probed', 1, Date.now());
+  const seen: unknown[] = [];
+  const server = createSecureServer(pair).on('stream', (stream, headers) => {
+    const path = headers[':path'];
+    seen.push([headers[':authority'], headers['x-twice']]);
+    stream.on('error', () => {});
+    if (path === '/silent') return;
+    stream.respond(path === '/moved' ? { ':status': 302, location: '/503' } : { ':status': path === '/503' ? 503 : 200 });
+    if (path === '/broken') stream.write('part', () => stream.destroy(new Error('crashed')));
+    else if (path === '/endless') stream.write('x'.repeat(20_000));
+    else stream.end('ok');
+  });
+  const port = await listen(t, server);
+  const httpHeaders = [{ name: 'Host', value: 'app.example' }, ...['1', '2'].map((value) => ({ name: 'X-Twice', value }))];
+  const probe = (path: string) => ({ httpGet: { port, path, scheme: 'HTTPS' as const, httpHeaders } });
+  assert.deepEqual(await ask(probe('/')), { healthy: true, output: '' });
+  assert.deepEqual(seen, [['app.example', '1, 2']]);
+  assert.equal((await ask(probe('/endless'))).healthy, true);
+  assert.equal((await ask(probe('/moved'))).output, 'HTTP probe failed with statuscode: 503');
+  assert.equal((await ask(probe('/broken'))).healthy, false);
+  const silent = await check(probe('/silent'), { runtime, containerId: 'c', podIp: '127.0.0.1', ports }, 200);
+  assert.match(silent.output, /context deadline exceeded/);
+  const older = createHttpsServer(pair, (_, response) => response.end());
+  assert.equal((await ask({ httpGet: { port: await listen(t, older), scheme: 'HTTPS' } })).healthy, true);
 });

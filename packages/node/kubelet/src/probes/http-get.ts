@@ -1,9 +1,11 @@
+import { once } from 'node:events';
 import { connect, isIP } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, TLSSocket } from 'node:tls';
 import type { ContainerPort, HTTPGetAction } from '@flotilla/api';
 import { networkErrorText, urlHost } from '@flotilla/base';
 import { kubernetesRelease } from '@flotilla/process';
 import { BodyError, type HttpResponse, readResponse } from './http-response.js';
+import { http2Get } from './http2-get.js';
 import { portNumber } from './port-number.js';
 
 export interface HttpTarget {
@@ -14,6 +16,8 @@ export interface HttpTarget {
   readonly https: boolean;
   readonly headers: readonly (readonly [string, string])[];
 }
+
+type Agent = 'kube-probe' | 'kube-lifecycle';
 
 /** The most requests that one probe or hook sends while following redirects. Go's HTTP client has the same limit. */
 const requestsMax = 10;
@@ -28,11 +32,10 @@ export function httpTarget(action: HTTPGetAction, podIp: string, ports: readonly
 
 /**
  * Sends the GET request of a probe or hook. As in Kubernetes, certificates are not verified and
- * only redirects to the same host are followed.
- * @param agent the user agent: `kube-probe` or `kube-lifecycle`
+ * only redirects to the same host are followed. A probe offers HTTP/2 over TLS, and a hook does not.
  * @throws Error with the message that Go's HTTP client would give
  */
-export async function httpGet(first: HttpTarget, agent: string, timeoutMs: number): Promise<HttpResponse> {
+export async function httpGet(first: HttpTarget, agent: Agent, timeoutMs: number): Promise<HttpResponse> {
   const signal = AbortSignal.timeout(Math.ceil(timeoutMs)); // AbortSignal.timeout accepts only integers
   let target = first;
   for (let requests = 1; ; requests++) {
@@ -54,17 +57,22 @@ function redirectTarget(from: HttpTarget, { code, location }: HttpResponse): Htt
   return { host: urlHost(url), port, path: url.pathname + url.search, https, headers };
 }
 
-async function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): Promise<HttpResponse> {
+async function getOnce(target: HttpTarget, agent: Agent, signal: AbortSignal): Promise<HttpResponse> {
   const { host, port, https } = target;
-  const request = requestText(target, agent);
+  const headers = requestHeaders(target, agent);
+  const protocols = agent === 'kube-probe' && { ALPNProtocols: ['h2', 'http/1.1'] };
   const socket = https
-    ? connectTls({ host, port, rejectUnauthorized: false, ...(isIP(host) === 0 && { servername: host }) })
+    ? connectTls({ host, port, rejectUnauthorized: false, ...protocols, ...(isIP(host) === 0 && { servername: host }) })
     : connect({ host, port });
   const abort = () => socket.destroy(new Error('timeout'));
   signal.addEventListener('abort', abort, { once: true });
   try {
-    socket.write(request);
     signal.throwIfAborted();
+    if (socket instanceof TLSSocket) {
+      await once(socket, 'secureConnect');
+      if (socket.alpnProtocol === 'h2') return await http2Get(socket, target.path, headers, signal);
+    }
+    socket.write(`GET ${target.path} HTTP/1.1\r\n${headers.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`);
     return await readResponse(socket);
   } catch (error) {
     if (error instanceof BodyError)
@@ -83,7 +91,7 @@ async function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): 
  * Custom headers replace the defaults, and may repeat. An empty `Accept` or `User-Agent` is omitted.
  * @throws Error for a header that could add lines to the request
  */
-function requestText(target: HttpTarget, agent: string): string {
+function requestHeaders(target: HttpTarget, agent: Agent): HttpTarget['headers'] {
   const canonical = (name: string) => name.toLowerCase().replace(/(^|-)[a-z]/g, (start) => start.toUpperCase());
   const defaults = {
     Host: addressOf(target),
@@ -94,13 +102,12 @@ function requestText(target: HttpTarget, agent: string): string {
   const own = target.headers
     .map(([name, value]) => [canonical(name), value] as const)
     .filter(([name, value]) => name !== 'Host' || value !== '');
-  const lines = [...Object.entries(defaults).filter(([name]) => !own.some(([other]) => other === name)), ...own]
+  return [...Object.entries(defaults).filter(([name]) => !own.some(([other]) => other === name)), ...own]
     .filter(([name, value]) => value !== '' || !Object.hasOwn(defaults, name))
     .map(([name, value]) => {
-      if (/^[!-9;-~]+$/.test(name) && !/[\r\n\0]/.test(value)) return `${name}: ${value}\r\n`;
+      if (/^[!-9;-~]+$/.test(name) && !/[\r\n\0]/.test(value)) return [name, value] as const;
       throw new Error(`Get "${urlOf(target)}": net/http: invalid header field value for "${name}"`);
     });
-  return `GET ${target.path} HTTP/1.1\r\n${lines.join('')}\r\n`;
 }
 
 /** Percent-encodes a probe's `httpGet.path`. If that is a full URL, only its path and query are kept. */
