@@ -7,6 +7,7 @@ import { errorMessage, parseSubnet, type Subnet } from '@flotilla/base';
 import { ConfigError, hasCloudController, requiredFlag, tlsPolicy } from '@flotilla/process';
 import { defaultReservedMemory } from './configuration/allocatable-default.js';
 import { type CertificateSettings, certificateSettings } from './configuration/certificate-settings.js';
+import { configurationProblems } from './configuration/configuration-problems.js';
 import { isDerivedSignal, readThresholds, type Threshold } from './configuration/eviction-thresholds.js';
 import { withFieldFlags } from './configuration/field-flags.js';
 import { fieldsFromFlags } from './configuration/fields-from-flags.js';
@@ -84,11 +85,13 @@ export interface GivenConfiguration {
   readonly isGiven?: (flag: string) => boolean;
   /** Called with the fields that are set but have no effect. */
   readonly warn?: (ineffective: readonly string[]) => void;
+  /** If set, it is called with each setting that Kubernetes rejects and this kubelet can run with, instead of an error. */
+  readonly tolerate?: ((problem: string) => void) | undefined;
 }
 
 /** @throws ConfigError naming the invalid flag or configuration field */
 export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}): KubeletConfig {
-  const { settings, effective } = resolveSettings(flags, given);
+  const { settings, effective, fields } = resolveSettings(flags, given);
   const { runtime, criSocket } = runtimeAt(settings.containerRuntimeEndpoint);
   for (const server of settings.clusterDNS)
     if (isIP(server) === 0) throw new ConfigError(`--cluster-dns: "${server}" is not an IP address`);
@@ -102,6 +105,10 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   checkCgroupSettings(settings);
   if (settings.enableSystemLogQuery && !settings.enableSystemLogHandler)
     throw new ConfigError('--config: enableSystemLogQuery needs enableSystemLogHandler');
+  const nodeLabels = Object.fromEntries(flags.nodeLabels.map(parseLabel));
+  const problems = configurationProblems({ fields, flags, settings, nodeLabels, hasCgroupV2: hasCgroupV2() });
+  if (problems.length > 0 && given.tolerate === undefined) throw new ConfigError(`invalid configuration: ${problems.join('; ')}`);
+  for (const problem of problems) given.tolerate?.(problem);
   return {
     kubeconfig: requiredFlag('kubeconfig', flags.kubeconfig),
     nodeName: (flags.hostnameOverride ?? hostname()).toLowerCase(),
@@ -113,7 +120,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     port: settings.port,
     ...certificateSettings(flags, settings),
     rootDir,
-    nodeLabels: Object.fromEntries(flags.nodeLabels.map(parseLabel)),
+    nodeLabels,
     taints: settings.registerWithTaints,
     maxPods: maxPodsOf(settings),
     nodeStatusUpdateMs: settings.nodeStatusUpdateFrequency,
@@ -160,7 +167,7 @@ function resolveSettings(
     const resolved = resolveConfiguration(kubeletConfiguration, fields);
     const ineffective = [...resolved.ineffective, ...ineffectiveValues(resolved.settings)];
     if (ineffective.length > 0) warn?.(ineffective);
-    return resolved;
+    return { ...resolved, fields };
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }
@@ -169,7 +176,7 @@ function resolveSettings(
 /** The values of implemented fields that have no effect. */
 function ineffectiveValues(settings: KubeletSettings): readonly string[] {
   const { enforceNodeAllocatable, serverTLSBootstrap, tlsCertFile, evictionHard, evictionSoft, memorySwap } = settings;
-  const lacksSwapLimits = memorySwap.swapBehavior === 'LimitedSwap' && !existsSync('/sys/fs/cgroup/cgroup.controllers');
+  const lacksSwapLimits = memorySwap.swapBehavior === 'LimitedSwap' && !hasCgroupV2();
   return [
     ...enforceNodeAllocatable
       .filter((name) => name !== 'pods' && name !== 'none')
@@ -178,6 +185,10 @@ function ineffectiveValues(settings: KubeletSettings): readonly string[] {
     ...(lacksSwapLimits ? ['memorySwap on cgroup v1'] : []),
     ...Object.keys({ ...evictionHard, ...evictionSoft }).filter(isDerivedSignal),
   ];
+}
+
+function hasCgroupV2(): boolean {
+  return existsSync('/sys/fs/cgroup/cgroup.controllers');
 }
 
 function thresholdsOf(settings: KubeletSettings): readonly Threshold[] {

@@ -3,11 +3,13 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Pod } from '@flotilla/api';
+import { kinds, type Pod } from '@flotilla/api';
+import { GrpcClient } from '@flotilla/protobuf/grpc';
 import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
 import { eventually, longRun, requires, until } from '@flotilla/testing';
+import { podResourcesLister } from './devices/protocol.js';
 import { FakeDevicePlugin, stick } from './testing/fake-device-plugin.js';
-import { isReady, statusOf } from './testing/node-objects.js';
+import { eventOf, isReady, statusOf } from './testing/node-objects.js';
 import { nodeName, type TestNode, testNode } from './testing/test-node.js';
 import { registration } from './volumes/csi/protocol.js';
 
@@ -60,6 +62,33 @@ test('pods keep their devices while the kubelet and the plugin restart, and a ne
   await untilAllocatable('1');
   const first = await node.untilPod('first', (pod) => healthOf(pod) === 'Unhealthy');
   assert.deepEqual([isReady(first), statusOf(first, 'main')?.restartCount], [true, 0]);
+});
+
+test("a pod's devices are allocated once, before its volumes, its sandbox and its init containers", async (t) => {
+  const node = await testNode(t);
+  await node.start();
+  await until(() => existsSync(join(node.rootDir, 'plugins_registry')));
+  node.assignRange('127.61.2.0/24');
+  const plugin = await new FakeDevicePlugin(t, 'a').register(node.rootDir);
+  await until(() => node.node()?.status?.allocatable?.[stick] === '1');
+  const resources = { limits: { [stick]: '1' }, requests: { [stick]: '1' } };
+  node.addPod('late', {
+    initContainers: [{ name: 'init', image: 'sh', command: ['true'], volumeMounts: [{ name: 'v', mountPath: '/v' }] }],
+    containers: [{ name: 'main', image: 'sh', command: ['sleep', '600'], resources }],
+    volumes: [{ name: 'v', configMap: { name: 'late' } }],
+  });
+  await eventOf(node, 'FailedMount');
+  const client = new GrpcClient({ socketPath: join(node.rootDir, 'pod-resources/kubelet.sock') });
+  t.after(() => client.close());
+  const { pod } = await client.call(podResourcesLister.get, { name: 'late', namespace: 'default' });
+  assert.deepEqual(pod?.containers[0]?.devices[0]?.ids, ['a']);
+  node.api.storage.put(kinds.configMaps, {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'late', namespace: 'default' },
+  });
+  await node.untilPod('late', isReady);
+  assert.equal(plugin.service.calls.filter((call) => call === 'Allocate').length, 1);
 });
 
 const skip = requires(longRun).skip || whyNoContainerd() || false;

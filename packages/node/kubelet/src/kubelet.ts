@@ -4,6 +4,7 @@ import { sleepUnlessAborted } from '@flotilla/base';
 import { type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import type { ContainerRuntime } from '@flotilla/runtimes';
+import { ApiWait } from './api-wait.js';
 import { BackupHolds } from './backup/backup-holds.js';
 import type { KubeletConfig } from './config.js';
 import type { DeviceManager } from './devices/device-manager.js';
@@ -76,6 +77,7 @@ export class Kubelet {
   readonly #traces: PodTraces | undefined;
   readonly #backupHolds = new BackupHolds();
   readonly #inputs: StartInputs;
+  readonly #apiWait: ApiWait;
   #shutdown: Promise<void> | undefined;
   #evicting: Promise<void> | undefined;
 
@@ -84,6 +86,7 @@ export class Kubelet {
     this.#config = config;
     this.#deps = deps;
     this.#host = deps.host ?? realHost;
+    this.#apiWait = new ApiWait(clock);
     const measured = measuredRuntime(deps.runtime, deps.metrics, clock);
     this.#runtime = tracer === undefined ? measured : tracedRuntime(measured, tracer);
     this.#traces = tracer && new PodTraces(tracer);
@@ -375,6 +378,7 @@ export class Kubelet {
     const { nodeName, rootDir } = this.#config;
     return this.#host.openCsi({
       client,
+      apiWait: this.#apiWait,
       nodeName,
       rootDir,
       clock,
@@ -396,9 +400,10 @@ export class Kubelet {
     const { client, clock, random, log, signal } = this.#deps;
     const { nodeIp: hostIp, settings } = this.#config;
     const runtime = this.#runtime;
-    const { volumes, backoff, starter } = createPodStarter({
+    const { volumes, backoff, starter, configWatches } = createPodStarter({
       config: this.#config,
       client,
+      apiWait: this.#apiWait,
       runtime,
       clock,
       log,
@@ -430,6 +435,7 @@ export class Kubelet {
       withTerminationMessages: this.#host.withTerminationMessages,
       devices: this.#devices,
       starter,
+      configWatches,
       backoff,
       hostIp,
       hostIps: this.#config.nodeIps,

@@ -164,3 +164,6 @@ export const volumeMeasuring = {
 } as const;
 /** Usage below this share of an eviction threshold is too small to have caused disk pressure, or to relieve it. */
 export const significantFraction = 0.1;
+
+/** How long a container's start waits for the API to confirm what the kubelet has cached. Flotilla-specific. */
+export const apiConfirmationMs = 500;

@@ -24,6 +24,7 @@ import { legacyVerificationWarning, predatesVerification } from './configuration
 import { configKind } from './configuration/kubelet-configuration.js';
 import type { KubeletFlags } from './configuration/kubelet-flags.js';
 import { readConfigurationFile, withDropIns } from './configuration/read-file.js';
+import { legacyValidationWarning, validatesStrictly } from './configuration/strict-validation.js';
 import { flagTable } from './flag-table.js';
 import { tracerOf } from './tracing/tracer-of.js';
 
@@ -134,6 +135,9 @@ export const daemon = defineDaemon<KubeletFlags>({
       members,
       warnOfLegacy: (message) => log.warn({}, message),
       ...(isGiven !== undefined && { isGiven }),
+      tolerate: validatesStrictly(flags.rootDir)
+        ? undefined
+        : (problem) => log.warn({}, legacyValidationWarning(flags.rootDir, `invalid configuration: ${problem}`)),
       warn: (fields) =>
         log.warn({ fields }, 'these KubeletConfiguration fields are ignored: the kubelet does not implement them'),
     });

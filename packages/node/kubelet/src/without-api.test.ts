@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { kinds } from '@flotilla/api';
+import { kinds, resourceTypes } from '@flotilla/api';
+import { ResourceClient } from '@flotilla/client';
 import { eventually, until } from '@flotilla/testing';
 import { isReady, loseStore, statusOf } from './testing/node-objects.js';
 import { testNode } from './testing/test-node.js';
@@ -32,6 +33,36 @@ test('a kubelet that restarts without the API keeps its pods, and restarts their
   end();
   await node.untilPod('web', (now) => isReady(now) && statusOf(now, 'main')?.restartCount === 1);
 });
+
+for (const kubelet of ['the same kubelet', 'a restarted kubelet']) {
+  test(`under ${kubelet}, a container restarts with its newest Secrets although the API never responds`, async (t) => {
+    const node = await virtualNode(t);
+    const names = ['A', 'B', 'C', 'D', 'E', 'F'];
+    const setAll = (word: string) => {
+      for (const name of names) {
+        const metadata = { name: name.toLowerCase(), namespace: 'default' };
+        node.api.storage.put(kinds.secrets, { apiVersion: 'v1', kind: 'Secret', metadata, data: { [name]: btoa(word) } });
+      }
+    };
+    setAll('old');
+    const envFrom = names.map((name) => ({ secretRef: { name: name.toLowerCase() } }));
+    const pod = node.addPod('web', spec([scripted('main', {}, { envFrom })]));
+    await node.untilPod('web', isReady);
+    if (kubelet === 'a restarted kubelet') await node.restart();
+    await node.api.sleep(5_000);
+    setAll('new');
+    await node.api.sleep(1_000);
+    const { get } = ResourceClient.prototype;
+    t.mock.method(ResourceClient.prototype, 'get', function (this: ResourceClient<never>, ...args: Parameters<typeof get>) {
+      return this.type.plural === resourceTypes.secrets.plural ? new Promise(() => {}) : get.apply(this, args);
+    });
+    const created = t.mock.method(node.runtime, 'createContainer');
+    node.runtime.exit(node.running(pod)[0] ?? '', 1);
+    await node.api.sleep(1_500);
+    const values = created.mock.calls[0]?.arguments[1].envs.filter(({ name }) => names.includes(name)).map(({ value }) => value);
+    assert.deepEqual(values, Array(names.length).fill('new'));
+  });
+}
 
 test('a resumed pod that was deleted meanwhile stops once the API responds', async (t) => {
   const { node, pod, end } = await outage(t);

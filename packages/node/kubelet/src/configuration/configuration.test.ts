@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
 import { readConfig } from '../config.js';
+import { configurationProblems } from './configuration-problems.js';
 import { markNewNode, predatesVerification } from './image-pulls.js';
 import { kubeletConfiguration } from './kubelet-configuration.js';
 import type { KubeletFlags } from './kubelet-flags.js';
 import { withDropIns } from './read-file.js';
 import { resolveConfiguration } from './resolve.js';
+import { validatesStrictly } from './strict-validation.js';
 
 const resolve = (given: Readonly<Record<string, unknown>>) => resolveConfiguration(kubeletConfiguration, given);
 
@@ -155,5 +157,82 @@ test('image pull credential verification is on by default for a new root directo
     await mkdir(join(dir, name, 'pods'), { recursive: true });
     markNewNode(join(dir, name));
     assert.equal(predatesVerification(join(dir, name)), name === 'old');
+    assert.equal(validatesStrictly(join(dir, name)), name === 'new');
   }
+});
+
+const rejectedByKubernetes: readonly (readonly [Readonly<Record<string, unknown>>, RegExp])[] = [
+  [{ imageGCHighThresholdPercent: 70 }, /imageGCLowThresholdPercent must be less/],
+  [{ imageMaximumGCAge: '1m' }, /imageMaximumGCAge must be greater/],
+  [{ maxParallelImagePulls: 0 }, /maxParallelImagePulls/],
+  [{ crashLoopBackOff: { maxContainerRestartPeriod: '10m' } }, /maxContainerRestartPeriod/],
+  [{ crashLoopBackOff: { maxContainerRestartPeriod: '0s' } }, /maxContainerRestartPeriod/],
+  [{ containerLogMonitorInterval: '1s' }, /containerLogMonitorInterval/],
+  [{ podLogsDir: '/var/log/pods/' }, /podLogsDir/],
+  [{ podLogsDir: 'logs' }, /podLogsDir/],
+  [{ allowedUnsafeSysctls: ['vm.swappiness'] }, /not a namespaced sysctl/],
+  [{ shutdownGracePeriod: '10s', shutdownGracePeriodCriticalPods: '20s' }, /must not exceed/],
+  [{ shutdownGracePeriod: '500ms' }, /at least 1s/],
+  [{ shutdownGracePeriod: '1m', shutdownGracePeriodByPodPriority: [{ priority: 1 }] }, /set either/],
+  [{ enforceNodeAllocatable: ['pod'] }, /"pod" is not one of/],
+  [{ enforceNodeAllocatable: ['none', 'pods'] }, /none cannot be combined/],
+  [{ enforceNodeAllocatable: ['kube-reserved'] }, /needs kubeReservedCgroup/],
+  [{ cgroupsPerQOS: false }, /without cgroupsPerQOS/],
+  [{ kubeReserved: { gpu: '1' } }, /"gpu" is not one of/],
+  [{ systemReserved: { memory: '-1Gi' } }, /systemReserved.memory/],
+  [{ evictionHard: { 'nodefs.available': '150%' } }, /at most 100%/],
+  [{ evictionMinimumReclaim: { 'nodefs.available': '0%' } }, /evictionMinimumReclaim/],
+  [{ registerWithTaints: [{ key: 'a b', effect: 'NoSchedule' }] }, /registerWithTaints: "a b"/],
+  [{ registerWithTaints: [{ key: 'a', effect: 'Never' }] }, /unknown effect/],
+  [{ topologyManagerPolicy: 'strict' }, /topologyManagerPolicy: want one of/],
+  [{ failSwapOn: 'no' }, /failSwapOn: want true or false/],
+  [{ kubeAPIQPS: -5 }, /kubeAPIQPS/],
+  [{ volumeStatsAggPeriod: 60 }, /volumeStatsAggPeriod: want a duration/],
+  [{ reservedSystemCPUs: '3-1' }, /reservedSystemCPUs/],
+  [{ reservedMemory: [{ numaNode: 0, limits: { cpu: '1' } }] }, /reservedMemory/],
+  [{ logging: { format: 'xml' } }, /logging/],
+  [{ userNamespaces: { idsPerPod: 100_000 } }, /idsPerPod/],
+];
+
+for (const [members, problem] of rejectedByKubernetes) {
+  test(`${JSON.stringify(members)} is an error, and a warning on an upgraded node`, () => {
+    const given = { members, isGiven: (flag: string) => flag.startsWith('tls') };
+    assert.throws(() => readConfig(flags, given), { name: 'ConfigError', message: problem });
+    const warnings: string[] = [];
+    readConfig(flags, { ...given, tolerate: (text) => warnings.push(text) });
+    assert.match(warnings.join(), problem);
+  });
+}
+
+test('the values of ignored flags and of --node-labels are validated too', () => {
+  const read = (more: object) => () => readConfig({ ...flags, ...more });
+  assert.throws(read({ healthzPort: ['70000'] }), /healthzPort: want an integer from 0 to 65535/);
+  assert.throws(read({ nodeLabels: ['node-role.kubernetes.io/worker='] }), /a kubelet may not set/);
+  read({ healthzPort: ['0'], failSwapOn: ['False'], qosReserved: ['memory=50%'], nodeLabels: ['node.kubernetes.io/pool=a'] })();
+  read({ enforceNodeAllocatable: 'pods,system-reserved', systemReservedCgroup: ['/system.slice'] })();
+});
+
+test('the settings that need cgroup v2 are problems only without it', () => {
+  const fields = { failCgroupV1: true, singleProcessOOMKill: false, memorySwap: { swapBehavior: 'LimitedSwap' } };
+  const count = (hasCgroupV2: boolean) =>
+    configurationProblems({ fields, flags, settings: resolve(fields).settings, nodeLabels: {}, hasCgroupV2 }).length;
+  assert.deepEqual({ v1: count(false), v2: count(true) }, { v1: 3, v2: 0 });
+});
+
+test('a kubeadm-style file with valid values of ignored fields has no problems', () => {
+  const members = {
+    authentication: { anonymous: { enabled: false } },
+    authorization: { mode: 'Webhook' },
+    cgroupDriver: 'systemd',
+    cpuManagerReconcilePeriod: '0s',
+    crashLoopBackOff: {},
+    healthzPort: 10_248,
+    imageMaximumGCAge: '0s',
+    logging: { flushFrequency: 0, options: { json: { infoBufferSize: '0' } }, verbosity: 0 },
+    allowedUnsafeSysctls: ['net.*', 'kernel.msg*', 'net/core/somaxconn'],
+    podLogsDir: '/var/log/pods',
+    reservedSystemCPUs: '0-1,4',
+    shutdownGracePeriod: '0s',
+  };
+  assert.doesNotThrow(() => readConfig(flags, { members }));
 });

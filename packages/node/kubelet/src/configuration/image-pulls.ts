@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import { enforcementMarker, isUsedRootDir, mountOptionsMarker, reservationMarker } from './allocatable-default.js';
 import type { KubeletSettings } from './kubelet-configuration.js';
+import { strictValidationMarker } from './strict-validation.js';
 
 export type VerificationSettings = Pick<
   KubeletSettings,
@@ -60,7 +61,7 @@ export function predatesVerification(rootDir: string): boolean {
 export function markNewNode(rootDir: string): void {
   if (isUsedRootDir(rootDir)) return;
   mkdirSync(rootDir, { recursive: true, mode: 0o750 });
-  for (const marker of [verificationMarker, enforcementMarker, mountOptionsMarker, reservationMarker])
+  for (const marker of [verificationMarker, enforcementMarker, mountOptionsMarker, reservationMarker, strictValidationMarker])
     writeFileSync(join(rootDir, marker), '');
 }
 

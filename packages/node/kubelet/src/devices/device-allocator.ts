@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { type Container, type Pod, quantityValue } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
@@ -27,13 +28,18 @@ export function deviceCount({ resources }: Container, resource: string): number 
 export class DeviceAllocator {
   readonly #deps: Deps;
   readonly #lock = new KeyedLock();
+  /** Stands for a pod's next sandbox. It differs in each process, so that such an allocation does not outlast a reboot. */
+  readonly #nextSandbox = randomUUID();
 
   constructor(deps: Deps) {
     this.#deps = deps;
   }
 
-  /** Ensures that a container that is about to be created has its devices. */
-  async allocate(pod: Pod, container: Container, sandboxId: string): Promise<void> {
+  /**
+   * Ensures that a container has its devices.
+   * @param sandboxId undefined if the sandbox is yet to be created
+   */
+  async allocate(pod: Pod, container: Container, sandboxId: string = this.#nextSandbox): Promise<void> {
     for (const resource of this.#deps.state.resources) {
       if (deviceCount(container, resource) === 0) continue;
       await this.#lock
@@ -54,7 +60,7 @@ export class DeviceAllocator {
   async #allocate(pod: Pod, container: Container, resource: string, sandboxId: string): Promise<void> {
     const { state, plugins, startTimer } = this.#deps;
     const uid = podUid(pod);
-    const previous = state.assignmentsOf(uid, container.name).find((one) => one.resource === resource);
+    const previous = this.#assignmentIn(sandboxId, uid, container.name, resource);
     const isRestart = previous?.sandboxId === sandboxId;
     if (isRestart && plugins.get(resource) === undefined && !this.#needsPreStart(previous)) return;
     const plugin = this.#pluginOf(resource);
@@ -82,6 +88,16 @@ export class DeviceAllocator {
         { podUid: uid, container: container.name, resource, ids, sandboxId, allocation, needsPreStart: plugin.needsPreStart },
       ],
     });
+  }
+
+  /** Returns a container's assignment. One that was made ahead of the sandbox belongs to that sandbox from now on. */
+  #assignmentIn(sandboxId: string, uid: string, container: string, resource: string): Assignment | undefined {
+    const { state } = this.#deps;
+    const found = state.assignmentsOf(uid, container).find((one) => one.resource === resource);
+    if (found?.sandboxId !== this.#nextSandbox || sandboxId === this.#nextSandbox) return found;
+    const bound = { ...found, sandboxId };
+    state.update({ assignments: state.assignments.map((one) => (one === found ? bound : one)) });
+    return bound;
   }
 
   /**

@@ -116,7 +116,7 @@ export class DeviceManager {
   }
 
   /** See `DeviceAllocator.allocate`. */
-  allocate(pod: Pod, container: Container, sandboxId: string): Promise<void> {
+  allocate(pod: Pod, container: Container, sandboxId?: string): Promise<void> {
     return this.#allocator.allocate(pod, container, sandboxId);
   }
 

@@ -1,4 +1,5 @@
 import { type Clock, type Random, randomSuffix } from '@flotilla/base';
+import { parseReference } from '@flotilla/images';
 import { systemClock, systemRandom } from '@flotilla/process';
 import {
   type ContainerConfig,
@@ -111,7 +112,7 @@ export class HollowRuntime implements ContainerRuntime {
       signal: undefined,
       reason: undefined,
       message: undefined,
-      image: image.image,
+      image: parseReference(image.image).name,
       imageRef: image.image,
     });
     return id;

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type Definition, kinds } from '@flotilla/api';
+import { type Definition, kinds, type Pod } from '@flotilla/api';
 import { pick, seededRandom } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
+import { ApiWait } from '../api-wait.js';
 import { ApiConfigSource } from './api-config-source.js';
 
 const maps = kinds.configMaps as unknown as Definition;
@@ -10,7 +11,7 @@ const maps = kinds.configMaps as unknown as Definition;
 function open(t: TestContext, seed = 1) {
   const cluster = FakeCluster.onVirtualTime(seed);
   const stop = new AbortController();
-  const source = new ApiConfigSource(cluster.client(), stop.signal);
+  const source = new ApiConfigSource(cluster.client(), new ApiWait(cluster.clock), stop.signal);
   t.after(() => {
     stop.abort();
     return cluster.stop();
@@ -20,12 +21,22 @@ function open(t: TestContext, seed = 1) {
     const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'settings' }, data: { level } };
     if (level !== undefined) cluster.storage.create(maps, 'default', map);
   };
-  const refresh = async (pod: string) => (await source.watchedFor(pod).configMap('default', 'settings'))?.data['level'];
+  const refresh = async (uid: string) => {
+    const volumes = [{ name: 'v', configMap: { name: 'settings' } }];
+    const pod: Pod = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { namespace: 'default', uid },
+      spec: { containers: [], volumes },
+    };
+    source.watch(pod);
+    return (await source.watched.configMap('default', 'settings'))?.data['level'];
+  };
   const take = (start: string) => cluster.requests.splice(0).filter((line) => line.startsWith(start)).length;
   return { cluster, source, set, refresh, take };
 }
 
-test('a volume refresh reads an object only after it has changed, and a starting container always', async (t) => {
+test('a volume refresh sends no request for a watched object, and a starting container always does', async (t) => {
   const { cluster, source, set, refresh, take } = open(t);
   const read = 'GET /api/v1/namespaces/default/configmaps/settings';
   set('info');
@@ -35,7 +46,8 @@ test('a volume refresh reads an object only after it has changed, and a starting
   assert.deepEqual([await refresh('a'), await refresh('b'), cluster.requests], ['info', 'info', []]);
   set('debug');
   await cluster.sleep(1_000);
-  assert.deepEqual([await refresh('a'), await refresh('b'), take(read)], ['debug', 'debug', 1]);
+  take(read);
+  assert.deepEqual([await refresh('a'), await refresh('b'), take(read)], ['debug', 'debug', 0]);
   await source.configMap('default', 'settings');
   assert.equal(take(read), 1);
 });

@@ -40,6 +40,8 @@ export interface ContainerStarterOptions {
   nodeAllocatable(): Readonly<Record<string, string>>;
   /** Resolves when no backup is copying the pod's volumes. */
   untilStartable?(pod: Pod): Promise<void>;
+  /** @throws Error with the problem, unless the node keeps the lenient validation of an earlier release */
+  rejectUnlessUpgraded?(pod: Pod, problem: string): void;
   serviceEnv(pod: Pod): EnvEntry[];
   /** The container's volume mounts and kubelet-managed files. */
   mounts(pod: Pod, container: Container, place: ContainerSetup): Promise<Mount[]>;
@@ -66,9 +68,9 @@ export class ContainerStarter {
   }
 
   /** @throws StartError */
-  async allocateDevices(pod: Pod, container: Container, sandbox: PodSandbox): Promise<void> {
+  async allocateDevices(pod: Pod, container: Container, sandbox?: PodSandbox): Promise<void> {
     const { devices, events } = this.#options;
-    await devices?.allocate(pod, container, sandbox.id).catch((error: unknown) => {
+    await devices?.allocate(pod, container, sandbox?.id).catch((error: unknown) => {
       events.record(pod, 'Warning', 'Failed', `Error: ${errorMessage(error)}`, container.name);
       throw new StartError('CreateContainerConfigError', errorMessage(error));
     });
@@ -157,7 +159,12 @@ export class ContainerStarter {
         nodeAllocatable: nodeAllocatable(),
         serviceEnv: serviceEnv(pod),
         config,
-        readFile: (volume, path) => readVolumeFile(defined(place.volumes.get(volume), `volume ${volume}`), path, envFileBytesMax),
+        readFile: async (volume, path) => {
+          const text = await readVolumeFile(defined(place.volumes.get(volume), `volume ${volume}`), path, envFileBytesMax);
+          if (text === undefined)
+            this.#options.rejectUnlessUpgraded?.(pod, `the env file ${path} does not exist; create it, even for an optional key`);
+          return text;
+        },
       });
     // Saving values from Secrets exposes nothing new: the runtime stores a container's environment on the same disk.
     const recall = (usesConfig(container) && this.#options.recall) || uncachedRead;

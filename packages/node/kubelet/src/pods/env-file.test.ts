@@ -4,8 +4,11 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Container } from '@flotilla/api';
+import { until } from '@flotilla/testing';
 import { envFileValue } from '../pod-model/env-file.js';
 import { containerEnv } from '../pod-model/environment.js';
+import { statusOf } from '../testing/node-objects.js';
+import { testNode } from '../testing/test-node.js';
 import { open, podWith } from '../testing/test-volumes.js';
 import { readVolumeFile } from '../volumes/read-volume-file.js';
 
@@ -50,4 +53,15 @@ test('fileKeyRef reads an emptyDir that the container does not mount, and nothin
   await assert.rejects(envOf(reading('outside', 'A')), /key "A" not found/);
   await assert.rejects(envOf(reading('pipe', 'A', true)), /is not a regular file/);
   await assert.rejects(envOf(reading('large', 'A')), /larger than 100 bytes/);
+});
+
+test('a container does not start without the file of an optional fileKeyRef', async (t) => {
+  const node = await testNode(t);
+  await writeFile(join(node.rootDir, 'strict-validation'), '');
+  await node.start();
+  await until(() => node.node() !== undefined);
+  node.assignRange('127.63.0.0/24');
+  const env = [{ name: 'X', valueFrom: { fileKeyRef: { volumeName: 'env', path: 'missing', key: 'A', optional: true } } }];
+  node.addPod('web', { containers: [{ name: 'main', image: 'sh', command: ['true'], env }], volumes: [{ name: 'env', emptyDir: {} }] });
+  await node.untilPod('web', (pod) => statusOf(pod, 'main')?.state?.waiting?.message?.includes('missing does not exist') === true);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds, type Pod } from '@flotilla/api';
-import { eventOf, isReady, requestDeletion } from '../testing/node-objects.js';
+import { eventOf, isReady, requestDeletion, statusOf } from '../testing/node-objects.js';
 import { isGone, scripted, spec, type VirtualNode, virtualNode } from '../testing/virtual-node.js';
 
 const slowHook = { lifecycle: { preStop: { exec: { command: ['sleep', '200'] } } } };
@@ -80,4 +80,23 @@ test('a sync of an unready pod runs its readiness probe without waiting for the 
   await node.api.sleep(100_000);
   assert.ok(isReady(node.pod('slow')!));
   assert.equal(node.runtime.history.filter((line) => line === 'exec main ready').length, 2);
+});
+
+test('a crash is reported before the restart, so the pod is Ready only since then', async (t) => {
+  const node = await virtualNode(t);
+  const pod = node.addPod('web', spec([scripted('main')]));
+  const readySince = ({ status }: Pod) => status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? '';
+  const before = await node.untilPod('web', isReady);
+  await node.api.sleep(60_000);
+  node.runtime.exit(node.running(pod)[0] ?? '', 3);
+  await node.untilPod('web', (now) => isReady(now) && statusOf(now, 'main')?.restartCount === 1);
+  const versions = node.api.storage.eventsAfter(0).flatMap(({ object }) => (object.kind === 'Pod' ? (object as Pod) : []));
+  assert.ok(versions.some((one) => !isReady(one) && statusOf(one, 'main')?.state?.terminated?.exitCode === 3));
+  assert.ok(readySince(node.pod('web')!) > readySince(before));
+});
+
+test("a container's status has the full name of its image", async (t) => {
+  const node = await virtualNode(t);
+  node.addPod('web', spec([scripted('main', {}, { image: 'nginx' })]));
+  assert.equal(statusOf(await node.untilPod('web', isReady), 'main')?.image, 'docker.io/library/nginx:latest');
 });

@@ -4,7 +4,9 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { PullRecords } from '@flotilla/images';
 import type { ContainerRuntime } from '@flotilla/runtimes';
+import type { ApiWait } from '../api-wait.js';
 import type { KubeletConfig } from '../config.js';
+import { rejectUnlessUpgraded } from '../configuration/strict-validation.js';
 import type { NodeCredentials } from '../credentials/node-credentials.js';
 import type { DeviceManager } from '../devices/device-manager.js';
 import { ImagePuller } from '../images/image-puller.js';
@@ -31,6 +33,7 @@ export interface PodStarterParts {
   readonly config: KubeletConfig;
   readonly host: NodeHost;
   readonly client: ApiClient;
+  readonly apiWait: ApiWait;
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
   readonly log: Logger;
@@ -55,6 +58,7 @@ export function createPodStarter({
   config,
   host,
   client,
+  apiWait,
   runtime,
   clock,
   log,
@@ -73,8 +77,8 @@ export function createPodStarter({
   nodeAllocatable,
 }: PodStarterParts) {
   const { rootDir, nodeIp: hostIp, nodeName, dns, resolvConf, settings } = config;
-  const source = new ApiConfigSource(client, signal);
-  const tokens = new TokenCache(client, clock);
+  const source = new ApiConfigSource(client, apiWait, signal);
+  const tokens = new TokenCache(client, clock, apiWait);
   const logs = host.openPodLogs(rootDir, settings.podLogsDir);
   const volumes = host.openVolumes({
     podsDir: join(rootDir, 'pods'),
@@ -83,7 +87,7 @@ export function createPodStarter({
     clock,
     claims,
     context: { hostIp, config: source, token: (pod, audience, seconds) => tokens.get(pod, audience, seconds) },
-    watched: settings.configMapAndSecretChangeDetectionStrategy === 'Get' ? undefined : source,
+    watched: source.watched,
     operations: volumeOperations,
     csi: {
       setUp: (volume, podDir, context) =>
@@ -132,6 +136,8 @@ export function createPodStarter({
     cgroups: settings,
     seccompDefault: settings.seccompDefault,
     untilStartable,
+    rejectUnlessUpgraded: (pod, problem) =>
+      rejectUnlessUpgraded(rootDir, problem, (text) => events.record(pod, 'Warning', 'LegacyBehavior', text)),
     serviceEnv: (pod) => serviceEnv(services(), pod),
     mounts: async (pod, container, place) => [
       ...(await volumes.mounts(pod, container, place.volumes, place.env, place.features)),
@@ -163,5 +169,6 @@ export function createPodStarter({
       return name === '' ? '' : inputs.duringOutage(pod, 'runtime-handler', read);
     },
   });
-  return { volumes, backoff, starter };
+  const configWatches = settings.configMapAndSecretChangeDetectionStrategy === 'Get' ? undefined : source;
+  return { volumes, backoff, starter, configWatches };
 }

@@ -15,6 +15,7 @@ import {
   backoffKey,
   containersOf,
   graceMs,
+  latestOf,
   podKey,
   podText,
   podUid,
@@ -131,6 +132,7 @@ export class PodRun {
       throw error;
     });
     if (this.#isInterrupted) return {};
+    this.#deps.configWatches?.watch(pod);
     if (next.kill.length === 0) this.#endReplacement();
     await this.#owner.reporter.report();
     await this.#refreshVolumes(pod, found);
@@ -230,6 +232,8 @@ export class PodRun {
 
   async #start(pod: Pod, next: Plan, runtime: RuntimePod): Promise<NextSync> {
     const { clock, events, limit, starter } = this.#deps;
+    await this.#reportExits(next, runtime);
+    if (this.#isInterrupted) return {};
     const cancel = new AbortController();
     let cancelTimer = clock.after(slowStartMs, () => onSlowStart());
     const onSlowStart = () => {
@@ -255,6 +259,15 @@ export class PodRun {
     this.#waiting = new Map([...next.waiting, ...waiting]);
     const delays = failures.flatMap(({ retryMs }) => retryMs ?? []);
     return { atMs: clock.monotonicMs() + Math.min(...delays), hasFailed: delays.length < failures.length };
+  }
+
+  /** Reports the exits that precede restarts. Otherwise a pod whose container restarts quickly would seem Ready all along. */
+  async #reportExits({ start }: Plan, runtime: RuntimePod): Promise<void> {
+    const restarts = start.filter(({ previousFinishedAtMs }) => previousFinishedAtMs !== undefined);
+    if (restarts.length === 0) return;
+    const hasCrashed = ({ container }: ContainerToStart) => latestOf(runtime, container.name)?.restart === undefined;
+    if (restarts.some(hasCrashed)) this.#endReplacement();
+    await this.#owner.reporter.report();
   }
 
   async #during<T>(activity: Activity, work: () => Promise<T>): Promise<T> {

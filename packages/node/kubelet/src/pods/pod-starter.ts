@@ -6,7 +6,7 @@ import type { PodLogs } from '../logs/pod-logs.js';
 import type { CountPodStart } from '../metrics/pod-starts.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { ContainerToStart, Plan } from '../pod-model/plan.js';
-import { backoffKey, graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
+import { backoffKey, containersOf, graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { type CgroupSettings, podResources } from '../pod-model/resources.js';
 import type { RestartBackoff } from '../pod-model/restart-backoff.js';
 import { StartError } from '../pod-model/start-error.js';
@@ -54,7 +54,7 @@ export interface StartContext {
   limit<T>(work: () => Promise<T>): Promise<T>;
 }
 
-/** Carries out the starts of a plan: sandbox, volumes, then the containers in order. */
+/** Carries out the starts of a plan: devices, volumes, sandbox, then the containers in order. */
 export class PodStarter {
   readonly #deps: PodStarterDeps;
   readonly #features = new Map<string, NodeFeatures>();
@@ -64,6 +64,8 @@ export class PodStarter {
   }
 
   async start(pod: Pod, next: Plan, runtime: RuntimePod, context: StartContext): Promise<StartFailure[]> {
+    const withoutDevices = next.createSandbox ? await this.#allocateDevices(pod, context.signal) : undefined;
+    if (withoutDevices !== undefined) return [withoutDevices];
     const problem = next.createSandbox && pod.spec.hostNetwork !== true ? this.#deps.networkProblem() : undefined;
     if (problem !== undefined) {
       const message = `network is not ready: ${problem}`;
@@ -105,6 +107,19 @@ export class PodStarter {
     this.#features.delete(uid);
     this.#deps.containers.forget(uid);
     this.#deps.backoff.forget(uid);
+  }
+
+  /** Allocates the devices of all containers first, because a network plugin reads them while it sets up the sandbox. */
+  async #allocateDevices(pod: Pod, signal: AbortSignal): Promise<StartFailure | undefined> {
+    for (const container of containersOf(pod.spec)) {
+      try {
+        if (!signal.aborted) await untilDoneOrAborted(this.#deps.containers.allocateDevices(pod, container), signal);
+      } catch (error) {
+        if (!(error instanceof StartError)) throw error;
+        return { container: container.name, reason: error.reason, message: error.message, retryMs: error.retryMs };
+      }
+    }
+    return undefined;
   }
 
   async #loadFeatures(pod: Pod): Promise<void> {

@@ -14,6 +14,7 @@ import type { StatusWriter } from '../status/status-writer.js';
 import type { withTerminationMessages } from '../status/termination-messages.js';
 import type { PodTraces } from '../tracing/pod-traces.js';
 import type { VolumeManager } from '../volumes/volume-manager.js';
+import type { ApiConfigSource } from './api-config-source.js';
 import type { PodStarter } from './pod-starter.js';
 
 /** The pods that were preempted to admit a critical pod. */
@@ -36,6 +37,8 @@ export interface PodWorkerDeps {
   readonly withTerminationMessages: typeof withTerminationMessages;
   readonly devices?: Pick<DeviceManager, 'forAdmission' | 'withHealth'>;
   readonly starter: PodStarter;
+  /** Undefined if the kubelet is configured to watch no ConfigMaps and Secrets. */
+  readonly configWatches?: Pick<ApiConfigSource, 'watch' | 'release'> | undefined;
   readonly backoff: RestartBackoff;
   readonly cgroups: CgroupSettings;
   readonly hostIp: string;

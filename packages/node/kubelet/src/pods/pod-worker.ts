@@ -268,6 +268,7 @@ export class PodWorker {
     const keepsContainers = outcome?.reason !== 'Evicted';
     this.#state = { kind: 'terminated', run, outcome, content: 'volumes and containers', keepsContainers, isDeleted: false };
     probes.forget(uid);
+    this.#deps.configWatches?.release(uid);
     released();
     return this.#cleanUp(this.#state, stopped);
   }

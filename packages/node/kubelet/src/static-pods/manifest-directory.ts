@@ -11,6 +11,7 @@ export interface ManifestDirectoryOptions {
   /** A directory of manifests, or one manifest. It may not exist yet. */
   readonly path: string;
   readonly nodeName: string;
+  readonly isStrict?: boolean;
   /** Polling interval, in addition to file system events. */
   readonly everyMs: number;
   readonly clock: Clock;
@@ -124,8 +125,8 @@ export class ManifestDirectory {
   }
 
   #parse(file: string, text: string): Pod {
-    const { nodeName, clock, log } = this.#options;
-    const { pod, warnings } = readManifest(text, { file, nodeName, seenAt: timeText(clock.wallMs()) });
+    const { nodeName, isStrict, clock, log } = this.#options;
+    const { pod, warnings } = readManifest(text, { file, nodeName, isStrict, seenAt: timeText(clock.wallMs()) });
     this.#problems.delete(file);
     if (warnings.length > 0) log.warn({ file, warnings }, 'ignoring unknown fields in a static pod manifest');
     return pod;

@@ -11,7 +11,7 @@ import {
   type VolumeMountStatus,
 } from '@flotilla/api';
 import { lastTerminationOf } from '../pod-model/history.js';
-import { attemptsOf, type ContainerAttempt, type RuntimePod, specHashOf } from '../pod-model/pod-state.js';
+import { attemptsOf, type ContainerAttempt, type RuntimePod } from '../pod-model/pod-state.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 
 /** The inputs for computing a container's status. */
@@ -53,8 +53,8 @@ export function containerStatusOf(
       lastEnded?.state === 'CONTAINER_EXITED' ? { terminated: terminated(facts, lastEnded) } : lastStateOf(before, latest),
     ready: started && facts.isReady(latest.id),
     restartCount: restartCountOf(before, latest),
-    // After an image update, the status shows the old image until the container is replaced.
-    image: latest === undefined || latest.specHash === specHashOf(container) ? (container.image ?? '') : latest.image,
+    // The runtime's name for the image. After an image update it is the old one, until the container is replaced.
+    image: latest?.image || (container.image ?? ''),
     imageID: latest?.imageRef ?? '',
     ...(latest !== undefined && { containerID: containerId(facts, latest) }),
     started,

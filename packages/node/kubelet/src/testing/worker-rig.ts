@@ -211,6 +211,7 @@ export class WorkerRig {
       withTerminationMessages,
       devices: undefined,
       starter: { start, featuresOf: ignore, forget: ignore },
+      configWatches: undefined,
       backoff,
       cgroups: {},
       hostIp: '192.0.2.100',

@@ -1,6 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, ClockSteps } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
+import type { ApiWait } from '../api-wait.js';
 
 interface Token {
   readonly text: string;
@@ -28,36 +29,43 @@ export class TokenCache {
   readonly #client: ApiClient;
   readonly #clock: Clock;
   readonly #steps: ClockSteps;
+  readonly #wait: ApiWait;
   readonly #tokens = new Map<string, Token>();
 
-  constructor(client: ApiClient, clock: Clock) {
+  constructor(client: ApiClient, clock: Clock, wait: ApiWait) {
     this.#client = client;
     this.#clock = clock;
     this.#steps = new ClockSteps(clock);
+    this.#wait = wait;
   }
 
   /**
-   * @returns a valid token; the cached one if renewal fails
+   * @returns a valid token; the cached one if renewal fails or is slow
    * @throws StatusError, ConnectionError
    */
   async get(pod: Pod, audience: string | undefined, wanted: number | bigint = expirationSecondsDefault): Promise<string> {
     // The conversion is exact, because API validation limits `expirationSeconds` to 32 bits.
     const expirationSeconds = Number(wanted);
     const nowMs = this.#clock.wallMs();
-    for (const [key, { expiresAtMs }] of this.#tokens) if (expiresAtMs <= nowMs) this.#tokens.delete(key);
     // Tokens from before a correction of the clock may not be valid yet.
     if (this.#steps.hasStepped()) for (const [key, token] of this.#tokens) this.#tokens.set(key, { ...token, renewAtMs: 0 });
     const key = JSON.stringify([pod.metadata.uid, audience, expirationSeconds]);
     const known = this.#tokens.get(key);
     if (known !== undefined && nowMs < known.renewAtMs && this.#clock.monotonicMs() < known.staleAtMs) return known.text;
-    try {
-      const token = tokenOf(await this.#request(pod, audience, expirationSeconds), expirationSeconds, this.#clock);
-      this.#tokens.set(key, token);
+    const renewal = this.#request(pod, audience, expirationSeconds).then((answer) => {
+      const token = tokenOf(answer, expirationSeconds, this.#clock);
+      // A renewal may end after its pod's tokens were evicted.
+      if (known === undefined || this.#tokens.has(key)) this.#tokens.set(key, token);
       return token.text;
-    } catch (error) {
-      if (known === undefined) throw error;
+    });
+    if (known === undefined) return renewal;
+    const validOr = (error: unknown) => {
+      if (known.expiresAtMs <= nowMs) throw error;
       return known.text;
-    }
+    };
+    return this.#wait.orElse(renewal.catch(validOr), () =>
+      validOr(new Error('the token has expired, and the API does not respond')),
+    );
   }
 
   /** Evicts a deleted pod's tokens, which could otherwise stay cached for a year. */

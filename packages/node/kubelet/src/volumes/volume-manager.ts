@@ -6,6 +6,7 @@ import { type Clock, errorMessage } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { removeTree, unmountBelow } from '@flotilla/runtimes';
 import { mountOptionsMarker } from '../configuration/allocatable-default.js';
+import { rejectUnlessUpgraded } from '../configuration/strict-validation.js';
 import { KeyedLock } from '../keyed-lock.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -36,7 +37,7 @@ export interface VolumeManagerOptions {
   readonly csi: Pick<CsiVolumes, 'setUp' | 'tearDown'>;
   readonly context: Pick<PayloadContext, 'hostIp' | 'config' | 'token'>;
   /** The source of ConfigMaps and Secrets for `refresh`. Without it, they are read from `context` each time. */
-  readonly watched?: { watchedFor(podUid: string): PayloadContext['config']; release(podUid: string): void } | undefined;
+  readonly watched?: PayloadContext['config'];
   /** Whether this process may mount and change file ownership. */
   readonly canMount: boolean;
   readonly hostPaths: HostPaths;
@@ -127,7 +128,7 @@ export class VolumeManager {
    * event and affects no other volume.
    */
   async refresh(pod: Pod): Promise<void> {
-    const config = this.#options.watched?.watchedFor(podUid(pod)) ?? this.#options.context.config;
+    const config = this.#options.watched ?? this.#options.context.config;
     const context = { ...this.#setUpContext(pod, true), config };
     for (const volume of usedVolumes(pod)) {
       try {
@@ -193,7 +194,6 @@ export class VolumeManager {
     for (const byDir of [this.#given, this.#fingerprints])
       for (const dir of byDir.keys()) if (dir.startsWith(`${podDir}/`)) byDir.delete(dir);
     this.#options.operations?.forget(podUid(pod));
-    this.#options.watched?.release(podUid(pod));
     // Unmount subPaths first, because their bind mounts keep the volumes busy.
     await this.#reportingFailure(pod, releaseSubPaths(podDir));
     for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(existsSync)) {
@@ -259,6 +259,10 @@ export class VolumeManager {
       version: new Date(clock.wallMs()).toISOString().replace(/[-:.TZ]/g, '_'),
       isRunning,
       fingerprints: this.#fingerprints,
+      rejectUnlessUpgraded: (problem) =>
+        rejectUnlessUpgraded(dirname(this.#options.podsDir), problem, (text) =>
+          events.record(pod, 'Warning', 'LegacyBehavior', text),
+        ),
       fsGroup: canMount && group !== undefined ? Number(group) : undefined,
       refreshFailed: (name, error) => events.record(pod, 'Warning', 'FailedMount', setUpFailure({ name }, error)),
     };

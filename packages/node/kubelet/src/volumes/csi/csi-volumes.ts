@@ -172,7 +172,7 @@ export class CsiVolumes {
   async #refresh({ facts, paths, publishContext, again }: Published, context: PayloadContext): Promise<void> {
     const driver = this.#options.drivers.get(facts.driver);
     if (again) await this.#publish(facts, paths, driver, context, await this.#told(facts.driver), publishContext);
-    await this.#options.expansion.expand(facts, paths, driver, context);
+    await this.#options.expansion.expand(facts, paths, driver, context, true);
   }
 
   async #begin(

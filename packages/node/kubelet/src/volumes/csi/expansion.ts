@@ -10,6 +10,7 @@ import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import type { GrpcError, StatusCode } from '@flotilla/protobuf/grpc';
+import type { ApiWait } from '../../api-wait.js';
 import type { PayloadContext } from '../payload.js';
 import type { DriverPaths } from './driver-paths.js';
 import type { CsiDriver } from './drivers.js';
@@ -22,6 +23,7 @@ export interface ExpansionOptions {
   readonly claims: Pick<ResourceClient<PersistentVolumeClaim>, 'get' | 'patchStatus'>;
   readonly volumes: Pick<ResourceClient<PersistentVolume>, 'get'>;
   readonly clock: Pick<Clock, 'wallMs'>;
+  readonly apiWait: ApiWait;
   readonly log: Logger;
   readonly recorder: Pick<EventRecorder, 'normal' | 'warning'>;
 }
@@ -44,11 +46,20 @@ export class Expansion {
    * Expands the volume on this node if a resize is pending. Never rejects: after a failure the volume stays
    * usable at its old size, and the next volume refresh retries.
    */
-  async expand(facts: CsiVolumeInfo, paths: DriverPaths, driver: CsiDriver, context: PayloadContext): Promise<void> {
-    const { claims, volumes, log, recorder } = this.#options;
+  async expand(
+    facts: CsiVolumeInfo,
+    paths: DriverPaths,
+    driver: CsiDriver,
+    context: PayloadContext,
+    isInUse = false,
+  ): Promise<void> {
+    const { claims, volumes, apiWait, log, recorder } = this.#options;
     try {
       if (facts.claim === undefined || facts.readOnly || !(await driver.can('EXPAND_VOLUME'))) return;
-      const volume = await volumes.get(facts.claim.name);
+      // A container must not wait for the API to restart, so a later refresh checks a volume that is already in use.
+      const read = volumes.get(facts.claim.name);
+      const volume = await (isInUse ? apiWait.orElse<PersistentVolume | undefined>(read, () => undefined) : read);
+      if (volume === undefined) return;
       const claim = await claims.get(facts.claim.claimName, { namespace: facts.claim.namespace });
       const pending = pendingSize(volume, claim);
       const onOtherNodes = this.#sizeOnOtherNodes(facts, claim);

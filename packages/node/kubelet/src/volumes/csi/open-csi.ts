@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { type Pod, resourceTypes } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
+import { ApiWait } from '../../api-wait.js';
 import { AllocatableUpdater } from './allocatable-updater.js';
 import { Attachments } from './attachments.js';
 import { CsiVolumes } from './csi-volumes.js';
@@ -13,6 +14,7 @@ import type { RecordNodeEvent } from './unstage-retries.js';
 
 export interface CsiOptions extends Pick<RegistrarOptions, 'devicePlugins'> {
   readonly client: ApiClient;
+  readonly apiWait?: ApiWait;
   readonly nodeName: string;
   readonly rootDir: string;
   readonly canOwn: boolean;
@@ -54,6 +56,7 @@ export function openCsi(options: CsiOptions): Csi {
   });
   const expansion = new Expansion({
     recorder: options.recorder,
+    apiWait: options.apiWait ?? new ApiWait(clock),
     claims: client.resource(resourceTypes.persistentVolumeClaims),
     volumes: client.resource(resourceTypes.persistentVolumes),
     clock,

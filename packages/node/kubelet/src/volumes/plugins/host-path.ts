@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { HostPathVolumeSource } from '@flotilla/api';
@@ -23,8 +24,14 @@ export const hostPath: VolumePlugin = {
   name: 'host-path',
   ownedByPod: false,
   handles: (volume) => volume.hostPath !== undefined,
-  async setUp({ hostPath: given = { path: '/' } }, _dir, { canMount, hostPaths, logs }) {
+  async setUp({ hostPath: given = { path: '/' } }, _dir, { canMount, hostPaths, logs, rejectUnlessUpgraded }) {
     const source = { ...given, path: await logs.hostPath(await hostPaths.locateHostPath(given.path)) };
+    // A directory that the machine has, such as /run, may be missing among the node's private paths.
+    const places = [given.path, source.path, hostPaths.privatePath(source.path)];
+    if (given.type === 'FileOrCreate' && !places.some((path) => existsSync(dirname(path))))
+      rejectUnlessUpgraded(
+        `the directory of hostPath ${given.path} does not exist; add a volume of type DirectoryOrCreate for it`,
+      );
     try {
       return await prepareHostPath(source);
     } catch (error) {
