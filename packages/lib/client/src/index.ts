@@ -22,6 +22,7 @@ export { type ConnectionConfig, KubeconfigError, loadKubeconfig } from './kubeco
 export { addonSliceLabel, afterLeavingService } from './leave-service.js';
 export { isServedOnNodes, nodeLoadBalancer, portKey, portsHeldOnNodes, servesLoadBalancers } from './node-load-balancer.js';
 export { type IndexFunction, type ObjectReader, ObjectStore } from './object-store.js';
+export { watchOptIn } from './opt-in.js';
 export { OptionalKind, type OptionalKindListeners } from './optional-kind.js';
 export { changesIn, PendingChanges, type Update } from './pending-changes.js';
 export type { Query, RawRequest, RawResponse } from './raw-request.js';

@@ -1,7 +1,7 @@
 import { cpus, networkInterfaces } from 'node:os';
 import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
 import { cidrOf, parseSubnet } from '@flotilla/base';
-import { ApiClient, type Informer, InformerFactory, nodeLoadBalancer } from '@flotilla/client';
+import { ApiClient, type Informer, InformerFactory, nodeLoadBalancer, watchOptIn } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { connectWithCheckpoints, loadConnection } from '@flotilla/controller-kit/daemon';
 import {
@@ -195,6 +195,7 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
     dataPlane.useServiceCidrs?.(cidrs.filter((cidr) => !hostAddresses().some((address) => isInCidr(address, cidr))));
     onChanged();
   });
+  let opensBothFamilies: (() => boolean) | undefined;
   const proxier = new Proxier({
     ...informers,
     slices: ownAddons,
@@ -205,6 +206,10 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
     loopbackNodePorts: options.iptablesLocalhostNodeports ?? true,
     hostAddresses,
     gatewayIpv6: gateway?.beside,
+    opensBothFamilies() {
+      opensBothFamilies ??= watchOptIn(optional, 'single-family-source-ranges', onChanged);
+      return opensBothFamilies();
+    },
     warn,
     log,
   });

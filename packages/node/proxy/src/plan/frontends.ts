@@ -1,5 +1,5 @@
 import type { Service, ServicePort } from '@flotilla/api';
-import { hostCidr, type Ip, type Port, parseIp, parsePort, parseSubnet, type Subnet } from '@flotilla/base';
+import { hostCidr, type Ip, type Port, parseIp, parsePort, parseSubnet, type Subnet, subnetOf } from '@flotilla/base';
 import { portKey, portsHeldOnNodes } from '@flotilla/client';
 import { familyOf, isInCidr, isUnspecified } from './ip-address.js';
 import type { RuleKind } from './rule.js';
@@ -28,8 +28,11 @@ export interface ServiceAddresses {
 
 const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 
-/** @param nodeIps this node's addresses */
-export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): ServiceAddresses {
+/**
+ * @param nodeIps this node's addresses
+ * @param opensBothFamilies see `withBothFamilies`
+ */
+export function serviceAddresses(service: Service, nodeIps: readonly Ip[], opensBothFamilies = false): ServiceAddresses {
   const { spec, status } = service;
   const problems: string[] = [];
   const parseAll = (field: string, texts: readonly string[]) =>
@@ -53,7 +56,8 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): Serv
     ({ ip, ipMode, ports }) => ipMode === 'Proxy' && ip?.startsWith('127.') && ports === undefined,
   );
   const forPods = onLoopback.flatMap(({ ip = '' }) => parseIp(ip) ?? []);
-  const allowed = parseSourceRanges(service, problems);
+  const given = parseSourceRanges(service, problems);
+  const allowed = given && opensBothFamilies ? withBothFamilies(given) : given;
   // If the source ranges include this node, also allow the load balancer IP as a client: a node that holds
   // that IP connects to it from the same IP.
   const fromNode = loadBalancerIP
@@ -61,6 +65,18 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): Serv
     .map(hostCidr);
   const sourceRanges = allowed && [...allowed, ...fromNode];
   return { clusterIP, externalIP: externalIps.filter(hasFamily), loadBalancerIP, forPods, sourceRanges, problems };
+}
+
+/** `0.0.0.0/0` or `::/0` restricts nothing, so it also allows the other family, unless that has ranges of its own. */
+function withBothFamilies(ranges: readonly Subnet[]): readonly Subnet[] {
+  const isOneFamily = new Set(ranges.map(familyOf)).size === 1;
+  return isOneFamily && ranges.some((range) => range.endsWith('/0')) ? [subnetOf('0.0.0.0/0'), subnetOf('::/0')] : ranges;
+}
+
+/** Whether `opensBothFamilies` makes a difference to the Service. */
+export function allowsOneWholeFamily(service: Service): boolean {
+  const ranges = service.spec.type === 'LoadBalancer' ? parseSourceRanges(service, []) : undefined;
+  return ranges !== undefined && withBothFamilies(ranges) !== ranges;
 }
 
 /** Parses `loadBalancerSourceRanges` or its annotation. An invalid range matches no client, and is added to `problems`. */

@@ -18,6 +18,8 @@ export interface NodeContext extends NodeTopology {
   /** The addresses of this node on which it serves LoadBalancer Services. */
   readonly loadBalancerIps?: readonly Ip[];
   readonly gatewayIpv6?: GatewayIpv6 | undefined;
+  /** Whether the source range `0.0.0.0/0` also allows IPv6 clients, and `::/0` IPv4 clients. */
+  readonly opensBothFamilies?: boolean;
 }
 
 export interface PlannedService {
@@ -41,7 +43,7 @@ const affinitySecondsDefault = 10_800;
 /** Plans one Service's rules on this node. Invalid fields are skipped with a warning. */
 export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: NodeContext): PlannedService {
   if (!isProxied(service)) return { rules: [], warnings: [] };
-  const addresses = serviceAddresses(service, surroundings.nodeIps ?? []);
+  const addresses = serviceAddresses(service, surroundings.nodeIps ?? [], surroundings.opensBothFamilies);
   const warnings = [
     ...addresses.problems.slice(0, 1).map((message) => ({ object: service, reason: 'InvalidAddress', message })),
     ...slices.flatMap(sliceWarnings),
@@ -70,7 +72,20 @@ export function planService(service: Service, slices: readonly EndpointSlice[], 
         rules.unshift(...gatewayIpv6Rules(own, surroundings.gatewayIpv6));
     }
   }
-  return { rules, warnings };
+  return { rules, warnings: [...warnings, ...closedFamily(service, rules)] };
+}
+
+/** Warns of a load balancer address whose family has no source range. kube-proxy would allow all of its clients. */
+function closedFamily(service: Service, rules: readonly Rule[]): Warning[] {
+  const closed = rules.find(
+    ({ address, sourceRanges = [] }) =>
+      sourceRanges.length > 0 && sourceRanges.every((range) => familyOf(range) !== familyOf(address)),
+  );
+  if (closed === undefined) return [];
+  const family = familyOf(closed.address);
+  const everyone = family === 'IPv6' ? '::/0' : '0.0.0.0/0';
+  const message = `the load balancer drops all ${family} clients, because loadBalancerSourceRanges has no ${family} range; add one, or ${everyone} for all`;
+  return [{ object: service, reason: 'SourceRangesExcludeFamily', message }];
 }
 
 /** Identifies a Service as `<namespace>/<name>`. */
