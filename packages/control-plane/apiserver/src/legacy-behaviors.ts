@@ -138,6 +138,32 @@ export const trustedNamespaces: LegacyBehavior = {
   effect: 'the user of one namespace can take or reach the addresses, ports and hostnames of other namespaces and of nodes',
 };
 
+export const lenientCel: LegacyBehavior = {
+  name: 'lenient-cel',
+  effect: 'some CEL expressions of CRDs, admission policies and webhooks pass although they fail in Kubernetes',
+};
+
+export const nonportableInput: LegacyBehavior = {
+  name: 'nonportable-input',
+  effect: 'some objects, patches and settings that have only one meaning are accepted although Kubernetes rejects them',
+};
+
+export const missingGroups: LegacyBehavior = {
+  name: 'missing-groups',
+  effect: 'a user whose distributed groups claim cannot be fetched has no groups, and so passes policies that deny by group',
+};
+
+export const namedEscalate: LegacyBehavior = {
+  name: 'named-escalate',
+  effect: 'a rule with the verb "escalate" and resourceNames also applies to a POST that creates such a role',
+};
+
+/** The Service proxy acts on this one. */
+const singleFamilySourceRanges: LegacyBehavior = {
+  name: 'single-family-source-ranges',
+  effect: 'a load balancer whose only source range is 0.0.0.0/0 drops IPv6 clients, and one with ::/0 drops IPv4 clients',
+};
+
 /**
  * All lenient behaviors that an upgraded cluster can keep. When you make a default stricter, add the old
  * behavior here and to "Stricter defaults" in docs/upgrade.md.
@@ -166,6 +192,11 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   unownedHostnames,
   localBackends,
   trustedNamespaces,
+  lenientCel,
+  nonportableInput,
+  missingGroups,
+  namedEscalate,
+  singleFamilySourceRanges,
 ];
 
 /**
@@ -192,6 +223,13 @@ export async function keepsLegacy(registry: NamespaceSource, behavior: LegacyBeh
   const cached = namespaces.get('', legacyNamespace)?.metadata;
   const isStale = Number(cached?.resourceVersion ?? 0) < Number(known?.resourceVersion ?? 0);
   return (isStale ? known : cached)?.annotations?.[legacyAnnotation(behavior)] === 'true';
+}
+
+/** Like `keepsLegacy`, for synchronous code: the returned function reads the current annotation. */
+export async function legacyReader(registry: NamespaceSource, behavior: LegacyBehavior): Promise<() => boolean> {
+  // The cast only widens the type to a generic Definition.
+  const namespaces = await registry.cached(kinds.namespaces as unknown as Definition);
+  return () => namespaces.get('', legacyNamespace)?.metadata.annotations?.[legacyAnnotation(behavior)] === 'true';
 }
 
 export function legacyWarning(behavior: LegacyBehavior): string {

@@ -50,7 +50,14 @@ import { followFlowConfig } from './flow-control/follow-config.js';
 import { openFlowControl } from './flow-control/open.js';
 import type { SubresourceHandler } from './http/exchange.js';
 import { KubeletClient } from './kubelet-client/kubelet-client.js';
-import { ignoreProxyVariables, keepsLegacy, lenientConfiguration, unlimitedAuditLogs } from './legacy-behaviors.js';
+import {
+  ignoreProxyVariables,
+  keepsLegacy,
+  lenientConfiguration,
+  missingGroups,
+  nonportableInput,
+  unlimitedAuditLogs,
+} from './legacy-behaviors.js';
 import { leaveTimeoutMs } from './limits.js';
 import { servingTls } from './listener/serving-certificate.js';
 import { measuredStore } from './metrics/store-metrics.js';
@@ -88,10 +95,17 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const runtimeConfig = new RuntimeConfig(flags.runtimeConfig, context.featureGates);
   warnIgnored(log, runtimeConfig.unmatched([...servedDefinitions, ...reviews]));
   const mistakes = new ConfigMistakes(log);
+  const nonportable = new ConfigMistakes(log);
   const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile, mistakes.report);
   const tls = embedding.tls ?? (await servingTls(flags, log));
   const egress = new Egress(flags, process.env);
-  const authentication = readAuthentication(flags, { ...context, egress, reportMistake: mistakes.report });
+  const authentication = readAuthentication(flags, {
+    ...context,
+    egress,
+    reportMistake: mistakes.report,
+    reportNonportable: nonportable.report,
+    keepsMissingGroups: () => keepsLegacy(registry, missingGroups),
+  });
   const kubeletTls = {
     cert: flags.kubeletClientCertificate,
     key: flags.kubeletClientKey,
@@ -208,6 +222,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       await refuseForeignData(connection.store, flags.etcdPrefix);
       const marked = await markLegacyBehaviors(store, flags.etcdPrefix, log);
       if (!(await keepsLegacy(registry, lenientConfiguration, marked))) mistakes.enforce();
+      if (!(await keepsLegacy(registry, nonportableInput, marked))) nonportable.enforce();
       egress.start(() => keepsLegacy(registry, ignoreProxyVariables, marked));
       keepsAuditLogs = () => keepsLegacy(registry, unlimitedAuditLogs, marked);
       await writeAtStartup(

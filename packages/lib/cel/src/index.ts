@@ -3,7 +3,7 @@ export { CelCostError, CostBudget, matchConditionsCostBudget, runtimeCostBudget 
 export { applyConfigurationType, type Environment, jsonPatchType, mutationEnvironment } from './environment.js';
 export type { DeclaredSize, Path } from './estimate/operand.js';
 export { times, upTo } from './estimate/size.js';
-export type { Activation } from './frame.js';
+export type { Activation, Tolerates } from './frame.js';
 export { adapt } from './json-values.js';
 export {
   type AccessCheck,
@@ -15,6 +15,7 @@ export {
 } from './libraries/authorizer.js';
 export { functions } from './libraries/libraries.js';
 export { libraryTypes } from './libraries/opaque-types.js';
+export { nonportableSyntax } from './nonportable-syntax.js';
 export { typeNameMismatches } from './object-literals.js';
 export type { Overload } from './overload.js';
 export { compile, type Program } from './program.js';

@@ -108,9 +108,9 @@ test('a field whose name is a CEL reserved word can be selected without escaping
   assert.equal(evaluateOn('has(self.namespace) && self.namespace == "a"', { namespace: 'a' }), true);
 });
 
-test('has() and optional selection treat a null field as absent', () => {
+test('a null field is absent', () => {
   assert.equal(evaluateOn('!has(self.limit) && self.?limit.orValue(3) == 3', { limit: null }), true);
-  assert.equal(evaluateOn('dyn(self.limit) == null', { limit: null }), true);
+  assert.throws(() => evaluateOn('dyn(self.limit) == null', { limit: null }), /no such key: limit/);
 });
 
 test('a duration field may have days, weeks and unit names', () => {

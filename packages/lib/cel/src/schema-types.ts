@@ -105,13 +105,14 @@ function structuralObject(schema: StructuralSchema, root: boolean, name: string)
     const value = structuralType(additionalProperties, false, `${name}.@elem`);
     return value === undefined ? undefined : mapOf(celTypes.string, value);
   }
-  return lazyObject(name, () => {
+  const object = lazyObject(name, () => {
     const declared = Object.entries(isRecord(properties) ? properties : {}).flatMap(([property, inner]): [string, CelType][] => {
       const type = isRecord(inner) ? structuralType(inner, false, `${name}.${property}`) : undefined;
       return type === undefined ? [] : [[property, type]];
     });
     return root && !declaresRootFields(schema) ? [...declared, ...rootFields(name)] : declared;
   });
+  return { ...object, isStructural: true };
 }
 
 /** Whether a resource declares all implicit fields. Only then is the rest of its metadata accessible. */

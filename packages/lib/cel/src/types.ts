@@ -27,6 +27,8 @@ export type ListIdentity = { readonly by: 'value' } | { readonly by: 'keys'; rea
 export interface ObjectType {
   readonly kind: 'object';
   readonly name: string;
+  /** Whether a CRD's schema describes it, in which case a null field is absent. */
+  readonly isStructural?: boolean;
   field(name: string): ObjectField | undefined;
 }
 

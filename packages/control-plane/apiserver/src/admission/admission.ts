@@ -37,6 +37,8 @@ export interface AdmissionRequest {
    * name, cluster IP or node port.
    */
   readonly isRetry?: boolean;
+  /** Whether a create comes from a PUT or PATCH of the object's own URL. Set in the validating phase. */
+  readonly isNamedInUrl?: boolean;
   /** CreateOptions, UpdateOptions or DeleteOptions, as a webhook sees them. */
   readonly options?: object | undefined;
   /** Aborts when the request is canceled or times out. */

@@ -57,6 +57,9 @@ interface Tools {
   readonly metrics: Metrics;
   readonly egress?: Egress | undefined;
   readonly reportMistake?: ReportMistake;
+  /** Like `reportMistake`, for the legacy behavior `nonportable-input`. */
+  readonly reportNonportable?: ReportMistake;
+  readonly keepsMissingGroups?: (() => Promise<boolean>) | undefined;
 }
 
 /**
@@ -78,7 +81,9 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
       '--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file',
     );
   }
-  const fixed = tokenAuthFile ? [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile, tools.log)] : [];
+  const fixed = tokenAuthFile
+    ? [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile, tools.log, tools.reportNonportable)]
+    : [];
   const issuers = oidcFlags(flags);
   checkIssuers(issuers, flags.serviceAccountIssuer, reportMistake);
   checkAccountIssuers(flags.serviceAccountIssuer, reportMistake);

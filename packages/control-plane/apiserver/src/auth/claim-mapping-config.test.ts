@@ -118,20 +118,22 @@ test('a distributed groups claim counts only if its JWT verifies', async (t) => 
   t.after(() => provider.close());
   provider.distributed.set('Bearer good', await provider.sign({ teams: ['web'] }));
   provider.distributed.set('Bearer foreign', await provider.sign({ teams: ['web'], aud: 'other' }));
-  const identify = async (accessToken: string, more: object = {}) => {
+  const identify = async (accessToken: string, isLegacy = false, more: object = {}) => {
     const options = read({ groups: { claim: 'teams', prefix: 'id:' } }, { issuer: issuerOf(provider), ...more });
     const source = { endpoint: `${provider.url}/claims`, access_token: accessToken };
     const token = await provider.sign({ _claim_names: { teams: 'source' }, _claim_sources: { source } });
-    return oidcAuthenticator(options, { clock: systemClock, log: silentLogger }).authenticateToken(token, []);
+    const tools = { clock: systemClock, log: silentLogger, keepsMissingGroups: async () => isLegacy };
+    return oidcAuthenticator(options, tools).authenticateToken(token, []);
   };
   assert.deepEqual((await identify('good'))?.user.groups, ['id:web', 'system:authenticated']);
   for (const accessToken of ['foreign', 'unknown']) {
-    const identity = await identify(accessToken);
+    await assert.rejects(identify(accessToken), /distributed claim/);
+    const identity = await identify(accessToken, true);
     assert.deepEqual(identity?.user.groups, ['system:authenticated']);
     assert.match(identity?.warning ?? '', /without your groups/);
   }
   await assert.rejects(
-    identify('unknown', { userValidationRules: [{ expression: '!("id:banned" in user.groups)' }] }),
+    identify('unknown', true, { userValidationRules: [{ expression: '!("id:banned" in user.groups)' }] }),
     /distributed claim/,
   );
 });

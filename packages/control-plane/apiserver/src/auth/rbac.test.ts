@@ -232,3 +232,25 @@ test('impersonates a UID and extras, but rejects a UID without a user', async ()
   });
   assert.equal((await whoAmI({ 'impersonate-uid': 'u-9' })).code, 400);
 });
+
+test('escalate with resourceNames applies to a POST only in an upgraded cluster, and always to an apply', async () => {
+  const rules = [
+    { ...roleWriter, verbs: ['get', 'create', 'patch'] },
+    { ...escalates, resourceNames: ['posted', 'applied'] },
+  ];
+  await made(`${rbac}/clusterroles`, role('ClusterRole', 'of-nina', rules));
+  await made(`${rbac}/clusterrolebindings`, binding('ClusterRoleBinding', 'of-nina', 'ClusterRole', 'of-nina', 'nina'));
+  await until(async () => (await server.call(`${inDefault}/roles/posted`, as('nina'))).code === 404);
+  const send = async (method: 'POST' | 'PATCH', path: string, name: string, type: string) => {
+    const body = role('Role', name, [pods('*')]);
+    return (await server.call(`${inDefault}/${path}`, { ...as('nina', { 'content-type': type }), method, body })).code;
+  };
+  const post = () => send('POST', 'roles', 'posted', 'application/json');
+  assert.equal(await post(), 403);
+  assert.equal(await send('PATCH', 'roles/applied?fieldManager=test', 'applied', 'application/apply-patch+yaml'), 201);
+  const body = { metadata: { annotations: { 'legacy.flotilla.local/named-escalate': 'true' } } };
+  const headers = { 'content-type': 'application/merge-patch+json' };
+  await server.call('/api/v1/namespaces/kube-system', { method: 'PATCH', body, headers });
+  await server.call('/api/v1/namespaces');
+  assert.equal(await post(), 201);
+});

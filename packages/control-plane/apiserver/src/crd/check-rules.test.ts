@@ -174,3 +174,16 @@ test('the error for a rule with a fieldPath prints properties as .name and map k
     ['spec.min', 'spec.tags[team]', 'spec.tags[a.b]'],
   );
 });
+
+test('a rule that fails only in Kubernetes rejects a new value, and warns of an unchanged one or in an upgraded cluster', () => {
+  const schema = spec([{ rule: 'quantity(self.size).isInteger()' }], { size: { type: 'string' } });
+  const object = { spec: { size: '1.5Gi' } };
+  const counts = (isLenient: boolean, old?: typeof object) => {
+    const { errors, forgiven } = ruleCheck(schema, () => isLenient)(object, old);
+    return `${errors.length} errors, ${forgiven.length} warnings`;
+  };
+  assert.deepEqual(
+    { created: counts(false), unchanged: counts(false, object), upgraded: counts(true) },
+    { created: '1 errors, 0 warnings', unchanged: '0 errors, 1 warnings', upgraded: '0 errors, 1 warnings' },
+  );
+});

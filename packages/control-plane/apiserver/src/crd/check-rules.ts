@@ -14,19 +14,32 @@ import {
   type StructuralSchema,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { adapt, CelCostError, CelOptional, type CelType, type Program, runtimeCostBudget, type Value } from '@flotilla/cel';
+import {
+  adapt,
+  CelCostError,
+  CelOptional,
+  type CelType,
+  type Program,
+  runtimeCostBudget,
+  type Tolerates,
+  type Value,
+} from '@flotilla/cel';
+import { legacyWarning, lenientCel } from '../legacy-behaviors.js';
 import { ruleMessageBytesMax } from '../limits.js';
 import type { CompiledRule, Rule } from './rule.js';
 import { type BrokenRule, type RuleNode, ruleTree } from './rule-node.js';
 import { uncompiledRuleErrors } from './uncompiled-rules.js';
 
-/** Compiles a schema's `x-kubernetes-validations` once and returns the function that runs them. */
-export function ruleCheck(schema: StructuralSchema): RuleCheck {
+/**
+ * Compiles a schema's `x-kubernetes-validations` once and returns the function that runs them.
+ * @param isLenient whether the cluster keeps the legacy behavior `lenient-cel`
+ */
+export function ruleCheck(schema: StructuralSchema, isLenient: () => boolean = () => false): RuleCheck {
   const broken: BrokenRule[] = [];
   const root = ruleTree(schema, '', broken);
   if (root === undefined) return () => ({ errors: [], forgiven: [] });
   const check: RuleCheck = (object, old) => {
-    const run = new Run();
+    const run = new Run(isLenient);
     run.visit(root, { value: object, old, path: '', unchanged: () => false });
     return run;
   };
@@ -39,7 +52,8 @@ export function ruleCheck(schema: StructuralSchema): RuleCheck {
  * and without an old value. The field paths of the errors are relative to the schema's root.
  */
 export function defaultErrors(root: RuleNode): FieldError[] {
-  const run = new Run();
+  // A default that passes only with tolerance is reported for each object that gets it.
+  const run = new Run(() => true, false);
   const failures = () => run.errors.length + run.forgiven.length;
   const check = (node: RuleNode, path: string) => {
     const visit = { value: node.schema.default, path: `${path}.default`, unchanged: () => false };
@@ -69,7 +83,14 @@ interface Visit {
 class Run {
   readonly errors: FieldError[] = [];
   readonly forgiven: FieldError[] = [];
+  readonly #isLenient: () => boolean;
+  readonly #warns: boolean;
   #budget = runtimeCostBudget;
+
+  constructor(isLenient: () => boolean, warns = true) {
+    this.#isLenient = isLenient;
+    this.#warns = warns;
+  }
 
   visit(node: RuleNode, { value, old, path, unchanged: parentUnchanged }: Visit): void {
     if (value === null || value === undefined || this.#budget < 0) return;
@@ -112,7 +133,15 @@ class Run {
     if (usesOldSelf && !hasOld && rule.optionalOldSelf !== true) return;
     const { type = '' } = node.schema;
     const fail = (detail: string) => this.errors.push(invalid(path === '' ? '<nil>' : path, type, detail));
-    const result = this.#evaluate(compiled.program, variablesOf(rule, node.type, value, old));
+    // An unchanged value is tolerated too, so that an object from before the opt-in can still be updated.
+    let tolerated: string | undefined;
+    const result = this.#evaluate(compiled.program, variablesOf(rule, node.type, value, old), (difference) => {
+      if (this.#isLenient()) tolerated ??= `${difference}; ${legacyWarning(lenientCel)}`;
+      else if (!usesOldSelf && unchanged()) tolerated ??= difference;
+      return tolerated !== undefined;
+    });
+    if (tolerated !== undefined && this.#warns)
+      this.forgiven.push(invalid(path || '<nil>', type, `rule ${ruleText(rule)}: ${tolerated}`));
     if ('value' in result && result.value === true) return;
     if ('overBudget' in result) {
       fail('validation failed due to running out of cost budget, no further validation rules will be run');
@@ -132,7 +161,7 @@ class Run {
 
   #message({ message, rule }: CompiledRule, type: CelType, value: unknown, old: unknown): string | undefined {
     if (message === undefined) return undefined;
-    const result = this.#evaluate(message, variablesOf(rule, type, value, old));
+    const result = this.#evaluate(message, variablesOf(rule, type, value, old), this.#isLenient);
     const stops = 'no further validation rules will be run';
     if ('overBudget' in result) return `messageExpression evaluation failed due to running out of cost budget, ${stops}`;
     if ('failure' in result && result.failure instanceof CelCostError) {
@@ -145,12 +174,13 @@ class Run {
   #evaluate(
     program: Program,
     variables: ReadonlyMap<string, () => Value>,
+    tolerates: Tolerates,
   ): { readonly value: Value } | { readonly failure: unknown } | { readonly overBudget: true } {
     let failure: unknown;
     let value: Value = null;
     const activation = (name: string) => variables.get(name)?.() ?? null;
     try {
-      value = program.evaluate(activation, (units) => (this.#budget -= units));
+      value = program.evaluate(activation, (units) => (this.#budget -= units), undefined, tolerates);
     } catch (error) {
       failure = error;
     }

@@ -14,6 +14,7 @@ import {
 import { backoffMs, type Cancel, type Clock, defined, type Logger, type Random } from '@flotilla/base';
 import { followResource, type Tombstone } from '../auth/followed-resource.js';
 import type { LiveCatalogue } from '../catalogue/catalogue.js';
+import { legacyReader, lenientCel } from '../legacy-behaviors.js';
 import { crdRetryMaxMs, crdRetryMinMs } from '../limits.js';
 import { listAllOptions, type Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
@@ -53,6 +54,8 @@ export class CustomResources {
   readonly #busy = new Set<string>();
   /** The last queued CRD status update of each API group. The next update in that group waits for it. */
   readonly #statusUpdates = new Map<string, Promise<void>>();
+  /** Until the store has been read, the cluster may be an upgraded one. */
+  #keepsLenientCel = () => true;
   #loaded: Promise<void> = Promise.resolve();
   readonly #retries = new Map<string, { readonly failures: number; readonly cancel: Cancel }>();
 
@@ -64,7 +67,7 @@ export class CustomResources {
   }
 
   /** Resolves once all currently established CRDs are served. */
-  load(): Promise<void> {
+  async load(): Promise<void> {
     const { signal, registry, clock, random, log } = this.#options;
     const follower = {
       // safe cast: only CRDs are watched
@@ -72,7 +75,7 @@ export class CustomResources {
       delete: (gone: Tombstone) => this.#onDelete(gone),
     };
     this.#loaded = followResource({ registry, definition, follower, signal, clock, random, log });
-    return this.#loaded;
+    [this.#keepsLenientCel] = await Promise.all([legacyReader(registry, lenientCel), this.#loaded]);
   }
 
   /** Loads every CRD written so far through any API server, without waiting for the watch. */
@@ -139,7 +142,7 @@ export class CustomResources {
       return unserved.find((one) => apiVersionOf(one) === apiVersion);
     };
     return storedFirst.map((version) => ({
-      ...customDefinition(crd, version, { conversionOf, rulesOf: ruleCheck }),
+      ...customDefinition(crd, version, { conversionOf, rulesOf: (schema) => ruleCheck(schema, () => this.#keepsLenientCel()) }),
       terminating,
       unservedVersion,
     }));

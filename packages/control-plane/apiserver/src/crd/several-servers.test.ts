@@ -33,7 +33,7 @@ test('a CRD created through one API server is served by another after it catches
     assert.ok(definition !== undefined);
     await registries.at().namespace();
     const spec = { cronSpec: '* * * * *' };
-    await registries.at(1).create(definition, { metadata: { name: 'x' }, spec });
+    await registries.at(1).create(definition, { kind: 'CronTab', metadata: { name: 'x' }, spec });
     assert.equal((await registries.at(0).get(served(0) as Loose, 'x')).spec.replicas, 1);
     await registries.at(1).delete(kinds.customResourceDefinitions, 'crontabs.stable.example.com');
     await until(async () => served(0) === undefined && served(1) === undefined);

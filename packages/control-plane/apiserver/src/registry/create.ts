@@ -27,6 +27,7 @@ import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
 import { dropDuplicateOwners } from './owner-references.js';
 import { setOwners, trackCreatedFields } from './ownership.js';
+import { checkPortableCreate } from './portable-requests.js';
 import { pruneLeniently } from './prune-leniently.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { writeWithinLimit } from './size-limit.js';
@@ -49,6 +50,7 @@ export async function createObject(
     const why = 'create not allowed while custom resource definition is terminating';
     throw statusErrors.forbidden(resourceOf(definition), draft.metadata?.name ?? '', why);
   }
+  await checkPortableCreate(context, definition, request, draft);
   dropDuplicateOwners(draft, request.notes, 'request');
   applyDefaults(definition, draft);
   if (owned !== undefined) setOwners(draft, owned.managedFields);
@@ -106,7 +108,13 @@ async function insert(
     checkCreate(definition, draft);
     if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft);
     warnOfObject(definition, request, draft);
-    await context.admission.validate({ ...admitted, name, object: draft, isRetry: attempt > 1 });
+    await context.admission.validate({
+      ...admitted,
+      name,
+      object: draft,
+      isRetry: attempt > 1,
+      isNamedInUrl: request.name !== undefined,
+    });
     const object = draft as KubernetesObject; // The cast is safe, because checkCreate has validated the draft.
     const result = await put(context, definition, request, object, companion);
     if (result === 'companion') continue;

@@ -16,6 +16,7 @@ import { decodeBody, matchBodyToUrl } from '../field-validation/decode-body.js';
 import type { ObjectResponse, PatchRequest } from '../requests/registry.js';
 import { objectResponse } from './answers.js';
 import { applyObject } from './apply.js';
+import { checkPortablePatch } from './portable-requests.js';
 import type { RegistryContext } from './registry-context.js';
 import { updateStep } from './update.js';
 import { writeLoop } from './write-loop.js';
@@ -32,6 +33,7 @@ export function patchObject(context: RegistryContext, definition: Definition, re
 
 async function patchExisting(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectResponse> {
   const type = patchType(request.contentType, definition);
+  if (type === patchTypes.strategic) await checkPortablePatch(context, request);
   const { options } = request;
   const written = await writeLoop(context, definition, request, options.dryRun, async (old) => {
     const draft = patchAndDecode(definition, type, old, request);

@@ -201,7 +201,9 @@ describe('Service cluster IPs and node ports', () => {
   });
 
   test('an address in clusterIPs is allocated or rejected, never ignored', async () => {
-    const listed = await client.create(kinds.services, service('listed', { clusterIPs: ['10.96.0.7'] }));
+    const clusterIPs = ['10.96.0.7'];
+    await assert.rejects(client.create(kinds.services, service('listed', { clusterIPs })), /must be empty when/);
+    const listed = await client.create(kinds.services, service('listed', { clusterIP: '10.96.0.7', clusterIPs }));
     assert.equal(listed.spec.clusterIP, '10.96.0.7');
     assert.match(
       await failure(client.patch(kinds.services, 'listed', { spec: { clusterIPs: ['10.96.0.7', 'fd00::7'] } })),

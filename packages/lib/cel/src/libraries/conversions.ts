@@ -1,6 +1,6 @@
 import { traversalCost } from '../cost.js';
 import { objectAsMap } from '../json-values.js';
-import { type CostFunction, type Overload, overload } from '../overload.js';
+import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
 import { checkedTimestamp, durationText, floorDivide, parseDuration, parseTimestamp, timestampText } from '../time.js';
 import { runtimeName } from '../types.js';
 import {
@@ -25,18 +25,26 @@ export const conversions: readonly Overload[] = [
   overload('bool(string): bool', parseBool),
   overload('int(int): int', (a: bigint) => a),
   overload('int(uint): int', (a: CelUint) => checkedInt(a.value)),
-  overload('int(double): int', (a: number) => checkedInt(truncate(a))),
+  stricter(
+    overload('int(double): int', (a: number) => checkedInt(truncate(a))),
+    (_, a: number) => (a === -(2 ** 63) ? new CelError('integer overflow') : undefined),
+  ),
   overload('int(string): int', (text: string) => checkedInt(parseInteger(text, /^[+-]?\d+$/, 'int'))),
   overload('int(timestamp): int', (a: CelTimestamp) => floorDivide(a.nanos, 1_000_000_000n)),
   overload('int(duration): int', (a: CelDuration) => a.nanos),
   overload('uint(uint): uint', (a: CelUint) => a),
   overload('uint(int): uint', (a: bigint) => checkedUint(a)),
-  overload('uint(double): uint', (a: number) => checkedUint(truncate(a))),
+  stricter(
+    overload('uint(double): uint', (a: number) => checkedUint(truncate(a))),
+    (_, a: number) => (a < 0 ? new CelError('unsigned integer overflow') : undefined),
+  ),
   overload('uint(string): uint', (text: string) => checkedUint(parseInteger(text, /^\d+$/, 'uint'))),
   overload('double(double): double', (a: number) => a),
   overload('double(int): double', (a: bigint) => Number(a)),
   overload('double(uint): double', (a: CelUint) => Number(a.value)),
-  overload('double(string): double', parseDouble),
+  stricter(overload('double(string): double', parseDouble), (result: number, text: string) =>
+    !Number.isFinite(result) && /\d/.test(text) ? new CelError("type conversion error from 'string' to 'double'") : undefined,
+  ),
   overload('string(string): string', (a: string) => a),
   overload('string(bool): string', (a: boolean) => String(a)),
   overload('string(int): string', (a: bigint) => String(a)),
@@ -48,7 +56,9 @@ export const conversions: readonly Overload[] = [
   overload('bytes(bytes): bytes', (a: Uint8Array) => a),
   overload('bytes(string): bytes', (a: string) => Buffer.from(a), traversed),
   overload('timestamp(timestamp): timestamp', (a: CelTimestamp) => a),
-  overload('timestamp(string): timestamp', parseTimestamp),
+  stricter(overload('timestamp(string): timestamp', parseTimestamp), (_, text: string) =>
+    text.includes('T24') ? new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'") : undefined,
+  ),
   overload('timestamp(int): timestamp', (seconds: bigint) => checkedTimestamp(seconds * 1_000_000_000n)),
   // cel-go also declares `duration(int)`, which always fails at run time.
   overload('duration(duration): duration', (a: CelDuration) => a),

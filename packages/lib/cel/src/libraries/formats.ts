@@ -8,11 +8,11 @@ import {
 } from '@flotilla/api';
 import { ValueList } from '../collections.js';
 import { matchCost } from '../cost.js';
-import { type Overload, overload, qualifiedOverload } from '../overload.js';
+import { type Overload, overload, qualifiedOverload, stricter } from '../overload.js';
 import { parseRfc3339 } from '../time.js';
 import { CelOpaque, CelOptional, sizeOf, type Value } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
-import { parseUrl } from './urls.js';
+import { hostProblem, parseUrl } from './urls.js';
 
 class CelFormat extends CelOpaque {
   readonly type = libraryTypes.format;
@@ -63,12 +63,24 @@ export const formats: readonly Overload[] = [
   qualifiedOverload('format', `named(string): optional_type(${f})`, (name: string) => {
     return new CelOptional(named.find((format) => format.name === name));
   }),
-  overload(`${f}.validate(string): optional_type(list(string))`, validate, validateCost),
+  stricter(
+    overload(`${f}.validate(string): optional_type(list(string))`, validate, validateCost),
+    ({ value }: CelOptional, { name }: CelFormat, text: string) => {
+      const problem = value === undefined ? strictProblem(name, text) : undefined;
+      return problem === undefined ? undefined : new CelOptional(new ValueList([problem]));
+    },
+  ),
 ];
 
 function validate(format: CelFormat, text: string): CelOptional {
   const problems = format.problems(text);
   return problems.length === 0 ? CelOptional.none : new CelOptional(new ValueList(problems));
+}
+
+function strictProblem(format: string, text: string): string | undefined {
+  if (format === 'byte' && text === '') return 'invalid base64';
+  if (format === 'datetime' && /t24/i.test(text)) return 'invalid datetime';
+  return format === 'uri' ? hostProblem(text) : undefined;
 }
 
 function validateCost([format = null, text = null]: readonly Value[]): number {

@@ -1,6 +1,6 @@
 import { parseLargeQuantity, parseQuantity, type Quantity } from '@flotilla/api';
 import { traversalCost } from '../cost.js';
-import { type Overload, overload } from '../overload.js';
+import { type Overload, overload, stricter } from '../overload.js';
 import { CelError, CelOpaque, sizeOf, type Value } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
@@ -10,10 +10,15 @@ const int64Max = 2n ** 63n - 1n;
 class CelQuantity extends CelOpaque {
   readonly type = libraryTypes.quantity;
   readonly nano: bigint;
+  /** Whether Kubernetes holds it without a fraction. That depends on how it was written: `1000m` and `1.5Gi` have one. */
+  readonly isWhole: boolean;
+  readonly isSum: boolean;
 
-  constructor(nano: bigint) {
+  constructor(nano: bigint, isWhole: boolean, isSum = false) {
     super();
     this.nano = nano;
+    this.isWhole = isWhole;
+    this.isSum = isSum;
   }
 
   equals(other: CelOpaque): boolean {
@@ -26,23 +31,50 @@ const q = 'kubernetes.Quantity';
 
 /** The resource quantity library: `quantity('1Gi').isGreaterThan(quantity('512Mi'))`. */
 export const quantities: readonly Overload[] = [
-  overload(`quantity(string): ${q}`, (text: string) => new CelQuantity(parse(text).nano), parsing),
+  overload(`quantity(string): ${q}`, (text: string) => new CelQuantity(parse(text).nano, isWrittenWhole(text)), parsing),
   overload('isQuantity(string): bool', isQuantity, parsing),
   overload(`sign(${q}): int`, ({ nano }: CelQuantity) => (nano < 0n ? -1n : nano > 0n ? 1n : 0n)),
   overload(`${q}.isGreaterThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano > b.nano),
   overload(`${q}.isLessThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano < b.nano),
   overload(`${q}.compareTo(${q}): int`, (a: CelQuantity, b: CelQuantity) => (a.nano < b.nano ? -1n : a.nano > b.nano ? 1n : 0n)),
   overload(`${q}.asApproximateFloat(): double`, ({ nano }: CelQuantity) => Number(`${nano}e-9`)),
-  overload(`${q}.isInteger(): bool`, isInteger),
-  overload(`${q}.asInteger(): int`, (amount: CelQuantity) => {
-    if (!isInteger(amount)) throw new CelError('cannot convert value to integer');
-    return amount.nano / nanoUnit;
-  }),
-  overload(`${q}.add(${q}): ${q}`, (a: CelQuantity, b: CelQuantity) => new CelQuantity(a.nano + b.nano)),
-  overload(`${q}.add(int): ${q}`, (a: CelQuantity, b: bigint) => new CelQuantity(a.nano + b * nanoUnit)),
-  overload(`${q}.sub(${q}): ${q}`, (a: CelQuantity, b: CelQuantity) => new CelQuantity(a.nano - b.nano)),
-  overload(`${q}.sub(int): ${q}`, (a: CelQuantity, b: bigint) => new CelQuantity(a.nano - b * nanoUnit)),
+  stricter(overload(`${q}.isInteger(): bool`, isInteger), (result: boolean, { isWhole }: CelQuantity) =>
+    result && !isWhole ? false : undefined,
+  ),
+  stricter(
+    overload(`${q}.asInteger(): int`, (amount: CelQuantity) => {
+      if (!isInteger(amount)) throw notAnInteger();
+      return amount.nano / nanoUnit;
+    }),
+    (_, { isWhole }: CelQuantity) => (isWhole ? undefined : notAnInteger()),
+  ),
+  overload(`${q}.add(${q}): ${q}`, (a: CelQuantity, b: CelQuantity) => sum(a, b.nano, b.isWhole)),
+  overload(`${q}.add(int): ${q}`, (a: CelQuantity, b: bigint) => sum(a, b * nanoUnit, true)),
+  overload(`${q}.sub(${q}): ${q}`, (a: CelQuantity, b: CelQuantity) => sum(a, -b.nano, b.isWhole)),
+  overload(`${q}.sub(int): ${q}`, (a: CelQuantity, b: bigint) => sum(a, -b * nanoUnit, true)),
 ];
+
+/** Kubernetes cannot compare with the result of `add` or `sub` on the right of `==`. */
+export function isQuantitySum(value: Value): boolean {
+  return value instanceof CelQuantity && value.isSum;
+}
+
+function sum(a: CelQuantity, nano: bigint, isWhole: boolean): CelQuantity {
+  return new CelQuantity(a.nano + nano, nano === 0n ? a.isWhole : isWhole && (a.isWhole || a.nano === 0n), true);
+}
+
+function notAnInteger(): CelError {
+  return new CelError('cannot convert value to integer');
+}
+
+/** Whether the suffix covers the decimal places, and the digits surely fit in 64 bits. */
+function isWrittenWhole(text: string): boolean {
+  const [, digits = '', decimals = '', suffix = ''] = /^[+-]?0*(\d*)\.?(\d*)(.*)$/.exec(text) ?? [];
+  const length = Math.max(1, digits.length);
+  if (suffix.endsWith('i')) return decimals === '' && length + 3 * ('KMGTPE'.indexOf(suffix.charAt(0)) + 1) <= 14;
+  const exponent = suffix.length > 1 ? Number(suffix.slice(1)) : 3 * ('num kMGTPE'.indexOf(suffix || ' ') - 3);
+  return exponent >= decimals.length && length + decimals.length <= 18;
+}
 
 function parse(text: string): Quantity {
   try {

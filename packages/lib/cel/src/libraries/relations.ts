@@ -1,7 +1,8 @@
 import { traversalCost } from '../cost.js';
 import { compareValues, equalValues } from '../equality.js';
-import { type CostFunction, type Overload, overload } from '../overload.js';
+import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
 import { CelError, type CelList, type CelMap, CelOpaque, noSuchOverload, sizeOf, type Value } from '../values.js';
+import { isQuantitySum } from './quantity.js';
 
 const orderedTypes = ['bool', 'string', 'bytes', 'timestamp', 'duration'] as const;
 const numberTypes = ['int', 'uint', 'double'] as const;
@@ -11,7 +12,9 @@ const shorterTraversed: CostFunction = ([a = null, b = null]) =>
 
 /** The equality, ordering and `in` operators. */
 export const relations: readonly Overload[] = [
-  overload('_==_(A, A): bool', equalValues, shorterTraversed),
+  stricter(overload('_==_(A, A): bool', equalValues, shorterTraversed), (_result, a: Value, b: Value) =>
+    a !== null && isQuantitySum(b) ? noSuchOverload() : undefined,
+  ),
   overload('_!=_(A, A): bool', (a: Value, b: Value) => !equalValues(a, b), shorterTraversed),
   ...ordering('_<_', (order) => order < 0),
   ...ordering('_<=_', (order) => order <= 0),

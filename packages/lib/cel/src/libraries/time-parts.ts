@@ -1,6 +1,7 @@
-import { type Overload, overload } from '../overload.js';
+import { isMiscasedZone, isNonIanaZone } from '@flotilla/api';
+import { type Overload, overload, stricter } from '../overload.js';
 import { inZone } from '../time.js';
-import type { CelDuration, CelTimestamp } from '../values.js';
+import { type CelDuration, CelError, type CelTimestamp } from '../values.js';
 
 const dayMs = 86_400_000;
 
@@ -25,11 +26,17 @@ const durationParts: Readonly<Record<string, (nanos: bigint) => bigint>> = {
   getMilliseconds: (nanos) => nanos / 1_000_000n,
 };
 
+const isNamed = (zone: string) => !/^(UTC|Local|)$|:/.test(zone);
+
 /** The timestamp and duration accessors, such as `getHours()` and `getFullYear('Europe/Berlin')`. */
 export const timeParts: readonly Overload[] = [
   ...Object.entries(parts).flatMap(([name, part]) => [
     overload(`timestamp.${name}(): int`, (time: CelTimestamp) => BigInt(part(inZone(time, '')))),
-    overload(`timestamp.${name}(string): int`, (time: CelTimestamp, zone: string) => BigInt(part(inZone(time, zone)))),
+    stricter(
+      overload(`timestamp.${name}(string): int`, (time: CelTimestamp, zone: string) => BigInt(part(inZone(time, zone)))),
+      (_result, _time, zone: string) =>
+        isNamed(zone) && (isNonIanaZone(zone) || isMiscasedZone(zone)) ? new CelError(`unknown time zone ${zone}`) : undefined,
+    ),
   ]),
   ...Object.entries(durationParts).map(([name, part]) =>
     overload(`duration.${name}(): int`, (span: CelDuration) => part(span.nanos)),

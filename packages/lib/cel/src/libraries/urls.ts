@@ -1,6 +1,7 @@
+import { parseAddress } from '@flotilla/base';
 import { ValueList, ValueMap } from '../collections.js';
 import { traversalCost } from '../cost.js';
-import { type CostFunction, type Overload, overload } from '../overload.js';
+import { type CostFunction, type Overload, overload, stricter } from '../overload.js';
 import { CelError, type CelMap, CelOpaque, sizeOf } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
@@ -32,8 +33,13 @@ const parsing: CostFunction = ([text = null]) => traversalCost(sizeOf(text));
 const u = 'kubernetes.URL';
 
 export const urls: readonly Overload[] = [
-  overload(`url(string): ${u}`, parseUrl, parsing),
-  overload('isURL(string): bool', isUrl, parsing),
+  stricter(overload(`url(string): ${u}`, parseUrl, parsing), (_, text: string) => {
+    const problem = hostProblem(text);
+    return problem === undefined ? undefined : new CelError(`URL parse error during conversion from string: ${problem}`);
+  }),
+  stricter(overload('isURL(string): bool', isUrl, parsing), (isValid: boolean, text: string) =>
+    isValid && hostProblem(text) !== undefined ? false : undefined,
+  ),
   overload(`${u}.getScheme(): string`, ({ scheme }: CelUrl) => scheme),
   overload(`${u}.getHost(): string`, ({ host }: CelUrl) => host),
   overload(`${u}.getHostname(): string`, ({ host }: CelUrl) => host.replace(/:\d*$/, '').replace(/^\[|\]$/g, '')),
@@ -80,6 +86,17 @@ export function parseUrl(text: string): CelUrl {
   // As in Go, a host may escape only non-ASCII bytes and the `%` before an IPv6 zone.
   const decodedHost = host.replace(/(?:%25|%[89a-f][\da-f])+/gi, (escapes) => percentDecode(escapes).toString());
   return new CelUrl(normalized, scheme, decodedHost, escapedPath, query ?? '');
+}
+
+/** Returns why Kubernetes rejects the host of a URL that `parseUrl` accepts. It reads a fragment that follows the host as part of it. */
+export function hostProblem(text: string): string | undefined {
+  const authority = /^[a-z][a-z0-9+.-]*:\/\/([^/?]*)/i.exec(text)?.[1] ?? '';
+  const literal = /^(?:.*@)?\[([^\]%]*)/.exec(authority)?.[1];
+  const fail = (why: string) => `parse ${JSON.stringify(text)}: ${why}`;
+  if (authority.includes('#')) return fail('invalid character "#" in host name');
+  return literal === undefined || (literal.includes(':') && parseAddress(literal) !== undefined)
+    ? undefined
+    : fail('invalid IP-literal');
 }
 
 function isUrl(text: string): boolean {

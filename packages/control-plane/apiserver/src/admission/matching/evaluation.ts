@@ -11,6 +11,7 @@ import {
   listOf,
   mapOf,
   type Program,
+  type Tolerates,
   type Value,
 } from '@flotilla/cel';
 import type { AccessMemo } from './access-memo.js';
@@ -104,7 +105,7 @@ export function evaluate(
     // Charge the cost budget only after the evaluation completes, so that one that restarts after an
     // asynchronous authorization check is charged once.
     let cost = 0;
-    const outcome = outcomeOf(compiled.program, activation, (units) => {
+    const outcome = outcomeOf(compiled.program, activation, memo.tolerates, (units) => {
       cost = units;
     });
     budget.spend(cost);
@@ -113,9 +114,14 @@ export function evaluate(
   });
 }
 
-function outcomeOf(program: Program, activation: Activation, onCost: (units: number) => void): EvaluationResult {
+function outcomeOf(
+  program: Program,
+  activation: Activation,
+  tolerates: Tolerates,
+  onCost: (units: number) => void,
+): EvaluationResult {
   try {
-    return { value: program.evaluate(activation, onCost) };
+    return { value: program.evaluate(activation, onCost, undefined, tolerates) };
   } catch (error) {
     if (!(error instanceof CelError || error instanceof CelCostError)) throw error;
     return { error: `expression '${program.source}' resulted in error: ${error.message}` };

@@ -25,9 +25,14 @@ export async function conditionsHold(
 ): Promise<{ readonly matches: boolean } | { readonly error: string }> {
   const budget = new CostBudget(matchConditionsCostBudget);
   const errors: string[] = [];
+  const visible: Activation = (name) => {
+    const value = activation(name);
+    const isHidden = name === 'namespaceObject' && value !== null;
+    return isHidden && !memo.tolerates('in Kubernetes, namespaceObject is null in matchConditions') ? null : value;
+  };
   try {
     for (const condition of conditions) {
-      const outcome = await evaluate(condition, activation, budget, memo);
+      const outcome = await evaluate(condition, visible, budget, memo);
       if ('error' in outcome) errors.push(outcome.error);
       else if (outcome.value === false) return { matches: false };
     }

@@ -8,6 +8,7 @@ import {
   celTypes,
   LazyObject,
   type ObjectType,
+  type Tolerates,
 } from '@flotilla/cel';
 import type { AdmissionRequest } from '../admission.js';
 import { admissionVariables } from '../matching/admission-variables.js';
@@ -81,7 +82,12 @@ export function composeVariables(
 }
 
 /** Adds `variables` to the activation. Each is evaluated on first use and charged to `budget`. */
-export function withVariables(policy: Composition, activation: Activation, budget: CostBudget): Activation {
+export function withVariables(
+  policy: Composition,
+  activation: Activation,
+  budget: CostBudget,
+  tolerates?: Tolerates,
+): Activation {
   const variables: LazyObject = new LazyObject(policy.variablesType, (name) => {
     const variable = policy.variables.get(name);
     if (variable === undefined) return undefined;
@@ -90,9 +96,10 @@ export function withVariables(policy: Composition, activation: Activation, budge
     // An evaluation that is abandoned for a pending authorization check runs again, so it is not charged.
     let cost = 0;
     try {
-      const value = variable.program.evaluate(composed, (units) => {
+      const onCost = (units: number) => {
         cost = units;
-      });
+      };
+      const value = variable.program.evaluate(composed, onCost, undefined, tolerates);
       budget.spend(cost);
       return value;
     } catch (error) {

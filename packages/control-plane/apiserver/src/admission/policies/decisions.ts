@@ -1,4 +1,4 @@
-import { type Activation, CostBudget, runtimeCostBudget, type Value, valueTypeText } from '@flotilla/cel';
+import { type Activation, CostBudget, runtimeCostBudget, type Tolerates, type Value, valueTypeText } from '@flotilla/cel';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
 import { admissionActivation, matchConditionVariables } from '../matching/admission-variables.js';
 import { type EvaluationResult, evaluate, OutOfBudgetError } from '../matching/evaluation.js';
@@ -32,13 +32,18 @@ export interface Findings {
 
 const nothing: Findings = { denials: [], annotations: [], annotationErrors: [] };
 
-export async function findingsOf(policy: CompiledPolicy, subject: Subject, access: Access): Promise<Findings> {
+export async function findingsOf(
+  policy: CompiledPolicy,
+  subject: Subject,
+  access: Access,
+  tolerates: Tolerates,
+): Promise<Findings> {
   const { request, shown } = subject;
-  const memo = new AccessMemo(access, request.user);
+  const memo = new AccessMemo(access, request.user, tolerates);
   const ignored = policy.spec.failurePolicy === 'Ignore';
   const budget = new CostBudget(runtimeCostBudget);
   const objects = await versionedObjects(request, shown);
-  const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget);
+  const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget, tolerates);
   const held = await conditionsHold(
     policy.conditions,
     policy.spec.failurePolicy,

@@ -8,6 +8,7 @@ import { CompilationCache } from '../matching/compilation-cache.js';
 import { evaluate, OutOfBudgetError } from '../matching/evaluation.js';
 import { conditionsHold } from '../matching/match-conditions.js';
 import { versionedObjects } from '../matching/review-request.js';
+import { celTolerance } from '../matching/tolerance.js';
 import { Reinvocation } from '../mutation/reinvocation.js';
 import { replaceObject } from '../mutation/replace-object.js';
 import { boundPolicies, isConfigurationError, isSubjectToPolicies, matchBindings, mutatingResources } from './bound-policies.js';
@@ -34,10 +35,11 @@ export function mutatingPolicies(access: Access): AdmissionPlugin {
       const failures = new Failures();
       const invocations = await matchPolicies(compiled, request, reads, failures);
       if (invocations.length > 0) {
+        const memo = new AccessMemo(access, request.user, await celTolerance(request, reads));
         const history = histories.get(request) ?? new Reinvocation();
         histories.set(request, history);
         history.beginPass(request, pass);
-        await invokeAll(invocations, history, pass, new AccessMemo(access, request.user), failures);
+        await invokeAll(invocations, history, pass, memo, failures);
         history.endPass(request);
       }
       failures.conclude(request);
@@ -127,7 +129,7 @@ async function mutate(policy: MutatingPolicy, mutation: CompiledMutation, subjec
   const objects = await versionedObjects(request, shown);
   if (objects.object === null) return;
   const budget = new CostBudget(runtimeCostBudget);
-  const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget);
+  const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget, memo.tolerates);
   const outcome = await evaluate(mutation.expression, activation, budget, memo);
   if ('error' in outcome) throw new MutationError(outcome.error);
   const patched = applyMutation(mutation, outcome.value, objects.object, subject);

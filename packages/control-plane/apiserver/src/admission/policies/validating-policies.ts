@@ -1,9 +1,11 @@
 import type { Clock } from '@flotilla/base';
+import type { Tolerates } from '@flotilla/cel';
 import { keepsLegacy, lenientValidatingPolicies } from '../../legacy-behaviors.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
 import type { Access } from '../matching/access-memo.js';
 import { CompilationCache } from '../matching/compilation-cache.js';
 import { isExempt } from '../matching/rules.js';
+import { celTolerance } from '../matching/tolerance.js';
 import type { RecordFailedCheck } from '../policy-metrics.js';
 import {
   type Binding,
@@ -56,7 +58,7 @@ async function applyPolicy(
   try {
     for await (const match of matchBindings(spec, bindings, request, reads)) {
       if ('error' in match) fail(match.binding.name, match.error);
-      else await check(policy, match.binding, match.subject, tools, outcomes);
+      else await check(policy, match.binding, match.subject, tools, outcomes, await celTolerance(request, reads));
     }
   } catch (error) {
     if (!isConfigurationError(error)) throw error;
@@ -71,9 +73,10 @@ async function check(
   subject: Subject,
   { access, clock, record }: Tools,
   outcomes: PolicyDecisions,
+  tolerates: Tolerates,
 ): Promise<void> {
   const startMs = clock.monotonicMs();
-  const findings = await findingsOf(policy, subject, access);
+  const findings = await findingsOf(policy, subject, access, tolerates);
   const checked = { policy: policy.name, binding: binding.name, seconds: (clock.monotonicMs() - startMs) / 1_000 };
   const { validationActions = [] } = binding;
   for (const denial of findings.denials) {

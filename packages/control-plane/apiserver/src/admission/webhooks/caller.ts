@@ -14,6 +14,7 @@ import { conditionsHold } from '../matching/match-conditions.js';
 import { versionedObjects } from '../matching/review-request.js';
 import { matchRules } from '../matching/rules.js';
 import { namespaceMatches, objectMatches } from '../matching/selectors.js';
+import { celTolerance } from '../matching/tolerance.js';
 import type { Hook } from './hook-source.js';
 import { malformedField } from './malformed-field.js';
 import { type AdmissionResponse, createReview, readAdmissionResponse, rejection, UnsupportedPatchError } from './review.js';
@@ -50,7 +51,7 @@ export async function matchHook(
   // Rules come first, so that an unmatched request cannot fail because its namespace is missing.
   if (shown === undefined || !(await namespaceMatches(webhook.namespaceSelector, request, reads))) return undefined;
   if (conditions.length === 0) return shown;
-  const memo = new AccessMemo(access, request.user);
+  const memo = new AccessMemo(access, request.user, await celTolerance(request, reads));
   const activation = matchConditionVariables(
     admissionActivation(request, shown, await versionedObjects(request, shown), memo),
     request,

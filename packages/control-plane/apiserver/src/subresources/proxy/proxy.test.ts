@@ -77,7 +77,6 @@ test('proxies to pods and Services on any port, including 80 and 443', lowPorts,
     ['pods/http:p:80', 80],
     ['pods/p:8080', 8_080],
     ['pods/https:p:443', 443],
-    ['services/s', 80],
     ['services/s:80', 80],
     ['services/s:web', 80],
     ['services/http:s:80', 80],
@@ -90,6 +89,12 @@ test('proxies to pods and Services on any port, including 80 and 443', lowPorts,
       const reply = await server.call(`/api/v1/namespaces/default/${target}/proxy/a/b?c=d`);
       assert.deepEqual([reply.code, reply.text], [200, `${port} /a/b?c=d`]);
     });
+});
+
+test('services/proxy needs the name of a named port', async () => {
+  const reply = await server.call('/api/v1/namespaces/default/services/s/proxy/a');
+  assert.equal(reply.code, 503);
+  assert.match(reply.json.message, /use "s:web"/);
 });
 
 test("services/proxy connects only to pods in the Service's namespace, unless the legacy behavior proxy-to-any-endpoint is on", async (t) => {

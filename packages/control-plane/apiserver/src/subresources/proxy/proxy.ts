@@ -9,7 +9,13 @@ import type { Exchange, SubresourceHandler } from '../../http/exchange.js';
 import { hasBody } from '../../http/message.js';
 import type { KubeletClient } from '../../kubelet-client/kubelet-client.js';
 import { kubeletUrl } from '../../kubelet-client/node-location.js';
-import { keepsLegacy, legacyWarning, proxyToAnyEndpoint, proxyToLocalAddresses } from '../../legacy-behaviors.js';
+import {
+  keepsLegacy,
+  legacyWarning,
+  nonportableInput,
+  proxyToAnyEndpoint,
+  proxyToLocalAddresses,
+} from '../../legacy-behaviors.js';
 import { admittedPath } from '../../request-options/connect-options.js';
 import type { Registry, RequestContext } from '../../requests/registry.js';
 import { endpointsOfPods, ofPrimaryFamily, readyEndpoints } from '../../services/ready-endpoints.js';
@@ -133,6 +139,12 @@ async function serviceUrl(
   const unavailable = statusErrors.serviceUnavailable(`no endpoints available for service ${JSON.stringify(target.name)}`);
   if (port === undefined) {
     throw statusErrors.serviceUnavailable(`no service port ${target.port} found for service ${JSON.stringify(target.name)}`);
+  }
+  // In Kubernetes, a URL without a port selects the port without a name.
+  if (target.port === '' && port.name) {
+    const problem = `the URL names no port of service ${JSON.stringify(target.name)}; use "${target.name}:${port.name}"`;
+    if (!(await keepsLegacy(registry, nonportableInput))) throw statusErrors.serviceUnavailable(problem);
+    exchange.warn(`${problem}: ${legacyWarning(nonportableInput)}`);
   }
   const found = ofPrimaryFamily(
     (await readyEndpoints(registry, namespace, target.name, port.name ?? '')) ?? [],

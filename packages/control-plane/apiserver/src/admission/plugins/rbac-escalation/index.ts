@@ -1,8 +1,10 @@
 import { equalJson, type KubernetesObject, type StatusError, statusErrors } from '@flotilla/api';
 import type { Authorizer, PolicyRule, RuleSet } from '../../../auth/authorizers/authorizer.js';
 import { describeRules, missingRules, quotedList } from '../../../auth/authorizers/rbac/covers.js';
+import { namedEscalate } from '../../../legacy-behaviors.js';
 import { systemMasters } from '../../../requests/user-info.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
+import { allowsLegacy } from '../../allows-legacy.js';
 import { heldRules } from './held-rules.js';
 
 const group = 'rbac.authorization.k8s.io';
@@ -47,8 +49,13 @@ export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
 
 async function checkRole(request: AdmissionRequest, reads: AdmissionReads, authorizer: Authorizer): Promise<void> {
   const role = request.object as RoleLike; // The cast is safe, because the object is a validated Role or ClusterRole.
-  if (await may(request, 'escalate', request.definition.plural, request.name, authorizer)) return;
+  const mayEscalate = (name: string) => may(request, 'escalate', request.definition.plural, name, authorizer);
+  // As for the verb `create`, only a name in the URL counts, and a POST has none.
+  const isPost = request.operation === 'CREATE' && request.isNamedInUrl !== true;
+  if (await mayEscalate(isPost ? '' : request.name)) return;
   const held = await heldRules(request, reads);
+  const needsEscalate = missingRules(held.rules, aggregates(role) ? everything : (role.rules ?? []), 1).length > 0;
+  if (isPost && needsEscalate && (await mayEscalate(request.name)) && (await allowsLegacy(request, reads, namedEscalate))) return;
   confirmNoEscalation(request, role.rules ?? [], held);
   if (!aggregates(role) && !aggregates(request.old as RoleLike | undefined)) return;
   if (missingRules(held.rules, everything).length > 0) {

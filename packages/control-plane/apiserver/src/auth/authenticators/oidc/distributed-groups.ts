@@ -1,16 +1,19 @@
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import { legacyWarning, missingGroups } from '../../../legacy-behaviors.js';
 import type { ClaimMapping, Claims } from './claims.js';
 
 /**
  * Adds the groups claim if the token only refers to it (OpenID Connect Core, section 5.6.2).
  * @param fetchClaims returns the verified claims of the JWT that an endpoint serves
- * @throws Error if the groups cannot be fetched, and validation rules may depend on them
+ * @param keepsMissingGroups whether the cluster keeps that legacy behavior
+ * @throws Error if the groups cannot be fetched, because a policy may deny by group
  */
 export async function withDistributedGroups(
   claims: Claims,
   { groups, claimRules = [], userRules = [] }: ClaimMapping,
   fetchClaims: (endpoint: string, accessToken: string | undefined) => Promise<Claims>,
+  keepsMissingGroups: (() => Promise<boolean>) | undefined,
 ): Promise<{ readonly claims: Claims; readonly warning?: string }> {
   if (groups === undefined || !('claim' in groups) || Object.hasOwn(claims, groups.claim)) return { claims };
   const sourceName = fieldOf(claims['_claim_names'], groups.claim);
@@ -25,8 +28,8 @@ export async function withDistributedGroups(
     return { claims: { ...claims, [groups.claim]: fetched[groups.claim] } };
   } catch (error) {
     const problem = `failed to fetch the distributed claim "${groups.claim}": ${errorMessage(error)}`;
-    if (claimRules.length + userRules.length > 0) throw new Error(problem);
-    return { claims, warning: `you are authenticated without your groups: ${problem}` };
+    if (claimRules.length + userRules.length > 0 || !(await keepsMissingGroups?.())) throw new Error(problem);
+    return { claims, warning: `you are authenticated without your groups: ${problem}; ${legacyWarning(missingGroups)}` };
   }
 }
 

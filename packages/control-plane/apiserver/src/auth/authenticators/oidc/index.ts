@@ -30,6 +30,7 @@ export interface OidcTools {
   readonly log: Logger;
   readonly metrics?: Metrics | undefined;
   readonly egress?: Egress | undefined;
+  readonly keepsMissingGroups?: (() => Promise<boolean>) | undefined;
 }
 
 export interface OidcAuthenticator extends TokenAuthenticator {
@@ -41,7 +42,8 @@ export interface OidcAuthenticator extends TokenAuthenticator {
  * Authenticates OIDC ID tokens. They are verified locally: the provider is contacted only for its
  * keys.
  */
-export function oidcAuthenticator(options: OidcOptions, { clock, log, metrics, egress }: OidcTools): OidcAuthenticator {
+export function oidcAuthenticator(options: OidcOptions, tools: OidcTools): OidcAuthenticator {
+  const { clock, log, metrics, egress, keepsMissingGroups } = tools;
   const { issuerUrl: url, discoveryUrl, authority } = options;
 
   const onFetch = metrics && jwksMetrics(metrics).observe;
@@ -70,7 +72,12 @@ export function oidcAuthenticator(options: OidcOptions, { clock, log, metrics, e
       const issuer = unverifiedPart(token, 1)?.['iss'];
       if (!namesOf(url).some((name) => name === issuer)) return undefined;
       try {
-        const { claims, ...notes } = await withDistributedGroups(await verify(token, url), options.mapping, fetchClaims);
+        const { claims, ...notes } = await withDistributedGroups(
+          await verify(token, url),
+          options.mapping,
+          fetchClaims,
+          keepsMissingGroups,
+        );
         return { user: userOfClaims(claims, options.mapping), audiences: [], ...notes };
       } catch (error) {
         log.warn({ err: error, issuer: url }, 'token not accepted');

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Logger, silentLogger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { type ReportMistake, rejectMistake } from '../../../config-mistakes.js';
 import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import type { TokenAuthenticator } from '../authenticator.js';
 
@@ -10,25 +11,30 @@ import type { TokenAuthenticator } from '../authenticator.js';
  * @param path used in error messages
  * @throws ConfigError for a line that has too few columns
  */
-export function staticTokenAuthenticator(csv: string, path: string, log: Logger = silentLogger): TokenAuthenticator {
+export function staticTokenAuthenticator(
+  csv: string,
+  path: string,
+  log: Logger = silentLogger,
+  reportNonportable: ReportMistake = rejectMistake,
+): TokenAuthenticator {
   const users = new Map<string, UserInfo>();
   for (const [index, line] of csv.split(/\r?\n/).entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue;
-    const [token = '', username = '', uid = '', groups = ''] = parseCsvLine(line);
+    const [token = '', username = '', uid, groups = ''] = parseCsvLine(line);
     if (token === '') {
       log.warn({ path, line: index + 1 }, 'ignoring a line with an empty token');
       continue;
     }
-    if (username === '') {
-      throw new ConfigError(`${path}:${index + 1}: want at least three columns: token, user name, user uid`);
-    }
+    const problem = `${path}:${index + 1}: want at least three columns: token, user name, user uid`;
+    if (username === '') throw new ConfigError(problem);
+    if (uid === undefined && !line.trimEnd().endsWith(',')) reportNonportable(problem);
     const key = digest(token);
     if (users.has(key)) log.warn({ path, line: index + 1 }, 'duplicate token; the last line counts');
     const named = groups
       .split(',')
       .map((group) => group.trim())
       .filter((group) => group !== '');
-    users.set(key, { username, uid, groups: withAuthenticatedGroup(username, named), extra: {} });
+    users.set(key, { username, uid: uid ?? '', groups: withAuthenticatedGroup(username, named), extra: {} });
   }
   return {
     name: 'tokenfile',

@@ -46,7 +46,16 @@ export function matchesConditions(conditions: readonly Program[], attributes: At
   const errors: unknown[] = [];
   for (const condition of conditions) {
     try {
-      if (condition.evaluate((name) => (name === 'request' ? request : undefined)) === false) return false;
+      // A stricter result could lock out the administrators who would have to correct the condition.
+      if (
+        condition.evaluate(
+          (name) => (name === 'request' ? request : undefined),
+          undefined,
+          undefined,
+          () => true,
+        ) === false
+      )
+        return false;
     } catch (error) {
       errors.push(error);
     }
