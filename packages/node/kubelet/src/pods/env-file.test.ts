@@ -62,6 +62,12 @@ test('a container does not start without the file of an optional fileKeyRef', as
   await until(() => node.node() !== undefined);
   node.assignRange('127.63.0.0/24');
   const env = [{ name: 'X', valueFrom: { fileKeyRef: { volumeName: 'env', path: 'missing', key: 'A', optional: true } } }];
-  node.addPod('web', { containers: [{ name: 'main', image: 'sh', command: ['true'], env }], volumes: [{ name: 'env', emptyDir: {} }] });
-  await node.untilPod('web', (pod) => statusOf(pod, 'main')?.state?.waiting?.message?.includes('missing does not exist') === true);
+  node.addPod('web', {
+    containers: [{ name: 'main', image: 'sh', command: ['true'], env }],
+    volumes: [{ name: 'env', emptyDir: {} }],
+  });
+  await node.untilPod(
+    'web',
+    (pod) => statusOf(pod, 'main')?.state?.waiting?.message?.includes('missing does not exist') === true,
+  );
 });
