@@ -22,10 +22,6 @@ export class DedicatedServers {
     this.#start = start;
   }
 
-  get isIdle(): boolean {
-    return this.#running.size === 0;
-  }
-
   /** Why the server for this `EntryPoint.id` failed to start; undefined if it did not fail. */
   problemOf(id: string): string | undefined {
     return this.#problems.get(id);

@@ -39,6 +39,8 @@ export class DedicatedAddresses {
   readonly #servers: DedicatedServers;
   readonly #rounds: Debouncer;
   #cancelRetry: Cancel | undefined;
+  /** Whether the latest round, which may still be starting servers, had any Gateway. */
+  #hadGateways = false;
 
   constructor(deps: DedicatedAddressesDeps) {
     const { services, slices } = deps;
@@ -56,7 +58,7 @@ export class DedicatedAddresses {
   }
 
   request(): void {
-    if (this.#deps.plan().gateways.length > 0 || !this.#servers.isIdle) this.#rounds.request();
+    if (this.#deps.plan().gateways.length > 0 || this.#hadGateways) this.#rounds.request();
   }
 
   /** @param shared the addresses of Ingresses */
@@ -102,6 +104,7 @@ export class DedicatedAddresses {
     const { services, slices, clock, signal } = this.#deps;
     if (signal.aborted || !services.hasSynced || !slices.hasSynced) return;
     const plan = this.#deps.plan();
+    this.#hadGateways = plan.gateways.length > 0;
     const wanted = plan.gateways.flatMap(({ gateway, entries }) =>
       entries.flatMap((entry) => {
         const port = localPortOf(servicePortOf(services.get(serviceKeyOf(gateway)), entry));
