@@ -6,5 +6,5 @@ const selectingVerbs: ReadonlySet<string> = new Set(['list', 'watch', 'deletecol
 /** The authorization attributes of a request, for its current user. */
 export function requestAttributes({ info, user, query }: Exchange): Attributes {
   const selects = selectingVerbs.has(info.verb) && info.shape === 'collection';
-  return { ...info, user, labelSelector: selects ? (query.get('labelSelector') ?? '') : '' };
+  return { user, labelSelector: selects ? (query.get('labelSelector') ?? '') : '', ...info };
 }

@@ -73,7 +73,7 @@ export async function createObject(
   if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
   const uid = request.notes?.uidFor?.(draft) ?? newUid(context.random);
   draft.metadata = { ...draft.metadata, uid, creationTimestamp: timeText(context.clock.wallMs()) };
-  return insert(context, definition, { ...request, isApply: owned !== undefined }, draft, admitted);
+  return insert(context, definition, { isApply: owned !== undefined, ...request }, draft, admitted);
 }
 
 interface Insertion extends CreateRequest {

@@ -8,7 +8,7 @@ import { deleteOptions } from '../request-options/delete-options.js';
 import { listParameters } from '../request-options/list-options.js';
 import { writeOptions } from '../request-options/write-options.js';
 import { booleanParameter } from '../requests/query-parameters.js';
-import type { ObjectResponse, Registry, RequestContext, Target } from '../requests/registry.js';
+import type { ObjectResponse, Registry, Target } from '../requests/registry.js';
 import type { WatchStreams } from '../watch/watch-stream.js';
 import { authorizeCreate } from './additional-authorization.js';
 
@@ -30,31 +30,27 @@ export async function runVerb(
   // Negotiate first, so that a request that gets 406 has no side effects.
   negotiateResource(exchange.header('accept'), definition, info.subresource);
   const mayCreate = () => authorizeCreate(exchange, authorizer);
-  const context: RequestContext = { user: exchange.user, signal: exchange.signal, notes: exchange, mayCreate };
   const namespace = definition.namespaced && info.namespace !== '' ? info.namespace : undefined;
+  const target: Target = { user: exchange.user, signal: exchange.signal, notes: exchange, mayCreate, namespace };
   switch (info.verb) {
     case 'get':
-      return respondObject(exchange, definition, await runGet(exchange, definition, registry, { ...context, namespace }));
+      return respondObject(exchange, definition, await runGet(exchange, definition, registry, target));
     case 'list':
-      return respondList(
-        exchange,
-        definition,
-        await registry.list(definition, { ...context, ...listParameters(exchange), namespace }),
-      );
+      return respondList(exchange, definition, await registry.list(definition, { ...target, ...listParameters(exchange) }));
     case 'watch':
-      return runWatch(exchange, definition, { registry, watches, watchList }, { ...context, namespace });
+      return runWatch(exchange, definition, { registry, watches, watchList }, target);
     case 'create':
     case 'update':
-      return respondObject(exchange, definition, await runWrite(exchange, definition, registry, { ...context, namespace }));
+      return respondObject(exchange, definition, await runWrite(exchange, definition, registry, target));
     case 'patch': {
-      const answer = await runPatch(exchange, definition, registry, { ...context, namespace });
+      const answer = await runPatch(exchange, definition, registry, target);
       return respondObject(exchange, definition, answer);
     }
     case 'delete':
-      return respondObject(exchange, definition, await runDelete(exchange, definition, registry, { ...context, namespace }));
+      return respondObject(exchange, definition, await runDelete(exchange, definition, registry, target));
     case 'deletecollection': {
       const options = deleteOptions(exchange, await decodeDeleteOptions(exchange));
-      const request = { ...context, ...listParameters(exchange), namespace, options };
+      const request = { ...target, ...listParameters(exchange), options };
       return respondList(exchange, definition, await registry.deleteCollection(definition, request));
     }
     default:
@@ -68,7 +64,7 @@ function runGet(exchange: Exchange, definition: Definition, registry: Registry, 
     throw statusErrors.badRequest('the export parameter, deprecated since v1.14, is no longer supported');
   }
   const resourceVersion = exchange.query.get('resourceVersion') ?? '';
-  return registry.get(definition, { ...target, name, subresource: subresource || undefined, resourceVersion });
+  return registry.get(definition, { name, subresource: subresource || undefined, resourceVersion, ...target });
 }
 
 function runWatch(
@@ -100,10 +96,10 @@ async function runWrite(exchange: Exchange, definition: Definition, registry: Re
   const model = kind === definition.kind ? definition.model : kind;
   const { value, problems, fields } = await decodeBody(exchange, kind, model);
   const { force: _, ...options } = writeOptions(exchange);
-  const request = { ...target, subresource, body: value, bodyProblems: problems, bodyFields: fields, options };
+  const request = { name, subresource, body: value, bodyProblems: problems, bodyFields: fields, options, ...target };
   return verb === 'create'
     ? registry.create(definition, { ...request, name: name || undefined })
-    : registry.update(definition, { ...request, name });
+    : registry.update(definition, request);
 }
 
 async function runPatch(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectResponse> {
@@ -112,7 +108,6 @@ async function runPatch(exchange: Exchange, definition: Definition, registry: Re
   const { value, problems, contentType } = await decodePatch(exchange, kindOf(definition, subresource));
   const { force, ...options } = writeOptions(exchange, contentType);
   return registry.patch(definition, {
-    ...target,
     name,
     subresource,
     contentType,
@@ -120,6 +115,7 @@ async function runPatch(exchange: Exchange, definition: Definition, registry: Re
     body: value,
     bodyProblems: problems,
     options,
+    ...target,
   });
 }
 
@@ -134,5 +130,5 @@ async function runDelete(
   target: Target,
 ): Promise<ObjectResponse> {
   const options = deleteOptions(exchange, await decodeDeleteOptions(exchange));
-  return registry.delete(definition, { ...target, name: exchange.info.name, options });
+  return registry.delete(definition, { name: exchange.info.name, options, ...target });
 }
