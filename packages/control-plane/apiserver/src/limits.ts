@@ -139,8 +139,8 @@ export const listBlockObjectsMax = 128;
 export const listChunkBytes = 128 * 1024;
 /** How much stored JSON a list or table decodes between two turns of the event loop: a few milliseconds of work. */
 export const listDecodedBytesMax = 512 * 1024;
-/** A protobuf list starts with its length, so it is encoded in advance. What exceeds this size is discarded, and encoded again when it is sent. */
-export const protobufListKeptBytesMax = 16 * 1024 * 1024;
+/** The protobuf encodings that are kept for later responses. Half of this holds the pods of a cluster of 500 full nodes. */
+export const protobufCacheBytesMax = 256 * 1024 * 1024;
 /** Lists and selectors decode only the metadata of a larger object if that suffices, and do not keep its decoded form. */
 export const largeObjectBytes = 16 * 1024;
 /** Label and field indexes per watch cache; the least recently used is evicted. */

@@ -5,6 +5,11 @@ import { wireTypes } from './wire-reader.js';
 export class WireWriter {
   readonly #writer: protobuf.Writer = new protobuf.BufferWriter();
 
+  /** The number of bytes written, while no nested message is open. */
+  get length(): number {
+    return this.#writer.len;
+  }
+
   /** @throws RangeError if the value is not an integer */
   integer(number: number, value: number | bigint): void {
     this.#tag(number, wireTypes.varint).int64(toLong(value));

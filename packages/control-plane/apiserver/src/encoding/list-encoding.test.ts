@@ -4,7 +4,7 @@ import { after, before, type TestContext, test } from 'node:test';
 import { jsonText, kinds } from '@flotilla/api';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
 import { stringifyYaml } from '@flotilla/yaml';
-import { largeObjectBytes, protobufListKeptBytesMax, rangePageBytes, rangePageObjectsFirst } from '../limits.js';
+import { largeObjectBytes, rangePageBytes, rangePageObjectsFirst } from '../limits.js';
 import { decodeProtobuf } from '../protobuf/decode-protobuf.js';
 import { openEnvelope } from '../protobuf/envelope.js';
 import { encodedOnce } from '../storage/encoded-once.js';
@@ -53,7 +53,7 @@ test("a large object's head has the same metadata as the whole object", () => {
 
 const secrets = '/api/v1/namespaces/default/secrets';
 const value = 'AAAA'.repeat(25_000);
-const count = Math.ceil(protobufListKeptBytesMax / (0.75 * value.length)) + 20;
+const count = 244;
 const names = Array.from({ length: count }, (_, i) => `release-${String(i).padStart(3, '0')}`);
 const namesIn = (objects: readonly Loose[]) => objects.map(({ metadata }) => metadata.name);
 const as = (kind: string) => ({ headers: { accept: `application/json;as=${kind};g=meta.k8s.io;v=v1` } });
@@ -111,8 +111,13 @@ test('a table decodes a few large objects at a time', async (t) => {
   assert.ok(counts.mostAtOnce <= 12, `${counts.mostAtOnce} at once`);
 });
 
-test('a protobuf list that is too large to keep arrives whole', async () => {
-  const envelope = openEnvelope((await server.call(secrets, { headers: { accept: protobufType } })).bytes);
+test('protobuf lists, objects and watches decode each object once, and a few at a time', async (t) => {
+  const counts = countDecoding(t);
+  const protobuf = { headers: { accept: protobufType } };
+  const envelope = openEnvelope((await server.call(secrets, protobuf)).bytes);
+  for (const path of ['', `/${names[0]}`, '?watch=1&timeoutSeconds=1']) await server.call(secrets + path, protobuf);
+  assert.equal(counts.all, count);
+  assert.ok(counts.mostAtOnce <= 12, `${counts.mostAtOnce} at once`);
   const { items } = decodeProtobuf(envelope, envelope.kind) as Loose;
   assert.deepEqual(namesIn(items), names);
   assert.ok(items.every(({ data }: Loose) => data.value === value));

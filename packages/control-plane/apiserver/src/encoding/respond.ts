@@ -23,7 +23,7 @@ import type { Response } from '../http/message.js';
 import { setWarnings } from '../http/warning-header.js';
 import { gzipBytesMin, lingerMs, responseSliceBytes } from '../limits.js';
 import type { TypeMeta } from '../protobuf/envelope.js';
-import { encodeList, encodeObject, type ListHead, modelOf } from '../protobuf/responses.js';
+import { encodeObject, type ListHead, modelOf, ProtobufEncoder } from '../protobuf/responses.js';
 import type { ListResponse, ObjectResponse } from '../requests/registry.js';
 import { headOf, peekAt } from '../storage/stored-object.js';
 import type { EncodedObject } from '../storage/watch-event.js';
@@ -40,6 +40,8 @@ export async function respondObject(exchange: Exchange, definition: Definition, 
   }
   if (rendering === plainJson && !wantsPretty(exchange, rendering))
     return sendBytes(exchange, answer.code, rendering.contentType, answer.bytes);
+  if (rendering.format === 'protobuf' && exchange.audit?.wantsResponse !== true)
+    return sendBytes(exchange, answer.code, rendering.contentType, protobufEncoder(definition, rendering).object(answer.encoded));
   if (rendering.as === undefined || answer.object.kind === 'Status')
     return respondValue(exchange, answer.code, answer.object, rendering, definition);
   const value =
@@ -47,6 +49,10 @@ export async function respondObject(exchange: Exchange, definition: Definition, 
       ? table(exchange, definition, answer.object, versionOf(answer.object), rendering)
       : partialObjectMetadata(answer.object);
   return respondValue(exchange, answer.code, { ...value, apiVersion: `meta.k8s.io/${rendering.metaVersion}` }, rendering);
+}
+
+export function protobufEncoder(definition: Definition, { as, metaVersion }: Rendering): ProtobufEncoder {
+  return new ProtobufEncoder(definition, as === undefined ? undefined : `meta.k8s.io/${metaVersion}`);
 }
 
 /** Returns list metadata with the object's resourceVersion, or empty metadata if the object was never stored. */
@@ -64,7 +70,7 @@ export async function respondList(exchange: Exchange, definition: Definition, an
   const whole = () => ({ ...head, [field]: items.map(elementOf) });
   if (format === 'protobuf') {
     if (exchange.audit?.wantsResponse === true) exchange.audit.responseText(jsonText(whole()));
-    return sendPieces(exchange, 200, contentType, encodeList(head, items, elementOf, as ?? definition.model));
+    return sendPieces(exchange, 200, contentType, protobufEncoder(definition, rendering).list(head, items));
   }
   if (items.length === 0 || exchange.audit?.wantsResponse === true) return respondValue(exchange, 200, whole(), rendering);
   const syntax = listSyntax(

@@ -13,8 +13,8 @@ export interface RequestMetrics {
    * @param known whether the API server serves the requested resource
    */
   finished(info: RequestInfo, known: boolean, answer: Answer): void;
-  /** Returns a callback that records each batch of events sent on a watch. */
-  watching(info: RequestInfo): (events: readonly { readonly chunk: Uint8Array }[]) => void;
+  /** Returns a callback that records each event sent on a watch. */
+  watching(info: RequestInfo): (eventBytes: number) => void;
   /**
    * Counts an authentication attempt.
    * @param username undefined if authentication failed
@@ -112,9 +112,7 @@ export function requestMetrics(metrics: Metrics, inFlight: { readonly reads: num
     },
     watching(info) {
       const { eventBytes } = seriesOf(info, true);
-      return (events) => {
-        for (const { chunk } of events) eventBytes.observe(chunk.length);
-      };
+      return (bytes) => eventBytes.observe(bytes);
     },
     identified(username) {
       add(attempts, username === undefined ? 'failure' : 'success');

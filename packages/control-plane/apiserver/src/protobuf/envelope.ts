@@ -1,10 +1,11 @@
-import { bytes, Message, one, text, WireError, WireWriter } from '@flotilla/protobuf';
+import { bytes, Message, one, text, WireError, type WireWriter } from '@flotilla/protobuf';
 
 const magic = Buffer.from('k8s\0');
 
 const typeMeta = new Message({ apiVersion: text(1), kind: text(2) });
+export const rawField = 2;
 /** Kubernetes' `runtime.Unknown`. */
-const unknown = new Message({ typeMeta: one(1, typeMeta), raw: bytes(2) });
+const unknown = new Message({ typeMeta: one(1, typeMeta), raw: bytes(rawField) });
 
 /** A protobuf-encoded object with its type. If `apiVersion` or `kind` is empty, the request URL determines it. */
 export interface Envelope {
@@ -32,14 +33,11 @@ export interface TypeMeta {
   readonly kind?: string | undefined;
 }
 
-/**
- * Returns the start of Kubernetes' protobuf envelope for an object of `rawLength` bytes. Appending the
- * encoded object completes the envelope.
- */
-export function envelopeStart({ apiVersion = '', kind = '' }: TypeMeta, rawLength: number): Buffer {
-  const writer = new WireWriter();
+/** Writes the envelope's magic bytes and type. The encoded object follows as field `rawField`. */
+export function writeEnvelopeType(writer: WireWriter, { apiVersion = '', kind = '' }: TypeMeta): void {
   writer.raw(magic);
-  writer.bytes(1, typeMeta.encode({ apiVersion, kind }));
-  writer.bytesHeader(2, rawLength);
-  return writer.finish();
+  writer.begin(1);
+  if (apiVersion !== '') writer.text(1, apiVersion);
+  if (kind !== '') writer.text(2, kind);
+  writer.end();
 }

@@ -5,7 +5,8 @@ import { definitions } from '@flotilla/api';
 import { bytes, Message, many, one, text } from '@flotilla/protobuf';
 import { WebSocket } from 'ws';
 import { protobufType } from '../encoding/negotiation.js';
-import { listDecodedBytesMax } from '../limits.js';
+import { listChunkBytes } from '../limits.js';
+import { encodedOnce } from '../storage/encoded-once.js';
 import { TestServer, tlsOf } from '../testing/api-servers.js';
 import { adminPair } from '../testing/certificates.js';
 import { cronTabs, establish } from '../testing/custom-resources.js';
@@ -13,7 +14,7 @@ import { requestModels, sampleOf } from '../testing/protobuf-samples.js';
 import type { Loose } from '../testing/registries.js';
 import { decodeProtobuf } from './decode-protobuf.js';
 import { openEnvelope } from './envelope.js';
-import { encodeList, encodeObject } from './responses.js';
+import { encodeObject, ProtobufEncoder } from './responses.js';
 
 let server: TestServer;
 before(async () => {
@@ -54,11 +55,13 @@ for (const filling of ['set', 'zero'] as const) {
 
 test('a long list of each kind is encoded in several buffers whose concatenation decodes to the same list', async () => {
   const metadata = { resourceVersion: '7', remainingItemCount: 0 };
-  const items = Array.from({ length: 101 }, (_, index) => ({ metadata: { name: `item-${index}` } }));
-  const encoded = items.map((item) => ({ item, bytes: Buffer.alloc(listDecodedBytesMax / 64) }));
-  for (const { model } of definitions.filter(({ kind }) => kind !== 'Binding')) {
+  const items = Array.from({ length: 101 }, (_, index) => ({
+    metadata: { name: `item-${index}`, generateName: 'x'.repeat(listChunkBytes / 64) },
+  }));
+  for (const { kind, model } of definitions.filter(({ kind }) => kind !== 'Binding')) {
     const pieces = [];
-    for await (const piece of encodeList({ metadata }, encoded, ({ item }) => item, model)) pieces.push(piece);
+    const encoded = items.map((item) => encodedOnce({ kind, ...item } as Loose));
+    for await (const piece of new ProtobufEncoder({ kind, model }).list({ metadata }, encoded)) pieces.push(piece);
     assert.equal(pieces.length, 2);
     assert.deepEqual(decode(Buffer.concat(pieces), `${model}List`), { metadata, items }, model);
   }

@@ -1,9 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Definition } from '@flotilla/api';
-import { WireWriter } from '@flotilla/protobuf';
-import { listDecodedBytesMax, protobufListKeptBytesMax } from '../limits.js';
+import { type Definition, partialObjectMetadata } from '@flotilla/api';
+import { WireWriter, wireTypes } from '@flotilla/protobuf';
+import { listChunkBytes, listDecodedBytesMax, protobufCacheBytesMax } from '../limits.js';
+import { headOf, peekAt, StoredObject } from '../storage/stored-object.js';
+import type { EncodedObject } from '../storage/watch-event.js';
 import { writeModel } from './encode-protobuf.js';
-import { envelopeStart, type TypeMeta } from './envelope.js';
+import { rawField, type TypeMeta, writeEnvelopeType } from './envelope.js';
+import { EnvelopeCache, type Enveloped } from './envelope-cache.js';
 
 /**
  * Returns the name of the schema with which a response is encoded. For subresource and error kinds, such as
@@ -15,10 +18,20 @@ export function modelOf({ kind = '' }: TypeMeta, definition?: Pick<Definition, '
 
 /** Encodes an object as protobuf, wrapped in Kubernetes' `runtime.Unknown` envelope. */
 export function encodeObject(object: TypeMeta, model: string): Buffer {
+  return envelop(object, model).bytes;
+}
+
+function envelop(object: TypeMeta, model: string): Enveloped {
   const writer = new WireWriter();
+  writeEnvelopeType(writer, object);
+  const itemStart = writer.length + 1;
+  writer.begin(rawField);
   writeObject(writer, object, model);
-  const raw = writer.finish();
-  return Buffer.concat([envelopeStart(object, raw.length), raw]);
+  writer.end();
+  // A copy, because the writer's buffer is larger, and may be a part of Node.js' pool.
+  const bytes = Buffer.allocUnsafeSlow(writer.length);
+  bytes.set(writer.finish());
+  return { bytes, itemStart };
 }
 
 function writeObject(writer: WireWriter, object: object, model: string): void {
@@ -36,69 +49,104 @@ export interface ListHead extends TypeMeta {
   readonly metadata: object;
 }
 
-/**
- * Yields a list in its envelope in pieces, and lets other requests run meanwhile.
- * @param objectOf is called for one item at a time, so that only a few are decoded at once
- */
-export async function* encodeList<Item extends { readonly bytes: Uint8Array }>(
-  head: ListHead,
-  items: readonly Item[],
-  objectOf: (item: Item) => object,
-  model: string,
-): AsyncGenerator<Uint8Array, undefined> {
-  // The v1beta1 PartialObjectMetadataList has items as field 1 and metadata as field 2.
-  const isSwapped = head.apiVersion === 'meta.k8s.io/v1beta1';
-  const encode = async (batch: readonly Item[], index: number) => {
-    if (index > 0) await setImmediate();
-    const writer = new WireWriter();
-    const write = (field: number, object: object, name: string) => {
-      writer.begin(field);
-      writeObject(writer, object, name);
-      writer.end();
-    };
-    if (index === 0) write(isSwapped ? 2 : 1, head.metadata, 'ListMeta');
-    for (const item of batch) write(isSwapped ? 1 : 2, objectOf(item), model);
-    return writer.finish();
-  };
-  const batches = batchesOf(items);
-  const kept: Buffer[] = [];
-  let length = 0;
-  for (const [index, batch] of batches.entries()) {
-    const piece = await encode(batch, index);
-    length += piece.length;
-    if (length <= protobufListKeptBytesMax) kept.push(piece);
-  }
-  for (const [index, batch] of batches.entries()) {
-    const piece = kept.shift() ?? (await encode(batch, index));
-    yield index === 0 ? Buffer.concat([envelopeStart(head, length), piece]) : piece;
-  }
-  return undefined;
-}
+const sharedCache = new EnvelopeCache(protobufCacheBytesMax);
 
-/** Splits items into at least one batch, each of which can be decoded in one turn of the event loop. */
-function batchesOf<Item extends { readonly bytes: Uint8Array }>(items: readonly Item[]): readonly (readonly Item[])[] {
-  const batches: Item[][] = [[]];
-  let bytes = 0;
-  for (const item of items) {
-    if (bytes >= listDecodedBytesMax) {
-      batches.push([]);
-      bytes = 0;
+/** Encodes the objects of one resource. Each revision is encoded once, for all responses, lists and watchers. */
+export class ProtobufEncoder {
+  readonly #definition: Pick<Definition, 'kind' | 'model'>;
+  readonly #metadataVersion: string | undefined;
+  readonly #form: string;
+  readonly #cache: EnvelopeCache;
+
+  /** @param metadataVersion if set, objects become PartialObjectMetadata of this `apiVersion` */
+  constructor(definition: Pick<Definition, 'kind' | 'model'>, metadataVersion?: string, cache: EnvelopeCache = sharedCache) {
+    this.#definition = definition;
+    this.#metadataVersion = metadataVersion;
+    this.#form = metadataVersion ?? definition.model;
+    this.#cache = cache;
+  }
+
+  /** The object in its envelope. The bytes are shared, and must not be changed. */
+  object(encoded: EncodedObject): Buffer {
+    return this.#enveloped(encoded).bytes;
+  }
+
+  /** Yields a list in its envelope in pieces, and lets other requests run while it encodes items. */
+  async *list(head: ListHead, items: readonly EncodedObject[]): AsyncGenerator<Uint8Array, undefined> {
+    // The v1beta1 PartialObjectMetadataList has items as field 1 and metadata as field 2.
+    const [metadataField, itemsField] = head.apiVersion === 'meta.k8s.io/v1beta1' ? [2, 1] : [1, 2];
+    const tag = Buffer.of((itemsField << 3) | wireTypes.bytes);
+    // The envelope starts with the list's length, which takes a pass of its own.
+    let itemsLength = 0;
+    for await (const batch of this.#inBatches(items)) for (const { length } of batch) itemsLength += tag.length + length;
+    const metadata = new WireWriter();
+    metadata.begin(metadataField);
+    writeObject(metadata, head.metadata, 'ListMeta');
+    metadata.end();
+    const start = new WireWriter();
+    writeEnvelopeType(start, head);
+    start.bytesHeader(rawField, metadata.length + itemsLength);
+    let piece = [start.finish(), metadata.finish()];
+    for await (const batch of this.#inBatches(items)) {
+      for (const item of batch) piece.push(tag, item);
+      yield Buffer.concat(piece);
+      piece = [];
     }
-    batches.at(-1)?.push(item);
-    bytes += item.bytes.length;
+    return undefined;
   }
-  return batches;
+
+  /** Yields at least one batch of items, each with its length in front. */
+  async *#inBatches(items: readonly EncodedObject[]): AsyncGenerator<readonly Buffer[]> {
+    let batch: Buffer[] = [];
+    let batchBytes = 0;
+    let encodedBytes = 0;
+    for (const item of items) {
+      if (batchBytes >= listChunkBytes) {
+        yield batch;
+        [batch, batchBytes] = [[], 0];
+      }
+      if (encodedBytes >= listDecodedBytesMax) {
+        await setImmediate();
+        encodedBytes = 0;
+      }
+      let enveloped = this.#cache.get(item, this.#form);
+      if (enveloped === undefined) {
+        enveloped = this.#encode(item);
+        encodedBytes += item.bytes.length;
+      }
+      batch.push(enveloped.bytes.subarray(enveloped.itemStart));
+      batchBytes += enveloped.bytes.length;
+    }
+    yield batch;
+  }
+
+  #enveloped(encoded: EncodedObject): Enveloped {
+    return this.#cache.get(encoded, this.#form) ?? this.#encode(encoded);
+  }
+
+  #encode(encoded: EncodedObject): Enveloped {
+    const enveloped = this.#envelop(encoded);
+    this.#cache.set(encoded, this.#form, enveloped);
+    return enveloped;
+  }
+
+  #envelop(encoded: EncodedObject): Enveloped {
+    const apiVersion = this.#metadataVersion;
+    const object = apiVersion === undefined ? peekAt(encoded) : headOf(encoded);
+    const isStored = encoded instanceof StoredObject;
+    if (!isStored && object.kind === 'Status' && object.apiVersion === 'v1') return envelop(object, 'Status');
+    if (apiVersion !== undefined) return envelop({ ...partialObjectMetadata(object), apiVersion }, 'PartialObjectMetadata');
+    return envelop(object, isStored ? this.#definition.model : modelOf(object, this.#definition));
+  }
 }
 
-/**
- * Encodes a `WatchEvent` as protobuf. Only the object inside it is wrapped in a `runtime.Unknown` envelope,
- * not the event.
- */
-export function encodeWatchEvent(type: string, object: TypeMeta, model: string): Buffer {
+/** The start of a `WatchEvent`, which the enveloped object completes. The event itself has no envelope. */
+export function watchEventStart(type: string, objectLength: number): Buffer {
+  const raw = new WireWriter();
+  raw.bytesHeader(1, objectLength);
   const writer = new WireWriter();
   writer.text(1, type);
-  writer.begin(2);
-  writer.bytes(1, encodeObject(object, model));
-  writer.end();
+  writer.bytesHeader(2, raw.length + objectLength);
+  writer.raw(raw.finish());
   return writer.finish();
 }

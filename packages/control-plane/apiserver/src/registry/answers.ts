@@ -5,16 +5,26 @@ import type { StoredObject } from '../storage/stored-object.js';
 import type { View } from '../storage/view.js';
 import type { EncodedObject } from '../storage/watch-event.js';
 
+class Answer implements ObjectResponse {
+  readonly code: number;
+  readonly encoded: EncodedObject;
+
+  constructor(code: number, encoded: EncodedObject) {
+    this.code = code;
+    this.encoded = encoded;
+  }
+
+  get object(): KubernetesObject {
+    return this.encoded.object;
+  }
+
+  get bytes(): Uint8Array {
+    return this.encoded.bytes;
+  }
+}
+
 export function objectResponse(code: number, encoded: EncodedObject): ObjectResponse {
-  return {
-    code,
-    get object() {
-      return encoded.object;
-    },
-    get bytes() {
-      return encoded.bytes;
-    },
-  };
+  return new Answer(code, encoded);
 }
 
 /**

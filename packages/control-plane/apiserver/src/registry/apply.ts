@@ -62,7 +62,7 @@ async function applyAsUpdate(
     const draft = await appliedDraft(context, definition, request, old, config);
     return updateStep(context, definition, request, draft, old, 'decided');
   });
-  return objectResponse(200, written);
+  return objectResponse(200, written.encoded);
 }
 
 /**

@@ -25,8 +25,8 @@ export async function deleteObject(
   request: DeleteRequest & { readonly admitted?: boolean },
 ): Promise<ObjectResponse> {
   warnOfOrphans(definition, request);
-  const deleted = await remove(context, definition, request);
-  if (!deleted.removed) return objectResponse(request.options.acceptedWhenPending === true ? 202 : 200, deleted);
+  const { encoded: deleted, removed } = await remove(context, definition, request);
+  if (!removed) return objectResponse(request.options.acceptedWhenPending === true ? 202 : 200, deleted);
   if (definition.returnsDeleted === true) return objectResponse(200, deleted);
   return successStatus(definition, deleted.object);
 }

@@ -40,7 +40,7 @@ async function patchExisting(context: RegistryContext, definition: Definition, r
     matchBodyToUrl(draft, definition, request);
     return updateStep(context, definition, request, draft, old, { subresource: request.subresource ?? '' });
   });
-  return objectResponse(200, written);
+  return objectResponse(200, written.encoded);
 }
 
 /**

@@ -41,7 +41,7 @@ export async function updateObject(
       const draft = cloneJson(sent) as Draft<KubernetesObject>; // The cast is safe, because cloning preserves the type.
       return updateStep(context, definition, request, draft, old, { subresource: subresource ?? '' });
     });
-    return objectResponse(200, written);
+    return objectResponse(200, written.encoded);
   };
   try {
     return await update();

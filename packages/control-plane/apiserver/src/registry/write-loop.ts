@@ -26,7 +26,8 @@ export interface WriteTarget {
   readonly signal?: AbortSignal;
 }
 
-export interface WriteOutcome extends EncodedObject {
+export interface WriteOutcome {
+  readonly encoded: EncodedObject;
   readonly removed: boolean;
 }
 
@@ -155,13 +156,5 @@ function withVersion(object: KubernetesObject, revision: number): KubernetesObje
 }
 
 function outcome(encoded: EncodedObject, removed: boolean): WriteOutcome {
-  return {
-    removed,
-    get object() {
-      return encoded.object;
-    },
-    get bytes() {
-      return encoded.bytes;
-    },
-  };
+  return { encoded, removed };
 }

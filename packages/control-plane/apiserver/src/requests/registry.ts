@@ -168,6 +168,8 @@ export interface DeleteCollectionRequest extends ListRequest {
 export interface ObjectResponse extends EncodedObject {
   /** The HTTP status code: 200, 201 (created) or 202 (accepted, such as a delete that waits for finalizers). */
   readonly code: number;
+  /** The object as other requests and watchers share it. */
+  readonly encoded: EncodedObject;
 }
 
 export interface ListResponse {

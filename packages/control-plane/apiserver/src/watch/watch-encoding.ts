@@ -1,26 +1,46 @@
 import { type Definition, type KubernetesObject, partialObjectMetadata, tableOf } from '@flotilla/api';
 import type { Rendering } from '../encoding/negotiation.js';
-import { includeObjectOf } from '../encoding/respond.js';
+import { includeObjectOf, protobufEncoder } from '../encoding/respond.js';
 import type { Exchange } from '../http/exchange.js';
-import { encodeWatchEvent, modelOf } from '../protobuf/responses.js';
+import { watchEventStart } from '../protobuf/responses.js';
 import { watchEvent } from '../storage/cache-event.js';
 import { encodedOnce } from '../storage/encoded-once.js';
 import { headOf, peekAt } from '../storage/stored-object.js';
 import type { WatchEvent } from '../storage/watch-event.js';
 
-/** An encoded watch event. */
+/** One or more encoded watch events. */
 export type Frame = Pick<WatchEvent, 'bytes' | 'chunk'>;
 
 type Encode<Result> = (batch: readonly WatchEvent[]) => readonly Result[];
 
-/** Returns the function that turns a watch's events into what its client accepts. */
-export function watchEncoder(exchange: Exchange, definition: Definition, rendering: Rendering): Encode<Frame> {
-  const transform = transformerOf(exchange, definition, rendering);
-  if (rendering.format !== 'protobuf') return transform;
-  const frames: Encode<Frame> = (batch) => transform(batch).map((event) => protobufFrame(event, definition));
-  if (exchange.upgrade === undefined) return frames;
-  // WebSocket messages are already framed, so drop the length prefix.
-  return (batch) => frames(batch).map(({ bytes, chunk }) => ({ bytes: bytes.subarray(lengthBytes), chunk }));
+/**
+ * Returns the function that turns a watch's events into what its client accepts.
+ * @param count is called with the size of each event
+ */
+export function watchEncoder(
+  exchange: Exchange,
+  definition: Definition,
+  rendering: Rendering,
+  count: (bytes: number) => void,
+): Encode<Frame> {
+  if (rendering.format !== 'protobuf') {
+    const transform = transformerOf(exchange, definition, rendering);
+    return (batch) => {
+      const events = transform(batch);
+      for (const { chunk } of events) count(chunk.length);
+      return events;
+    };
+  }
+  const encoder = protobufEncoder(definition, rendering);
+  const partsOf = ({ type, encoded }: WatchEvent): readonly Buffer[] => {
+    const object = encoder.object(encoded);
+    const start = watchEventStart(type, object.length);
+    count(start.length + object.length);
+    return [start, object];
+  };
+  // A WebSocket message is one event. In an HTTP response, each event starts with its length.
+  if (exchange.upgrade !== undefined) return (batch) => batch.map((event) => frameOf(partsOf(event)));
+  return (batch) => (batch.length === 0 ? [] : [frameOf(batch.flatMap((event) => withLength(partsOf(event))))]);
 }
 
 /**
@@ -55,23 +75,20 @@ function transformed(event: WatchEvent, decode: typeof peekAt, transform: (objec
   return watchEvent(event.type, encodedOnce(object as KubernetesObject));
 }
 
-/** The size of the big-endian length prefix of each protobuf event in an HTTP watch stream. */
-const lengthBytes = 4;
 const chunkEnd = Buffer.from('\r\n');
 
-/** An event is encoded once for all its watchers, and the bytes are freed with it. */
-const protobufFrames = new WeakMap<WatchEvent, Frame>();
+function lengthOf(parts: readonly Buffer[]): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
+}
 
-function protobufFrame(event: WatchEvent, definition: Definition): Frame {
-  const known = protobufFrames.get(event);
-  if (known !== undefined) return known;
-  const { type, object } = event;
-  const message = encodeWatchEvent(type, object, type === 'ERROR' ? 'Status' : modelOf(object, definition));
-  const length = Buffer.alloc(lengthBytes);
-  length.writeUInt32BE(message.length);
-  const size = Buffer.from(`${(lengthBytes + message.length).toString(16)}\r\n`);
-  const chunk = Buffer.concat([size, length, message, chunkEnd]);
-  const frame = { bytes: chunk.subarray(size.length, -chunkEnd.length), chunk };
-  protobufFrames.set(event, frame);
-  return frame;
+function withLength(parts: readonly Buffer[]): readonly Buffer[] {
+  const length = Buffer.allocUnsafe(4);
+  length.writeUInt32BE(lengthOf(parts));
+  return [length, ...parts];
+}
+
+function frameOf(parts: readonly Buffer[]): Frame {
+  const size = Buffer.from(`${lengthOf(parts).toString(16)}\r\n`);
+  const chunk = Buffer.concat([size, ...parts, chunkEnd]);
+  return { bytes: chunk.subarray(size.length, -chunkEnd.length), chunk };
 }

@@ -56,7 +56,7 @@ export class WatchStreams {
   async serve(exchange: Exchange, definition: Definition, start: () => Promise<WatchEventStream>): Promise<void> {
     const rendering = negotiateResource(exchange.header('accept'), definition, exchange.info.subresource);
     if (rendering.format === 'yaml') throw statusErrors.notAcceptable([`${jsonType};stream=watch`, protobufStreamType]);
-    const encode = watchEncoder(exchange, definition, rendering);
+    const encode = watchEncoder(exchange, definition, rendering, this.#metrics.watching(exchange.info));
     const isBinary = rendering.format === 'protobuf';
     const timeoutMs = this.#timeoutMs(exchange);
     const answer = await start();
@@ -72,11 +72,8 @@ export class WatchStreams {
           : await this.#accept(exchange, answer, isBinary);
       // Initial events cost as much as a list, so flow control must limit them too.
       exchange.started({ keepsSeats: answer.hasInitialEvents === true });
-      const sending = this.#metrics.watching(exchange.info);
       for await (const batch of answer) {
-        const events = encode(batch);
-        sending(events);
-        const sent = sink.send(events);
+        const sent = sink.send(encode(batch));
         if (answer.hasInitialEvents !== true) exchange.onStarted?.();
         if (sent !== undefined) await sent;
       }

@@ -104,13 +104,13 @@ async function markEvicted(
   options: DeleteOptions,
 ): Promise<DeleteOptions> {
   const now = timeText(context.clock.wallMs());
-  const { object } = await writeLoop(context, definition, target, false, async (current) => {
+  const { encoded } = await writeLoop(context, definition, target, false, async (current) => {
     checkPreconditions(definition, current, options);
     return { write: evicted(current as Pod, now) }; // The cast is safe, because only pods can be evicted.
   });
   const { preconditions } = options;
   if (preconditions?.resourceVersion === undefined) return options;
-  return { ...options, preconditions: { ...preconditions, resourceVersion: object.metadata.resourceVersion ?? '' } };
+  return { ...options, preconditions: { ...preconditions, resourceVersion: encoded.object.metadata.resourceVersion ?? '' } };
 }
 
 function evicted(pod: Pod, now: string): Pod {

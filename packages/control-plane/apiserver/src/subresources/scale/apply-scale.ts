@@ -33,5 +33,5 @@ export async function applyScale(
       target.spec?.replicas === replicas ? (applied as Draft<KubernetesObject>) : withReplicas(definition, applied, target);
     return updateStep(context, definition, { ...main, admitted: true }, draft, old, 'decided');
   });
-  return unstoredObjectResponse(200, scaleOf(definition, written.object));
+  return unstoredObjectResponse(200, scaleOf(definition, written.encoded.object));
 }

@@ -65,5 +65,5 @@ async function write(
       adjust: (scaled) => releaseReplicas(scaled, old, target),
     });
   });
-  return unstoredObjectResponse(200, scaleOf(definition, written.object as KubernetesObject));
+  return unstoredObjectResponse(200, scaleOf(definition, written.encoded.object));
 }
