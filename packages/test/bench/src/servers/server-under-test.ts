@@ -22,7 +22,7 @@ export interface ServerOptions {
   /** The number of store members; 3 by default. */
   readonly storeMembers?: number;
   readonly storeTls?: boolean;
-  /** The `flotilla` program that runs the API server; this checkout's by default. */
+  /** The `flotilla` program that runs the API server and the store; this checkout's by default. */
   readonly bundle?: string;
 }
 
@@ -54,7 +54,7 @@ export class ServerUnderTest {
   static async start(options: ServerOptions = {}): Promise<ServerUnderTest> {
     const { subject = 'flotilla', storeMembers = 3, storeTls = false, bundle = flotillaBundle } = options;
     const program = subject === 'stock' ? 'etcd' : 'flotilla';
-    const store = await managed(StoreCluster.start({ program, members: storeMembers, tls: storeTls }), (started) =>
+    const store = await managed(StoreCluster.start({ program, bundle, members: storeMembers, tls: storeTls }), (started) =>
       started.wipe(),
     );
     const server = new ServerUnderTest(subject, store, bundle);

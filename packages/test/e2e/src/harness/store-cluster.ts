@@ -17,6 +17,8 @@ export function etcdInstalled(): boolean {
 
 export interface StoreClusterOptions {
   readonly program?: StoreProgram;
+  /** The `flotilla` program; this checkout's by default. */
+  readonly bundle?: string;
   /** The number of store members; 3 by default. */
   readonly members?: number;
   /** Mutual TLS on the client and peer ports. */
@@ -46,6 +48,7 @@ export class StoreCluster {
 
   private constructor({
     program = 'flotilla',
+    bundle = flotillaBundle,
     members = 3,
     tls = false,
     flags = [],
@@ -73,7 +76,7 @@ export class StoreCluster {
       const peer = `${scheme}://${address}:2380`;
       const urls = { client: `${scheme}://${address}:2379`, peer, advertisedPeer: peerAddress(i) };
       const { folder } = this;
-      return new StoreMember({ program, name: `n${i + 1}`, urls, folder, flags: shared, env, agent: this.#agent });
+      return new StoreMember({ program, bundle, name: `n${i + 1}`, urls, folder, flags: shared, env, agent: this.#agent });
     });
   }
 
@@ -141,6 +144,7 @@ export class StoreCluster {
 
 interface StoreMemberOptions {
   readonly program: StoreProgram;
+  readonly bundle: string;
   readonly name: string;
   readonly urls: { readonly client: string; readonly peer: string; readonly advertisedPeer: string };
   readonly folder: string;
@@ -173,12 +177,12 @@ export class StoreMember {
 
   /** Starts the member, or restarts it with its existing data. */
   start(): void {
-    const { program, env } = this.#options;
+    const { program, bundle, env } = this.#options;
     const log = openSync(this.#logFile, 'a');
     const [command, args] =
       program === 'etcd'
         ? ['etcd', ['--logger=zap', '--log-level=warn']]
-        : [process.execPath, [flotillaBundle, 'store', '--log-level=warn']];
+        : [process.execPath, [bundle, 'store', '--log-level=warn']];
     this.#child = spawn(command, [...args, ...this.#flags()], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...env },

@@ -10,7 +10,7 @@ export interface Load {
   readonly urls: readonly string[];
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
+  readonly body?: string | Buffer;
   readonly connections: number;
   /** Concurrent HTTP/2 streams per connection; undefined selects HTTP/1.1. */
   readonly streams?: number;
@@ -61,7 +61,7 @@ export async function successfulLoad(load: Load): Promise<LoadFigures> {
 }
 
 function argumentsOf({ urls, method, headers, body, connections, streams, until }: Load, directory: string): string[] {
-  const file = (name: string, text: string) => {
+  const file = (name: string, text: string | Buffer) => {
     writeFileSync(join(directory, name), text);
     return join(directory, name);
   };

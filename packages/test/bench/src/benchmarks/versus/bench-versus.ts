@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
 import { integersOption, namesOption, roundsOption } from '../../options.js';
 import type { Subject } from '../../servers/programs.js';
+import type { ServerOptions } from '../../servers/server-under-test.js';
 import { measureMemory } from '../churn.js';
 import { benchmark } from '../harness/benchmark.js';
-import { subjectsOf } from '../harness/builds.js';
+import { baselineOption, subjectsOf } from '../harness/builds.js';
 import type { Report } from '../harness/report.js';
 import type { Figures } from '../harness/rounds.js';
 import { measureCheckPerf } from '../store/check-perf.js';
@@ -15,11 +16,14 @@ import { measureStart } from './start.js';
 
 const scenarios = ['start', 'requests', 'deployment', 'check-perf', 'idle', 'scale', 'flood', 'memory', 'large'] as const;
 
+const withBaseline: readonly string[] = ['requests', 'scale', 'large'];
+
 interface Flags {
   readonly only: readonly string[];
   readonly rounds: number;
   readonly nodes: readonly number[];
   readonly stock: boolean;
+  readonly baseline?: string;
 }
 
 export const benchVersus: Command = benchmark('versus', compare)
@@ -27,24 +31,33 @@ export const benchVersus: Command = benchmark('versus', compare)
   .addOption(namesOption('only', 'scenarios', scenarios))
   .addOption(roundsOption())
   .addOption(integersOption('nodes', 'cluster sizes for "large"', [250, 500, 1_000]))
+  .addOption(baselineOption())
   .option('--no-stock', 'measure only Flotilla')
   .addHelpText(
     'after',
     '\nNeeds h2load, kubectl, etcd, etcdctl, kube-apiserver, kube-controller-manager and kube-scheduler on PATH, and an idle machine.',
   );
 
-async function compare({ only, rounds, nodes, stock }: Flags, report: Report): Promise<void> {
+async function compare({ only, rounds, nodes, stock, baseline }: Flags, report: Report, command: Command): Promise<void> {
+  if (baseline !== undefined && only.some((name) => !withBaseline.includes(name)))
+    command.error(`error: --baseline requires --only, with any of: ${withBaseline.join(', ')}`);
+  const own: Record<string, ServerOptions> = { flotilla: {}, ...(baseline !== undefined && { baseline: { bundle: baseline } }) };
+  const builds: Record<string, ServerOptions> = { ...own, ...(stock && { stock: { subject: 'stock' } }) };
+  const clients = Object.entries(builds).flatMap(([title, build]) =>
+    (['JSON', 'protobuf'] as const).map((encoding) => [`${title}, ${encoding}`, { build, encoding }] as const),
+  );
   const both = (measure: (subject: Subject) => Promise<Figures>) => () => report.addTable(subjectsOf(stock), rounds, measure);
   const run: Record<(typeof scenarios)[number], () => Promise<void>> = {
     start: both(measureStart),
-    requests: both(measureRequests),
+    requests: () =>
+      report.addTable(Object.fromEntries(clients), rounds, ({ build, encoding }) => measureRequests(build, encoding)),
     deployment: both(measureDeployment),
     'check-perf': both((subject) => measureCheckPerf(subject === 'stock' ? 'etcd' : 'flotilla', 'l', true)),
     idle: both(measureIdle),
-    scale: () => report.addTable(subjectsOf(), rounds, measureScale),
+    scale: () => report.addTable(own, rounds, measureScale),
     flood: () => report.addTable(subjectsOf(), rounds, measureFlood),
     memory: () => report.addTable(subjectsOf(), rounds, measureMemory),
-    large: both((subject) => measureLargeCluster(subject, nodes)),
+    large: () => report.addTable(builds, rounds, (build) => measureLargeCluster(build, nodes)),
   };
   for (const name of scenarios.filter((one) => only.includes(one))) {
     report.startSection(name);

@@ -3,7 +3,7 @@ import { kinds } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { startControlLoops } from '../../servers/control-loops.js';
 import { requiredProgram, type Subject } from '../../servers/programs.js';
-import { ServerUnderTest } from '../../servers/server-under-test.js';
+import { type ServerOptions, ServerUnderTest } from '../../servers/server-under-test.js';
 import type { Daemon } from '../../support/daemon.js';
 import { countSchedulableNodes, deployHollowPods, startHollowNodes } from '../cluster/hollow-process.js';
 import { meterCpu, pssBytes, totalCpuMs } from '../harness/process-usage.js';
@@ -29,7 +29,7 @@ interface ControlPlane {
  * control planes both use Flotilla's hollow nodes.
  */
 export async function measureDeployment(subject: Subject): Promise<Figures> {
-  const { server, pids } = await startControlPlane(subject);
+  const { server, pids } = await startControlPlane({ subject });
   const client = server.client();
   const hollow = startHollowNodes({ ca: server.caFiles, server: server.url, count: nodes });
   await eventually('all nodes are schedulable', async () => (await countSchedulableNodes(client)) === nodes);
@@ -43,7 +43,7 @@ export async function measureDeployment(subject: Subject): Promise<Figures> {
 
 /** Measures the resource usage of an idle control plane, without nodes or clients. */
 export async function measureIdle(subject: Subject): Promise<Figures> {
-  const { pids } = await startControlPlane(subject);
+  const { pids } = await startControlPlane({ subject });
   await sleep(settleMs);
   const beforeMs = totalCpuMs(pids.values());
   await sleep(idleMs);
@@ -57,12 +57,12 @@ export async function measureIdle(subject: Subject): Promise<Figures> {
 }
 
 /** Starts a control plane with one process per component, with leader election and without client rate limits. */
-export async function startControlPlane(subject: Subject): Promise<ControlPlane> {
+export async function startControlPlane(build: ServerOptions): Promise<ControlPlane> {
   const programs =
-    subject === 'stock'
+    build.subject === 'stock'
       ? { controllerManager: requiredProgram('kube-controller-manager'), scheduler: requiredProgram('kube-scheduler') }
       : {};
-  const server = await ServerUnderTest.start({ subject, storeMembers: 1, storeTls: true });
+  const server = await ServerUnderTest.start({ ...build, storeMembers: 1, storeTls: true });
   const loops = startControlLoops(server, programs, server.directory, 'production');
   const accounts = server.client().resource(kinds.serviceAccounts);
   await eventually('the controllers run', () => accounts.get('default', { namespace: 'default' }));

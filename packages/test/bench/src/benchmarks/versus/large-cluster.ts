@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds, type Node } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
-import type { Subject } from '../../servers/programs.js';
+import type { ServerOptions } from '../../servers/server-under-test.js';
 import { scoped } from '../../support/cleanup.js';
 import { startInformers } from '../../support/informers.js';
 import { type Polling, pollUntil } from '../../support/poll.js';
@@ -23,8 +23,9 @@ const settleMs = 10_000;
  * Grows a cluster to each of `sizes` nodes, with 30 pods per node, and measures latencies under steady pod churn. The cluster
  * stops growing when a component exits, as it does on losing its leader Lease, or when nodes or pods do not become ready.
  */
-export async function measureLargeCluster(subject: Subject, sizes: readonly number[]): Promise<Figures> {
-  const { server, loops, pids: components } = await startControlPlane(subject);
+export async function measureLargeCluster(build: ServerOptions, sizes: readonly number[]): Promise<Figures> {
+  const subject = build.bundle ?? build.subject ?? 'flotilla';
+  const { server, loops, pids: components } = await startControlPlane(build);
   const client = server.client();
   const pids = new Map(components);
   const daemons = [...loops];

@@ -1,6 +1,6 @@
-import type { Subject } from '../../servers/programs.js';
-import { ServerUnderTest } from '../../servers/server-under-test.js';
-import { PodLoad } from '../apiserver/pod-load.js';
+import { type ServerOptions, ServerUnderTest } from '../../servers/server-under-test.js';
+import { informerSyncMs } from '../apiserver/informer-sync.js';
+import { type Encoding, PodLoad } from '../apiserver/pod-load.js';
 import type { LoadFigures } from '../harness/h2load.js';
 import { processUsage } from '../harness/process-usage.js';
 import type { Figures } from '../harness/rounds.js';
@@ -8,11 +8,12 @@ import { mebibyte } from '../harness/units.js';
 
 const pods = 3_000;
 const readSeconds = 3;
+const informers = 20;
 
 /** Creates, patches and deletes 3,000 pods three times on fresh processes. The first time is cold, the third warm. */
-export async function measureRequests(subject: Subject): Promise<Figures> {
-  const server = await ServerUnderTest.start({ subject, storeMembers: 1, storeTls: true });
-  const load = await PodLoad.prepare(server);
+export async function measureRequests(build: ServerOptions, encoding: Encoding): Promise<Figures> {
+  const server = await ServerUnderTest.start({ ...build, storeMembers: 1, storeTls: true });
+  const load = await PodLoad.prepare(server, encoding);
   const figures: Record<string, number> = {};
   for (const phase of ['cold', 'warm-up', 'warm']) {
     const record = (verb: string, { perSecond, cpuUs }: LoadFigures) => {
@@ -26,16 +27,18 @@ export async function measureRequests(subject: Subject): Promise<Figures> {
     if (phase === 'warm') {
       record('GET', await load.get(names, readSeconds));
       record('LIST', await load.list(readSeconds));
+      record('LIST with gzip', await load.list(readSeconds, true));
+      figures[`sync of ${informers} informers, ms`] = await informerSyncMs(server, encoding, informers);
     }
     record('delete', await load.delete(names));
   }
   return figures;
 }
 
-/** Measures the cost of 3,000 pod creates and patches, and the memory in use, as the number of stored pods grows. */
-export async function measureScale(subject: Subject): Promise<Figures> {
-  const server = await ServerUnderTest.start({ subject, storeMembers: 1, storeTls: true });
-  const load = await PodLoad.prepare(server);
+/** Measures the cost of 3,000 pod creates and patches, and the memory in use after informers have synced, in protobuf, as the number of stored pods grows. */
+export async function measureScale(build: ServerOptions): Promise<Figures> {
+  const server = await ServerUnderTest.start({ ...build, storeMembers: 1, storeTls: true });
+  const load = await PodLoad.prepare(server, 'protobuf');
   for (let warmUp = 0; warmUp < 2; warmUp++) {
     await load.create(pods);
     await load.patch(await load.names());
@@ -48,7 +51,10 @@ export async function measureScale(subject: Subject): Promise<Figures> {
     figures[`create up to ${size} pods, CPU µs`] = (await load.create(pods)).cpuUs;
     stored = size;
     figures[`patch among ${size} pods, CPU µs`] = (await load.patch((await load.names()).slice(0, pods))).cpuUs;
-    figures[`RSS with ${size} pods, MiB`] = server.pids.reduce((sum, pid) => sum + processUsage(pid).rssBytes, 0) / mebibyte;
+    await informerSyncMs(server, 'protobuf', 2);
+    const [apiServer = 0, store = 0] = server.pids.map((pid) => processUsage(pid).rssBytes / mebibyte);
+    figures[`API server with ${size} pods, RSS MiB`] = apiServer;
+    figures[`store with ${size} pods, RSS MiB`] = store;
   }
   return figures;
 }
