@@ -49,5 +49,5 @@ export function kubeconfig({
 
 /** The value of `key`, such as `server`, in a kubeconfig written by `kubeconfig`; '' if absent. */
 export function valueInKubeconfig(text: string, key: string): string {
-  return new RegExp(`\\b${key}"?: "?([^"\\s]+)`).exec(text)?.[1] ?? '';
+  return new RegExp(`\\b${key}(?:": ?|: )"?([^"\\s]+)`).exec(text)?.[1] ?? '';
 }
