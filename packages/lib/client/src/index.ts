@@ -18,7 +18,7 @@ export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, own
 export { Informer, type InformerHandler } from './informer.js';
 export { InformerFactory } from './informer-factory.js';
 export type { InformerOptions } from './informer-options.js';
-export { type ConnectionConfig, KubeconfigError, loadKubeconfig } from './kubeconfig.js';
+export { type ConnectionConfig, KubeconfigError, loadKubeconfig, sameConnection } from './kubeconfig.js';
 export { addonSliceLabel, afterLeavingService } from './leave-service.js';
 export { isServedOnNodes, nodeLoadBalancer, portKey, portsHeldOnNodes, servesLoadBalancers } from './node-load-balancer.js';
 export { type IndexFunction, type ObjectReader, ObjectStore } from './object-store.js';

@@ -21,7 +21,11 @@ export function connect(connection: ConnectionConfig): ApiClient {
  * @param pki a control plane's PKI directory
  */
 export async function connectAsAdmin(pki: string): Promise<ApiClient> {
-  return connect(await loadKubeconfig(join(pki, kubeconfigNames.admin)));
+  return connect(await adminConnection(pki));
+}
+
+export function adminConnection(pki: string): Promise<ConnectionConfig> {
+  return loadKubeconfig(join(pki, kubeconfigNames.admin));
 }
 
 /** Calls `use` with a client, then closes the client. */
@@ -40,9 +44,11 @@ export function asAdmin<T>(pki: string, what: string, use: (client: ApiClient) =
 }
 
 /** Connects as this machine's kubelet, through any API server that it knows. */
-export async function connectAsKubelet(state: StateDir, { host }: Machine): Promise<ApiClient> {
+export async function connectAsKubelet(state: StateDir, machine: Machine): Promise<ApiClient> {
+  return connect(await kubeletConnection(state, machine));
+}
+
+export function kubeletConnection(state: StateDir, { host }: Machine): Promise<ConnectionConfig> {
   const servers = knownApiServers(state).map((server) => `https://${server}`);
-  return connect(
-    await loadKubeconfig(join(state.pki, kubeconfigNames.kubelet(host.name)), servers.length > 0 ? { servers } : {}),
-  );
+  return loadKubeconfig(join(state.pki, kubeconfigNames.kubelet(host.name)), servers.length > 0 ? { servers } : {});
 }

@@ -5,7 +5,7 @@ import { type Machine, placeOf, type SavedCluster, type StateDir } from '@flotil
 import { isControlPlane, isRetired, retirement } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
-import { connectAsAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
+import { adminConnection, connect, kubeletConnection } from '../bootstrap/api-clients.js';
 import { markControlPlane } from '../bootstrap/publish-cluster-config.js';
 import { withStore } from '../bootstrap/store-members.js';
 import { followPublishedCa, republishCa } from '../keys/follow-ca.js';
@@ -15,21 +15,25 @@ import { storeMemberOf } from '../store-repair/local-member.js';
 import { followEndpoint } from './follow-endpoint.js';
 import { followStoreHosts, recordMove } from './follow-store.js';
 import { followWireguard } from './follow-wireguard.js';
+import { KeptClient } from './kept-client.js';
 
 /**
  * Carries out this machine's part of the operations that were started elsewhere, or by a boot with a new address.
  * It compares states instead of receiving commands, so a machine that was off catches up.
  */
 export async function followCluster(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
+  const kept = new KeptClient(connect);
+  signal.addEventListener('abort', () => void kept.close());
   while (!signal.aborted) {
     try {
       await sleep(systemClock, followMs, signal);
       const saved = state.load();
-      if (saved !== undefined && !isBeingConfigured(state)) await followOnce(state, saved);
+      if (saved !== undefined && !isBeingConfigured(state)) await followOnce(state, saved, kept);
     } catch (err) {
       if (!signal.aborted && !isTransientError(err)) log.warn({ err }, "failed to follow the cluster's changes; retrying");
     }
   }
+  await kept.close();
 }
 
 /** Until `init` has finished, the store may hold the settings of a backup's cluster. */
@@ -37,12 +41,13 @@ function isBeingConfigured(state: StateDir): boolean {
   return readEntries(state).some((entry) => entry.name === 'init' || (isRunningElsewhere(entry) && entry.needsFollower !== true));
 }
 
-async function followOnce(state: StateDir, saved: SavedCluster): Promise<void> {
+async function followOnce(state: StateDir, saved: SavedCluster, kept: KeptClient): Promise<void> {
   const { machine } = saved;
   if (machine?.isRetired === true) return stopRemovedMember(state, saved);
   if (placeOf(saved)?.move !== undefined) return recordMove(state);
   if (machine === undefined || (await followStoreHosts(state, machine))) return;
-  await withClient(machine.controlPlane ? connectAsAdmin(state.pki) : connectAsKubelet(state, machine), async (client) => {
+  const connection = await (machine.controlPlane ? adminConnection(state.pki) : kubeletConnection(state, machine));
+  await kept.use(connection, async (client) => {
     const node = await client.resource(resourceTypes.nodes).get(machine.host.name).catch(ignoreNotFound);
     if (node !== undefined && isRetired(node)) return stopForGood(state, saved, machine, client, node);
     // A Node that was deleted and has registered again has its taints, but a kubelet may not set these labels.
