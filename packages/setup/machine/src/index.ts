@@ -97,6 +97,7 @@ export { sampleConfig } from './remote/sample-config.js';
 export { unfinishedOperations } from './steps/journal.js';
 export { runWithoutJournal, type Step } from './steps/operation.js';
 export { refuseRetired } from './steps/preconditions.js';
+export { leftOutMember } from './store-repair/left-out-member.js';
 export { recoverStore } from './store-repair/recover.js';
 export { rejoinStore } from './store-repair/rejoin.js';
 export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './upgrade/machine-versions.js';

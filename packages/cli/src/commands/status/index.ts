@@ -9,6 +9,7 @@ import type { BackupSchedule } from '@flotilla/why';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { renderColumns } from '../columns.js';
 import type { Subcommand } from '../command.js';
+import { checkingOwnMember } from '../own-member.js';
 
 /** The time limit for diagnosing cluster problems. It allows for probing an unresponsive store member and node. */
 const diagnosisMs = 10_000;
@@ -78,7 +79,7 @@ async function printClusterProblems(state: StateDir): Promise<void> {
   });
   try {
     client = await openCluster({ stateDir: state.root });
-    const report = await diagnoseInfrastructure(client);
+    const report = await checkingOwnMember(state, diagnoseInfrastructure(client));
     if (report.findings.length > 0) console.error(['', ...renderReport(report)].join('\n'));
     for (const line of renderWarnings(report.warnings ?? [])) console.error(line);
     const statuses = client

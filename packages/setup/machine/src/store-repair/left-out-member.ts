@@ -1,0 +1,31 @@
+import type { StateDir } from '@flotilla/cluster';
+import { readyMembers, withStore } from '../bootstrap/store-members.js';
+import { storeMemberOf } from './local-member.js';
+
+interface LeftOutMember {
+  readonly cause: string;
+  readonly fix: string;
+}
+
+/**
+ * Explains a control plane whose store member does not work although the others have a quorum. Its API server knows
+ * only that member, so it cannot tell this from a lost quorum.
+ */
+export async function leftOutMember(state: StateDir): Promise<LeftOutMember | undefined> {
+  const saved = state.load();
+  const member = saved?.kind === 'machine' ? storeMemberOf(saved) : undefined;
+  if (member === undefined) return undefined;
+  const ready = await readyMembers([member.address, ...member.peerAddresses], state.pki);
+  if (ready.length === 0 || ready.includes(member.address)) return undefined;
+  const hosts = await withStore(ready, state.pki, (store) => store.hosts()).catch(() => undefined);
+  const quorum = `the others have a quorum (${ready.join(', ')})`;
+  if (hosts?.every(({ address }) => address !== member.address))
+    return {
+      cause: `The store member ${member.name} was removed from the cluster, and ${quorum}`,
+      fix: 'To make this host a member again, run "flotilla rejoin" here. To take it out for good, run "flotilla reset".',
+    };
+  return {
+    cause: `The store member ${member.name} is down or cut off, but ${quorum}`,
+    fix: 'Start it, and check that port 2380 is open between the members. If it keeps exiting, run "flotilla rejoin" here.',
+  };
+}
