@@ -26,6 +26,8 @@ export interface Finding {
   readonly chain: readonly ObjectRef[];
   /** Every object whose problem has this cause. */
   readonly affected: readonly ObjectRef[];
+  /** For a store member: its name, which on a machine is the host's. */
+  readonly host?: string;
 }
 
 /** The diagnosis of one object: a summary of its state and the problems found. */

@@ -34,5 +34,7 @@ export const quorumReadTimeoutMs = 3_000;
 export const notEnforcedSeconds = 900;
 /** The used part of a disk or of the store's quota from which there is a warning. Kubelets evict pods from 85 %. */
 export const warnAboveFraction = 0.8;
+/** The sender of alerts confirms its status every five minutes. */
+export const alertsConfirmedSeconds = 900;
 /** Without a schedule, a backup of this age is no longer recent. */
 export const backupAgeDaysMax = 7;

@@ -59,9 +59,9 @@ export async function diagnose(
  */
 export async function diagnoseCluster(
   client: ApiClient,
-  { namespace, openPorts }: Pick<SnapshotOptions, 'openPorts'> & { readonly namespace?: string | undefined } = {},
+  { namespace, ...options }: Omit<SnapshotOptions, 'allNamespaces'> & { readonly namespace?: string | undefined } = {},
 ): Promise<Report> {
-  const snapshot = new Snapshot(client, { openPorts, allNamespaces: namespace === undefined });
+  const snapshot = new Snapshot(client, { ...options, allNamespaces: namespace === undefined });
   return clusterReport(snapshot, (view) => analyseCluster(view, namespace), namespace);
 }
 

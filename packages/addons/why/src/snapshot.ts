@@ -25,6 +25,8 @@ export interface SnapshotOptions {
   readonly allNamespaces?: boolean;
   /** Ports found open by earlier reports. A caller that polls passes the same set, so that each port is probed once. */
   readonly openPorts?: Set<string> | undefined;
+  /** See `View`. No log is read. */
+  readonly hidesOutput?: boolean | undefined;
 }
 
 interface StatsSummary {
@@ -54,6 +56,7 @@ const metadataAccept = 'application/json;as=PartialObjectMetadataList;v=v1;g=met
  */
 export class Snapshot implements View {
   readonly nowMs: number;
+  readonly hidesOutput: boolean;
   /** Why parts of the cluster could not be checked. */
   readonly skipped = new Set<string>();
   readonly #client: ApiClient;
@@ -65,6 +68,7 @@ export class Snapshot implements View {
   constructor(client: ApiClient, options: SnapshotOptions = {}) {
     this.#client = client;
     this.#options = options;
+    this.hidesOutput = options.hidesOutput === true;
     this.nowMs = client.clock.wallMs();
   }
 
@@ -107,6 +111,7 @@ export class Snapshot implements View {
   }
 
   log({ metadata }: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined {
+    if (this.hidesOutput) return undefined;
     return this.#need(`log ${metadata.uid} ${container} ${previous}`, async () => {
       if (this.#podRequests.log++ >= podRequestsMax) return undefined;
       const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;

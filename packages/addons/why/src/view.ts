@@ -14,6 +14,8 @@ import {
  */
 export interface View {
   readonly nowMs: number;
+  /** Findings must not quote the commands or the output of containers, probes and hooks, which can contain secrets. */
+  readonly hidesOutput?: boolean;
   /**
    * Lists the objects in `namespace`, or in all namespaces if it is omitted. Secrets and ConfigMaps contain
    * only their metadata.

@@ -6,6 +6,7 @@ import {
   resourceTypes,
   unfinishedOperationsIn,
 } from '@flotilla/api';
+import { alertWarnings } from './infrastructure/alerts.js';
 import { backupScheduleOf } from './infrastructure/backup.js';
 import { inodesFix, scarcest } from './infrastructure/disk.js';
 import { lastCompleteBackup } from './infrastructure/restore-advice.js';
@@ -35,6 +36,7 @@ export function clusterWarnings(view: View): readonly Warning[] {
     ...acmeWarnings(view),
     ...trustWarnings(view),
     ...operationWarnings(view),
+    ...alertWarnings(view),
   ];
 }
 

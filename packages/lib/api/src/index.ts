@@ -33,6 +33,7 @@ export {
   tableRowOf,
 } from './columns/table.js';
 export { type AcmeReason, acmeAnnotations, acmeNames } from './conventions/acme-protocol.js';
+export { alertAnnotations, alertNames } from './conventions/alerts.js';
 export {
   type BackupVolume,
   backupAnnotations,

@@ -49,7 +49,12 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
     findings.push(
       finding(status, { reason, cause, evidence: [...evidence, `Last complete backup: ${lastComplete ?? 'none'}`], fix }),
     );
-  const error = annotations[backupAnnotations.lastError];
+  // A hook's output can have several lines, so it cannot be told from the errors that follow.
+  const read = (key: 'lastError' | 'partial') =>
+    view.hidesOutput
+      ? annotations[backupAnnotations[key]]?.replace(/(-hook of pod [^:]*):.*/s, '$1')
+      : annotations[backupAnnotations[key]];
+  const error = read('lastError');
   if (error !== undefined) {
     const fix = 'Correct the error. A failed backup is retried within an hour, or immediately when you set the schedule again.';
     report('BackupFailed', `The scheduled backup on ${host} failed`, [error], fix);
@@ -60,7 +65,7 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
         : `The backup on ${runningOn} has not finished. Check the link to the repository, "restic list locks", and the pods' hooks.`;
     report('BackupOverdue', `The scheduled backup on ${host} is overdue`, [], fix);
   }
-  const errors = annotations[backupAnnotations.partial]?.split('\n');
+  const errors = read('partial')?.split('\n');
   if (errors !== undefined) {
     const fix = 'Everything else was saved. Correct these errors; to back up immediately, set the schedule again.';
     report('BackupPartial', `The last scheduled backup of ${host} is partial`, errors, fix);

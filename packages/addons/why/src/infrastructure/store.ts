@@ -9,6 +9,7 @@ interface Member {
   readonly status: Persisted<ComponentStatus>;
   /** The store member's name and address for messages, such as `store-2 (10.0.0.12)`. */
   readonly title: string;
+  readonly name: string;
   readonly address: string;
   /** Undefined if the member is healthy. */
   readonly error: string | undefined;
@@ -17,11 +18,12 @@ interface Member {
 function membersOf(view: View): readonly Member[] {
   const statuses = (view.list(resourceTypes.componentStatuses) ?? []).filter(({ metadata }) => metadata.name.startsWith('etcd-'));
   return statuses.map((status) => {
-    const { name, annotations = {} } = status.metadata;
+    const { annotations = {} } = status.metadata;
+    const name = annotations['flotilla.local/store-member'] ?? status.metadata.name;
     const address = /\/\/\[?(.*?)\]?(:\d+)?\/?$/.exec(annotations['flotilla.local/store-endpoint'] ?? '')?.[1] ?? '';
     const failed = status.conditions?.find((condition) => condition.type === 'Healthy' && condition.status !== 'True');
-    const title = `${annotations['flotilla.local/store-member'] ?? name}${address === '' ? '' : ` (${address})`}`;
-    return { status, title, address, error: failed && (failed.error ?? failed.message ?? 'unhealthy') };
+    const title = `${name}${address === '' ? '' : ` (${address})`}`;
+    return { status, name, title, address, error: failed && (failed.error ?? failed.message ?? 'unhealthy') };
   });
 }
 
@@ -53,7 +55,9 @@ export function storeProblems(view: View): readonly Finding[] {
   const members = isInconclusive ? probed.map((member) => ({ ...member, error: undefined })) : probed;
   const apiServers = readyAddresses(view, 'default', 'kubernetes') ?? [];
   const isStacked = apiServers.length > 0 && apiServers.every((one) => members.some(({ address }) => address === one));
-  return members.flatMap(({ status, title, address, error }) => {
+  return members.flatMap(({ status, name, title, address, error }) => {
+    // Each API server numbers the ComponentStatuses in its own order.
+    const report = (parts: Parameters<typeof finding>[1]) => ({ ...finding(status, { ...parts, scope: title }), host: name });
     const lacksApiServer = isStacked && !apiServers.includes(address);
     if (error === undefined && !lacksApiServer) return [];
     const apiCost = apiServers.length === 1 ? ` If ${apiServers[0]} is lost too, the API stops.` : '';
@@ -61,9 +65,9 @@ export function storeProblems(view: View): readonly Finding[] {
     if (error === undefined) {
       const cause = `The API server beside store member ${title} is not ready`;
       const fix = 'Start it, or check its log on that host.';
-      return finding(status, { reason: 'ApiServerDown', cause, evidence: [apiTally], fix, command: 'flotilla status' });
+      return report({ reason: 'ApiServerDown', cause, evidence: [apiTally], fix, command: 'flotilla status' });
     }
-    return finding(status, {
+    return report({
       reason: lacksApiServer ? 'ControlPlaneDown' : 'StoreMemberDown',
       cause: lacksApiServer
         ? `The control plane of store member ${title} is down or cut off`

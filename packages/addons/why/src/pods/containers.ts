@@ -60,7 +60,7 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
   });
 }
 
-function notCreated({ pod, status, title }: Subject): Cause | undefined {
+function notCreated({ view, pod, status, title }: Subject): Cause | undefined {
   const { reason = '', message = '' } = status.state?.waiting ?? {};
   if (
     ['', 'ContainerCreating', 'PodInitializing', 'RestartingAllContainers', 'CrashLoopBackOff', 'RunContainerError'].includes(
@@ -84,7 +84,8 @@ function notCreated({ pod, status, title }: Subject): Cause | undefined {
   const fix = /runAsNonRoot|non-root policy/.test(message)
     ? 'Set securityContext.runAsUser to a non-zero UID, or use an image with a numeric non-root USER.'
     : 'Correct the container spec.';
-  return { reason, cause: `${title} cannot start: ${message || reason}`, fix };
+  const isHidden = view.hidesOutput === true && reason === 'PostStartHookError';
+  return { reason, cause: `${title} cannot start: ${isHidden ? reason : message || reason}`, fix };
 }
 
 function crashed(subject: Subject): Cause | undefined {
@@ -104,8 +105,8 @@ function crashed(subject: Subject): Cause | undefined {
   if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun') {
     return {
       reason: 'StartError',
-      cause: `${title} cannot start: ${exit.message ?? exit.reason}`,
-      evidence: [container.command && `command: ${JSON.stringify(container.command)}`],
+      cause: `${title} cannot start: ${(view.hidesOutput ? undefined : exit.message) ?? exit.reason}`,
+      evidence: view.hidesOutput ? [] : [container.command && `command: ${JSON.stringify(container.command)}`],
       fix: 'Set command to an executable that exists in the image, with each argument as its own list item.',
     };
   }
@@ -120,10 +121,11 @@ function crashed(subject: Subject): Cause | undefined {
   );
   if (probe !== undefined) {
     const isStartup = probe.startsWith('Startup');
+    const { failure, evidence: line } = describeProbe(view, isStartup ? container.startupProbe : container.livenessProbe, probe);
     return {
       reason: 'ProbeKills',
-      cause: `${title} is restarted by its ${isStartup ? 'startup' : 'liveness'} probe: ${probe.replace(/^\w+ probe \w+: /, '')}`,
-      evidence: [probeText(isStartup ? container.startupProbe : container.livenessProbe), ...evidence],
+      cause: `${title} is restarted by its ${isStartup ? 'startup' : 'liveness'} probe${failure}`,
+      evidence: [line, ...evidence],
       fix: 'Correct the probe. If the application starts slowly, add a startupProbe or raise failureThreshold.',
     };
   }
@@ -137,7 +139,10 @@ function crashed(subject: Subject): Cause | undefined {
     };
   }
   // Quote the last log line that mentions an error, because the very last line may be just a stack frame.
-  const telling = lines.findLast((line) => /error|fatal|panic|exception/i.test(line)) ?? lines.at(-1) ?? exit.message;
+  const telling =
+    lines.findLast((line) => /error|fatal|panic|exception/i.test(line)) ??
+    lines.at(-1) ??
+    (view.hidesOutput ? undefined : exit.message);
   return {
     reason: 'ContainerFails',
     cause: `${title} exits with code ${exit.exitCode}${telling === undefined ? '' : `: ${telling.trim().slice(0, 200)}`}`,
@@ -204,12 +209,13 @@ function notReady(subject: Subject): Cause | undefined {
   // A container that has just started is not judged by the events of an earlier run.
   const { startedAt } = status.state.running;
   const since = secondsSince(view, startedAt) > recoveredSeconds ? undefined : startedAt;
-  const failure = failedProbe(subject, isStartup ? /^Startup probe/ : /^Readiness probe/, since);
-  if (failure === undefined) return undefined;
+  const message = failedProbe(subject, isStartup ? /^Startup probe/ : /^Readiness probe/, since);
+  if (message === undefined) return undefined;
+  const { failure, evidence } = describeProbe(view, isStartup ? container.startupProbe : container.readinessProbe, message);
   return {
     reason: 'ProbeFails',
-    cause: `${title} fails its ${isStartup ? 'startup' : 'readiness'} probe: ${failure.replace(/^\w+ probe \w+: /, '')}`,
-    evidence: [probeText(isStartup ? container.startupProbe : container.readinessProbe)],
+    cause: `${title} fails its ${isStartup ? 'startup' : 'readiness'} probe${failure}`,
+    evidence: [evidence],
     fix: "Check the application's log and what it depends on. If it works, correct the probe's port, path or command.",
   };
 }
@@ -241,6 +247,12 @@ function failedProbe(
     .filter((event) => since === undefined || Date.parse(eventTime(event)) >= Date.parse(since));
   if (isFatal && !events.some(({ message = '' }) => /failed (liveness|startup) probe/.test(message))) return undefined;
   return events.find(({ reason, message = '' }) => reason === 'Unhealthy' && kind.test(message))?.message?.trim();
+}
+
+/** @param message of the event about the probe's failure */
+function describeProbe(view: View, probe: Probe | undefined, message: string): { failure: string; evidence?: string } {
+  if (view.hidesOutput) return { failure: '' };
+  return { failure: `: ${message.replace(/^\w+ probe \w+: /, '')}`, evidence: probeText(probe) };
 }
 
 function probeText({ httpGet, tcpSocket, exec, grpc }: Probe = {}): string {
