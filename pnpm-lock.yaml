@@ -38,6 +38,34 @@ importers:
         specifier: 7.0.2
         version: 7.0.2
 
+  packages/addons/alerts:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../../lib/api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../../lib/base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../../lib/client
+      '@flotilla/http':
+        specifier: workspace:*
+        version: link:../../lib/http
+      '@flotilla/system':
+        specifier: workspace:*
+        version: link:../../lib/system
+      '@flotilla/why':
+        specifier: workspace:*
+        version: link:../why
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../../test/testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/addons/dashboard:
     dependencies:
       '@flotilla/api':
@@ -255,6 +283,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@flotilla/alerts':
+        specifier: workspace:*
+        version: link:../addons/alerts
       '@flotilla/api':
         specifier: workspace:*
         version: link:../lib/api

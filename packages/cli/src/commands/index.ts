@@ -34,6 +34,7 @@ export const subcommands: Readonly<Record<string, () => Promise<Subcommand | Sub
   user: async () => (await import('./user/index.js')).user,
   reset: async () => (await import('./reset/index.js')).reset,
   create: async () => (await import('./create/index.js')).create,
+  alerts: async () => (await import('./alerts/index.js')).alerts,
   backup: async () => (await import('./backup/index.js')).backup,
   restore: async () => (await import('./restore/index.js')).restore,
   recover: async () => (await import('./recover/index.js')).recover,

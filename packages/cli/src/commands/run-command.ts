@@ -25,6 +25,7 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
     'user',
     'reset',
     'create',
+    'alerts',
     'backup',
     'restore',
     'recover',

@@ -10,6 +10,7 @@ export {
 } from './addons/addons.js';
 export { applyObject, checkAppliedName } from './addons/manifests.js';
 export { parseManifests, readManifests } from './addons/read-manifests.js';
+export { alertsFile } from './alerts-file.js';
 export { backupFiles } from './backup-files.js';
 export {
   checkoutRoot,

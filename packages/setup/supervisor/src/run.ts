@@ -7,6 +7,7 @@ import type { AddonManager } from '@flotilla/cluster/addon-manager';
 import { collectWhenQuiet, createLogger, systemClock, systemRandom } from '@flotilla/process';
 import { isDiskFull, prepareParentCgroup } from '@flotilla/system';
 import { startAddonTasks } from './addon-tasks.js';
+import { AlertsTask } from './alerts-task.js';
 import { importPreparedBackup, runBackupTasks } from './backup-tasks.js';
 import { keepCertificatesValid, runRenewal } from './certificate-renewal.js';
 import { startChecks } from './checks/index.js';
@@ -83,7 +84,14 @@ export async function runSupervisor(
   const setup = nodeSetup(saved);
   const nodeChecks = setup && startChecks({ ...setup, proxyReports: () => supervisor.proxyReports() });
   const checks = async () => [...((await nodeChecks?.(saved.machine && state.load())) ?? []), ...(sandboxes?.checks() ?? [])];
-  const control = await serveControl(state.controlSocket, { supervisor, checks, log, peers: compose?.peers });
+  const alerts = new AlertsTask();
+  const control = await serveControl(state.controlSocket, {
+    supervisor,
+    checks,
+    log,
+    peers: compose?.peers,
+    startAlerts: alerts.request,
+  });
   await compose?.start({ supervisor, checks, log }, ending.signal);
   try {
     state.saveSupervisor(process.pid);
@@ -116,6 +124,8 @@ export async function runSupervisor(
   const addons = await startAddons();
   if (specs.some(({ component }) => component === 'apiserver')) {
     void runBackupTasks(backups, saved);
+    addons?.onAlertsSet(alerts.request);
+    void alerts.run(backups);
     void (await import('@flotilla/cluster/apply-manifests')).keepManifestsApplied(backups, saved);
   }
   if (specs.some(({ component }) => component === 'store')) void keepReplacedDataPruned(state, systemClock, log, ending.signal);

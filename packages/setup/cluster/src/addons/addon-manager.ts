@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { EndpointSlice, KubernetesObject } from '@flotilla/api';
+import { alertNames, type EndpointSlice, type KubernetesObject, resourceTypes } from '@flotilla/api';
 import { ApiClient, type ApiClientOptions, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import type { SavedCluster } from '../state-dir.js';
 import { kubeconfigNames } from '../topology/credential-names.js';
@@ -14,6 +14,8 @@ import { podRoutes } from './pod-routes.js';
 export { followPlacement } from './follow-placement.js';
 
 export interface AddonManager {
+  /** Calls the listener when alerts are turned on, and at the start if they are. It adds one watch, which gets no URL. */
+  onAlertsSet(listener: () => void): void;
   /** Shortens the probe period, because this host's processes are about to stop. */
   hurry(): void;
   stop(): Promise<void>;
@@ -71,6 +73,14 @@ export function manageAddons(
     if (!signal.aborted) client.log.error({ err: error }, 'the add-on manager failed; restart the supervisor to resume it');
   });
   return {
+    onAlertsSet(listener) {
+      const selection = {
+        namespace: alertNames.namespace,
+        fieldSelector: `metadata.name=${alertNames.settings}`,
+        metadataOnly: true,
+      };
+      informers.informer(resourceTypes.secrets, selection).addHandler({ added: listener });
+    },
     hurry() {
       for (const keeper of keepers) keeper.hurry();
     },

@@ -15,6 +15,8 @@ export interface ControlApiOptions {
   readonly log: Logger;
   /** The other hosts' supervisors. If set, the listing and fault injection routes cover those hosts too. */
   readonly peers?: Peers | undefined;
+  /** For a supervisor without an add-on manager, which watches for the settings of alerts. */
+  readonly startAlerts?: () => void;
 }
 
 const processActions = ['start', 'stop', 'restart', ...processFaults] as const;
@@ -28,7 +30,8 @@ const actionSchema = (actions: readonly string[]) => ({
 });
 
 /** The routes that `ControlClient` calls. Other versions of the CLI call them too, and expect every error as `{ message }`. */
-export async function createControlApi({ supervisor, checks, log, peers }: ControlApiOptions): Promise<FastifyInstance> {
+export async function createControlApi(options: ControlApiOptions): Promise<FastifyInstance> {
+  const { supervisor, checks, log, peers, startAlerts } = options;
   // This server never listens: `serveControl` passes its requests to the router.
   const app = createApp(createServer(), {
     onRequest: () => {},
@@ -53,6 +56,10 @@ export async function createControlApi({ supervisor, checks, log, peers }: Contr
   app.get('/hosts', async () => ({ hosts: await concat(supervisor.lab.hosts, peers?.hosts()) }));
   app.post('/undo', () => Promise.all([supervisor.lab.undo(), peers?.undo()]).then(empty));
   app.post('/reload', () => supervisor.reload().then(empty));
+  app.post('/alerts', async () => {
+    startAlerts?.();
+    return {};
+  });
   app.post('/terminate-pods', () => supervisor.terminatePods().then(empty));
   app.post<ActionRoute<HostFault>>('/hosts/:name/:action', { schema: actionSchema(hostFaults) }, async ({ params }) => {
     if (await peers?.forward('hosts', params.name, params.action)) return {};

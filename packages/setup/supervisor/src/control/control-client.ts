@@ -63,6 +63,14 @@ export class ControlClient {
     await this.#call('POST', '/reload');
   }
 
+  /** @throws ConfigError if no supervisor that can send alerts is running */
+  async startAlerts(): Promise<void> {
+    if ((await this.#callIfKnown('POST', '/alerts')) === undefined)
+      throw new ConfigError(
+        'the settings are saved, but this host runs an earlier release, which sends no alerts; upgrade or restart it',
+      );
+  }
+
   /** Reverts all injected faults. */
   async undo(): Promise<void> {
     await this.#post('/undo');

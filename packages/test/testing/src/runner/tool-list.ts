@@ -69,14 +69,15 @@ export const condaTools: Packages = {
   stern: 'stern',
 };
 
-/** What `scripts/test release` also installs, for the backup drills, the arm64 machine and the workflows' check. */
+/** What `scripts/test release` also installs, for the backup and alert drills, the arm64 machine and the workflows' check. */
 export const releaseTools: { readonly system: Packages; readonly conda: Packages } = {
   system: {
     'qemu-aarch64-static': 'qemu-user-static',
     'qemu-system-aarch64': 'qemu-system-arm',
+    'prometheus-alertmanager': 'prometheus-alertmanager',
     restic: 'restic',
   },
-  conda: { actionlint: 'actionlint', weed: 'seaweedfs' },
+  conda: { actionlint: 'actionlint', ntfy: 'ntfy', weed: 'seaweedfs' },
 };
 
 /** The only skips that `scripts/test all` and `release` accept, because installing a package does not resolve them. */

@@ -1,0 +1,90 @@
+import { unescape as percentDecode } from 'node:querystring';
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { type Clock, networkErrorText, urlHost } from '@flotilla/base';
+import { HttpClient, proxyFromEnvironment } from '@flotilla/http/dial';
+import { trustedCas } from '@flotilla/system';
+import { within } from './deadline.js';
+import { httpTimeoutMs, retryAfterMsMax, textBytesMax } from './limits.js';
+import { plainLine } from './plain-text.js';
+
+/** A POST, or a GET if it has no body. */
+export interface HttpCall {
+  readonly url: URL;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
+
+/** Why a call failed. It has no part of the URL, whose host name can be a secret too. */
+export interface CallFailure {
+  readonly error: string;
+  readonly retryAfterMs?: number | undefined;
+}
+
+/** Resolves with nothing if the server has accepted the request. Never rejects. */
+export type HttpCaller = (call: HttpCall) => Promise<CallFailure | undefined>;
+
+/** Calls through the environment's proxy, and follows no redirect, which would carry the message to another server. */
+export function httpCaller(clock: Clock, environment: NodeJS.ProcessEnv): HttpCaller {
+  const proxyFor = proxyFromEnvironment(environment);
+  // Parsing the system's CAs takes longer than a request. After a failure they are read again.
+  let secureContext: SecureContext | undefined;
+  return async (call) => {
+    let client: HttpClient | undefined;
+    try {
+      if (call.url.protocol === 'https:') secureContext ??= createSecureContext({ ca: trustedCas() });
+      const opened = new HttpClient({
+        router: (url) => [{ proxy: proxyFor(url) }],
+        tls: { ...(secureContext && { secureContext }) },
+      });
+      client = opened;
+      return await within(clock, httpTimeoutMs, (signal) => send(opened, call, clock, signal));
+    } catch (error) {
+      secureContext = undefined;
+      return { error: plainLine(withoutHost(networkErrorText(error), call.url), textBytesMax.evidence) };
+    } finally {
+      await client?.destroy();
+    }
+  };
+}
+
+async function send(
+  client: HttpClient,
+  { url, headers, body }: HttpCall,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<CallFailure | undefined> {
+  const { origin, pathname, search, username, password } = url;
+  const credentials = Buffer.from(`${percentDecode(username)}:${percentDecode(password)}`).toString('base64');
+  const response = await client.request({
+    origin,
+    path: pathname + search,
+    signal,
+    method: body === undefined ? 'GET' : 'POST',
+    body: body ?? null,
+    headers: {
+      ...headers,
+      'user-agent': 'flotilla-alerts',
+      ...(username + password !== '' && { authorization: `Basic ${credentials}` }),
+    },
+  });
+  // The body is not read, because error pages often repeat the URL.
+  response.body.on('error', () => {}).destroy();
+  const { statusCode: code } = response;
+  if (code >= 200 && code < 300) return undefined;
+  const retryAfter = String(response.headers['retry-after']);
+  const delayMs = /^\d+$/.test(retryAfter) ? 1_000 * Number(retryAfter) : Date.parse(retryAfter) - clock.wallMs();
+  return { error: `status ${code}${hintFor(code)}`, retryAfterMs: delayMs > 0 ? Math.min(delayMs, retryAfterMsMax) : undefined };
+}
+
+function hintFor(code: number): string {
+  if (code >= 300 && code < 400) return ', a redirect, which is not followed';
+  if (code === 401 || code === 403) return ': the credentials in the URL are missing, wrong or revoked';
+  if (code === 404 || code === 410) return ': the URL is wrong, or was revoked';
+  if (code === 429) return ': too many requests';
+  return code < 500 ? ': the server rejects this format' : '';
+}
+
+function withoutHost(text: string, url: URL): string {
+  // An error for a wrong certificate continues with the names that it has.
+  return text.replaceAll(urlHost(url), 'HOST').replace(/(does not match certificate's altnames).*/s, '$1');
+}

@@ -1,0 +1,6 @@
+export { httpCaller } from './http-caller.js';
+export { localCopyIn } from './local-copy.js';
+export { runNotifier } from './notifier.js';
+export { testCall } from './receivers.js';
+export { formats, parseSettings } from './settings.js';
+export { deleteSettings, saveSettings } from './shared-record.js';

@@ -1,0 +1,185 @@
+import { absenceMs, aftermathMs, alertsMax, closedAlerts, flappingAbsenceMs, patienceMs, resolveGapMs } from './limits.js';
+import { clusterProblem, type Observation, type Problem } from './problems.js';
+
+/** One occurrence of a problem. Times in milliseconds are on the ledger's clock. */
+export interface Alert {
+  readonly problem: Problem;
+  /**
+   * - `pending`: observed, but not for long enough.
+   * - `firing`: it has lasted. Its first message is due until `announcedMs` is set.
+   * - `ended`: it has fired and is over. One or both of its messages are due.
+   * - `closed`: both were delivered.
+   *
+   * A key has at most one alert that is pending or firing.
+   */
+  readonly state: 'pending' | 'firing' | 'ended' | 'closed';
+  /** When it was first observed, and first missed, in RFC 3339. */
+  readonly since: string;
+  readonly until?: string | undefined;
+  /** When its patience began. */
+  readonly startMs: number;
+  /** Set while it is not observed. */
+  readonly absentMs?: number | undefined;
+  readonly announcedMs?: number | undefined;
+  readonly closedMs?: number | undefined;
+  /** The lost host that it is put down to. It stays pending while that one is lost. */
+  readonly inhibitedBy?: string | undefined;
+  readonly isFlapping?: boolean | undefined;
+}
+
+/** What has been observed, and what the receiver knows of it. Messages are derived from it, so there is no queue. */
+export interface Ledger {
+  /** Advances by the sender's monotonic time, so that no difference or step of wall clocks begins or ends an alert. */
+  readonly timeMs: number;
+  readonly alerts: readonly Alert[];
+}
+
+export const emptyLedger: Ledger = { timeMs: 0, alerts: [] };
+
+const isActive = ({ state }: Alert) => state === 'pending' || state === 'firing';
+const isSame = (a: Alert, b: Alert) => a.problem.key === b.problem.key && a.since === b.since;
+
+/** @param wallTime in RFC 3339 */
+export function observe({ timeMs, alerts }: Ledger, observation: Observation, wallTime: string): Ledger {
+  const problems = new Map(admitted(alerts, observation.problems).map((problem) => [problem.key, problem]));
+  const lostNow = observation.problems.flatMap(({ lostHost }) => lostHost ?? []);
+  const isUnknown = (problem: Problem) =>
+    !observation.isComplete || observation.hidden.has(problem.object ?? '') || lostNow.some((host) => isAbout(problem, host));
+  const known = alerts.map((alert): Alert => {
+    if (!isActive(alert)) return alert;
+    const problem = problems.get(alert.problem.key);
+    const present = { ...alert, absentMs: undefined, until: undefined };
+    // Both messages describe the problem in the same words.
+    if (problem !== undefined) return alert.announcedMs === undefined ? { ...present, problem } : present;
+    return isUnknown(alert.problem) ? present : { ...alert, absentMs: alert.absentMs ?? timeMs, until: alert.until ?? wallTime };
+  });
+  const added = [...problems.values()]
+    .filter(({ key }) => !alerts.some((one) => isActive(one) && one.problem.key === key))
+    .map((problem): Alert => ({ problem, state: 'pending', since: wallTime, startMs: timeMs }));
+  const all = [...known, ...added];
+  const next = all.flatMap((alert) => (problems.has(alert.problem.key) ? promote(alert, all, timeMs) : expire(alert, timeMs)));
+  return { timeMs, alerts: withoutOldClosed(joinRecurrences(next), timeMs) };
+}
+
+/** Whether a problem of the infrastructure names the host. A namespace's objects may have the same name by chance. */
+function isAbout({ cause, namespace, lostHost }: Problem, host: string): boolean {
+  return namespace === undefined && lostHost === undefined && cause.split(/[^\w.-]+|\.(?!\w)/).includes(host);
+}
+
+/** The problems for which the ledger has room, and one that stands for the rest. */
+function admitted(alerts: readonly Alert[], problems: readonly Problem[]): readonly Problem[] {
+  const held = alerts.filter(({ state }) => state !== 'closed').map(({ problem }) => problem);
+  const accepted = problems.filter((problem) => {
+    const { key, namespace } = problem;
+    if (held.some((one) => one.key === key)) return true;
+    const namespaced = held.filter((one) => one.namespace !== undefined);
+    const hasShare =
+      namespace === undefined ||
+      (namespaced.length < alertsMax.namespaced &&
+        namespaced.filter((one) => one.namespace === namespace).length < alertsMax.perNamespace);
+    const hasRoom = hasShare && held.length < alertsMax.total;
+    if (hasRoom) held.push(problem);
+    return hasRoom;
+  });
+  const rest = problems.length - accepted.length;
+  if (rest === 0) return accepted;
+  const cause = `There are more problems than alerts can follow: ${rest} are not sent`;
+  return [...accepted, { ...clusterProblem('TooManyProblems', cause, [], '"flotilla why" lists them all.'), kind: 'workload' }];
+}
+
+function promote(alert: Alert, all: readonly Alert[], timeMs: number): Alert {
+  if (alert.state !== 'pending') return alert;
+  const { problem } = alert;
+  const inhibitedBy = all.filter(isActive).find(({ problem: { lostHost }, startMs }) => {
+    if (lostHost === undefined) return false;
+    const isAftermath = problem.kind === 'workload' && timeMs - startMs <= aftermathMs;
+    return isAftermath || alert.inhibitedBy === lostHost || isAbout(problem, lostHost);
+  })?.problem.lostHost;
+  if (inhibitedBy !== undefined) return { ...alert, inhibitedBy };
+  if (alert.inhibitedBy !== undefined) return { ...alert, inhibitedBy: undefined, startMs: timeMs };
+  if (timeMs - alert.startMs < patienceMs[problem.kind]) return alert;
+  return { ...alert, state: 'firing', isFlapping: all.some((one) => one.state === 'closed' && one.problem.key === problem.key) };
+}
+
+function expire(alert: Alert, timeMs: number): readonly Alert[] {
+  const { absentMs, isFlapping, state } = alert;
+  if (!isActive(alert) || absentMs === undefined || timeMs - absentMs < (isFlapping ? flappingAbsenceMs : absenceMs))
+    return [alert];
+  return state === 'pending' ? [] : [{ ...alert, state: 'ended' }];
+}
+
+/** A problem that fires again before its end was delivered continues, so that a long outage of the receiver needs no more room. */
+function joinRecurrences(alerts: readonly Alert[]): readonly Alert[] {
+  const having = (state: Alert['state'], { problem }: Alert) =>
+    alerts.some((one) => one.state === state && one.problem.key === problem.key);
+  return alerts.flatMap((alert): readonly Alert[] => {
+    if (alert.state === 'firing' && having('ended', alert)) return [];
+    if (alert.state !== 'ended' || !having('firing', alert)) return [alert];
+    return [{ ...alert, state: 'firing', absentMs: undefined, until: undefined, isFlapping: true }];
+  });
+}
+
+function withoutOldClosed(alerts: readonly Alert[], timeMs: number): readonly Alert[] {
+  const kept = alerts
+    .filter(({ closedMs }) => closedMs !== undefined && timeMs - closedMs < closedAlerts.keptMs)
+    .slice(-closedAlerts.countMax);
+  return alerts.filter((alert) => alert.state !== 'closed' || kept.includes(alert));
+}
+
+/** Whether an alert may fire or end soon, so that the cluster should be checked in every round. */
+export function isChanging({ alerts }: Ledger): boolean {
+  return alerts.some((alert) => {
+    if (alert.state === 'pending') return alert.inhibitedBy === undefined && alert.problem.kind !== 'deliberate';
+    return alert.state === 'firing' && alert.absentMs !== undefined && alert.isFlapping !== true;
+  });
+}
+
+/** Alerts whose first message is due, and alerts whose second one is. */
+export interface News {
+  readonly started: readonly Alert[];
+  readonly ended: readonly Alert[];
+}
+
+export function newsOf({ timeMs, alerts }: Ledger): News {
+  return {
+    started: alerts.filter(({ state, announcedMs }) => (state === 'firing' || state === 'ended') && announcedMs === undefined),
+    ended: alerts.filter(
+      ({ state, announcedMs }) => state === 'ended' && announcedMs !== undefined && timeMs - announcedMs >= resolveGapMs,
+    ),
+  };
+}
+
+export function markDelivered({ timeMs, alerts }: Ledger, { started, ended }: News): Ledger {
+  const mark = (alert: Alert): Alert => {
+    if (started.some((one) => isSame(one, alert))) return { ...alert, announcedMs: timeMs };
+    return ended.some((one) => isSame(one, alert)) ? { ...alert, state: 'closed', closedMs: timeMs } : alert;
+  };
+  return { timeMs, alerts: alerts.map(mark) };
+}
+
+/** The ledger for another receiver, which gets the problems that still exist. */
+export function forNewReceiver({ timeMs, alerts }: Ledger): Ledger {
+  return { timeMs, alerts: alerts.filter(isActive).map((alert) => ({ ...alert, announcedMs: undefined })) };
+}
+
+/**
+ * Adds what a control plane has done on its own to the shared ledger. Whatever either side has delivered counts as delivered.
+ * If the others have continued meanwhile, this one was only cut off, and what it could not deliver is dropped.
+ * @param baseMs the time at which `own` last agreed with the shared ledger
+ */
+export function merge(shared: Ledger, own: Ledger, baseMs: number): Ledger {
+  const wasCutOff = shared.timeMs - baseMs > absenceMs;
+  const progress = ({ state, announcedMs }: Alert) =>
+    ['pending', 'firing', 'ended', 'closed'].indexOf(state) + (announcedMs === undefined ? 0 : 4);
+  const alerts = [...shared.alerts];
+  for (const alert of own.alerts) {
+    const index = alerts.findIndex(
+      (one) => isSame(one, alert) || (isActive(one) && isActive(alert) && one.problem.key === alert.problem.key),
+    );
+    const theirs = alerts[index];
+    if (wasCutOff && (alert.closedMs ?? alert.announcedMs ?? -1) < baseMs) continue;
+    if (theirs === undefined) alerts.push(alert);
+    else if (progress(alert) > progress(theirs)) alerts[index] = alert;
+  }
+  return { timeMs: Math.max(shared.timeMs, own.timeMs), alerts };
+}

@@ -1,0 +1,154 @@
+import type { Finding, ObjectRef, Report, Warning } from '@flotilla/why';
+import { evidenceLinesMax, type patienceMs, textBytesMax } from './limits.js';
+import { plainLine } from './plain-text.js';
+
+/** A finding or an early warning, as plain text of bounded size. */
+export interface Problem {
+  /** The same for as long as the problem lasts, whichever control plane observes it. */
+  readonly key: string;
+  readonly reason: string;
+  readonly severity: 'critical' | 'warning';
+  /** Decides how long it must last. */
+  readonly kind: keyof typeof patienceMs;
+  readonly cause: string;
+  readonly evidence: readonly string[];
+  readonly fix: string;
+  readonly command?: string | undefined;
+  readonly namespace?: string | undefined;
+  /** The object that shows the symptom. */
+  readonly object?: string | undefined;
+  /** The machine that is down, if that is the problem. */
+  readonly lostHost?: string | undefined;
+}
+
+export interface Observation {
+  readonly problems: readonly Problem[];
+  /** False if the cluster could not be checked, so that a problem which is not listed may still exist. */
+  readonly isComplete: boolean;
+  /** The objects that a lost host affects. `why` reports nothing else about them. */
+  readonly hidden: ReadonlySet<string>;
+}
+
+/** The findings that mean a lost host. The first that applies words the message. */
+const hostReasons = ['NodeUnreachable', 'NodeNotReady', 'ControlPlaneDown'];
+const deliberateReasons = [
+  'NodeCordoned',
+  'VolumeOnDrainedNode',
+  'VolumeMoving',
+  'Paused',
+  'Suspended',
+  'ScaledToZero',
+  'RunningOperation',
+];
+const workloadKinds = ['Pod', 'Service', 'Deployment', 'Job', 'HorizontalPodAutoscaler'];
+/** These could arrive only once they are over. */
+const ownReasons = ['AlertsNotDelivered', 'AlertsStopped'];
+
+const refText = ({ kind, namespace, name }: ObjectRef) => `${kind} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
+
+function bounded(problem: Problem): Problem {
+  const { key, reason, cause, evidence, fix, command } = problem;
+  return {
+    ...problem,
+    key: plainLine(key, textBytesMax.cause),
+    reason: plainLine(reason, textBytesMax.evidence),
+    cause: plainLine(cause, textBytesMax.cause),
+    evidence: evidence.slice(0, evidenceLinesMax).map((line) => plainLine(line, textBytesMax.evidence)),
+    fix: plainLine(fix, textBytesMax.fix),
+    // Part of a command would do something else.
+    command: command !== undefined && plainLine(command, textBytesMax.command) === command ? command : undefined,
+  };
+}
+
+/** A problem of the whole cluster, of which there is at most one for each reason. */
+export function clusterProblem(reason: string, cause: string, evidence: readonly string[], fix: string): Problem {
+  return bounded({ key: reason, reason, severity: 'critical', kind: 'usual', cause, evidence, fix });
+}
+
+/** @param host the control plane that observes it, which cannot tell whether the others work without it */
+export function outage(host: string, { cause, evidence, fix }: Pick<Finding, 'cause' | 'evidence' | 'fix'>): Observation {
+  const problem = clusterProblem('ClusterDown', cause, [`As seen from ${host}.`, ...evidence], fix.text);
+  return { problems: [{ ...problem, kind: 'host' }], isComplete: false, hidden: new Set() };
+}
+
+export function observationOf({ findings, warnings = [] }: Report, host: string): Observation {
+  const noQuorum = findings.find(({ reason }) => reason === 'NoQuorum');
+  if (noQuorum !== undefined) return outage(host, noQuorum);
+  const losses = hostReasons.flatMap((reason) => findings.filter((one) => one.reason === reason));
+  const hostOf = (one: Finding) => one.host ?? one.chain.at(-1)?.name ?? '';
+  const hosts = [...new Set(losses.map(hostOf))];
+  // A warning with a finding's reason only sums up those findings.
+  const isNew = ({ reason }: Warning) => !ownReasons.includes(reason) && !findings.some((one) => one.reason === reason);
+  return {
+    problems: [
+      ...hosts.flatMap((name) =>
+        hostProblem(
+          name,
+          losses.filter((one) => hostOf(one) === name),
+        ),
+      ),
+      ...findings.filter((one) => !losses.includes(one)).map(findingProblem),
+      ...warningProblems(warnings.filter(isNew)),
+    ],
+    isComplete: true,
+    hidden: new Set(losses.flatMap(({ affected }) => affected.map(refText))),
+  };
+}
+
+function hostProblem(host: string, [first, ...others]: readonly Finding[]): readonly Problem[] {
+  if (first === undefined) return [];
+  const affected = first.affected.filter(
+    ({ kind, namespace }) => namespace !== undefined && kind !== 'Pod' && kind !== 'ReplicaSet',
+  );
+  const problem = bounded({
+    key: `HostDown ${host}`,
+    reason: 'HostDown',
+    severity: 'critical',
+    kind: 'host',
+    cause: first.cause,
+    evidence: [
+      ...(affected.length === 0 ? [] : [`Affected: ${affected.map(refText).join(', ')}`]),
+      ...others.flatMap(({ evidence }) => evidence.slice(0, 1)),
+      ...first.evidence,
+    ],
+    fix: first.fix.text,
+    command: first.fix.command,
+    lostHost: host,
+  });
+  return [problem];
+}
+
+function findingProblem({ id, reason, cause, evidence, fix, chain }: Finding): Problem {
+  const root = chain.at(-1);
+  const isWorkload = workloadKinds.includes(root?.kind ?? '') || reason === 'DeadWebhook';
+  const isDeliberate = deliberateReasons.includes(reason);
+  return bounded({
+    key: id,
+    reason,
+    severity: isDeliberate ? 'warning' : 'critical',
+    kind: isDeliberate ? 'deliberate' : isWorkload ? 'workload' : 'usual',
+    cause,
+    evidence,
+    fix: fix.text,
+    command: fix.command,
+    namespace: root?.namespace,
+    object: chain[0] && refText(chain[0]),
+  });
+}
+
+/** @param host the control plane whose own files they are about */
+export function warningProblems(warnings: readonly Warning[], host?: string): readonly Problem[] {
+  return warnings.map(({ reason, cause, fix }, index) => {
+    // The cause is no key, because it has figures that change.
+    const ordinal = warnings.slice(0, index).filter((one) => one.reason === reason).length + 1;
+    return bounded({
+      key: `${reason} ${host ?? 'cluster'} ${ordinal}`,
+      reason,
+      severity: 'warning',
+      kind: deliberateReasons.includes(reason) ? 'deliberate' : 'usual',
+      cause: host === undefined ? cause : `On ${host}: ${cause}`,
+      evidence: [],
+      fix,
+    });
+  });
+}

@@ -1,0 +1,29 @@
+import { readFile } from 'node:fs/promises';
+import { createInterface } from 'node:readline/promises';
+import { text } from 'node:stream/consumers';
+import { ConfigError } from '@flotilla/process';
+
+/**
+ * Reads a secret URL from a file, standard input or a variable. No flag takes it, because every user of the machine
+ * can read a process's arguments.
+ * @throws ConfigError, which does not quote the path, in case that is the URL
+ */
+export async function readUrl(name: 'webhook' | 'heartbeat', file: string | undefined): Promise<string | undefined> {
+  if (file === undefined) return process.env[`FLOTILLA_ALERT_${name.toUpperCase()}`]?.trim() || undefined;
+  const reading = file === '-' ? text(process.stdin) : readFile(file, 'utf8');
+  const content = await reading.catch((error: NodeJS.ErrnoException) => {
+    throw new ConfigError(`cannot read --${name}-file (${error.code}); it takes a file that contains the URL, or "-"`);
+  });
+  return content.trim();
+}
+
+/** @returns undefined for an empty line */
+export async function promptUrl(prompt: string): Promise<string | undefined> {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  const interruption = new AbortController();
+  terminal.once('close', () => interruption.abort());
+  const [line] = await Promise.allSettled([terminal.question(prompt, { signal: interruption.signal })]);
+  terminal.close();
+  if (line.status === 'rejected') throw new ConfigError('interrupted; nothing was changed');
+  return line.value.trim() || undefined;
+}
