@@ -46,6 +46,15 @@ export {
 export { gatewayIdentity } from './conventions/gateway-identity.js';
 export { gatewaySharing, listsNamespace } from './conventions/gateway-sharing.js';
 export {
+  currentProbeResult,
+  failingProcesses,
+  nodeProbeConditions,
+  probeConditions,
+  respondsToProbes,
+  unreachedNodes,
+  unreachedNodesText,
+} from './conventions/node-probes.js';
+export {
   jsonAnnotation,
   moveOf,
   operationAnnotations,

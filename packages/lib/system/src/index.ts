@@ -33,6 +33,13 @@ export {
 } from './own-address.js';
 export { parseCertificate } from './parse-certificate.js';
 export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } from './port-publishing-protocol.js';
+export {
+  hasBuiltInNetwork,
+  markBuiltInNetwork,
+  type NodeProbeResult,
+  ProbeResultFile,
+  readProbeResults,
+} from './probe-results.js';
 export { relayDatagrams } from './relay-datagrams.js';
 export { canaryChain, hasCanary, watchRuleDeletions } from './ruleset-watch.js';
 export { Slabs } from './slabs.js';

@@ -61,6 +61,7 @@ export interface KubeletConfig {
   readonly imageDir: string;
   /** `unix:///path` of a proxy for image pulls, for hosts without egress. */
   readonly imageProxy: string | undefined;
+  readonly probeResultsDir?: string | undefined;
   readonly routedLoopback?: Subnet | undefined;
   /** Path of the file with per-registry mirrors and CAs. */
   readonly registries: string | undefined;
@@ -135,6 +136,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     hostPaths: hostPathRules(flags),
     sharedMachine: flags.sharedMachine === true,
     imageProxy: flags.imageProxy,
+    probeResultsDir: flags.probeResultsDir,
     routedLoopback: routedLoopbackOf(flags, runtime),
     registries: flags.registries,
     ...((flags.imageCredentialProviderConfig ?? flags.imageCredentialProviderBinDir) !== undefined && {

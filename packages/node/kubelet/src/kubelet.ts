@@ -4,6 +4,7 @@ import { sleepUnlessAborted } from '@flotilla/base';
 import { type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import type { ContainerRuntime } from '@flotilla/runtimes';
+import { readProbeResults } from '@flotilla/system';
 import { ApiWait } from './api-wait.js';
 import { BackupHolds } from './backup/backup-holds.js';
 import type { KubeletConfig } from './config.js';
@@ -19,13 +20,14 @@ import { measuredRuntime } from './metrics/measured-runtime.js';
 import { podStartCounter } from './metrics/pod-starts.js';
 import { podTimes } from './metrics/pod-times.js';
 import { ProbeResults } from './metrics/probe-results.js';
-import { registerMetrics } from './metrics/register-metrics.js';
+import { registerMetrics, registerProblemGauge } from './metrics/register-metrics.js';
 import { terminationCounter } from './metrics/terminations.js';
 import { NodeAgent } from './node/node-agent.js';
 import { nodeEvents } from './node/node-events.js';
 import { NodeImages } from './node/node-images.js';
 import { nodeProperties } from './node/node-info.js';
 import type { Readiness } from './node/node-object.js';
+import { allowNetworkProbes, watchProbeResults } from './node/node-probes.js';
 import { PodCidr, usablePodCidrs } from './node/pod-cidr.js';
 import { RuntimeMonitor } from './node/runtime-monitor.js';
 import { type NodeHost, realHost } from './node-host.js';
@@ -204,6 +206,7 @@ export class Kubelet {
     });
     registerCertificateTtls(deps.metrics, config, clock, log);
     registerMetrics(deps.metrics, { nodeName: config.nodeName, runtime: this.#runtime, pods: () => this.#workers.list() });
+    registerProblemGauge(deps.metrics, () => this.#node);
   }
 
   /**
@@ -230,6 +233,8 @@ export class Kubelet {
     try {
       const informers = this.#factory.run(signal);
       this.#monitor.start(signal);
+      const { probeResultsDir } = this.#config;
+      if (probeResultsDir !== undefined) watchProbeResults(probeResultsDir, () => void this.#agent.report(), log, signal);
       hostShutdown.addEventListener('abort', () => void this.#shutDown(), { once: true });
       await Promise.all([this.#csi.volumes.recover(), this.#devices.start()]);
       void this.#eviction.tryCheck(); // detect resource pressure before admitting pods
@@ -346,10 +351,13 @@ export class Kubelet {
   async #seeNode({ metadata, spec }: Node): Promise<void> {
     if (metadata.name !== this.#config.nodeName) return;
     await this.#range.use(usablePodCidrs(spec, this.#runtime.name));
+    const { probeResultsDir } = this.#config;
+    if (probeResultsDir !== undefined) void allowNetworkProbes(probeResultsDir, this.#runtime, this.#deps.log);
   }
 
   #makeAgent(): NodeAgent {
     const { client, clock, random, log } = this.#deps;
+    const { probeResultsDir } = this.#config;
     const images = new NodeImages(this.#runtime, this.#config.settings.nodeStatusMaxImages, clock);
     return new NodeAgent({
       facts: nodeProperties(this.#config, this.#runtime, this.#host.readMachineInfo()),
@@ -366,6 +374,7 @@ export class Kubelet {
       log,
       readiness: () => this.#readiness,
       pressures: () => this.#eviction.conditions,
+      probeResults: () => (probeResultsDir === undefined ? [] : readProbeResults(probeResultsDir, clock.wallMs())),
       images: () => images.list(),
       capabilities: () => this.#monitor.capabilities,
       volumesInUse: () => this.#csi.volumesInUse(),

@@ -74,6 +74,7 @@ export const daemon = defineDaemon<KubeletFlags>({
         '--routed-loopback-cidr <cidr>',
         'loopback addresses of load balancers, which pods of builtin:// route to their node',
       )
+      .option('--probe-results-dir <dir>', "directory with the results of the node's probes, which become Node conditions")
       .option('--image-proxy <url>', 'unix:///PATH of an HTTP CONNECT proxy for image pulls, for hosts without egress')
       .option(
         '--registries <file>',

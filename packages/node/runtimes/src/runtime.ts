@@ -21,6 +21,8 @@ export interface ContainerRuntime {
   handlers?(): Promise<readonly string[]>;
   /** Sets the node's pod CIDR, at startup and whenever it changes. A runtime with another source of pod IPs ignores it. */
   updateRuntimeConfig(podCidr: string): Promise<void>;
+  /** Whether pods have network namespaces that Flotilla connects, as opposed to a network add-on. */
+  usesBuiltInNetwork?(): Promise<boolean>;
 
   /** @throws RuntimeError when no address is free */
   runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox>;

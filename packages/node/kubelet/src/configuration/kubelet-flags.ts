@@ -35,6 +35,7 @@ export interface KubeletFlags extends CheckpointFlags {
   readonly privateHostPaths?: readonly string[];
   readonly sharedHostPaths?: readonly string[];
   readonly imageDir?: string;
+  readonly probeResultsDir?: string;
   readonly imageProxy?: string;
   readonly routedLoopbackCidr?: string;
   readonly registries?: string;

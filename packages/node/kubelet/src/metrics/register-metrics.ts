@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { type Node, type Pod, probeConditions } from '@flotilla/api';
 import type { Metrics } from '@flotilla/process';
 import { type ContainerRuntime, type ContainerStatus, RuntimeError } from '@flotilla/runtimes';
 import { Gauge } from 'prom-client';
@@ -48,6 +48,22 @@ export function registerMetrics(
       for (const [state, label] of Object.entries(stateNames)) {
         this.set({ container_state: label }, containers.filter((status) => status.state === state).length);
       }
+    },
+  });
+}
+
+/** The results of the node's probes, under the name that node-problem-detector uses. */
+export function registerProblemGauge({ registry }: Metrics, node: () => Node | undefined): void {
+  const types: readonly string[] = Object.values(probeConditions);
+  new Gauge({
+    name: 'problem_gauge',
+    help: 'Whether a probe of this node finds a problem, by the type and reason of its Node condition.',
+    labelNames: ['type', 'reason'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const { type, status, reason = '' } of node()?.status?.conditions ?? [])
+        if (types.includes(type)) this.set({ type, reason }, status === 'True' ? 1 : 0);
     },
   });
 }

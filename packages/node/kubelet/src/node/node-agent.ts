@@ -1,6 +1,7 @@
 import { type ContainerImage, hasReason, type Lease, microTimeText, type Node, type NodeStatus } from '@flotilla/api';
 import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import type { Informer, ResourceClient } from '@flotilla/client';
+import type { NodeProbeResult } from '@flotilla/system';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
 import { readMachine } from './machine.js';
@@ -35,6 +36,7 @@ export interface NodeAgentOptions {
   capabilities(): RuntimeCapabilities | undefined;
   /** The node's active pressure conditions. */
   pressures(): ReadonlySet<PressureCondition>;
+  probeResults?(): readonly NodeProbeResult[];
   /** Attached volumes that must not be detached. */
   volumesInUse(): readonly string[];
   /** Sets the capacity and allocatable amounts of the device plugins' resources. */
@@ -184,7 +186,7 @@ export class NodeAgent {
     const { facts, rootDir, clock, readiness, pressures, images, volumesInUse } = this.#options;
     const state = { ...readiness(), pressures: pressures(), images: images(), capabilities: this.#options.capabilities() };
     const machine = await (this.#options.readMachine ?? readMachine)(rootDir);
-    const status = nodeStatus(facts, machine, state, old, clock.wallMs());
+    const status = nodeStatus(facts, machine, { ...state, probeResults: this.#options.probeResults?.() }, old, clock.wallMs());
     this.#allocatable = status.allocatable ?? {};
     return { ...(this.#options.withDevices?.(status) ?? status), volumesInUse: volumesInUse() };
   }

@@ -1,4 +1,4 @@
-import type { Node } from '@flotilla/api';
+import { type Node, nodeProbeConditions } from '@flotilla/api';
 
 export interface NodeEvent {
   readonly type: 'Normal' | 'Warning';
@@ -30,8 +30,19 @@ export function nodeEvents(before: Node, after: Node): readonly NodeEvent[] {
   const events = changes.map(
     (reason): NodeEvent => ({ type: 'Normal', reason, message: `Node ${name} status is now: ${reason}` }),
   );
+  events.push(...probeEvents(before, after));
   const bootId = after.status?.nodeInfo?.bootID;
   const oldBootId = before.status?.nodeInfo?.bootID;
   if (!oldBootId || oldBootId === bootId) return events;
   return [{ type: 'Warning', reason: 'Rebooted', message: `Node ${name} has been rebooted, boot id: ${bootId}` }, ...events];
+}
+
+/** A warning for each problem that the node's probes find, and an event when it is over. */
+function probeEvents(before: Node, after: Node): readonly NodeEvent[] {
+  return (after.status?.conditions ?? []).flatMap(({ type, status, reason = '', message = '' }): NodeEvent | [] => {
+    if (!nodeProbeConditions.includes(type)) return [];
+    const old = before.status?.conditions?.find((one) => one.type === type);
+    if (status === 'True' && old?.message !== message) return { type: 'Warning', reason: type, message };
+    return status === 'False' && old?.status === 'True' ? { type: 'Normal', reason, message } : [];
+  });
 }

@@ -5,15 +5,18 @@ import {
   type NodeAddress,
   type NodeCondition,
   type NodeStatus,
+  nodeProbeConditions,
   type Taint,
   timeText,
 } from '@flotilla/api';
 import { isGateEnabled, kubernetesVersion } from '@flotilla/process';
+import type { NodeProbeResult } from '@flotilla/system';
 import type { KubeletConfig } from '../config.js';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { isExtendedResource } from '../pod-model/resources.js';
 import { bytesText } from './huge-pages.js';
 import type { Machine, MachineInfo } from './machine.js';
+import { probeResultConditions } from './node-probes.js';
 import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
 export interface NodeProperties {
@@ -37,6 +40,7 @@ export interface NodeProperties {
 /** The changing inputs of the node's status. */
 export interface NodeState extends Readiness {
   readonly pressures: ReadonlySet<PressureCondition>;
+  readonly probeResults?: readonly NodeProbeResult[] | undefined;
   readonly images: readonly ContainerImage[];
   /**
    * The runtime's features and handlers. Undefined until it has responded, which leaves them unchanged in the
@@ -205,10 +209,15 @@ export function statusKey(status: NodeStatus | undefined): string {
   ]);
 }
 
-const own = new Set(['MemoryPressure', 'DiskPressure', 'PIDPressure', 'Ready']);
+const own = new Set(['MemoryPressure', 'DiskPressure', 'PIDPressure', 'Ready', ...nodeProbeConditions]);
 
-function conditions({ pressures, ...readiness }: NodeState, old: NodeStatus | undefined, nowMs: number): NodeCondition[] {
+function conditions(
+  { pressures, probeResults = [], ...readiness }: NodeState,
+  old: NodeStatus | undefined,
+  nowMs: number,
+): NodeCondition[] {
   const verdicts = [
+    ...probeResultConditions(probeResults, old),
     pressure(
       'MemoryPressure',
       pressures.has('MemoryPressure'),

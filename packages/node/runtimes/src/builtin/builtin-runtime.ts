@@ -90,6 +90,7 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly name = 'builtin';
   readonly version = flotillaVersion;
   readonly ownRoot = true;
+  readonly usesBuiltInNetwork = async (): Promise<boolean> => true;
   readonly #images: ImageStore;
   readonly #imageDir: string;
   readonly #collection: CollectionPolicy;

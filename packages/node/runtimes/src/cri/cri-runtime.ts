@@ -169,6 +169,10 @@ export class CriRuntime implements ContainerRuntime {
     return this.#sandboxes.updateResources(sandboxId, resources);
   }
 
+  async usesBuiltInNetwork(): Promise<boolean> {
+    return isOwnCniConfig((await this.#runtimeInfo()).cniConfDir);
+  }
+
   async limitAllPods(limits: AllPodsLimits): Promise<void> {
     await limitAllPods((await this.#runtimeInfo()).cgroupDriver, this.#options.cgroupRoot, limits);
   }
