@@ -99,7 +99,7 @@ const directoryLayers = {
 
   process: [['logging', 'metrics', 'native', 'reloading'], ['memory', 'version'], ['flags'], ['tls'], ['serving']],
 
-  proxy: [['kernel-table', 'plan'], ['policies', 'routes', 'service-health'], ['dataplane', 'wireguard'], ['host']],
+  proxy: [['kernel-table', 'plan'], ['policies', 'probes', 'routes', 'service-health'], ['dataplane', 'wireguard'], ['host']],
 
   runtimes: [['pinned'], ['local'], ['builtin', 'cri', 'process']],
 

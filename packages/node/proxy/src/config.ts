@@ -20,6 +20,7 @@ export interface Options extends CheckpointFlags {
   readonly nodeportAddresses: readonly string[];
   readonly conntrackMaxPerCore?: number;
   readonly conntrackMin?: number;
+  readonly probeResultsDir?: string;
   readonly cleanup: boolean;
 }
 

@@ -72,6 +72,13 @@ export const notEnforcedRepeatMs = 600_000;
 /** Probes of this node's DNS server and gateway. The period is below the second for which a stopping one keeps serving. */
 export const localAddonProbe = { periodMs: 500, timeoutMs: 3_000 } as const;
 
+/** The host's end of the link to the network namespace from which the proxy probes the pod network. */
+export const probeLink = 'pod-probe';
+/** A round with a missing reply is repeated after `retryMs`. A fault is reported after 15 s of those, so within 25 s of its start. */
+export const probeTimes = { periodMs: 10_000, retryMs: 2_500, failedRounds: 6 } as const;
+/** Cluster DNS takes up to 5 s to give up on its upstream resolvers. `offlineMs` applies while they have never responded. */
+export const upstreamProbeTimes = { periodMs: 10_000, retryMs: 5_500, offlineMs: 30_000, failures: 3 } as const;
+
 export const wireguardTimes = {
   /** How often handshakes are read, and peers probed. It is also each candidate endpoint's turn: two handshake attempts. */
   pollMs: 10_000,

@@ -44,6 +44,8 @@ import { openPodFirewall } from './policies/open-pod-firewall.js';
 import { podsTable } from './policies/pods-table.js';
 import { policiesProblem } from './policies/support.js';
 import { isSystemSlice, systemPeers } from './policies/system-peers.js';
+import { probeAddresses } from './probes/peers.js';
+import { runProbes } from './probes/run-probes.js';
 import { Proxier } from './proxier.js';
 import { refusePodClash, refuseServiceClash } from './routes/cidr-overlap.js';
 import { Overlay } from './routes/overlay.js';
@@ -101,6 +103,7 @@ export const daemon = defineDaemon<Options & WireguardFlags>({
       { min: 0 },
     );
     integerFlag(command, 'conntrack-min', 'minimum size of the conntrack table', conntrackEntries.min, { min: 0 });
+    command.option('--probe-results-dir <dir>', 'probe the pod network and DNS, and leave the results here for the kubelet');
     addWireguardFlags(command);
     booleanFlag(command, 'cleanup', "remove the proxy's rules and routes, and exit", false);
     command
@@ -174,7 +177,9 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
     systemPeers: () => (synced() ? systemPeers((key) => informers.slices.get(key), informers.nodes.list()) : undefined),
   });
   // The NetworkPolicy check for userspace mode. As with nftables, the node's own traffic is always allowed.
-  const allows = (flow: Flow) => isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config);
+  const isProbe = ({ client }: Flow) => probeAddresses(informers.nodes.get(nodeName)).some((ip) => ip === client);
+  const allows = (flow: Flow) =>
+    isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config) || isProbe(flow);
   const originalClients = new OriginalClients();
   const dataPlane = await openDataPlane(config, { ...kernel, routes, onChanged, allows, onRelayed: originalClients.onRelayed });
   const state = { hasSynced: synced, lagMs: () => rulesLoop.lagMs, node: () => informers.nodes.get(nodeName) };
@@ -268,6 +273,8 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
     const own = podCidrs(node).map(cidrOf);
     if (config.podRoutes) for (const cidr of clusterCidrs) await refusePodClash(cidrOf(cidr), own, runCommand);
     syncAll();
+    const probing = { ...kernel, ...informers, nodeName, clusterCidrs: config.podRoutes ? clusterCidrs : [] };
+    if (options.probeResultsDir !== undefined) await runProbes(options.probeResultsDir, probing, signal);
   };
   const polling = network.run?.(() => routesLoop.changed(), signal);
   await Promise.all([

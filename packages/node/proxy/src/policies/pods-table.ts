@@ -1,5 +1,6 @@
 import { type SafeText, type Subnet, safe } from '@flotilla/base';
 import { canaryChain } from '@flotilla/system';
+import { probeLink } from '../limits.js';
 import { type IpFamily, nftFamilyKeywords } from '../plan/ip-address.js';
 
 export const podsTable = 'flotilla-pods';
@@ -17,7 +18,7 @@ export function nodeOriginMatch(family: IpFamily): SafeText {
 /**
  * Renders the static part of the pods table. All pod traffic passes the forward hook, where the
  * source's egress policies apply, then the destination's ingress policies. Traffic from the host to
- * its pods, such as probes, is not forwarded and so is always allowed.
+ * its pods, such as probes, is not forwarded and so is always allowed. No policy selects the proxy's own probes.
  * @param podRange the cluster CIDR; without it, traffic leaving the cluster is not masqueraded
  * @param setsTtl whether this node marks its own connections for `nodeOriginMatch`
  */
@@ -48,12 +49,14 @@ chain from-pods {
 type filter hook forward priority 10;
 ct state established,related accept
 jump held
+iifname "${probeLink}" accept
 ${ip} saddr vmap @egress
 jump egress-unknown
 }
 chain to-pods {
 type filter hook forward priority 11;
 ct state established,related accept
+oifname "${probeLink}" accept
 ${ip} daddr vmap @ingress
 jump ingress-unknown
 }

@@ -1,0 +1,64 @@
+import { probeConditions } from '@flotilla/api';
+import { type Clock, type Ip, Wakeup } from '@flotilla/base';
+import type { NodeProbeResult } from '@flotilla/system';
+import { upstreamProbeTimes as times } from '../limits.js';
+import { dnsQuery, isServerFailure } from './packets.js';
+import type { ProbeSocket } from './probe-pod.js';
+
+export interface UpstreamProbeDeps {
+  readonly clock: Clock;
+  readonly socket: ProbeSocket;
+  /** This node's DNS server, if it has one. */
+  server(): { readonly address: Ip; readonly port: number } | undefined;
+  report(results: readonly NodeProbeResult[]): void;
+}
+
+/** Every resolver has these cached. They are used in turn, so that none is in the cache of cluster DNS. */
+const names = [...'abcdefghijklm'].map((letter) => `${letter}.root-servers.net`);
+
+/** Resolves outside names through this node's DNS server. Any response but SERVFAIL has come from an upstream resolver. */
+export async function probeUpstreams({ clock, socket, server, report }: UpstreamProbeDeps, signal: AbortSignal): Promise<void> {
+  const idle = new Wakeup();
+  let id = 0;
+  let hasWorked = false;
+  let failures = 0;
+  let unanswered = 0;
+  socket.on('message', (packet, { address }) => {
+    const hasFailed = address === server()?.address ? isServerFailure(packet, id) : undefined;
+    if (hasFailed === undefined) return;
+    unanswered = 0;
+    hasWorked ||= !hasFailed;
+    failures = hasFailed ? failures + 1 : 0;
+    report(resultOf(hasWorked, failures));
+    if (hasFailed) idle.wake();
+  });
+  while (!signal.aborted) {
+    const to = server();
+    // A DNS server that does not respond is a problem of its own, and says nothing about its upstream resolvers.
+    if (to === undefined || unanswered++ >= times.failures) report([]);
+    id = (id + 1) % 0x1_0000;
+    if (to !== undefined) socket.send(dnsQuery(id, names[id % names.length] ?? '', 'A'), to.port, to.address);
+    const startMs = clock.monotonicMs();
+    const leftMs = () => startMs + periodOf(hasWorked, failures) - clock.monotonicMs();
+    while (leftMs() > 0 && !signal.aborted) await idle.pause(clock, leftMs(), signal);
+  }
+}
+
+function periodOf(hasWorked: boolean, failures: number): number {
+  if (failures === 0) return times.periodMs;
+  return hasWorked || failures < times.failures ? times.retryMs : times.offlineMs;
+}
+
+function resultOf(hasWorked: boolean, failures: number): readonly NodeProbeResult[] {
+  const type = probeConditions.upstreamDns;
+  if (failures < times.failures) {
+    const message = 'The upstream resolvers respond to cluster DNS.';
+    return hasWorked ? [{ type, status: 'False', reason: 'ResolversRespond', message }] : [];
+  }
+  const causes =
+    'Likely causes: the resolvers in /etc/resolv.conf are down or blocked, or forward back to cluster DNS in a loop.';
+  if (hasWorked)
+    return [{ type, status: 'True', reason: 'ResolversFail', message: `Names outside the cluster do not resolve. ${causes}` }];
+  const message = `No name outside the cluster has resolved yet, which is expected without internet access. ${causes}`;
+  return [{ type, status: 'Unknown', reason: 'NeverResolved', message }];
+}
