@@ -1,14 +1,18 @@
 import { equalJson, isReady, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { only } from '@flotilla/controller-kit';
+import { connectTcp } from '@flotilla/system';
 import type { Controller } from '../../controller.js';
 import { EvictionLimiter } from './eviction-limiter.js';
 import { Heartbeats } from './heartbeats.js';
+import { KubeletProbe } from './kubelet-probe.js';
 import { registerZoneMetrics } from './metrics.js';
 import { isUnknown, nodeLeaseNamespace, reconcile } from './reconcile.js';
 import { defaultNodeEviction, defaultStartupGraceMs } from './settings.js';
 
 const workers = 4;
+/** A kubelet that does not respond occupies a worker until the timeout. */
+const probeWorkers = 32;
 
 /** Taints nodes by their conditions, and marks a node that misses its heartbeats as Unknown and its pods as not ready. */
 export const nodeLifecycleController: Controller = {
@@ -79,9 +83,21 @@ export const nodeLifecycleController: Controller = {
       .for(nodes, only('create', 'update'))
       .watches(leases, { create: recordHeartbeat, update: (_before, lease) => recordHeartbeat(lease) })
       .complete((key, signal) => reconcile(key, deps, signal));
-    return (signal) => {
+    const probe = new KubeletProbe({
+      ...deps,
+      leases,
+      connects: (address, timeoutMs) =>
+        connectTcp(address, timeoutMs, clock).then(
+          (socket) => socket.destroy().destroyed,
+          () => false,
+        ),
+    });
+    const runProbe = newController('kubelet-probe', { workers: probeWorkers, retry })
+      .for(nodes)
+      .complete((key, signal) => probe.reconcile(key, signal));
+    return async (signal) => {
       heartbeats.restart();
-      return run(signal);
+      await Promise.all([run(signal), runProbe(signal)]);
     };
   },
 };
