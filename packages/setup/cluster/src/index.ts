@@ -47,6 +47,7 @@ export {
   cpuSeconds,
   identify,
   isAlive,
+  isSleeping,
   type ProcessIdentity,
   parseIdentity,
   readIdentity,

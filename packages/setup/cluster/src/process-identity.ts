@@ -85,6 +85,16 @@ export function cpuSeconds(pid: number): number {
   }
 }
 
+/** Whether a process's main thread waits for an event; false if the process is gone. */
+export function isSleeping(pid: number): boolean {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    return stat[stat.lastIndexOf(')') + 2] === 'S';
+  } catch (error) {
+    return ignoreGone(error) ?? false;
+  }
+}
+
 /** The fields after the command name, which may itself contain parentheses. */
 function statFields(stat: string): readonly string[] {
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -13,6 +13,7 @@ export { ProgressDeadline, processCause, processMilestones } from './control/sta
 export { stopProcesses } from './control/stop-processes.js';
 export { printWarnings, warningLines, warningText } from './control/warnings.js';
 export { Namespaces } from './hosts/namespaces.js';
+export { probeChecks } from './node-results.js';
 export { hostFaults, processFaults } from './processes/fault-injection.js';
 export { hasPredecessor, stopAllBut } from './processes/handover.js';
 export { wasPlaced } from './processes/placed.js';

@@ -10,6 +10,19 @@ export const stageTimeoutMs = 15_000;
 export const stageProbeIntervalMs = 100;
 /** The timeout of a health or role probe. */
 export const probeTimeoutMs = 2_000;
+export const monitorTimes = {
+  /** The interval between checks of the processes, and the one while a process fails. */
+  periodMs: 10_000,
+  retryMs: 3_000,
+  /** A process that has failed for this long is a problem, unless it is within `startMs` of its start. */
+  failingMs: 14_000,
+  startMs: 60_000,
+  idleProbeMs: 180_000,
+  /** So is one with this many exits within `exitsWithinMs`, until it has run for `stableMs`. */
+  exits: 3,
+  exitsWithinMs: 90_000,
+  stableMs: 30_000,
+} as const;
 /** A kubelet gets this long, beyond its pods' grace periods, to terminate them. */
 export const terminationSlackMs = 30_000;
 /** The longest that new connections wait for a process that replaces its predecessor. */

@@ -121,6 +121,9 @@ export async function runSupervisor(
     .catch((error: unknown) => {
       if (!ending.signal.aborted) throw error;
     });
+  supervisor
+    .monitor(ending.signal)
+    .catch((err: unknown) => log.error({ err }, 'failed to monitor the processes; restart the supervisor'));
   const addons = await startAddons();
   if (specs.some(({ component }) => component === 'apiserver')) {
     void runBackupTasks(backups, saved);

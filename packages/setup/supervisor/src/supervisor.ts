@@ -1,15 +1,18 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
-import { type ProcessSpec, residentBytes, type StateDir, stages } from '@flotilla/cluster';
+import { type Clock, type Logger, type Random, sleep, sleepUnlessAborted } from '@flotilla/base';
+import { isSleeping, type ProcessSpec, residentBytes, type StateDir, stages } from '@flotilla/cluster';
+import { ProbeResultFile } from '@flotilla/system';
 import type { ProxyReport } from './checks/check.js';
 import { stageProbeIntervalMs, stageTimeoutMs, terminationSlackMs } from './limits.js';
+import { nodesOf, probeResultsArgs, probeResultsDir, processesResult } from './node-results.js';
 import { Prober, type Role } from './prober.js';
 import { FaultLab, type NetworkFaults } from './processes/fault-injection.js';
 import { hasPredecessor, isPredecessor, stopPredecessor, takeOver } from './processes/handover.js';
 import { type HostAccess, ManagedProcess } from './processes/managed-process.js';
 import { stopOrphanedProcesses } from './processes/orphans.js';
 import { recordPlaced, wasPlaced } from './processes/placed.js';
+import { ProcessMonitor } from './processes/process-monitor.js';
 import { isSameProcess } from './processes/same-process.js';
 import { stopPods } from './processes/stop-pods.js';
 import { longestGraceMs, terminatingPods } from './processes/terminating-pods.js';
@@ -37,6 +40,13 @@ export interface ProcessStatus {
   readonly isStopped?: boolean;
 }
 
+/** A lasting fault of a process or of a host's network. */
+export interface HostProblem {
+  readonly host: string;
+  /** Such as `dns is stopped`. */
+  readonly clause: string;
+}
+
 export interface SupervisorOptions {
   readonly state: StateDir;
   readonly specs: readonly ProcessSpec[];
@@ -61,6 +71,7 @@ export class Supervisor {
   /** All processes but the add-ons that the cluster has placed on other nodes. */
   readonly #processes: Map<string, ManagedProcess>;
   readonly #prober: Prober;
+  readonly #monitor: ProcessMonitor;
   readonly lab: FaultLab;
   #stopping = false;
   #hasStarted = false;
@@ -70,6 +81,7 @@ export class Supervisor {
     for (const folder of [state.logs, state.pids, state.data]) mkdirSync(folder, { recursive: true, mode: 0o700 });
     this.#options = options;
     this.#prober = new Prober(state.pki, log);
+    this.#monitor = new ProcessMonitor({ clock, isSleeping, isHealthy: (spec) => this.#prober.healthy(spec) });
     this.#all = new Map(specs.map((spec) => [spec.name, this.#manage(spec)]));
     this.#processes = new Map([...this.#all].filter(([, { spec }]) => wasPlaced(state, spec)));
     this.lab = new FaultLab(this.#processes, options.network ?? hosts, clock);
@@ -169,6 +181,40 @@ export class Supervisor {
     await this.#prober.close();
   }
 
+  /** Monitors the processes until the signal aborts, and passes the problems of each node to its kubelet. */
+  async monitor(signal: AbortSignal): Promise<void> {
+    const { state, specs, clock, log } = this.#options;
+    const files = nodesOf(specs).map((node) => ({
+      node,
+      file: new ProbeResultFile(probeResultsDir(state, node), 'supervisor', clock, log),
+    }));
+    while (!signal.aborted) {
+      const delayMs = await this.#monitor.check([...this.#processes.values()]);
+      if (signal.aborted) return;
+      const problems = this.problems();
+      for (const { node, file } of files)
+        file.publish([processesResult(problems.filter(({ host }) => host === node).map(({ clause }) => clause))]);
+      await sleepUnlessAborted(clock, delayMs, signal);
+    }
+  }
+
+  /** The injected faults, and what `monitor` has found. */
+  problems(): readonly HostProblem[] {
+    if (this.#stopping) return [];
+    const injected = this.lab.hosts.filter(({ cut, slow }) => cut || slow);
+    // The probes of a host that is cut off fail, whatever its processes do.
+    const reachable = [...this.#processes.values()].filter(
+      ({ spec }) => !injected.some(({ name, cut }) => cut && name === spec.host),
+    );
+    return [
+      ...injected.map(({ name, cut }) => ({ host: name, clause: `the network is ${cut ? 'cut' : 'slowed'} by "flotilla lab"` })),
+      ...reachable.flatMap((managed) => {
+        const problem = this.lab.isSlow(managed) ? 'is slowed by "flotilla lab"' : this.#monitor.problemOf(managed);
+        return problem === undefined ? [] : { host: managed.spec.host, clause: `${managed.spec.name} ${problem}` };
+      }),
+    ];
+  }
+
   proxyReports(): Promise<readonly ProxyReport[]> {
     const proxies = this.#options.specs.filter(({ component }) => component === 'proxy');
     return Promise.all(proxies.map((spec) => this.#prober.proxyReport(spec)));
@@ -222,7 +268,8 @@ export class Supervisor {
     const logFile = output === 'files' ? join(state.logs, `${spec.name}.log`) : undefined;
     const files = { logFile, pidFile: join(state.pids, `${spec.name}.pid`) };
     const beforeStart = (isWanted: () => boolean) => this.#replacePredecessor(spec, isWanted);
-    return new ManagedProcess(spec, { clock, random, log, command, hosts, sandboxes, beforeStart, ...files });
+    const extraArgs = probeResultsArgs(state, spec);
+    return new ManagedProcess(spec, { clock, random, log, command, extraArgs, hosts, sandboxes, beforeStart, ...files });
   }
 
   /** Waits for the other daemons first: the successor then starts faster, and sites keep serving if the upgrade fails. */

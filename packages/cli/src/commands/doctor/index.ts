@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { flotillaCommand, StateDir } from '@flotilla/cluster';
 import { machineProblem } from '@flotilla/machine';
+import { systemClock } from '@flotilla/process';
 import {
   type CheckContext,
   type CheckResult,
@@ -9,6 +10,7 @@ import {
   nodeSetup,
   ownCgroup,
   type ProxyReport,
+  probeChecks,
   requireLinux,
   startChecks,
   tryProxy,
@@ -45,7 +47,7 @@ export const doctor: Subcommand = {
   },
 };
 
-/** Checks the machine now, and adds the degraded features of the running cluster. */
+/** Checks the machine now, and adds the degraded features and the probe results of the running cluster. */
 async function diagnose(state: StateDir): Promise<readonly CheckResult[]> {
   const saved = state.load();
   const setup = saved === undefined ? await newClusterSetup() : nodeSetup(saved);
@@ -56,12 +58,13 @@ async function diagnose(state: StateDir): Promise<readonly CheckResult[]> {
     return [await trial];
   };
   const [now, running] = await Promise.all([startChecks({ ...setup, proxyReports })(), new ControlClient(state).checks()]);
-  return now.map((result) => {
+  const checks = now.map((result) => {
     const lacking = result.ok ? running.find(({ name, ok }) => name === result.name && !ok) : undefined;
     return lacking === undefined
       ? result
       : { ...lacking, cause: `${lacking.cause} (in the running cluster; restart it if this is already fixed)` };
   });
+  return [...checks, ...(saved === undefined ? [] : probeChecks(state, saved, systemClock.wallMs()))];
 }
 
 /** Returns the node setup that `up` would choose for a new cluster. */

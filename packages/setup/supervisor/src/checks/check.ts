@@ -25,7 +25,7 @@ export interface CheckContext {
 export interface Check {
   /** A stable identifier, which appears in `-o json`. */
   readonly name: string;
-  /** The message if the check passes. */
+  /** The message if the check passes. It claims only what the check has tried. */
   readonly passed: string;
   /** The message if the check fails, which describes what the user loses. */
   readonly degraded: string;

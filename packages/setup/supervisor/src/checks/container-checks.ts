@@ -21,7 +21,7 @@ export async function plainProcesses({ hosts, saved }: CheckContext): Promise<Pr
 
 export const images: Check = {
   name: 'images',
-  passed: 'Pods run container images',
+  passed: 'The namespaces for containers can be created',
   degraded: 'Pods cannot run container images, only plain processes',
   applies: ({ runtime }) => runtime !== 'cri',
   run: (context) => (context.runtime === 'process' ? plainProcesses(context) : namespacesProblem()),
@@ -81,7 +81,7 @@ function composeLimitsProblem({ cluster, host }: SavedCluster): Problem {
 
 export const resourceLimits: Check = {
   name: 'resource-limits',
-  passed: 'CPU and memory limits are enforced',
+  passed: 'The cgroup controllers for CPU and memory limits are available',
   degraded: 'CPU and memory limits are not enforced',
   applies: ({ runtime }) => runtime !== 'cri',
   async run(context) {

@@ -37,7 +37,7 @@ export function nftablesFix(cause: string, kernel = release()): string {
 
 export const services: Check = {
   name: 'services',
-  passed: 'The kernel routes Services',
+  passed: 'The kernel accepts the rules for Services',
   degraded: 'Services use the userspace proxy, which is slower and hides client IPs',
   live: true,
   run: (context) => proxyProblem(context, 'services'),
@@ -45,7 +45,7 @@ export const services: Check = {
 
 export const networkPolicies: Check = {
   name: 'network-policies',
-  passed: 'NetworkPolicies are enforced',
+  passed: 'The kernel accepts the rules for NetworkPolicies',
   degraded: 'NetworkPolicies are not enforced',
   live: true,
   run: (context) => proxyProblem(context, 'policies'),
@@ -62,7 +62,7 @@ export const wireguard: Check = {
 
 export const connectionTracking: Check = {
   name: 'conntrack',
-  passed: 'UDP clients follow changes of endpoints',
+  passed: 'conntrack can list flows',
   degraded: 'UDP clients keep sending to deleted endpoints',
   applies: ({ hosts }) => hosts !== 'loopback' && isInstalled('nft'),
   async run() {
@@ -74,7 +74,7 @@ export const connectionTracking: Check = {
 
 export const ipv6: Check = {
   name: 'ipv6',
-  passed: 'Pods get IPv6 addresses',
+  passed: 'IPv6 is enabled on this machine',
   degraded: 'The cluster is dual-stack, but pods on this machine get no IPv6 address',
   live: true,
   applies: ({ saved }) => saved?.machine !== undefined && isDualStack(saved.cluster),
@@ -89,7 +89,7 @@ const masquerade = 'table ip trial { chain trial { type nat hook postrouting pri
 /** Checks pod egress without sending packets: it tests only that slirp4netns or nftables masquerading can be set up. */
 export const egress: Check = {
   name: 'egress',
-  passed: 'Pods can reach networks outside the cluster',
+  passed: 'Address translation for pod egress can be set up',
   degraded: 'Pods cannot reach networks outside the cluster',
   applies: ({ hosts }) => hosts !== 'loopback',
   async run({ hosts }) {

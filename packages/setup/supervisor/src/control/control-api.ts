@@ -53,6 +53,7 @@ export async function createControlApi(options: ControlApiOptions): Promise<Fast
     processes: await supervisor.status(params.name),
   }));
   app.get('/checks', async () => ({ checks: await concat(checks(), peers?.checks()) }));
+  app.get('/problems', async () => ({ problems: await concat(supervisor.problems(), peers?.problems()) }));
   app.get('/hosts', async () => ({ hosts: await concat(supervisor.lab.hosts, peers?.hosts()) }));
   app.post('/undo', () => Promise.all([supervisor.lab.undo(), peers?.undo()]).then(empty));
   app.post('/reload', () => supervisor.reload().then(empty));

@@ -3,7 +3,7 @@ import type { ProcessIdentity, StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { controlAttemptsMax } from '../limits.js';
 import type { HostFault, LabHost, ProcessFault } from '../processes/fault-injection.js';
-import type { ProcessStatus } from '../supervisor.js';
+import type { HostProblem, ProcessStatus } from '../supervisor.js';
 import type { CheckResult } from '../system/problem.js';
 
 /** Talks to the supervisor of one cluster over its Unix socket. */
@@ -30,6 +30,11 @@ export class ControlClient {
   /** @returns an empty list if no supervisor is running */
   async checks(): Promise<readonly CheckResult[]> {
     return ((await this.#callIfKnown('GET', '/checks')) as { checks: CheckResult[] } | undefined)?.checks ?? [];
+  }
+
+  /** @returns an empty list if no supervisor is running */
+  async problems(): Promise<readonly HostProblem[]> {
+    return ((await this.#callIfKnown('GET', '/problems')) as { problems: HostProblem[] } | undefined)?.problems ?? [];
   }
 
   /** @returns the supervisor's process identity; undefined if none is running */

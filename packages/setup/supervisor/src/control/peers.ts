@@ -9,7 +9,7 @@ import type { ReloadingTls } from '@flotilla/process';
 import { connectTcp } from '@flotilla/system';
 import { peerTimeoutsMs } from '../limits.js';
 import type { LabHost } from '../processes/fault-injection.js';
-import type { ProcessStatus } from '../supervisor.js';
+import type { HostProblem, ProcessStatus } from '../supervisor.js';
 import type { CheckResult } from '../system/problem.js';
 
 /** Another host of a Compose cluster, and the port of its control API. */
@@ -41,6 +41,12 @@ export class Peers {
   processes(): Promise<ProcessStatus[]> {
     return this.#list('processes', ({ spare, specs }) =>
       spare === true ? [] : specs.filter(({ placement }) => placement?.isDefault !== false).map(stoppedStatus),
+    );
+  }
+
+  problems(): Promise<HostProblem[]> {
+    return this.#list('problems', ({ name, spare }) =>
+      spare === true ? [] : [{ host: name, clause: 'the supervisor does not respond' }],
     );
   }
 

@@ -15,6 +15,8 @@ export interface ManagedProcessDeps {
   readonly log: Logger;
   /** The command line up to the component's name: node, the flotilla executable and any flags. */
   readonly command: readonly [executable: string, ...args: string[]];
+  /** Flags besides those of the process's spec. */
+  readonly extraArgs?: readonly string[];
   /** Runs the command in its host's Linux namespaces; undefined if the cluster's hosts have none of their own. */
   readonly hosts: HostAccess | undefined;
   /** Confines the daemons of a machine. */
@@ -183,13 +185,13 @@ export class ManagedProcess {
   }
 
   #spawn(entrance: readonly string[], env?: Sandbox['env']): ChildProcess {
-    const { command, logFile, clock, pidFile } = this.#deps;
+    const { command, logFile, clock, pidFile, extraArgs = [] } = this.#deps;
     const { component, args, opensDoors } = this.spec;
     const [executable = '', ...leading] = [...entrance, ...withNodeFlags(command, component)];
     const output = logFile === undefined ? 'inherit' : openSync(logFile, 'a', 0o600);
     const startedMs = clock.monotonicMs();
     const channel = opensDoors === true ? (['ipc'] as const) : [];
-    const child = spawn(executable, [...leading, component, ...args], {
+    const child = spawn(executable, [...leading, component, ...args, ...extraArgs], {
       env: { ...mallocSettings, ...process.env, ...env },
       stdio: ['ignore', output, output, ...channel],
     });

@@ -1,0 +1,81 @@
+import type { Clock } from '@flotilla/base';
+import type { ProcessSpec } from '@flotilla/cluster';
+import { monitorTimes as times } from '../limits.js';
+import type { ManagedProcess } from './managed-process.js';
+
+export type Monitored = Pick<ManagedProcess, 'spec' | 'pid' | 'wanted' | 'paused' | 'restarts'>;
+
+export interface ProcessMonitorDeps {
+  readonly clock: Clock;
+  isHealthy(spec: ProcessSpec): Promise<boolean>;
+  /** Whether a process waits for events, as an idle one does, instead of being stopped, busy or blocked on a disk. */
+  isSleeping(pid: number): boolean;
+}
+
+interface History {
+  pid: number | undefined;
+  restarts: number;
+  /** When the latest unexpected exits were noticed, oldest first. */
+  exitsMs: readonly number[];
+  /** Until then, a process that has not been healthy yet counts as starting. */
+  startingUntilMs: number;
+  failingSinceMs: number | undefined;
+  nextProbeMs: number;
+}
+
+/**
+ * Finds the processes that have a lasting fault. Health probes would be most of an idle node's work, so a sleeping
+ * process that has passed one gets the next only after minutes.
+ */
+export class ProcessMonitor {
+  readonly #deps: ProcessMonitorDeps;
+  readonly #histories = new WeakMap<Monitored, History>();
+
+  constructor(deps: ProcessMonitorDeps) {
+    this.#deps = deps;
+  }
+
+  /** @returns the delay until the next check */
+  async check(processes: readonly Monitored[]): Promise<number> {
+    const results = await Promise.all(processes.map((managed) => this.#check(managed)));
+    return results.includes(false) ? times.retryMs : times.periodMs;
+  }
+
+  /** A clause without the process's name, such as `keeps exiting`. It never quotes the log, which may contain secrets. */
+  problemOf(managed: Monitored): string | undefined {
+    const history = this.#histories.get(managed);
+    if (managed.paused) return 'is paused by "flotilla lab"';
+    if (history === undefined) return undefined;
+    const nowMs = this.#deps.clock.monotonicMs();
+    const { exitsMs, failingSinceMs = nowMs, startingUntilMs } = history;
+    const hasLasted = nowMs - failingSinceMs >= times.failingMs;
+    if (!managed.wanted) return hasLasted ? 'is stopped' : undefined;
+    const hasJustExited = nowMs - (exitsMs.at(-1) ?? Number.NEGATIVE_INFINITY) < times.stableMs;
+    if ((exitsMs.length >= times.exits && hasJustExited) || (hasLasted && managed.pid === undefined)) return 'keeps exiting';
+    return hasLasted && nowMs >= startingUntilMs ? 'fails its health check' : undefined;
+  }
+
+  async #check(managed: Monitored): Promise<boolean> {
+    const { clock, isHealthy, isSleeping } = this.#deps;
+    const { pid, restarts } = managed;
+    const nowMs = clock.monotonicMs();
+    const history = this.#histories.get(managed) ?? {
+      pid: undefined,
+      restarts,
+      exitsMs: [],
+      startingUntilMs: 0,
+      failingSinceMs: undefined,
+      nextProbeMs: 0,
+    };
+    this.#histories.set(managed, history);
+    const newExitsMs = Array.from({ length: restarts - history.restarts }, () => nowMs);
+    history.exitsMs = [...history.exitsMs.filter((ms) => nowMs - ms < times.exitsWithinMs), ...newExitsMs];
+    if (pid !== history.pid) Object.assign(history, { startingUntilMs: nowMs + times.startMs, nextProbeMs: 0 });
+    Object.assign(history, { pid, restarts });
+    if (pid !== undefined && nowMs < history.nextProbeMs && isSleeping(pid)) return true;
+    const passes = pid !== undefined && (await isHealthy(managed.spec));
+    if (passes) Object.assign(history, { startingUntilMs: 0, failingSinceMs: undefined, nextProbeMs: nowMs + times.idleProbeMs });
+    else Object.assign(history, { failingSinceMs: history.failingSinceMs ?? nowMs, nextProbeMs: 0 });
+    return passes;
+  }
+}
