@@ -1,5 +1,6 @@
 import { isReady, type NetworkPolicy, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, group, refOf } from './finding.js';
+import { probeProblems } from './infrastructure/probes.js';
 import { type Backend, followBackend, servicePortOf } from './kinds/backend.js';
 import { analysePod } from './kinds/pod.js';
 import { analyseService, containerPorts, podsOf, targetPortOf } from './kinds/service.js';
@@ -17,7 +18,13 @@ function peerOf({ metadata, status }: Persisted<Pod>): Peer {
 export function analyseConnection(view: View, pod: Persisted<Pod>, to: Backend): Analysis {
   const backend = followBackend(view, pod, to);
   const client = pod.status?.phase === 'Running' ? [] : analysePod(view, pod).findings;
-  const findings = group([...client, ...dnsProblems(view, pod), ...backend, ...policyProblems(view, pod, to)]);
+  const findings = group([
+    ...client,
+    ...dnsProblems(view, pod),
+    ...backend,
+    ...policyProblems(view, pod, to),
+    ...pathProblems(view, pod, to),
+  ]);
   const address = `${to.name}.${to.namespace}.svc${to.port === undefined ? '' : `:${to.port}`}`;
   const service = view.get(resourceTypes.services, to.namespace, to.name);
   const state = `${analysePod(view, pod).summary} ${service ? analyseService(view, service).summary : ''}`.trim();
@@ -26,6 +33,23 @@ export function analyseConnection(view: View, pod: Persisted<Pod>, to: Backend):
       ? 'Nothing in DNS, endpoints, ports or NetworkPolicies blocks'
       : `${count(findings.length, 'problem')} found on`;
   return { summary: `${checked} the connection from pod ${pod.metadata.name} to ${address}. ${state}`, findings };
+}
+
+/** What the probes have found between the nodes of the client and of the Service's pods. */
+function pathProblems(view: View, pod: Persisted<Pod>, to: Backend): readonly Finding[] {
+  const problemsAt = (name = '') => {
+    const node = view.get(resourceTypes.nodes, undefined, name);
+    return node ? probeProblems(view, node) : [];
+  };
+  const service = view.get(resourceTypes.services, to.namespace, to.name);
+  const servers = new Set(((service && podsOf(view, service)) ?? []).filter(isReady).map(({ spec }) => spec.nodeName));
+  servers.delete(pod.spec.nodeName);
+  const atServers = [...servers].flatMap(problemsAt);
+  const isOnPath = ({ reason, id }: Finding) =>
+    reason.startsWith('PodNetwork')
+      ? atServers.some((one) => one.id === id)
+      : ['ForwardingBlocked', 'ServicesUnreachable'].includes(reason);
+  return [...problemsAt(pod.spec.nodeName).filter(isOnPath), ...atServers.filter(({ reason }) => reason === 'ForwardingBlocked')];
 }
 
 function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {

@@ -5,6 +5,7 @@ import { type ReportOutput, renderReport } from './render.js';
 import { diagnose } from './report.js';
 
 export type { Finding, Fix, ObjectRef } from './finding.js';
+export { type HostProblems, withHostProblems } from './host-problems.js';
 export { type BackupSchedule, backupScheduleOf } from './infrastructure/backup.js';
 export type { NodePlacement } from './placement.js';
 export {

@@ -1,4 +1,4 @@
-import { gatewayIdentity, resourceTypes } from '@flotilla/api';
+import { failingProcesses, gatewayIdentity, resourceTypes } from '@flotilla/api';
 import { type Finding, finding } from '../finding.js';
 import { conditionOf, type View } from '../view.js';
 
@@ -18,7 +18,8 @@ export function gatewayProblems(view: View): readonly Finding[] {
     // The node's own finding explains this.
     if (conditionOf(node, 'Ready', 'Unknown') !== undefined) return [];
     const endpoint = slice.endpoints?.find(({ nodeName }) => nodeName === name);
-    if (endpoint?.conditions?.ready === true) return [];
+    if (endpoint?.conditions?.ready === true || failingProcesses(node).some(({ component }) => component === 'gateway'))
+      return [];
     if (endpoint !== undefined)
       return finding(node, {
         reason: 'GatewayNotReady',

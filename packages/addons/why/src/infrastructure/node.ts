@@ -5,6 +5,8 @@ import { conditionOf, type View } from '../view.js';
 import { oversizedClaimsOn } from './claim-size.js';
 import { diskFull } from './disk.js';
 import { dnsRedundancy } from './dns.js';
+import { isSilent as hasMissedHeartbeats } from './kubelet-probe.js';
+import { probeProblems } from './probes.js';
 import { cordonAdvice, retirementAdvice } from './retirement.js';
 import { failingUnstages, volumesOn } from './volume.js';
 
@@ -31,6 +33,7 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
     summary: `Node ${name} is ${conditionOf(node, 'Ready', 'True') ? 'Ready' : 'NotReady'}.`,
     findings: [
       ...down,
+      ...probeProblems(view, node),
       ...oversizedClaimsOn(view, node),
       ...diskFull(view, node),
       ...tunnelDown(view, node),
@@ -41,7 +44,7 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
 }
 
 function tunnelDown(view: View, node: Persisted<Node>): readonly Finding[] {
-  if (!isReady(node)) return [];
+  if (!isReady(node) || hasMissedHeartbeats(view, node)) return [];
   const problem = new WireguardTopology(view.list(resourceTypes.nodes) ?? []).problem(node.metadata.name);
   const evidence = ['Pod traffic that cannot use the tunnel is dropped, and so are logs, exec and metrics.'];
   return problem === undefined ? [] : [finding(node, { reason: 'WireGuardDown', ...problem, evidence })];
@@ -55,7 +58,7 @@ function isControlPlane({ metadata }: Node): boolean {
 function redundancy(view: View, lost: Node): string | undefined {
   const peers = view.list(resourceTypes.nodes)?.filter((node) => isControlPlane(node) === isControlPlane(lost));
   if (peers === undefined) return undefined;
-  const left = peers.filter(isReady);
+  const left = peers.filter((node) => isReady(node) && !hasMissedHeartbeats(view, node));
   const tally = `${left.length} of ${peers.length} ${isControlPlane(lost) ? 'control planes' : 'worker nodes'} are Ready.`;
   if (left.length !== 1) return tally;
   return `${tally} If ${left[0]?.metadata.name} is lost too, ${isControlPlane(lost) ? 'the API stops' : 'no worker is left to run pods'}.`;
@@ -65,7 +68,7 @@ function redundancy(view: View, lost: Node): string | undefined {
 export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] {
   const { name } = node.metadata;
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
-  if (ready?.status === 'True') return [];
+  if (ready?.status === 'True' && !hasMissedHeartbeats(view, node)) return [];
   const isSilent = ready?.status !== 'False';
   const claims = volumesOn(view, node).flatMap(({ spec }) =>
     spec?.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : [],
@@ -79,7 +82,9 @@ export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] 
         ? `Node ${name} is unreachable: its kubelet sends no heartbeats`
         : `Node ${name} is not ready: ${ready.message}`,
       evidence: [
-        ready?.lastTransitionTime && `Ready is ${ready.status} since ${ready.lastTransitionTime}.`,
+        ready?.status === 'True'
+          ? 'It is still Ready, until the grace period of the node controller is over.'
+          : ready?.lastTransitionTime && `Ready is ${ready.status} since ${ready.lastTransitionTime}.`,
         redundancy(view, node),
         isControlPlane(node) ? dnsRedundancy(view) : undefined,
         claims.length === 0 ? undefined : `It has the volumes of ${listText(claims)}, whose pods can run nowhere else.`,

@@ -17,6 +17,7 @@ interface Flags {
   readonly to?: string;
   readonly output?: string;
   readonly scores?: boolean;
+  readonly stateDir?: string;
 }
 
 export const why: Subcommand = {
@@ -79,7 +80,9 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
         .catch((error: unknown) => {
           if (!hasReason(error, 'Forbidden')) throw error;
         });
-    return diagnoseCluster(client, { namespace: flags.namespace });
+    const ask = () => diagnoseCluster(client, { namespace: flags.namespace });
+    if (flags.namespace !== undefined || flags.kubeconfig !== undefined) return ask();
+    return (await import('./with-hosts.js')).reportWithHosts(client, new StateDir(String(flags.stateDir)), ask);
   }
   const namespace = flags.namespace ?? client.defaultNamespace;
   if (flags.to !== undefined) {

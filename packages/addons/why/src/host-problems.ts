@@ -1,0 +1,37 @@
+import type { Persisted } from '@flotilla/api';
+import type { Finding } from './finding.js';
+import { processFinding } from './infrastructure/probes.js';
+import type { Report } from './report.js';
+import { count } from './text.js';
+
+/** What a supervisor knows to be wrong on a host. */
+export interface HostProblems {
+  readonly host: string;
+  readonly address: string | undefined;
+  /** Such as `dns-1 is stopped`. */
+  readonly clauses: readonly string[];
+}
+
+/**
+ * Adds what the API cannot show: hosts that are not Nodes, and the cause of its own outage. If a finding already
+ * says that the host is down, its problems are evidence for that.
+ */
+export function withHostProblems(report: Report, hosts: readonly HostProblems[]): Report {
+  let { findings } = report;
+  for (const { host, address, clauses } of hosts) {
+    const isOfNode = ({ chain }: Finding) => chain.at(-1)?.kind === 'Node' && chain.at(-1)?.name === host;
+    const down = findings.find((one) =>
+      one.chain.at(-1)?.kind === 'ComponentStatus'
+        ? one.cause.includes(`(${address})`)
+        : isOfNode(one) && ['NodeUnreachable', 'KubeletUnreachable'].includes(one.reason),
+    );
+    // The cast is safe, because the finding only needs a reference to the host.
+    const own = processFinding({ apiVersion: '', kind: 'Host', metadata: { name: host } } as Persisted, `host ${host}`, clauses);
+    if (down !== undefined) {
+      const fix = own.fix.command === 'flotilla status' ? down.fix : own.fix;
+      findings = findings.map((one) => (one === down ? { ...one, evidence: [`${own.cause}.`, ...one.evidence], fix } : one));
+    } else if (!findings.some((one) => one.reason === own.reason && isOfNode(one))) findings = [own, ...findings];
+  }
+  if (findings.length === report.findings.length) return { ...report, findings };
+  return { ...report, findings, summary: `${count(findings.length, 'problem')} found.` };
+}
