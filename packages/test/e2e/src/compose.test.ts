@@ -7,6 +7,7 @@ import { type ComposeProject, useComposeProject } from './harness/compose-projec
 import { kubectlBinaries } from './harness/kubectl.js';
 import { docsBlock, readmeCurl } from './harness/readme.js';
 import { composeHosts } from './harness/requirements.js';
+import { WhyRule } from './harness/why-rule.js';
 
 const { after, before, describe, test } = fileRequires(systemChanges, composeHosts);
 
@@ -177,6 +178,8 @@ describe('docker compose up', () => {
     await flotilla('lab', 'cut', 'node-3');
     await assert.rejects(health(), /timed out|Timeout/);
     assert.match(await flotilla('lab', 'hosts'), /control-plane-3 +slow.*node-3 +cut/s);
+    const why = new WhyRule(async (args) => ({ code: 0, stdout: await flotilla('why', ...args), stderr: '' }));
+    await why.names('a host that is cut off', /node-3/);
     await flotilla('lab', 'undo');
     await eventually('node-3 is reconnected', health);
     await flotilla('lab', 'kill', 'proxy-3');

@@ -3,6 +3,7 @@ import { eventually, fileRequires, longRun, releaseRun } from '@flotilla/testing
 import { assertDaemonsConfined } from './harness/daemon-users.js';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
+import { WhyRule } from './harness/why-rule.js';
 
 const { after, before, describe, test } = fileRequires(longRun, releaseRun, machineHosts);
 
@@ -84,7 +85,10 @@ describe("a machine's daemons start without root and without the API", () => {
     await eventually('the site responds', async () => assert.match(await responses(), /on cp1.*on cp1/s), 120_000);
     for (let i = 0; i < 10; i++) assert.match(await shell('n1', `curl -fsSm20 ${machines.address('n1')}:30080`), /on cp1/);
     await starts(2);
+    const why = new WhyRule((args) => machines.run('cp1', ['flotilla', 'why', ...args]));
+    await why.names('a stopped API server', /cp1, .*apiserver is stopped/);
     await shell('cp1', 'flotilla start apiserver');
     await starts(3);
+    await why.namesNone('a stopped API server');
   });
 });

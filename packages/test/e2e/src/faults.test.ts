@@ -8,6 +8,7 @@ import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { type ProcessStatus, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
+import { WhyRule } from './harness/why-rule.js';
 
 const { after, afterEach, before, beforeEach, describe, test } = fileRequires(
   longRun,
@@ -40,6 +41,7 @@ describe('fault tolerance under continuous writes', () => {
   let client: ApiClient;
   let writer: AcknowledgedWriter;
   let rows = 0;
+  const why = new WhyRule((args) => cluster.flotilla('why', ...args));
 
   before(async () => {
     cluster = await TestCluster.start({ hosts: 'namespaces', componentArgs });
@@ -56,10 +58,11 @@ describe('fault tolerance under continuous writes', () => {
     await eventually('writes flow', () => assert.ok(writer.acknowledged.length > 20));
   });
 
-  afterEach(async () => {
+  afterEach(async (t) => {
     await eventually('writes flow again', () => assert.ok(writer.countSince(performance.now() - 200) > 0));
     await writer.stop();
     assert.deepEqual(await writer.lost(), [], `nothing of ${writer.acknowledged.length} acknowledged writes is lost`);
+    await why.namesNone(t.name);
   });
 
   const kill = ({ pid }: ProcessStatus, signal: NodeJS.Signals = 'SIGKILL') => process.kill(pid, signal);
@@ -149,6 +152,7 @@ describe('fault tolerance under continuous writes', () => {
       env,
     });
     assert.match(local, /^\/registry\//, 'a serializable read is answered by the member that is left');
+    await why.names('a lost quorum', /no quorum|store-1 is stopped/);
     const resumedMs = performance.now();
     assert.equal((await cluster.flotilla('start', first.name)).code, 0);
     await eventually('writes resume', () => assert.ok(writer.countSince(resumedMs) > 10));
@@ -410,10 +414,12 @@ describe('fault tolerance under continuous writes', () => {
     kill(await cluster.process(({ name }) => name === kubelet));
     assert.equal((await cluster.flotilla('stop', kubelet)).code, 0);
     for (const pid of pids) process.kill(pid, 'SIGKILL');
-    await eventually(
-      'the node is not ready',
-      async () => assert.match(await cluster.kubectl(['get', 'node', node, '--no-headers']), / NotReady/),
-      60_000,
+    await why.during('a lost node', new RegExp(`Node ${node} is unreachable`), () =>
+      eventually(
+        'the node is not ready',
+        async () => assert.match(await cluster.kubectl(['get', 'node', node, '--no-headers']), / NotReady/),
+        60_000,
+      ),
     );
     await eventually(
       'three ready pods on the other nodes',

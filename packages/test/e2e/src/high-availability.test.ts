@@ -9,6 +9,7 @@ import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { TestMachines } from './harness/machines.js';
 import { podClientObjects, readResults, unsteadyProbes } from './harness/pod-client.js';
 import { machineHosts } from './harness/requirements.js';
+import { WhyRule } from './harness/why-rule.js';
 
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('ssh', 'sshd', 'curl', 'pidof'));
 
@@ -238,6 +239,9 @@ vrrp_instance api {
       assert.ok([8, 10].includes(ready.length) && new Set(ready).size === 3, ready.join());
     });
     await clientSucceeds(5, Date.now());
+    const flags = [`--kubeconfig=${directory}/kubeconfig`];
+    const why = new WhyRule((args) => machines.run('client', ['flotilla', 'why', ...flags, ...args]));
+    await why.names('the lost node', /^Node n1 is unreachable/m);
     const namespace = write(
       'namespace.json',
       JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'brief' } }),

@@ -7,6 +7,7 @@ import { eventually, fileRequires, longRun, program, recordDuration } from '@flo
 import { MachineWriter } from './harness/machine-writer.js';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
+import { WhyRule } from './harness/why-rule.js';
 
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('curl', 'faketime'));
 
@@ -67,8 +68,15 @@ describe('a multi-machine cluster survives machine faults', { timeout: 600_000 }
     const found = await Promise.all(controlPlanes.map((name) => machines.output(name, 'ip', '-o', 'address')));
     return controlPlanes.filter((_, i) => found[i]?.includes(`${virtualIp}/32`));
   };
-  const whole = () =>
-    eventually(
+  /** The control plane that runs `flotilla why`. */
+  let spared = 'cp1';
+  const why = new WhyRule((args) => machines.run(spared, ['flotilla', 'why', ...args]));
+  const whyNames = (fault: string, host: string, injectedMs: number) => {
+    spared = host === 'cp1' ? 'cp2' : 'cp1';
+    return why.names(fault, new RegExp(`\\b${host}\\b`), injectedMs);
+  };
+  const whole = async (fault: string) => {
+    await eventually(
       'all machines have recovered',
       async () => {
         assert.doesNotMatch(await kubectl('get', 'nodes'), /NotReady/);
@@ -78,6 +86,8 @@ describe('a multi-machine cluster survives machine faults', { timeout: 600_000 }
       },
       60_000,
     );
+    await why.namesNone(fault);
+  };
   /** Moves store leadership to the control plane that holds the virtual IP. */
   const leaderWithAddress = async () => {
     const [holder = ''] = await holders();
@@ -111,7 +121,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
       ...['cp2', 'cp3'].map((name) => machines.output(name, ...joinControlPlane)),
       ...['n1', 'n2'].map((name) => machines.output(name, ...joinNode)),
     ]);
-    await whole();
+    await whole('the joins');
     const addresses = [...controlPlanes, 'n1', 'n2'].map((name) => machines.address(name));
     await eventually('every machine runs DNS', async () => {
       const dns = await kubectl('get', 'endpointslice', 'kube-dns', '-n=kube-system', '-o=jsonpath={.endpoints[*].addresses[0]}');
@@ -150,8 +160,9 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     console.log(`nothing sent arrives: writes resumed after ${resumedMs} ms, the pod moved after ${Date.now() - cutAtMs} ms`);
     const starts = () => readFileSync(join(folder, 'starts'), 'utf8').trim().split('\n');
     await eventually('the rescheduled pod still has its data', () => assert.equal(starts().length, 2));
+    await whyNames('a leader that cannot send', leader, cutAtMs);
     await Promise.all([machines.heal(leader), machines.connected(lost, true)]);
-    await whole();
+    await whole('a leader that cannot send');
     recordDuration('writes resume when the leader cannot send', resumedMs, writesResumeMsMax);
   });
 
@@ -162,8 +173,9 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     const resumedMs = await writer.writesSince(cutAtMs);
     console.log(`nothing arrives at the leader: writes resumed after ${resumedMs} ms`);
     recordDuration('writes resume when the leader cannot receive', resumedMs, unhealthyResumeMsMax);
+    await whyNames('a leader that cannot receive', leader, cutAtMs);
     await machines.heal(leader);
-    await whole();
+    await whole('a leader that cannot receive');
   });
 
   test('in a partition, the majority writes, and the minority rejects requests and serves no stale data', async () => {
@@ -187,8 +199,9 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
       assert.equal(code, 1, stdout);
       assert.match(stderr, /etcdserver: no leader/);
     }
+    await whyNames('a partition', leader, splitAtMs);
     await machines.split();
-    await whole();
+    await whole('a partition');
     assert.match(await machines.output(leader, ...there, 'get', 'configmap', 'state', '-o=yaml'), /is: new/);
   });
 
@@ -202,9 +215,10 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await writer.writesSince(Date.now());
     const resumedMs = await writer.writesSince(fullAtMs);
     console.log(`full disk: no write for ${resumedMs} ms`);
+    await whyNames('a full disk', 'cp3', fullAtMs);
     const roomAtMs = Date.now();
     await machines.output('cp3', 'rm', '/var/lib/filler');
-    await whole();
+    await whole('a full disk');
     console.log(`there is room: all are well after ${Date.now() - roomAtMs} ms`);
     recordDuration('writes resume when a disk is full', resumedMs, unhealthyResumeMsMax);
   });
@@ -242,7 +256,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await Promise.all(all.map((name) => machines.reboot(name, name === 'n2' ? '10.77.0.32' : undefined)));
     await Promise.all(all.map((name) => machines.output(name, 'flotilla', 'start')));
     const resumedMs = await writer.writesSince(offAtMs);
-    await whole();
+    await whole('a reboot');
     await kubectl('wait', '--for=condition=Ready', 'pods', '--all', '--timeout=60s');
     console.log(`all booted: writes resumed after ${resumedMs} ms, all pods were ready after ${Date.now() - offAtMs} ms`);
     // The node port of each node reaches the pods of both nodes.

@@ -8,6 +8,7 @@ import { type BrokenSetup, brokenSetups, gatewayDefinitions, guards, loadedImage
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
+import { WhyRule } from './harness/why-rule.js';
 
 const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, recentKubectl, program('tar'));
 
@@ -77,6 +78,24 @@ describe('flotilla why', () => {
 
   test('a healthy cluster has no findings', () =>
     soon('no findings', async () => assert.equal(await why(''), 'No problems found.\n')));
+
+  test("the probes' results are conditions of the Node and metrics of its kubelet", () =>
+    soon('every probe has passed', async () => {
+      const described = await cluster.kubectl(['describe', 'node', 'node-1']);
+      for (const reason of ['PodsRespond', 'ServiceResponds', 'ProcessesRun', 'KubeletReachable'])
+        assert.match(described, new RegExp(` False .* ${reason} `));
+      const metrics = await cluster.kubectl(['get', '--raw=/api/v1/nodes/node-1/proxy/metrics']);
+      assert.match(metrics, /^problem_gauge\{type="PodNetworkProblem",reason="PodsRespond"\} 0$/m);
+    }));
+
+  test('a paused process is named, also on a host that is no Node', async () => {
+    const rule = new WhyRule((args) => cluster.flotilla('why', ...args));
+    await cluster.flotilla('lab pause', 'metrics');
+    await rule
+      .names('a paused process', /^On host control-plane-1, metrics is paused/m)
+      .finally(() => cluster.flotilla('lab undo'));
+    await rule.namesNone('a paused process');
+  });
 
   test('the misconfigured objects for the following tests are created in one cluster', async () => {
     await apply([...gatewayDefinitions, ...guards]);

@@ -24,7 +24,7 @@ export async function countHostResources(cluster: TestCluster): Promise<HostReso
   return {
     mounts: sum(kubelets.map(({ pid }) => readFileSync(`/proc/${pid}/mountinfo`, 'utf8').split('\n').length)),
     files: sum(data.map((folder) => readdirSync(folder, { recursive: true }).length)),
-    networkLinks: sum(links.map((text) => text.split('\n').length)),
+    networkLinks: sum(links.map((text) => text.split('\n').filter((line) => !line.includes(' pod-probe@')).length)),
     networkNamespaces: new Set(inside.map(({ network }) => network)).size,
     processes: inside.length,
   };

@@ -98,7 +98,7 @@ const leftovers = {
   process: "ps -N -p 1 -o args= | grep -E '[s]oak-agent|[p]od-client|^(/bin/)?sleep (3|infinity)$'",
   directory: 'find /var/lib/flotilla/data/kubelet/pods /var/lib/flotilla/data/kubelet/volumes -mindepth 1 -maxdepth 1',
   mount: "findmnt -lno TARGET | grep -E '^/var/lib/flotilla/.*/(pods|containers|sandboxes)/|^/run/netns/cni-'",
-  link: 'ip -o link show type veth | grep -v eth0@',
+  link: 'ip -o link show type veth | grep -v -e eth0@ -e pod-probe@',
   rule: `nft list ruleset | grep -E '/${namespace}/|\\. (8080|9001)\\b'`,
   container: '! [ -e /run/containerd.pid ] || ctr --namespace=k8s.io containers list --quiet',
 };

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, randomInt, seededRandom } from '@flotilla/base';
 import { interruptionLimitMs, podClientObjects } from '../harness/pod-client.js';
 import { type Check, deniedPackets, duplicateIdentities, leaks, lostWrites, notConverged } from './checks.js';
+import { Diagnosis } from './diagnosis.js';
 import { faultSequence } from './faults.js';
 import { clientsFailing, describeInterruptions, longInterruptions } from './interruptions.js';
 import { namespace, soakObjects } from './objects.js';
@@ -40,7 +41,7 @@ async function converge(workload: Workload): Promise<readonly string[]> {
 
 /**
  * Runs the workload under faults, waits for convergence, and checks the evidence.
- * @param limitMs how long a fault may interrupt the client pods
+ * @param limitMs how long a fault may interrupt the client pods. With another than the default, `why` has no time limits
  * @returns the violations
  */
 export async function soak(
@@ -57,6 +58,7 @@ export async function soak(
   const random = seededRandom(seed);
   // Count planned fault durations instead of elapsed time, so that a seed injects the same faults on a slow machine.
   let remainingSeconds = minutes * 60;
+  const diagnosis = new Diagnosis(cluster);
   workload.start();
   try {
     for (const fault of faultSequence(random)) {
@@ -68,8 +70,9 @@ export async function soak(
       const startedMs = Date.now();
       await fault.inject(cluster);
       const injectedMs = Date.now();
-      await sleep(fault.seconds * 1_000);
+      await diagnosis.during(fault);
       await fault.undo?.(cluster);
+      diagnosis.undone();
       workload.faults.push({ description: fault.description, hosts: fault.hosts, startedMs, injectedMs, undoneMs: Date.now() });
       await sleep(gapSeconds * 1_000);
     }
@@ -78,6 +81,7 @@ export async function soak(
   }
   log('waiting for convergence');
   const problems = [...(await converge(workload))];
+  problems.push(...(await diagnosis.violations(limitMs === interruptionLimitMs)));
   for (const line of describeInterruptions(workload)) log(line);
   for (const check of [lostWrites, duplicateIdentities, deniedPackets, longInterruptions(limitMs)])
     problems.push(...(await settle(check, workload, 0)));

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, fileRequires, longRun, program, releaseRun } from '@flotilla/testing';
+import { WhyRule } from '../harness/why-rule.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { bridge } from './host.js';
 import { createSite, placedOn } from './site.js';
@@ -41,4 +42,5 @@ test('sites serve while the only control plane is off for ten minutes, and DNS, 
     });
   });
   assert.deepEqual(failures, []);
+  await new WhyRule((args) => cp.run(`flotilla why ${args.join(' ')}`)).namesNone('the outage');
 });

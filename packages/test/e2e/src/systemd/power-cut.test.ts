@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { eventually, fileRequires, longRun, program, releaseRun } from '@flotilla/testing';
+import { WhyRule } from '../harness/why-rule.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { slowMs } from './host.js';
 
@@ -47,4 +48,5 @@ test('a VM joins, enforces limits with cgroup v2, and recovers from a power cut'
   await vm.cutPower();
   await vm.boot();
   await seesItsFiles();
+  await new WhyRule((args) => controlPlane.run(`flotilla why ${args.join(' ')}`)).namesNone('a power cut');
 });
