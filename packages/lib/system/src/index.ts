@@ -21,6 +21,18 @@ export {
   removeAddress,
 } from './network-interface.js';
 export {
+  formerNetwork,
+  type NetworkSettings,
+  networkAnnotation,
+  networkKey,
+  networkOfNode,
+  networkSettingsText,
+  type PodRouting,
+  parseNetworkSettings,
+  podRoutings,
+  vxlan,
+} from './network-settings.js';
+export {
   type NetworkInfo,
   /** @deprecated Use `NetworkInfo`. */
   type NetworkInfo as NetworkFacts,
@@ -32,6 +44,7 @@ export {
   readNetworkInfo as readNetworkFacts,
 } from './own-address.js';
 export { parseCertificate } from './parse-certificate.js';
+export { type PodPath, readPodMtu } from './pod-mtu.js';
 export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } from './port-publishing-protocol.js';
 export {
   hasBuiltInNetwork,
@@ -41,7 +54,8 @@ export {
   readProbeResults,
 } from './probe-results.js';
 export { relayDatagrams } from './relay-datagrams.js';
-export { canaryChain, hasCanary, watchRuleDeletions } from './ruleset-watch.js';
+export { type ListedRoute, podClashes, routeProtocol, routeText, serviceClashes } from './route-overlap.js';
+export { canaryChain, hasCanary, watchMonitor, watchRuleDeletions } from './ruleset-watch.js';
 export { Slabs } from './slabs.js';
 export {
   abortSocket,
@@ -52,4 +66,4 @@ export {
 } from './socket-relay.js';
 export { trustedCas } from './system-cas.js';
 export { hasSystemd, isShuttingDown } from './systemd-state.js';
-export { hasWireguardDevice, isPublicAddress, readWireguardMtu, wireguard } from './wireguard.js';
+export { hasWireguardDevice, isPublicAddress, wireguard } from './wireguard.js';

@@ -5,6 +5,7 @@ interface Address {
   readonly address: string;
   readonly family: string;
   readonly internal: boolean;
+  readonly cidr?: string | null;
 }
 
 export interface NetworkInfo {
@@ -28,15 +29,23 @@ export function readNetworkInfo(): NetworkInfo {
  * usable address.
  */
 export function primaryAddress({ routes, interfaces }: NetworkInfo): string | undefined {
-  const defaults = routes
+  const defaults = defaultInterfaces(routes);
+  const usable = (name: string) =>
+    interfaces[name]?.find(({ address, family, internal }) => family === 'IPv4' && !internal && !address.startsWith('169.254.'))
+      ?.address;
+  return [...defaults, ...Object.keys(interfaces)].map(usable).find((address) => address !== undefined);
+}
+
+/**
+ * The interfaces that have a default route, the preferred one first.
+ * @param routes the contents of `/proc/net/route`
+ */
+export function defaultInterfaces(routes: string): readonly string[] {
+  return routes
     .split('\n')
     .slice(1)
     .map((line) => line.split(/\s+/))
     .filter(([, destination, , , , , , mask]) => destination === '00000000' && mask === '00000000')
     .sort((a, b) => Number(a[6]) - Number(b[6]))
     .map(([name = '']) => name);
-  const usable = (name: string) =>
-    interfaces[name]?.find(({ address, family, internal }) => family === 'IPv4' && !internal && !address.startsWith('169.254.'))
-      ?.address;
-  return [...defaults, ...Object.keys(interfaces)].map(usable).find((address) => address !== undefined);
 }

@@ -6,7 +6,7 @@ import { type Logger, type SafeText, safe, safeName } from '@flotilla/base';
 /** Put this chain into an nftables table: its only rule disappears when the table is flushed or deleted, and at no other time. */
 export const canaryChain = 'chain canary { return; }';
 
-/** The time allowed for `nft monitor` to subscribe, which it does not report. */
+/** The time allowed for a monitor to subscribe, which it does not report. */
 const subscribeMs = 1_000;
 const restartMsMax = 60_000;
 
@@ -30,31 +30,42 @@ export async function hasCanary(table: string, nft: (args: readonly SafeText[]) 
  * @returns a function that stops it
  */
 export function watchRuleDeletions(relevant: RegExp, deleted: () => void, log: Logger): () => void {
+  const isRelevant = (line: string) => (line.startsWith('delete ') && relevant.test(line)) || line.includes('ERROR');
+  // Not `monitor destroy rules`: nft 1.1 parses `destroy` as a keyword and rejects that.
+  return watchMonitor(['nft', 'monitor', 'rules'], isRelevant, deleted, log);
+}
+
+/**
+ * Keeps a program running that prints the kernel's notifications, and calls back for each relevant line, and whenever some may have been missed.
+ * @returns a function that stops it
+ */
+export function watchMonitor(
+  command: readonly string[],
+  isRelevant: (line: string) => boolean,
+  changed: () => void,
+  log: Logger,
+): () => void {
   let child: ChildProcess | undefined;
   let timer: NodeJS.Timeout | undefined;
   let restartMs = 250;
   const start = () => {
-    // Not `monitor destroy rules`: nft 1.1 parses `destroy` as a keyword and rejects that.
-    const monitor = spawn('setpriv', ['--pdeathsig', 'KILL', 'nft', 'monitor', 'rules'], {
+    const monitor = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     const startedMs = performance.now();
     child = monitor;
     monitor.unref();
     (monitor.stdout as Socket).unref(); // The cast is safe, because a child's stdio pipe is a `net.Socket`.
-    createInterface(monitor.stdout).on(
-      'line',
-      (line) => ((line.startsWith('delete ') && relevant.test(line)) || line.includes('ERROR')) && deleted(),
-    );
-    timer = setTimeout(deleted, subscribeMs).unref();
+    createInterface(monitor.stdout).on('line', (line) => isRelevant(line) && changed());
+    timer = setTimeout(changed, subscribeMs).unref();
     monitor.on('error', () => {}); // The 'close' handler also handles a failed spawn.
     monitor.once('close', (code, signal) => {
       clearTimeout(timer);
       if (child === undefined) return;
       if (performance.now() - startedMs > restartMsMax) restartMs = 250;
       if (restartMs === 1_000)
-        log.warn({ code, signal }, '"setpriv nft monitor" keeps exiting; restoring flushed rules may take a minute');
-      deleted();
+        log.warn({ code, signal }, `"setpriv ${command.join(' ')}" keeps exiting; restoring what it watches may take a minute`);
+      changed();
       timer = setTimeout(start, restartMs).unref();
       restartMs = Math.min(2 * restartMs, restartMsMax);
     });

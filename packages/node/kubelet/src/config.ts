@@ -63,6 +63,7 @@ export interface KubeletConfig {
   readonly imageProxy: string | undefined;
   readonly probeResultsDir?: string | undefined;
   readonly routedLoopback?: Subnet | undefined;
+  readonly podMtuOverhead?: number | undefined;
   /** Path of the file with per-registry mirrors and CAs. */
   readonly registries: string | undefined;
   readonly credentialProviders?: { readonly config: string; readonly binDir: string };
@@ -138,6 +139,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     imageProxy: flags.imageProxy,
     probeResultsDir: flags.probeResultsDir,
     routedLoopback: routedLoopbackOf(flags, runtime),
+    podMtuOverhead: flags.podMtuOverhead,
     registries: flags.registries,
     ...((flags.imageCredentialProviderConfig ?? flags.imageCredentialProviderBinDir) !== undefined && {
       credentialProviders: {

@@ -93,6 +93,13 @@ export const daemon = defineDaemon<KubeletFlags>({
         'loopback',
       );
     integerFlag(command, 'port', 'HTTPS port to listen on', 10_250, { min: 0, max: 65_535 });
+    integerFlag(
+      command,
+      'pod-mtu-overhead',
+      "bytes by which the pods' MTU is below that of the node's interface (default: none, but at most 1500)",
+      undefined,
+      { min: 0, max: 500 },
+    );
     integerFlag(command, 'max-pods', 'maximum number of pods on this node', 110, { min: 1 });
     listFlag(command, 'eviction-hard', 'hard eviction thresholds, such as memory.available<100Mi,nodefs.available<10%');
     command.option(

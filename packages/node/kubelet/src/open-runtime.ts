@@ -40,7 +40,7 @@ export async function openRuntime(
       const { openCri, recordRuntime } = await import('@flotilla/runtimes/cri');
       const { nodeName, nodeIp: hostIp, cgroupRoot, sandboxImage } = config;
       recordRuntime(rootDir, { socketPath: criSocket, nodeName, cgroupRoot });
-      const node = { nodeName, hostIp, rootDir, cgroupRoot, sandboxImage };
+      const node = { nodeName, hostIp, rootDir, cgroupRoot, sandboxImage, podMtuOverhead: config.podMtuOverhead };
       // Propagates the trace context to containerd.
       const headers = tracer && (() => tracer.headers());
       return await openCri(criSocket, { ...node, housekeeping, clock, log, headers });
@@ -59,6 +59,7 @@ export async function openRuntime(
         collection: housekeeping.images,
         imageDir,
         routedLoopback: config.routedLoopback,
+        podPath: { nodeIp: config.nodeIp, overheadBytes: config.podMtuOverhead },
         seccompDir: join(rootDir, 'seccomp'),
         registries: {
           hosts,

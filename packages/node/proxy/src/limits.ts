@@ -38,8 +38,6 @@ export const commandTimeoutMs = 30_000;
  * metrics port, which is unused on that address.
  */
 export const claimPort = 10_249;
-/** Marks the proxy's routes (`proto 70`), so that it never changes any others. */
-export const routeProtocol = 70;
 
 assert(syncIntervalMinMs < syncStuckMs, 'a sync may start before it counts as stuck');
 /** While pod traffic is blocked, how often the proxy checks that it may list NetworkPolicies. */
@@ -50,9 +48,10 @@ export const tableCheckMs = 50_000;
 export const chainReleaseMs = 1_000;
 assert(tableCheckMs < resyncMs, 'a resync must check that the tables exist');
 
-/** The VXLAN interface for nodes on other subnets, and Linux's default VXLAN UDP port. */
-export const overlayTunnel = 'flotilla.vxlan';
-export const overlayPort = 8_472;
+/** After a change of the host's links or routes, the wait for those that follow it. */
+export const hostSettleMs = 500;
+/** How often kernel settings are read, which report no changes. */
+export const sysctlPollMs = 5_000;
 
 /** After this long, rules that the kernel rejected are sent again, although their object has not changed. */
 export const rejectedRetryMs = 600_000;
@@ -66,7 +65,7 @@ export const affinityEntryCost = 25;
 /** nftables rules for one direction of one NetworkPolicy. More would delay the updates of all other policies. */
 export const policyRulesMax = 10_000;
 
-/** How often a `NotEnforced` event is repeated. Events expire, and `flotilla why` reports only recent ones. */
+/** How often a `NotEnforced` or `NetworkOverlap` event is repeated. Events expire, and `flotilla why` reports only recent ones. */
 export const notEnforcedRepeatMs = 600_000;
 
 /** Probes of this node's DNS server and gateway. The period is below the second for which a stopping one keeps serving. */

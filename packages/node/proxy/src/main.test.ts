@@ -109,6 +109,14 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
       resyncMs / 2,
     );
   }
+  for (const damage of ['route flush proto 70', 'link del flotilla.vxlan']) {
+    await run('ip', damage.split(' '));
+    await eventually(`"ip ${damage}" is undone before the periodic resync`, () => isThere(ours), resyncMs / 2);
+  }
+  const exempt = () => run('nft', ['list', 'set', 'ip', 'flotilla-services', 'host-networks']);
+  await run('ip', ['route', 'add', '10.96.200.0/24', 'via', addresses.outside]);
+  await eventually('a network in the Service CIDR stays reachable', async () => /10\.96\.200\.0/.test(await exempt()));
+  await run('ip', ['route', 'del', '10.96.200.0/24']);
   const connection = await podB.open(service, 80);
 
   first.kill('SIGKILL');

@@ -1,6 +1,6 @@
 import { cpus, networkInterfaces } from 'node:os';
 import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
-import { cidrOf, parseSubnet } from '@flotilla/base';
+import { parseSubnet } from '@flotilla/base';
 import { ApiClient, type Informer, InformerFactory, nodeLoadBalancer, watchOptIn } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { connectWithCheckpoints, loadConnection } from '@flotilla/controller-kit/daemon';
@@ -15,10 +15,11 @@ import {
   warnIgnored,
   zPages,
 } from '@flotilla/process';
-import { watchRuleDeletions } from '@flotilla/system';
+import { networkOfNode, watchRuleDeletions } from '@flotilla/system';
 import { ChangeMetrics } from './change-metrics.js';
 import { CommandError, runCommand } from './command.js';
 import { type Config, type Options, readConfig, serviceCidrs } from './config.js';
+import { setFlowTimeouts } from './dataplane/nftables/flow-timeouts.js';
 import { servicesTable } from './dataplane/nftables/services-table.js';
 import { nftablesProblem } from './dataplane/nftables/support.js';
 import { openDataPlane } from './dataplane/open-data-plane.js';
@@ -27,9 +28,11 @@ import { componentConfig, flagTable } from './flag-table.js';
 import { removeAcceptRules } from './host/accept-rules.js';
 import { conntrackSize, growConntrackTable } from './host/conntrack-size.js';
 import { GatewayAddresses } from './host/gateway-addresses.js';
-import { hostRules } from './host/host-rules.js';
+import { clampTable, hostRules } from './host/host-rules.js';
 import { OriginalClients } from './host/original-clients.js';
+import { OverlapMonitor } from './host/overlap-monitor.js';
 import { watchAddresses } from './host/watch-addresses.js';
+import { watchHost } from './host/watch-host.js';
 import { removeTables } from './kernel-table/remove-tables.js';
 import { conntrackEntries, resyncMs } from './limits.js';
 import { registerMetrics, syncMetrics } from './metrics.js';
@@ -37,7 +40,6 @@ import { LocalAddonProbes } from './own-addons.js';
 import { zoneLabel } from './plan/endpoints.js';
 import { isInCidr, isLoopback } from './plan/ip-address.js';
 import { nodePortAddresses } from './plan/node-port-addresses.js';
-import { podCidrs } from './plan/plan-routes.js';
 import { otherProxyLabel } from './plan/plan-service.js';
 import type { Flow } from './plan/rule.js';
 import { openPodFirewall } from './policies/open-pod-firewall.js';
@@ -47,9 +49,9 @@ import { isSystemSlice, systemPeers } from './policies/system-peers.js';
 import { probeAddresses } from './probes/peers.js';
 import { runProbes } from './probes/run-probes.js';
 import { Proxier } from './proxier.js';
-import { refusePodClash, refuseServiceClash } from './routes/cidr-overlap.js';
 import { Overlay } from './routes/overlay.js';
 import { RouteTable } from './routes/route-table.js';
+import { TunnelGuard, tunnelTable } from './routes/tunnel-guard.js';
 import { serve } from './serve.js';
 import { HealthPorts } from './service-health/health-ports.js';
 import { isStuck, proxyHealth } from './service-health/proxy-health.js';
@@ -131,7 +133,7 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
   const routes = new RouteTable(runCommand, log);
   const overlay = new Overlay(runCommand);
   if (options.cleanup) {
-    await removeTables([servicesTable, podsTable, shieldTable], runCommand);
+    await removeTables([servicesTable, podsTable, shieldTable, clampTable, tunnelTable], runCommand);
     await removeAcceptRules(runCommand);
     await leaveMesh(runCommand);
     await routes.removeAll();
@@ -143,7 +145,6 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
   const discovered = discoversServiceRange ? await discoverServiceRange(client, signal) : undefined;
   const config = readConfig({ ...options, serviceClusterIpRange: discovered ?? options.serviceClusterIpRange });
   const { nodeName, podRange } = config;
-  if (!config.loopbackServices) for (const cidr of serviceCidrs(config)) await refuseServiceClash(cidrOf(cidr), runCommand);
   const factory = new InformerFactory(client);
   const informers = openInformers(factory);
   const watching = factory.run(signal); // Start the informers now, so that they sync while the host's capabilities are checked.
@@ -151,8 +152,13 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
   const passes = syncMetrics(context.metrics, clock);
   const changes = new ChangeMetrics(context.metrics, clock);
   let conntrackGrown: Promise<void> | undefined;
+  let overlapsKnown: Promise<void> | undefined;
   const applyRules = async (): Promise<boolean> => {
     if (!synced()) return true;
+    overlapsKnown ??= overlaps
+      .sync(informers.nodes.get(nodeName))
+      .catch((err: unknown) => log.debug({ err }, 'failed to list the routes'));
+    await overlapsKnown;
     const beginMs = clock.monotonicMs();
     const applied = changes.startSync();
     const isComplete = await proxier.sync().catch((error: unknown) => {
@@ -219,7 +225,27 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
     log,
   });
   const clusterCidrs = [podRange?.text, config.podRange6].flatMap((range) => parseSubnet(range ?? '') ?? []);
-  const routing = { nodeName, clusterCidrs, table: routes, overlay, warnings: new WarningReporter(warn, log) };
+  const routing = {
+    nodeName,
+    clusterCidrs,
+    table: routes,
+    overlay,
+    guard: new TunnelGuard(kernel),
+    warnings: new WarningReporter(warn, log),
+  };
+  const overlaps = new OverlapMonitor(
+    { services: config.loopbackServices ? [] : serviceCidrs(config), pods: config.podRoutes ? clusterCidrs : [] },
+    {
+      ...kernel,
+      recorder,
+      onChanged(networks) {
+        dataPlane.useHostNetworks?.(networks);
+        onChanged();
+      },
+    },
+  );
+  const checkOverlaps = async () => !synced() || overlaps.sync(informers.nodes.get(nodeName)).then(() => true);
+  const overlapLoop = new SyncLoop('checking for overlapping networks', checkOverlaps, context);
   const connectAsNode = async (kubeconfig: string) =>
     new ApiClient({ connection: await loadConnection({ ...options, kubeconfig }), clock, random, log, userAgent: 'kube-proxy' });
   const network = openNodeNetwork(wireguard, {
@@ -240,7 +266,12 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
       '/proxyMode': () => ({ code: 200, text: dataPlane.name }),
       '/degraded': () => ({
         code: 200,
-        text: JSON.stringify({ services: dataPlane.reason, policies: firewall.problem, wireguard: network.problem }),
+        text: JSON.stringify({
+          services: dataPlane.reason,
+          policies: firewall.problem,
+          wireguard: network.problem,
+          overlap: overlaps.cause,
+        }),
       }),
     },
     metrics: context.metrics,
@@ -252,7 +283,8 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
     hostRules(config, dataPlane.name === 'userspace', kernel, gateway?.isServing),
     context,
   );
-  const loops = [rulesLoop, firewall, ...(config.podRoutes ? [routesLoop, hostLoop] : [])];
+  const networkLoops = [overlapLoop, ...(config.podRoutes ? [routesLoop, hostLoop] : [])];
+  const loops = [rulesLoop, firewall, ...networkLoops];
   changes.watch(informers.services, informers.slices);
   listen(informers, rulesLoop, firewall, loops);
   const syncAll = (): void => {
@@ -264,14 +296,24 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
   };
   const usesNftables = dataPlane.name === 'nftables' || firewall.problem === undefined;
   const stopWatching = usesNftables ? watchRuleDeletions(flushedRule, onFlush, log) : undefined;
+  const hostListeners = {
+    onNetwork() {
+      for (const loop of networkLoops) loop.changed();
+    },
+    onSysctl() {
+      conntrackGrown = undefined;
+      if (dataPlane.name === 'nftables') void setFlowTimeouts(runCommand, log);
+      syncAll();
+    },
+    onLegacyPoll: () => hostLoop.changed(),
+  };
+  const stopWatchingHost = config.podRoutes ? watchHost(hostListeners, context) : undefined;
   const cancelResync = resync(context, loops);
   const stopPolling = watchNodePortAddresses(options.nodeportAddresses, onChanged, context);
   const begin = async () => {
     if (!(await isSynced(factory, signal))) return;
     const node = informers.nodes.get(nodeName);
     if (node !== undefined) recorder.normal(node, 'Starting', `Proxying Services in ${dataPlane.name} mode`);
-    const own = podCidrs(node).map(cidrOf);
-    if (config.podRoutes) for (const cidr of clusterCidrs) await refusePodClash(cidrOf(cidr), own, runCommand);
     syncAll();
     const probing = { ...kernel, ...informers, nodeName, clusterCidrs: config.podRoutes ? clusterCidrs : [] };
     if (options.probeResultsDir !== undefined) await runProbes(options.probeResultsDir, probing, signal);
@@ -289,7 +331,8 @@ async function run(options: Options & WireguardFlags, context: DaemonContext, di
   cancelResync();
   stopPolling?.();
   stopWatching?.();
-  await Promise.all([rulesLoop.close(), routesLoop.close(), hostLoop.close()]);
+  stopWatchingHost?.();
+  await Promise.all([rulesLoop.close(), routesLoop.close(), hostLoop.close(), overlapLoop.close()]);
   // Routes remain, like kube-proxy's rules, so that traffic continues during a restart.
   await dataPlane.close();
   healthPorts.close();
@@ -324,6 +367,7 @@ function listen({ services, slices, nodes }: Informers, rulesLoop: Loop, firewal
       spec?.podCIDR,
       spec?.podCIDRs,
       status?.addresses,
+      networkOfNode({ metadata }).podRouting,
       metadata.labels?.[zoneLabel],
       metadata.labels?.[nodeLoadBalancer.exclusionLabel],
     ]);

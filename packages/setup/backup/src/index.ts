@@ -10,7 +10,13 @@ export { repositorySettings } from './locations/repository-settings.js';
 export { moveVolumes, volumeAccess } from './move-volumes.js';
 export { type Reporter, reportBytes, sizeText } from './reporter.js';
 export { importStore } from './restore/import-store.js';
-export { checkPreparedRestore, preparedCredentials, prepareRestore, refusePreparedRestore } from './restore/prepare-restore.js';
+export {
+  checkPreparedRestore,
+  hasPreparedRestore,
+  preparedCredentials,
+  prepareRestore,
+  refusePreparedRestore,
+} from './restore/prepare-restore.js';
 export { restoreNamespace } from './restore/restore-namespace.js';
 export { restoreVolumes } from './restore/restore-volumes.js';
 export { recordBeforeRestore, reviewRestoredStore } from './restore/snapshot-access.js';

@@ -99,6 +99,7 @@ export {
   staticPodPath,
 } from './topology/machine.js';
 export { apiServersFile, nodeBalancerUrl } from './topology/node-balancer.js';
+export { isComponentPort } from './topology/node-load-balancer.js';
 export { type ExtraArgs, flagOf, type Plan, type ProcessSpec, stages, type Tracing } from './topology/process-spec.js';
 export { addonHosts, hostProcesses, localProcesses, namespaceProcesses, withExtraArgs } from './topology/processes.js';
 export { clusterOfStoreHost, type StoreHost, storeHostProcesses } from './topology/store-host.js';

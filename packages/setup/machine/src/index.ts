@@ -39,6 +39,7 @@ export { startService } from './bootstrap/service.js';
 export { StoreMembers } from './bootstrap/store-members.js';
 export { waitForWireguard } from './bootstrap/wireguard-start.js';
 export { upgradeToArchive, verifiedArchive } from './distribution/archive.js';
+export { keepAddress } from './follow/keep-address.js';
 export { storeHostHooks, supervisorHooks } from './follow/supervisor-hooks.js';
 export {
   type BootstrapToken,
@@ -54,9 +55,17 @@ export {
   tokenUsages,
 } from './joining/bootstrap-token.js';
 export { parseCertificateKey } from './joining/certificate-key.js';
-export { checkEndpoint, checkPool, readSettings, type SettingsFlags } from './joining/cluster-settings.js';
+export {
+  checkEndpoint,
+  checkPool,
+  givenCidrs,
+  readSettings,
+  type SettingsFlags,
+  standardCidrs,
+} from './joining/cluster-settings.js';
 export { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from './joining/config-file.js';
 export { readTokens } from './joining/configured-tokens.js';
+export { defaultNetwork, initialNetwork, type NetworkFlags, readNetworkFlags } from './joining/network-settings.js';
 export { initialWireguard } from './joining/wireguard-settings.js';
 export { encryptSecrets, importEncryptionKeys } from './keys/encrypt-secrets.js';
 export { keyWarnings } from './keys/key-warnings.js';
@@ -67,6 +76,7 @@ export { cancelOperations } from './operations/cancel.js';
 export { changeAddress, changeStoreHosts } from './operations/change-address.js';
 export { changeCidrs } from './operations/change-cidrs.js';
 export { changeEndpoint } from './operations/change-endpoint.js';
+export { changeNetwork } from './operations/change-network.js';
 export { changeWireguard } from './operations/change-wireguard.js';
 export { initSteps } from './operations/init.js';
 export { outageWarning } from './operations/outage.js';
@@ -78,6 +88,7 @@ export { machineProblem, startMachine } from './operations/start.js';
 export { stopCluster } from './operations/stop-cluster.js';
 export { upgradeSteps } from './operations/upgrade.js';
 export { keptVolumesOf, localVolumes, wipe } from './operations/wipe.js';
+export { chooseCidrs } from './preflight/cidr-checks.js';
 export { clockCheck } from './preflight/clock-check.js';
 export {
   type Check,

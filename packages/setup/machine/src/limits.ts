@@ -25,3 +25,6 @@ export const certificateKeyTtlMs = 2 * 3_600_000;
 
 /** How often a machine checks for a new endpoint, or its retirement. */
 export const followMs = 10_000;
+
+/** How often a machine checks its address, and how many checks in a row must find another before it moves. */
+export const addressPoll = { presentMs: 5_000, missingMs: 1_000, sightings: 5 } as const;

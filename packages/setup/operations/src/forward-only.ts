@@ -6,6 +6,7 @@ const reasons: Readonly<Record<string, string>> = {
   endpoint: 'machines may have adopted the endpoint, and only another change takes it back',
   cidrs: 'pods and Services may have addresses in the new CIDRs',
   wireguard: 'machines may have adopted the setting, and only another change takes it back',
+  network: 'machines may have adopted the settings, and only another change takes them back',
   'rotate-ca': 'control planes may have issued credentials with the new keys',
   'secrets-encrypt': 'Secrets may be encrypted with the new key',
   init: 'the machine is partly set up, which only "flotilla reset" undoes',

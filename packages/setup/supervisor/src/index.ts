@@ -2,7 +2,7 @@ export { runRenewal } from './certificate-renewal.js';
 export type { CheckContext, ProxyReport } from './checks/check.js';
 export { firewallPreflight } from './checks/firewall/index.js';
 export { startChecks } from './checks/index.js';
-export { tryProxy } from './checks/network-checks.js';
+export { tryProxy, vxlanProblem } from './checks/network-checks.js';
 export { nodeSetup } from './checks/node-setup.js';
 export { ensureOciRuntime } from './checks/oci-runtime.js';
 export { ComposeHost } from './compose/compose-host.js';

@@ -41,6 +41,8 @@ export interface RunOptions {
   readonly machine?: MachineHooks | undefined;
   readonly compose?: ComposeHost | undefined;
   readonly log?: Logger;
+  /** No process starts before this resolves. It rejects when the signal aborts. */
+  readonly hostReady?: ((log: Logger, signal: AbortSignal) => Promise<void>) | undefined;
 }
 
 /**
@@ -50,7 +52,7 @@ export interface RunOptions {
 export async function runSupervisor(
   state: StateDir,
   saved: SavedCluster,
-  { output, keepPods, machine, compose, log: givenLog }: RunOptions,
+  { output, keepPods, machine, compose, hostReady, log: givenLog }: RunOptions,
 ): Promise<void> {
   const { cluster, specs } = saved;
   closeInheritedDescriptors();
@@ -116,8 +118,8 @@ export async function runSupervisor(
     addonTasks ??= startAddonTasks(state, saved, supervisor, log, ending.signal);
     return addonTasks;
   };
-  await supervisor
-    .start(ending.signal, () => importPreparedBackup(backups), startAddons)
+  await Promise.resolve(hostReady?.(log, ending.signal))
+    .then(() => supervisor.start(ending.signal, () => importPreparedBackup(backups), startAddons))
     .catch((error: unknown) => {
       if (!ending.signal.aborted) throw error;
     });

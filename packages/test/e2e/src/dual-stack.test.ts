@@ -94,7 +94,15 @@ describe('a cluster of machines adds IPv6', { timeout: 1_500_000 }, () => {
     for (const name of names) assert.equal(await site.sh(name, 'cat /proc/sys/net/ipv6/conf/eth0/accept_ra'), '2\n');
   });
 
+  test('pods of both runtimes reach each other through the tunnel, with its MTU', async () => {
+    for (const from of names)
+      for (const to of names) await gets(() => fromPod(from, `http://[${podIps.get(to)}]:8080`), podIps.get(from));
+    for (const name of names) assert.match(await site.sh(name, 'ip -o link show type veth'), /: (?:pod|veth)\S+ \S+ mtu 1350 /);
+  });
+
   test('pods reach each other directly and through the tunnel, and pods and nodes reach a Service', async () => {
+    await site.machines.filterAddresses(false);
+    await site.sh('cp1', 'flotilla change network --pod-routing direct');
     const clusterIp = await kubectl(`get service six -o jsonpath='{.spec.clusterIP}'`);
     for (const from of names) {
       for (const to of names) await gets(() => fromPod(from, `http://[${podIps.get(to)}]:8080`), podIps.get(from));

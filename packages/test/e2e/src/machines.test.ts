@@ -62,7 +62,9 @@ describe('a cluster of machines, from the installed package', () => {
     assert.equal(await machines.output('n1', 'ls', '/var/lib'), '');
   });
 
-  test('a node and a second control plane join, and pods on the node respond through every machine', async () => {
+  test('a node that serves DNS itself and a second control plane join, and pods on the node respond through every machine', async () => {
+    const resolver = `node -e "net.createServer().listen(53); dgram.createSocket('udp4').bind(53)"`;
+    await machines.output('n1', 'sh', '-c', `setsid ${resolver} </dev/null >/dev/null 2>&1 &`);
     await Promise.all([machines.output('n1', ...joinNode), machines.output('cp2', ...joinControlPlane)]);
     assert.match(await kubectl('get', 'nodes'), /cp1 +Ready +control-plane .*\ncp2 +Ready +control-plane .*\nn1 +Ready +<none>/);
     await kubectl('apply', '-f', `${machines.package}/packages/examples/hello.yaml`);
@@ -77,6 +79,24 @@ describe('a cluster of machines, from the installed package', () => {
       'the API server knows the kubelet by its certificate',
     );
     assert.match(await kubectl('get', 'csr'), /kubelet-serving +system:node:n1 .*Approved,Issued/);
+  });
+
+  test("pods have the tunnel's MTU, and resolve the cluster's names", async () => {
+    const script = `console.log(fs.readFileSync('/sys/class/net/eth0/mtu', 'utf8').trim()); dns.lookup('kubernetes.default', (_, ip) => console.log(ip))`;
+    assert.equal(await kubectl('exec', 'deploy/hello', '--', 'node', '-e', script), '1350\n10.96.0.1\n');
+  });
+
+  test('a LoadBalancer Service can have port 53', async () => {
+    await kubectl('create', 'service', 'loadbalancer', 'resolver', '--tcp=53');
+    await kubectl('wait', 'service/resolver', '--for=jsonpath={.status.loadBalancer.ingress}');
+    await kubectl('delete', 'service/resolver');
+  });
+
+  test('a node restores its tunnel, the routes to its pods and IP forwarding', async () => {
+    const damage = `ip link del flotilla.vxlan; ip route flush root 10.244.0.0/16; echo 0 >/proc/sys/net/ipv4/ip_forward`;
+    await machines.output('n1', 'sh', '-ec', damage);
+    const url = `http://${machines.address('cp1')}:30080/`;
+    await eventually('a pod responds through another node', () => machines.output('cp2', 'curl', '-fsS', '--max-time', '2', url));
   });
 
   describe('trust boundaries', () => {

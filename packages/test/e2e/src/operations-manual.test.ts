@@ -7,7 +7,7 @@ import { manual, manualCommands } from './harness/operations.js';
 
 // The drills run only before a release, so this reads their source.
 test('the commands of the operations page are those of the drills', () => {
-  const drilled = ['operations-drill', 'store-hosts-drill']
+  const drilled = ['operations-drill', 'store-hosts-drill', 'host-network']
     .map((name) => readFileSync(join(checkout, `packages/test/e2e/src/${name}.test.ts`), 'utf8'))
     .flatMap((source) => [...source.matchAll(/\bmanual\('([^']+)'\)/g)])
     .map(([, text = '']) => manual(text));

@@ -146,7 +146,7 @@ describe('a dual-stack cluster in separate networks: cp and far have public addr
         for (const url of [podUrl(to), `http://on-${to}:8080`])
           await prints(page(to, podIps.get(from)), () => fromPod(from, url));
         await prints(/^ok/, () => fromPod(from, `http://${prefix}.2:10256/livez`));
-        await prints(/^10\.96\./, () => site.sh(from, `dig +short @${prefix}.2 on-home.default.svc.cluster.local`));
+        await prints(/^10\.96\./, () => site.sh(from, `dig +short -p 10053 @${prefix}.2 on-home.default.svc.cluster.local`));
       }
       await prints(/gitVersion/, () => fromPod(from, 'https://kubernetes/version'));
     }
@@ -211,7 +211,7 @@ describe('a dual-stack cluster in separate networks: cp and far have public addr
     const seen = (filter: string) =>
       site.sh('router', `tcpdump -Z root -nr - '${filter}' <${shared('encrypted')} 2>/dev/null | head -n 20`);
     assert.match(await seen('udp port 51820 and greater 1400'), /UDP/);
-    const clusterDns = `dst port 53 and dst host (${Object.values(networks).join('.2 or ')}.2)`;
+    const clusterDns = `dst port 10053 and dst host (${Object.values(networks).join('.2 or ')}.2)`;
     assert.ok(!read('encrypted').includes('pod-payload'));
     assert.equal(
       await seen(`net (10.244.0.0/16 or 10.96.0.0/16 or fd00::/16) or (${clusterDns}) or ip[6:2] & 0x3fff != 0`),

@@ -1,7 +1,8 @@
 import { isReady, type Node, operationAnnotations, type Persisted, resourceTypes, WireguardTopology } from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
+import { notEnforcedSeconds } from '../limits.js';
 import { listText } from '../text.js';
-import { conditionOf, type View } from '../view.js';
+import { conditionOf, eventsOf, eventTime, secondsSince, type View } from '../view.js';
 import { oversizedClaimsOn } from './claim-size.js';
 import { diskFull } from './disk.js';
 import { dnsRedundancy } from './dns.js';
@@ -37,6 +38,7 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
       ...oversizedClaimsOn(view, node),
       ...diskFull(view, node),
       ...tunnelDown(view, node),
+      ...networkOverlap(view, node),
       ...failingUnstages(view, node),
       ...findings,
     ],
@@ -48,6 +50,25 @@ function tunnelDown(view: View, node: Persisted<Node>): readonly Finding[] {
   const problem = new WireguardTopology(view.list(resourceTypes.nodes) ?? []).problem(node.metadata.name);
   const evidence = ['Pod traffic that cannot use the tunnel is dropped, and so are logs, exec and metrics.'];
   return problem === undefined ? [] : [finding(node, { reason: 'WireGuardDown', ...problem, evidence })];
+}
+
+/** A proxy repeats the event while the overlap lasts, and after a restart. */
+function networkOverlap(view: View, node: Persisted<Node>): readonly Finding[] {
+  const events = eventsOf(view, node);
+  const overlap = events.find(({ reason }) => reason === 'NetworkOverlap');
+  if (overlap === undefined || secondsSince(view, eventTime(overlap)) > notEnforcedSeconds) return [];
+  const isResolved = events.some(
+    (one) => one.reason === 'NetworkOverlapResolved' && Date.parse(eventTime(one)) >= Date.parse(eventTime(overlap)),
+  );
+  if (isResolved) return [];
+  return [
+    finding(node, {
+      reason: 'NetworkOverlap',
+      cause: `On node ${node.metadata.name}, ${overlap.message}`,
+      evidence: ['An address that both use leads to only one of them, and pods may not reach that network.'],
+      fix: "Give that network other addresses, or remove it. The cluster's CIDRs cannot change.",
+    }),
+  ];
 }
 
 function isControlPlane({ metadata }: Node): boolean {

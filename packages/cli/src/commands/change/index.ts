@@ -14,6 +14,7 @@ import { interruptible } from '../backup/signals.js';
 import type { Subcommand, SubcommandGroup } from '../command.js';
 import { readMembers } from '../init-store/index.js';
 import { addDryRunFlag, addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
+import { network } from './network.js';
 import { wireguard } from './wireguard.js';
 
 type Flags = OperationFlags & { readonly virtualIp?: string; readonly peers: readonly string[]; readonly wait: boolean };
@@ -101,6 +102,6 @@ const storeHosts: Subcommand = {
 
 export const change: SubcommandGroup = {
   name: 'change',
-  description: 'Change where a cluster of machines is reached: endpoint, address, cidrs, store-hosts, wireguard',
-  subcommands: [endpoint, address, cidrs, storeHosts, wireguard],
+  description: 'Change where a cluster of machines is reached: endpoint, address, cidrs, store-hosts, network, wireguard',
+  subcommands: [endpoint, address, cidrs, storeHosts, network, wireguard],
 };

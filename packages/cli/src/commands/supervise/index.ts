@@ -1,7 +1,8 @@
 import { StateDir } from '@flotilla/cluster';
-import { followAddress, isShuttingDown, storeHostHooks, supervisorHooks } from '@flotilla/machine';
+import { followAddress, isShuttingDown, keepAddress, storeHostHooks, supervisorHooks } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { runSupervisor } from '@flotilla/supervisor';
+import { runSupervisor, spawnSupervisor } from '@flotilla/supervisor';
+import { hasSystemd } from '@flotilla/system';
 import type { Subcommand } from '../command.js';
 
 /** Runs the process supervisor, which `flotilla up` leaves in the background to manage the cluster's components. */
@@ -14,13 +15,21 @@ export const supervise: Subcommand = {
     const saved = state.loadToChange();
     if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla up"`);
     const current = await followAddress(state, saved, console.error);
+    let hasMoved = false;
+    const restart = () => {
+      hasMoved = true;
+      process.kill(process.pid, 'SIGTERM');
+    };
     await runSupervisor(state, current, {
       output: 'files',
+      hostReady: (log, signal) => keepAddress(state, current, restart, log, signal),
       keepPods: () => options['keepPods'] === true && !isShuttingDown(),
       machine: current.machine
         ? supervisorHooks(state, current.machine)
         : current.storeHost && storeHostHooks(state, current.storeHost),
     });
+    // The systemd unit restarts by itself.
+    if (hasMoved && !hasSystemd()) spawnSupervisor(state, ...(options['keepPods'] === true ? ['--keep-pods'] : []));
     return 0;
   },
 };

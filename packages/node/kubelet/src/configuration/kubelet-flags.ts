@@ -38,6 +38,7 @@ export interface KubeletFlags extends CheckpointFlags {
   readonly probeResultsDir?: string;
   readonly imageProxy?: string;
   readonly routedLoopbackCidr?: string;
+  readonly podMtuOverhead?: number;
   readonly registries?: string;
   readonly imageCredentialProviderConfig?: string;
   readonly imageCredentialProviderBinDir?: string;

@@ -27,6 +27,8 @@ export interface DataPlane {
   apply(rules: readonly Rule[]): Promise<readonly RuleFailure[]>;
   /** From the next `apply`, rejects traffic to unallocated addresses of these CIDRs, which would otherwise leave the cluster. */
   useServiceCidrs?(cidrs: readonly string[]): void;
+  /** From the next `apply`, rejects no traffic to these networks of the host, although they overlap a Service CIDR. */
+  useHostNetworks?(cidrs: readonly string[]): void;
   /** Leaves kernel rules in place, so that traffic continues while the proxy restarts. */
   close(): Promise<void>;
 }

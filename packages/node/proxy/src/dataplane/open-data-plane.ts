@@ -1,4 +1,5 @@
-import { parseSubnet, subnetOf } from '@flotilla/base';
+import { networkInterfaces } from 'node:os';
+import { isInCidr, parseSubnet, subnetOf } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { RunCommand } from '../command.js';
 import type { Config } from '../config.js';
@@ -39,6 +40,7 @@ export async function openDataPlane(config: Config, deps: DataPlaneDeps): Promis
     return new NftablesDataPlane({ ...ranges, expressions }, { ...deps, loopback });
   }
   if (config.proxyMode === 'nftables') throw new ConfigError(`--proxy-mode=nftables: ${problem}`);
+  if (!config.loopbackServices) refuseOwnAddress(config.serviceRange.text);
   deps.log.warn({ mode: 'userspace', why: problem }, 'proxying Services in userspace');
   if (!config.loopbackServices) await removeTables([servicesTable], deps.run);
   return openUserspace(config.serviceRange, deps, problem);
@@ -51,4 +53,15 @@ async function nftablesSupport({ proxyMode, loopbackServices, serviceRange }: Co
   const expressions = await probeExpressions(run);
   const problem = await nftablesProblem(run, expressions.IPv4);
   return problem === undefined ? { expressions } : { problem };
+}
+
+/** In userspace mode the whole Service CIDR becomes local, which would cut the host off from a network in it. */
+function refuseOwnAddress(range: string): void {
+  for (const [name, addresses = []] of Object.entries(networkInterfaces())) {
+    const own = addresses.find(({ address, internal }) => !internal && isInCidr(address, range));
+    if (own !== undefined)
+      throw new ConfigError(
+        `--service-cluster-ip-range: ${range} contains the address ${own.address} of ${name}; install nftables, or choose another CIDR`,
+      );
+  }
 }

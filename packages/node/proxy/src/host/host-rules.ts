@@ -1,5 +1,5 @@
-import { familyOf, safe } from '@flotilla/base';
-import { enableIpv6Forwarding, ipv6Problem } from '@flotilla/system';
+import { familyOf, parseSubnet, type SafeText, type Subnet, safe, subnetOf } from '@flotilla/base';
+import { canaryChain, enableIpv6Forwarding, ipv6Problem } from '@flotilla/system';
 import { type Config, serviceCidrs } from '../config.js';
 import { renderShieldTable, shieldTable } from '../dataplane/userspace/range-shield.js';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
@@ -7,9 +7,11 @@ import { nftFamilyKeywords } from '../plan/ip-address.js';
 import { RouteTable } from '../routes/route-table.js';
 import { AcceptRules } from './accept-rules.js';
 
+export const clampTable = 'flotilla-mss';
+
 /**
- * Maintains the host settings that depend on no Service or pod: IPv6 routing, iptables accept rules for cluster traffic and, in
- * userspace mode, the Service CIDR's exemption from hostPort rules.
+ * Maintains the host settings that depend on no Service or pod: the Service CIDRs' routes, IPv6 forwarding, MSS clamping, iptables accept
+ * rules for cluster traffic and, in userspace mode, the Service CIDR's exemption from hostPort rules.
  * @returns a sync function for a `SyncLoop`
  */
 export function hostRules(
@@ -24,7 +26,16 @@ export function hostRules(
     const name = safe`${nftFamilyKeywords[familyOf(range)].table} ${shieldTable}`;
     return new KernelTable({ ...deps, name, empty: renderShieldTable(range) });
   });
+  const podRanges = [config.podRange?.text, config.podRange6].flatMap((range) => parseSubnet(range ?? '') ?? []);
+  const clamps = podRanges.map((range) => {
+    const name = safe`${nftFamilyKeywords[familyOf(range)].table} ${clampTable}`;
+    return new KernelTable({ ...deps, name, empty: renderClampTable(range) });
+  });
+  const routeServices = (range: Subnet) => (isUserspace ? routes.makeLocal(range) : routes.makeTranslatable({ text: range }));
   return async () => {
+    // Without clamping, which a user namespace may forbid, pods rely on path MTU discovery.
+    for (const clamp of clamps)
+      await clamp.apply(new Map()).catch((err: unknown) => deps.log.debug({ err }, 'failed to clamp the MSS'));
     // Only log a failure: userspace mode also runs on hosts without nftables, which have no hostPort rules to
     // exempt Services from.
     for (const shield of shields)
@@ -32,11 +43,27 @@ export function hostRules(
         .apply(new Map())
         .catch((err: unknown) => deps.log.debug({ err }, 'failed to exempt the Service CIDR from hostPort rules'));
     const isComplete = await accept.sync(hasGatewayIpv6());
+    if (!config.loopbackServices) await routeServices(subnetOf(config.serviceRange.text));
     // IPv6 is set up here and not at startup, so that IPv4 works on a host where this fails.
     const range = config.serviceRange6;
     if (range === undefined || ipv6Problem() !== undefined) return isComplete;
     enableIpv6Forwarding();
-    await (isUserspace ? routes.makeLocal(range) : routes.makeTranslatable({ text: range }));
+    await routeServices(range);
     return isComplete;
   };
+}
+
+/** Fits pods' TCP segments to their route, which may allow less than the pod's MTU: over a VPN, or since the host's MTU was lowered. */
+function renderClampTable(pods: Subnet): SafeText {
+  const ip = nftFamilyKeywords[familyOf(pods)].table;
+  const clamp = safe`tcp flags & syn == syn tcp option maxseg size set rt mtu`;
+  return safe`table ${ip} ${clampTable} {
+comment "Fits the TCP segments of pods to their path, by flotilla proxy"
+${canaryChain}
+chain forwarded {
+type filter hook forward priority -150;
+${ip} saddr ${pods} ${clamp}
+${ip} daddr ${pods} ${clamp}
+}
+}`;
 }

@@ -11,6 +11,7 @@ import {
   type Subnet,
 } from '@flotilla/base';
 import { servesLoadBalancers } from '@flotilla/client';
+import { networkOfNode } from '@flotilla/system';
 import type { Warning } from '../warnings.js';
 import { familyOf, isInCidr } from './ip-address.js';
 
@@ -20,7 +21,7 @@ export interface PodRoute {
   readonly via: Ip;
   /** For an IPv6 destination: the node's IPv4 address, at which its tunnel ends. */
   readonly underlay?: Ip;
-  /** Whether the route uses the VXLAN tunnel, because the node is on another subnet. */
+  /** Whether the route uses the VXLAN tunnel, because both nodes want it, or are on different subnets. */
   readonly tunnel?: boolean;
 }
 
@@ -76,12 +77,18 @@ export function planRoutes(nodes: readonly Node[], nodeName: string, clusterCidr
       else if (via !== undefined) {
         taken.push(span);
         owners.set(destination, node);
-        routes.push({ destination, via, ...(underlay !== undefined && { underlay }) });
+        const tunnel = wantsTunnel(own) && wantsTunnel(node);
+        routes.push({ destination, via, ...(underlay !== undefined && { underlay }), ...(tunnel && { tunnel }) });
       } else if (node.status?.addresses?.length) warn(`the node has no usable ${family} InternalIP`);
     }
   }
   const nameOf = ({ destination }: PodRoute) => owners.get(destination)?.metadata.name ?? '';
   return { routes: routes.sort((a, b) => compareText(nameOf(a), nameOf(b))), nodes: owners, warnings };
+}
+
+/** Whether a node tunnels pod traffic within its subnet too. Two nodes do so if both want it, so they switch at the same time. */
+export function wantsTunnel(node: Node | undefined): boolean {
+  return networkOfNode(node).podRouting === 'vxlan';
 }
 
 export function internalIps(node: Node | undefined): readonly Ip[] {
@@ -118,7 +125,7 @@ function addressesOf(node: Node | undefined, wanted: string): readonly Ip[] {
   return (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted ? (parseIp(address) ?? []) : []));
 }
 
-function routableIp(node: Node | undefined, family: IpFamily): Ip | undefined {
+export function routableIp(node: Node | undefined, family: IpFamily): Ip | undefined {
   return internalIps(node).find((ip) => familyOf(ip) === family && !notRoutable.some((range) => isInCidr(ip, range)));
 }
 

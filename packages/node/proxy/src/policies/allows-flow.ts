@@ -19,7 +19,7 @@ import {
 } from './pod-selectors.js';
 import { type Direction, hasPolicyType, peersOf } from './policy-chain.js';
 import { namedPortNumbers } from './ports.js';
-import { allowedListeners, type SystemPeer } from './system-peers.js';
+import { aliasedPeers, allowedListeners, type SystemPeer } from './system-peers.js';
 
 /** What `allowsFlow` looks up. */
 export interface FlowLookups {
@@ -55,7 +55,7 @@ export function allowsFlow({ client, target, protocol }: Flow, facts: FlowLookup
     return isInCidr(address, ipBlock.cidr) && !(ipBlock.except ?? []).some((cidr) => isInCidr(address, cidr));
   };
   const reachesSystem = ({ to = [], ports = [] }: NetworkPolicyEgressRule, namespace: string): boolean =>
-    allowedListeners(selectSystem(facts, to, namespace), ports).some(
+    allowedListeners([...selectSystem(facts, to, namespace), ...aliasedPeers(facts.system, to)], ports).some(
       (listener) => listener.ip === target.ip && listener.port === target.port && listener.protocol === protocol,
     );
   const allows = (direction: Direction, subject: string, peer: string): boolean => {

@@ -17,7 +17,7 @@ import type { NetworkPod } from './pod-index.js';
 import { type NamespaceLabels, peerSelector, selectSystem } from './pod-selectors.js';
 import { nodeOriginMatch } from './pods-table.js';
 import { namedPortNumbers, type PortMatches, portMatches } from './ports.js';
-import { allowedListeners, type SystemPeer } from './system-peers.js';
+import { aliasedPeers, allowedListeners, type SystemPeer } from './system-peers.js';
 
 export const directions = ['egress', 'ingress'] as const;
 
@@ -106,7 +106,8 @@ export function policyRules(
         ),
       ),
     );
-    return direction === 'ingress' ? accepts : [...accepts, ...toSystem(system, rule.ports ?? [], family)];
+    if (direction === 'ingress') return accepts;
+    return [...accepts, ...toSystem([...system, ...aliasedPeers(context.system, peers)], rule.ports ?? [], family)];
   });
   return { rules: rendered, sets };
 }

@@ -1,5 +1,5 @@
-import type { EndpointSlice, NetworkPolicyPort, Node } from '@flotilla/api';
-import { familyOf, type Ip, type Port, parseIp, parsePort } from '@flotilla/base';
+import type { EndpointSlice, NetworkPolicyPeer, NetworkPolicyPort, Node } from '@flotilla/api';
+import { familyOf, type Ip, isInCidr, type Port, parseIp, parsePort } from '@flotilla/base';
 import { internalIps, tunnelIps } from '../plan/plan-routes.js';
 import { type Protocol, parseProtocol } from '../plan/rule.js';
 
@@ -22,7 +22,11 @@ interface Listener {
   readonly protocol: Protocol;
   readonly port: Port;
   readonly name: string;
+  /** The port by which policies know it, if that is another: cluster DNS counts as port 53 wherever it listens. */
+  readonly alias?: number;
 }
+
+const dnsPort = 53;
 
 const components = [
   { slice: `${systemNamespace}/kube-dns`, labels: { 'k8s-app': 'kube-dns' }, connectsToPods: false },
@@ -45,7 +49,11 @@ export function systemPeers(sliceOf: (key: string) => EndpointSlice | undefined,
       (slice?.ports ?? []).flatMap((given) => {
         const protocol = parseProtocol(given.protocol);
         const port = parsePort(given.port);
-        return protocol === undefined || port === undefined ? [] : { ip, protocol, port, name: given.name ?? '' };
+        const { name = '' } = given;
+        const isMoved = (name === 'dns' || name === 'dns-tcp') && port !== dnsPort;
+        return protocol === undefined || port === undefined
+          ? []
+          : { ip, protocol, port, name, ...(isMoved && { alias: dnsPort }) };
       }),
     );
     const hosts = nodes.filter((node) => internalIps(node).some((ip) => ips.includes(ip)));
@@ -60,9 +68,18 @@ export function allowedListeners(peers: readonly SystemPeer[], ports: readonly N
   const covers = ({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, listener: Listener) => {
     if (protocol !== listener.protocol) return false;
     if (typeof port === 'string') return port === listener.name;
-    return port === undefined || (listener.port >= port && listener.port <= (endPort ?? port));
+    return port === undefined || [listener.port, listener.alias ?? -1].some((one) => one >= port && one <= (endPort ?? port));
   };
   return peers
     .flatMap(({ listeners }) => listeners)
     .filter((listener) => ports.length === 0 || ports.some((port) => covers(port, listener)));
+}
+
+/** The listeners with an alias that a rule's destinations include by address. The rule's own ports would not match them. */
+export function aliasedPeers(all: readonly SystemPeer[], to: readonly NetworkPolicyPeer[]): readonly SystemPeer[] {
+  const includes = ({ ipBlock }: NetworkPolicyPeer, ip: Ip) =>
+    ipBlock !== undefined && isInCidr(ip, ipBlock.cidr) && !ipBlock.except?.some((cidr) => isInCidr(ip, cidr));
+  const isIncluded = ({ ip, alias }: Listener) =>
+    alias !== undefined && (to.length === 0 || to.some((peer) => includes(peer, ip)));
+  return all.map((peer) => ({ ...peer, listeners: peer.listeners.filter(isIncluded) }));
 }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cidrOf } from '@flotilla/base';
-import { podClash, refuseServiceClash, serviceClash } from './cidr-overlap.js';
+import { cidrOf, subnetOf } from '@flotilla/base';
+import { podClashes, serviceClashes } from '@flotilla/system';
+import { findOverlaps } from './cidr-overlap.js';
 
 const services = cidrOf('10.96.0.0/16');
 const pods = cidrOf('10.244.0.0/16');
@@ -19,7 +20,7 @@ for (const [title, route, clashes] of [
   ['an adjacent subnet', { dst: '10.97.0.0/16', dev: 'eth0', ...kernel }, false],
 ] as const) {
   test(`Service CIDR overlap check, ${title}: ${clashes ? 'conflict' : 'no conflict'}`, () => {
-    assert.equal(serviceClash([route], services), clashes ? route : undefined);
+    assert.equal(serviceClashes([route], services)[0], clashes ? route : undefined);
   });
 }
 
@@ -31,21 +32,19 @@ for (const [title, route, clashes] of [
   ['a CNI route to another node', { dst: '10.244.2.0/24', ...behind }, false],
 ] as const) {
   test(`pod CIDR overlap check, ${title}: ${clashes ? 'conflict' : 'no conflict'}`, () => {
-    assert.equal(podClash([route], pods, ownPods), clashes ? route : undefined);
+    assert.equal(podClashes([route], pods, ownPods)[0], clashes ? route : undefined);
   });
 }
 
-test('the overlap error names the conflicting route', async () => {
+test('an overlap names the conflicting route', async () => {
   const run = async () =>
     '[{"dst":"default","dev":"eth0"},{"dst":"10.96.3.0/24","dev":"eth1","protocol":"kernel","scope":"link"}]';
-  await assert.rejects(refuseServiceClash(services, run), {
-    name: 'ConfigError',
-    message:
-      '--service-cluster-ip-range: 10.96.0.0/16 overlaps a network of this host: 10.96.3.0/24 dev eth1; choose another CIDR',
-  });
+  assert.deepEqual(await findOverlaps({ services: [subnetOf('10.96.0.0/16')], pods: [], own: [] }, run), [
+    { network: '10.96.3.0/24', text: "the Service CIDR 10.96.0.0/16 overlaps the host's network 10.96.3.0/24 dev eth1" },
+  ]);
 });
 
 test('an IPv6 pod CIDR conflicts with a subnet that a router advertises', () => {
   const route = { dst: 'fd00:0:0:7::/64', dev: 'eth0', protocol: 'ra' };
-  assert.equal(podClash([route], cidrOf('fd00::/56'), []), route);
+  assert.equal(podClashes([route], cidrOf('fd00::/56'), [])[0], route);
 });

@@ -11,8 +11,8 @@ import {
   safeName,
   subnetOf,
 } from '@flotilla/base';
+import { routeProtocol, vxlan } from '@flotilla/system';
 import type { RunCommand } from '../command.js';
-import { overlayTunnel, routeProtocol } from '../limits.js';
 import { familyOf } from '../plan/ip-address.js';
 import type { PodRoute } from '../plan/plan-routes.js';
 
@@ -118,7 +118,7 @@ export class RouteTable {
 
 /** The next-hop arguments. A tunnel peer is on no connected subnet, so it needs `onlink`. */
 function nextHopArgs({ via, tunnel }: PodRoute): readonly SafeText[] {
-  return [safe`via`, via, ...(tunnel === true ? [safe`dev`, safe`${overlayTunnel}`, safe`onlink`] : [])];
+  return [safe`via`, via, ...(tunnel === true ? [safe`dev`, safe`${vxlan.device}`, safe`onlink`] : [])];
 }
 
 function isForeign(error: unknown): boolean {
@@ -139,6 +139,6 @@ export function parseRoutes(text: string): readonly PodRoute[] {
     if (dst === undefined || via === undefined) return [];
     const network = dst === 'default' ? `${familyOf(via) === 'IPv6' ? '::' : '0.0.0.0'}/0` : dst;
     const destination = parseSubnet(network.includes('/') ? network : `${network}/${network.includes(':') ? 128 : 32}`);
-    return destination === undefined ? [] : [{ destination, via, ...(dev === overlayTunnel && { tunnel: true }) }];
+    return destination === undefined ? [] : [{ destination, via, ...(dev === vxlan.device && { tunnel: true }) }];
   });
 }

@@ -1,15 +1,17 @@
 import type { Node } from '@flotilla/api';
-import { errorMessage, type Subnet } from '@flotilla/base';
-import { planRoutes, tunnelIps } from '../plan/plan-routes.js';
+import { errorMessage, type Ip, type Subnet } from '@flotilla/base';
+import { planRoutes, routableIp, tunnelIps, wantsTunnel } from '../plan/plan-routes.js';
 import type { WarningReporter } from '../warnings.js';
 import type { Overlay } from './overlay.js';
 import type { RouteTable } from './route-table.js';
+import type { TunnelGuard } from './tunnel-guard.js';
 
 export interface RouteSyncDeps {
   readonly nodeName: string;
   readonly clusterCidrs: readonly Subnet[];
   readonly table: RouteTable;
   readonly overlay: Overlay;
+  readonly guard?: TunnelGuard;
   readonly warnings: WarningReporter;
 }
 
@@ -19,14 +21,18 @@ export interface RouteSyncDeps {
  * @throws CommandError after all other routes were set, if a stale one cannot be removed
  */
 export async function syncRoutes(nodes: readonly Node[], deps: RouteSyncDeps): Promise<boolean> {
-  const { nodeName, clusterCidrs, table, overlay } = deps;
+  const { nodeName, clusterCidrs, table, overlay, guard } = deps;
   const plan = planRoutes(nodes, nodeName, clusterCidrs);
-  const own = tunnelIps(nodes.find(({ metadata }) => metadata.name === nodeName));
+  const own = nodes.find(({ metadata }) => metadata.name === nodeName);
+  // A cluster that has not chosen the tunnel may have NAT between its subnets, which the guard would block.
+  const beforeOpen = async (local: Ip, peers: readonly Ip[]) => (wantsTunnel(own) ? guard?.apply(local, peers) : guard?.remove());
+  const end = { local: routableIp(own, 'IPv4'), addresses: tunnelIps(own), beforeOpen };
   let tunnelError: unknown;
-  const routes = await overlay.route(plan.routes, own, (error) => {
+  const routes = await overlay.route(plan.routes, end, (error) => {
     tunnelError = error;
   });
   const failures = await table.sync(routes);
+  if (own !== undefined && !routes.some(({ tunnel }) => tunnel)) await guard?.remove();
   const failed = failures.flatMap(({ route, error }) => {
     const object = plan.nodes.get(route.destination);
     const cause = errorMessage(route.tunnel === true ? (tunnelError ?? error) : error);

@@ -67,11 +67,12 @@ class MeshMember implements NodeNetwork {
   }
 
   async sync(): Promise<boolean> {
-    const { nodes, table, overlay, warnings } = this.#options;
+    const { nodes, table, overlay, guard, warnings } = this.#options;
     try {
       const { plan, entry, isSettled } = await this.#mesh.sync(nodes.list(), this.#clusterIps());
       if (this.#hasPlainRoutes) {
         await overlay.remove();
+        await guard?.remove();
         this.#hasPlainRoutes = (await table.sync([])).length > 0;
       }
       this.#entry = entry;

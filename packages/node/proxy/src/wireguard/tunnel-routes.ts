@@ -1,7 +1,6 @@
 import { parseIp, type SafeText, safe, safeInteger } from '@flotilla/base';
-import { wireguard } from '@flotilla/system';
+import { routeProtocol, wireguard } from '@flotilla/system';
 import { type RunCommand, script } from '../command.js';
-import { routeProtocol } from '../limits.js';
 import { familyOf } from '../plan/ip-address.js';
 import { directUdpPorts, marks, type TunnelScope } from './guard-table.js';
 import { tunnelAddress } from './plan-mesh.js';

@@ -14,6 +14,7 @@ import {
   type StoredImage,
 } from '@flotilla/images';
 import { flotillaVersion } from '@flotilla/process';
+import type { PodPath } from '@flotilla/system';
 import type { ContainerRecord, OciRuntime } from '../local/container-files.js';
 import type { ContainerProcess } from '../local/container-process.js';
 import type { Command } from '../local/exec.js';
@@ -52,7 +53,7 @@ import { specResources } from './oci/resources.js';
 import { parentLauncher } from './parent-launcher.js';
 import { startPauseContainer } from './pause-container.js';
 import { PodDialer } from './pod-dialer.js';
-import { connectPod } from './pod-network.js';
+import { type LinkedPod, PodLinks } from './pod-links.js';
 import {
   createSandboxFiles,
   isRunning,
@@ -83,6 +84,7 @@ export interface BuiltinRuntimeOptions extends LocalRuntimeOptions {
   readonly ociRuntime?: string;
   /** Loopback addresses that pods route to their node. */
   readonly routedLoopback?: Subnet | undefined;
+  readonly podPath?: PodPath;
 }
 
 /** Provides images, pod networking and logs, and has runc or crun run the containers; as root, or as root of a user namespace. */
@@ -95,7 +97,7 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly #imageDir: string;
   readonly #collection: CollectionPolicy;
   readonly #seccompDir: string;
-  readonly #routedLoopback: Subnet | undefined;
+  readonly #links: PodLinks;
   readonly #node: NodeSetup;
   readonly #keeper: LogKeeperProcess;
   readonly #use: ImageUse;
@@ -113,7 +115,8 @@ export class BuiltinRuntime extends LocalRuntime {
     this.#imageDir = options.imageDir;
     this.#collection = options.collection;
     this.#seccompDir = options.seccompDir;
-    this.#routedLoopback = options.routedLoopback;
+    const network = () => ({ routedLoopback: options.routedLoopback, path: options.podPath, podCidr: this.sandboxes.podCidr });
+    this.#links = new PodLinks(() => this.#linkedPods(), network, options.log);
     this.#node = node;
     this.#keeper = new LogKeeperProcess(options.dir, containersDir(options.dir), options.clock, options.log);
     this.#keeper.start();
@@ -159,11 +162,7 @@ export class BuiltinRuntime extends LocalRuntime {
         holdsPids: config.shareProcesses && engine === 'fallback',
       });
       this.sandboxes.update(record.id, { holder });
-      if (config.hostAddress === undefined)
-        await connectPod(record.id, holder.pid, ipsOf(record), {
-          routedLoopback: this.#routedLoopback,
-          podCidr: this.sandboxes.podCidr,
-        });
+      if (config.hostAddress === undefined) await this.#links.connect(record.id, holder.pid, ipsOf(record));
       if (config.shareProcesses && engine !== 'fallback') await this.#startPause({ ...record, holder }, engine);
       await this.#applyHostPorts();
       return toSandbox(record);
@@ -293,6 +292,7 @@ export class BuiltinRuntime extends LocalRuntime {
 
   override async close(): Promise<void> {
     this.#keeper.close();
+    this.#links.close();
     this.#use.close();
     for (const ports of this.#hostPorts) ports.close();
     for (const dialer of this.#dialers.values()) dialer.close();
@@ -405,6 +405,14 @@ export class BuiltinRuntime extends LocalRuntime {
     // An IPv4 node never touches IPv6 tables, which its kernel may lack.
     const used = this.#hostPorts.filter(({ family }) => family === 'IPv4' || ofFamily(all.flatMap(ipsOf), family) !== undefined);
     await Promise.all(used.map((ports) => ports.apply(running)));
+  }
+
+  #linkedPods(): readonly LinkedPod[] {
+    return this.sandboxes.list().flatMap((record) => {
+      const { id, holder, hostAddress, state } = record;
+      if (holder === undefined || hostAddress !== undefined || state !== 'SANDBOX_READY') return [];
+      return { id, holder: holder.pid, ips: ipsOf(record), isRunning: () => isRunning(record) };
+    });
   }
 
   #imagesInUse(): readonly string[] {

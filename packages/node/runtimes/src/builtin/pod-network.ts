@@ -13,7 +13,7 @@ import {
   safeInteger,
   safeName,
 } from '@flotilla/base';
-import { readWireguardMtu } from '@flotilla/system';
+import { type PodPath, readPodMtu } from '@flotilla/system';
 import { ipBatch } from './ip.js';
 import { runProgram } from './run-program.js';
 
@@ -22,7 +22,8 @@ const gateways = { IPv4: ipOf('169.254.1.1'), IPv6: ipOf('fe80::1') };
 /** The nft(8) pattern that matches the host-side interfaces of all pods. */
 export const podLinks = 'pod*';
 
-interface NodeNetwork {
+export interface NodeNetwork {
+  readonly path?: PodPath | undefined;
   /** Loopback addresses that lead to the node instead of the pod itself. */
   readonly routedLoopback?: Subnet | undefined;
   /** The node's pod CIDRs, separated by a comma. */
@@ -38,22 +39,14 @@ export async function connectPod(
   sandboxId: string,
   holder: number,
   addresses: readonly string[],
-  { routedLoopback, podCidr = '' }: NodeNetwork = {},
+  { routedLoopback, podCidr, path = { nodeIp: '' } }: NodeNetwork = {},
 ): Promise<void> {
   const ips = addresses.map(ipOf);
   const link = linkName(sandboxId);
-  const gatewayOf = (ip: Ip) => gateways[familyOf(ip)];
-  // No other host is on the link, and duplicate address detection would delay the pod by a second.
-  const assign = (ip: Ip, device: SafeText) => safe`addr add ${hostCidr(ip)} dev ${device}${isIpv4(ip) ? '' : ' nodad'}`;
-  // The host may have no other IPv6 address from which to reach pods and Services.
-  const range = ofFamily(podCidr.split(','), 'IPv6');
-  const nodeIps = range === undefined ? [] : [cidrAddress(cidrOf(range), 1)];
-  const mtu = safeInteger((await readWireguardMtu()) ?? 1_500);
+  const mtu = safeInteger(await readPodMtu(path, !ips.every(isIpv4)));
   await ipBatch([
     safe`link add ${link} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${safeInteger(holder)}`,
-    ...[...ips.map(gatewayOf), ...nodeIps].map((ip) => assign(ip, link)),
-    safe`link set ${link} up`,
-    ...ips.map((ip) => safe`route replace ${hostCidr(ip)} dev ${link}`),
+    ...hostEndCommands(sandboxId, addresses, podCidr),
   ]);
   const commands = [
     safe`link set lo up`,
@@ -72,6 +65,29 @@ export async function connectPod(
   await ipBatch(commands, inPod);
   if (routedLoopback !== undefined)
     await runProgram([...inPod, 'sh', '-c', 'echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet']);
+}
+
+/** The commands for `ip -batch` that set up the host's end of a pod's veth pair. They can be repeated. */
+export function hostEndCommands(sandboxId: string, addresses: readonly string[], podCidr = ''): readonly SafeText[] {
+  const ips = addresses.map(ipOf);
+  const link = linkName(sandboxId);
+  // The host may have no other IPv6 address from which to reach pods and Services.
+  const range = ofFamily(podCidr.split(','), 'IPv6');
+  const nodeIps = range === undefined ? [] : [cidrAddress(cidrOf(range), 1)];
+  return [
+    ...[...ips.map(gatewayOf), ...nodeIps].map((ip) => assign(ip, link)),
+    safe`link set ${link} up`,
+    ...ips.map((ip) => safe`route replace ${hostCidr(ip)} dev ${link}`),
+  ];
+}
+
+function gatewayOf(ip: Ip): Ip {
+  return gateways[familyOf(ip)];
+}
+
+/** No other host is on the link, and duplicate address detection would delay the pod by a second. */
+function assign(ip: Ip, device: SafeText): SafeText {
+  return safe`addr replace ${hostCidr(ip)} dev ${device}${isIpv4(ip) ? '' : ' nodad'}`;
 }
 
 /** The name of a sandbox's host-side veth interface, within Linux's limit of 15 characters. */

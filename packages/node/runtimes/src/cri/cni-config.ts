@@ -22,6 +22,8 @@ export interface CniConfigOptions {
   readonly binDirs: readonly string[];
   /** The data directory of the host-local IPAM plugin. */
   readonly leasesDir: string;
+  /** Default: that of the plugin. */
+  readonly mtu?: number | undefined;
   readonly log: Logger;
 }
 
@@ -34,24 +36,25 @@ export async function isOwnCniConfig(confDir: string): Promise<boolean> {
 /**
  * Writes a CNI configuration unless a network add-on has one: a veth pair per pod, with addresses
  * from the node's pod CIDR. `flotilla proxy` handles routing between nodes and egress.
+ * @returns whether the file was changed
  */
-export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log }: CniConfigOptions): Promise<void> {
+export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, mtu, log }: CniConfigOptions): Promise<boolean> {
   const foreign = (await configsIn(confDir)).find((name) => !ownPattern.test(name) && !singleHostPattern.test(name));
   if (foreign !== undefined) {
     log.info({ file: join(confDir, foreign) }, 'using the existing CNI configuration');
-    return;
+    return false;
   }
   const missing = ['ptp', 'host-local'].filter((plugin) => !binDirs.some((dir) => existsSync(join(dir, plugin))));
   if (missing.length > 0) {
     log.warn({ missing, binDirs }, 'pods have no network: the CNI plugins are missing; install them on this node');
-    return;
+    return false;
   }
   // The ptp plugin would enable it too, but at the cost of the host's default route.
   if (podCidr.includes(':')) enableIpv6Forwarding();
   const hasPortMap = binDirs.some((dir) => existsSync(join(dir, 'portmap')));
-  const text = `${JSON.stringify(conflist(podCidr, leasesDir, hasPortMap), null, 2)}\n`;
+  const text = `${JSON.stringify(conflist(podCidr, leasesDir, hasPortMap, mtu), null, 2)}\n`;
   const path = join(confDir, fileName);
-  if ((await readFile(path, 'utf8').catch(ignoreCodes('ENOENT'))) === text) return;
+  if ((await readFile(path, 'utf8').catch(ignoreCodes('ENOENT'))) === text) return false;
   writeFileAtomic(path, text, { mode: 0o644, directoryMode: 0o755 });
   for (const name of await configsIn(confDir)) {
     if (name !== fileName && ownPattern.test(name)) await rm(join(confDir, name));
@@ -59,6 +62,7 @@ export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log
       log.warn({ file: join(confDir, name) }, "this CNI file takes precedence over the cluster's; rename or remove it");
   }
   log.info({ file: path, podCIDR: podCidr }, 'wrote the CNI configuration');
+  return true;
 }
 
 /** Removes Flotilla's CNI configuration if it was written by the kubelet that uses `leasesDir`. */
@@ -74,7 +78,7 @@ async function configsIn(confDir: string): Promise<readonly string[]> {
   return files.filter((name) => /\.(conf|conflist|json)$/.test(name)).sort();
 }
 
-function conflist(podCidr: string, dataDir: string, hasPortMap: boolean): object {
+function conflist(podCidr: string, dataDir: string, hasPortMap: boolean, mtu: number | undefined): object {
   const cidrs = splitCidrs(podCidr);
   const routes = cidrs.map((cidr) => ({ dst: familyOf(cidr) === 'IPv6' ? '::/0' : '0.0.0.0/0' }));
   const ipam = { type: 'host-local', dataDir, ranges: cidrs.map((subnet) => [{ subnet }]), routes };
@@ -82,7 +86,7 @@ function conflist(podCidr: string, dataDir: string, hasPortMap: boolean): object
     cniVersion: '0.4.0',
     name: 'flotilla',
     plugins: [
-      { type: 'ptp', ipMasq: false, ipam },
+      { type: 'ptp', ipMasq: false, mtu, ipam },
       ...(hasPortMap ? [{ type: 'portmap', capabilities: { portMappings: true } }] : []),
     ],
   };

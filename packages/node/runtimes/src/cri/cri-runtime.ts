@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type Clock, errorMessage, ignoreCodes, type Logger, silentLogger, sleep } from '@flotilla/base';
+import { readPodMtu } from '@flotilla/system';
 import type { Housekeeping } from '../housekeeping.js';
 import { workingSetBytes } from '../pod-cgroups.js';
 import type {
@@ -43,11 +44,16 @@ import { ensureSandboxImage } from './sandbox-image.js';
 import { Sandboxes } from './sandboxes.js';
 import { connectCommand, connectPort } from './streaming.js';
 
+/** The time that a runtime gets to reload a changed CNI configuration, which it does not report. */
+const cniReloadMs = 500;
+
 export interface CriRuntimeOptions {
   readonly client: CriClient;
   /** This kubelet's node name. It labels the node's sandboxes and containers. */
   readonly nodeName: string;
   readonly hostIp: string;
+  /** See `PodPath`. */
+  readonly podMtuOverhead?: number | undefined;
   readonly rootDir: string;
   readonly cgroupRoot: string;
   /**
@@ -78,7 +84,7 @@ export class CriRuntime implements ContainerRuntime {
   #sandboxImage: Promise<void> | undefined;
   readonly #timings = new Timings();
   #mayHaveRestarted = false;
-  #knowsPodCidr = false;
+  #podCidr: string | undefined;
   /** The CRI runtime's configuration. It is read again after the runtime may have restarted. */
   #runtimeInfo = once(() => readRuntimeInfo(this.#client));
   #prepared = once(() => this.#prepare());
@@ -122,7 +128,9 @@ export class CriRuntime implements ContainerRuntime {
     const condition = (type: string) => status?.conditions.find((one) => one.type === type);
     const runtime = condition('RuntimeReady');
     const network = condition('NetworkReady');
-    if (!this.#knowsPodCidr && network?.status === true && (await isOwnCniConfig((await this.#runtimeInfo()).cniConfDir)))
+    // The file may have been deleted, or the plugins installed since the last attempt.
+    if (network?.status === false) await this.#refreshCniConfig();
+    if (this.#podCidr === undefined && network?.status === true && (await isOwnCniConfig((await this.#runtimeInfo()).cniConfDir)))
       // The network is not ready until this node has a pod CIDR, because the existing CNI configuration may
       // be left from another cluster.
       return { runtimeReady: true, networkReady: false, message: 'node has no podCIDR yet' };
@@ -142,14 +150,31 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async updateRuntimeConfig(podCidr: string): Promise<void> {
-    const { rootDir, log } = this.#options;
-    const { cniConfDir: confDir, cniBinDirs: binDirs } = await this.#runtimeInfo();
-    await writeCniConfig({ podCidr, confDir, binDirs, leasesDir: join(rootDir, 'pod-addresses'), log });
-    this.#knowsPodCidr = true;
+    await this.#writeCniConfig(podCidr, this.#options.log);
+    this.#podCidr = podCidr;
     await this.#client.call(runtimeService.updateRuntimeConfig, { runtimeConfig: { networkConfig: { podCidr } } });
   }
 
+  async #writeCniConfig(podCidr: string, log: Logger): Promise<boolean> {
+    const { rootDir, hostIp: nodeIp, podMtuOverhead: overheadBytes } = this.#options;
+    const { cniConfDir: confDir, cniBinDirs: binDirs } = await this.#runtimeInfo();
+    // A node with a CRI runtime need not have iproute2.
+    const mtu = await readPodMtu({ nodeIp, overheadBytes }, podCidr.includes(':')).catch(ignoreCodes('ENOENT'));
+    return writeCniConfig({ podCidr, confDir, binDirs, leasesDir: join(rootDir, 'pod-addresses'), mtu, log });
+  }
+
+  /** @returns whether the file was changed */
+  async #refreshCniConfig(): Promise<boolean> {
+    if (this.#podCidr === undefined) return false;
+    return this.#writeCniConfig(this.#podCidr, silentLogger).catch((err: unknown) => {
+      this.#options.log.warn({ err }, 'failed to update the CNI configuration; retrying');
+      return false;
+    });
+  }
+
   async runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
+    // The host's MTU may have changed.
+    if (await this.#refreshCniConfig()) await sleep(this.#options.clock, cniReloadMs);
     try {
       return await this.#sandboxes.run(config);
     } catch (error) {

@@ -231,6 +231,8 @@ test('writes a CNI configuration unless the plugins are missing or an add-on has
     ranges: [[{ subnet: '10.244.3.0/24' }]],
     routes: [{ dst: '0.0.0.0/0' }],
   });
+  assert.equal(await writeCniConfig({ ...options, mtu: 1_350 }), true);
+  assert.equal(JSON.parse(await readFile(join(confDir, file), 'utf8')).plugins[0].mtu, 1_350);
   await rm(confDir, { recursive: true });
   await mkdir(confDir);
   await writeFile(join(confDir, '10-flannel.conflist'), '{}');

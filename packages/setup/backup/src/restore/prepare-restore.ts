@@ -106,6 +106,10 @@ export function checkPreparedRestore(state: StateDir, wanted: Pick<SavedCluster,
     );
 }
 
+export function hasPreparedRestore(state: StateDir): boolean {
+  return loadPlan(state) !== undefined;
+}
+
 /** @throws ConfigError if the state directory has a prepared backup */
 export function refusePreparedRestore(state: StateDir): void {
   if (loadPlan(state) !== undefined)

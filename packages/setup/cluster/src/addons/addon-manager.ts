@@ -3,7 +3,7 @@ import { alertNames, type EndpointSlice, type KubernetesObject, resourceTypes } 
 import { ApiClient, type ApiClientOptions, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import type { SavedCluster } from '../state-dir.js';
 import { kubeconfigNames } from '../topology/credential-names.js';
-import { addonObjects, addons, readCa } from './catalog.js';
+import { addonObjects, addons, readCa, withDnsPort } from './catalog.js';
 import { EndpointKeeper } from './endpoint-keeper.js';
 import { gatewayAccess } from './gateway-access.js';
 import { httpProber, type Prober } from './health.js';
@@ -60,7 +60,16 @@ export function manageAddons(
     restorers.push(new ObjectRestorer(client, informers, others, () => placement.isEnabled(name), current));
     if (service === undefined || template === undefined) continue;
     const members = () => placement.membersOf(name);
-    keepers.push(new EndpointKeeper({ client, informers, prober, service, template, members }));
+    keepers.push(
+      new EndpointKeeper({
+        client,
+        informers,
+        prober,
+        service,
+        template: () => withDnsPort(template, placement.dnsPort()),
+        members,
+      }),
+    );
   }
 
   const stopping = new AbortController();

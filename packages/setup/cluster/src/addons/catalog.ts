@@ -1,6 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type APIService, type KubernetesObject, type ResourceType, resourceTypes, type Service } from '@flotilla/api';
+import {
+  type APIService,
+  type EndpointSlice,
+  type KubernetesObject,
+  type ResourceType,
+  resourceTypes,
+  type Service,
+} from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import { checkoutRoot } from '../checkout.js';
 import { addonPorts } from '../topology/addon-components.js';
@@ -67,16 +74,22 @@ export function readCa(pki: string): string {
 /** The objects of a manifest below `packages/`, with the values that differ between clusters. */
 export function addonObjects(
   manifest: string,
-  { dnsAddress, hasNodeLoadBalancer }: Cluster,
+  { dnsAddress, dnsPort, hasNodeLoadBalancer }: Cluster,
   caPem: string,
 ): readonly KubernetesObject[] {
   return readManifests(join(checkoutRoot, 'packages', manifest)).map((object) => {
+    if (object.kind === 'EndpointSlice' && dnsPort !== undefined) return withDnsPort(object as EndpointSlice, dnsPort);
     if (object.kind === 'APIService') return withCaBundle(object as APIService, caPem);
     if (object.kind === 'Service' && object.metadata.name === 'gateway' && hasNodeLoadBalancer === true)
       return { ...object, spec: { ...(object as Service).spec, type: 'LoadBalancer' } };
     if (object.kind !== 'Service' || object.metadata.name !== 'kube-dns') return object;
     return { ...object, spec: { ...(object as Service).spec, clusterIP: dnsAddress } };
   });
+}
+
+/** Moves the ports on which cluster DNS is queried. The slice of another add-on has none. */
+export function withDnsPort(slice: EndpointSlice, port: number): EndpointSlice {
+  return { ...slice, ports: (slice.ports ?? []).map((one) => (one.name?.startsWith('dns') ? { ...one, port } : one)) };
 }
 
 /**

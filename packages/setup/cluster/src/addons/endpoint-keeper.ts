@@ -21,7 +21,7 @@ export interface EndpointKeeperOptions {
   readonly prober: Prober;
   readonly service: AddonService;
   /** The EndpointSlice of the add-on's manifest. */
-  readonly template: EndpointSlice;
+  template(): EndpointSlice;
   /** The hosts that run the add-on; none if it is disabled. */
   members(): readonly Member[];
 }
@@ -132,7 +132,8 @@ export class EndpointKeeper {
 
   /** Deletes the slices that the EndpointSlice controller leaves behind when the Service loses its selector. */
   async #removeLeftoverSlices(): Promise<void> {
-    const { client, template } = this.#options;
+    const { client } = this.#options;
+    const template = this.#options.template();
     const leftovers = this.#podSlices();
     if (leftovers.length === 0) return;
     // Read the Service from the API before deleting slices, because the informer cache may not show a new selector yet.
@@ -142,7 +143,8 @@ export class EndpointKeeper {
   }
 
   async #syncSlice(members: readonly Member[]): Promise<void> {
-    const { client, template } = this.#options;
+    const { client } = this.#options;
+    const template = this.#options.template();
     const cached = this.#slices.get(this.#key);
     if (isSameSlice(cached, sliceOf(template, members, this.#chooseReady(members, readyAddresses(cached))))) return;
 
@@ -164,7 +166,8 @@ export class EndpointKeeper {
   }
 
   async #syncEndpoints(): Promise<void> {
-    const { client, template } = this.#options;
+    const { client } = this.#options;
+    const template = this.#options.template();
     const cached = this.#slices.get(this.#key);
     if (cached === undefined || isSameEndpoints(this.#endpoints.get(this.#key), endpointsOf(cached))) return;
     const current = await this.#read(endpointsOf(cached));

@@ -51,7 +51,7 @@ export function endpointsOf(slice: EndpointSlice): Endpoints {
 }
 
 /**
- * Whether an EndpointSlice already has the wanted labels and endpoints. Ports are not compared, so that two
+ * Whether an EndpointSlice already has the wanted labels and endpoints. Of the ports, only that of DNS is compared, so that two
  * Flotilla versions do not overwrite each other during an upgrade.
  */
 export function isSameSlice(current: EndpointSlice | undefined, wanted: EndpointSlice): boolean {
@@ -64,7 +64,8 @@ export function isSameSlice(current: EndpointSlice | undefined, wanted: Endpoint
         nodeName,
       ]),
     );
-  return current !== undefined && hasLabelsOf(current, wanted) && summary(current) === summary(wanted);
+  const isSamePort = dnsPortOf(current?.ports) === dnsPortOf(wanted.ports);
+  return current !== undefined && hasLabelsOf(current, wanted) && isSamePort && summary(current) === summary(wanted);
 }
 
 export function isSameEndpoints(current: Endpoints | undefined, wanted: Endpoints): boolean {
@@ -74,7 +75,12 @@ export function isSameEndpoints(current: Endpoints | undefined, wanted: Endpoint
         [addresses, notReadyAddresses].map((list) => list.map(({ ip }) => ip).sort()),
       ),
     );
-  return current !== undefined && hasLabelsOf(current, wanted) && summary(current) === summary(wanted);
+  const isSamePort = dnsPortOf(current?.subsets?.[0]?.ports) === dnsPortOf(wanted.subsets?.[0]?.ports);
+  return current !== undefined && hasLabelsOf(current, wanted) && isSamePort && summary(current) === summary(wanted);
+}
+
+function dnsPortOf(ports: readonly { readonly name?: string; readonly port?: number }[] | undefined): number | undefined {
+  return ports?.find(({ name }) => name === 'dns')?.port;
 }
 
 function hasLabelsOf(current: EndpointSlice | Endpoints, wanted: EndpointSlice | Endpoints): boolean {

@@ -3,6 +3,7 @@ import { gatewayIdentity, isReady, type Node, type Persisted, resourceTypes } fr
 import { type Clock, compareText } from '@flotilla/base';
 import type { InformerFactory } from '@flotilla/client';
 import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
+import { formerNetwork, networkKey, networkOfNode, parseNetworkSettings } from '@flotilla/system';
 import { type AddonName, disabledAddonsKey, hasAddon, storedDisabledAddons } from '../topology/addon-names.js';
 import type { Cluster } from '../topology/cluster.js';
 import { addonHosts } from '../topology/processes.js';
@@ -16,6 +17,7 @@ export interface Placement {
   membersOf(name: AddonName): readonly Member[];
   /** Whether the gateways stay where an earlier release ran them, and that release's identity keeps its permissions. */
   hasFixedGateways(): boolean;
+  dnsPort(): number;
 }
 
 /** What a kind of cluster knows about its hosts. */
@@ -27,6 +29,7 @@ interface Hosts {
   candidates(): readonly Candidate[];
   /** Whether a control plane runs a release whose add-on manager would undo the placement on nodes. */
   hasOlderManager(): boolean;
+  dnsPort(): number;
 }
 
 const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
@@ -41,11 +44,14 @@ export function watchPlacement(hosts: Hosts, informers: InformerFactory, clock: 
   return {
     isEnabled: hosts.isEnabled,
     hasFixedGateways,
+    dnsPort: hosts.dnsPort,
     membersOf(name) {
       if (!hosts.isEnabled(name)) return [];
       if (name === 'gateway' && hasFixedGateways()) return hosts.fixed(name);
       if (name === 'gateway') return gatewayNodes(hosts.candidates(), slices.get(`${addonNamespace}/gateway`), clock.wallMs());
-      if (name === 'dns' && !hosts.hasOlderManager()) return dnsNodes(hosts.candidates());
+      // A slice has one port, so a node that has not followed a change of it uses the DNS servers of the others.
+      const hasDnsPort = ({ node }: Candidate) => networkOfNode(node).dnsPort === hosts.dnsPort();
+      if (name === 'dns' && !hosts.hasOlderManager()) return dnsNodes(hosts.candidates().filter(hasDnsPort));
       return hosts.fixed(name).map(({ name: _, ...unnamed }) => unnamed);
     },
   };
@@ -62,6 +68,7 @@ export function configuredHosts(cluster: Cluster, informers: InformerFactory): H
         .map((host) => ({ ...host, node: nodes.get(host.name), isControlPlane: false }))
         .filter(({ spare, node }) => spare !== true || node !== undefined),
     hasOlderManager: () => false,
+    dnsPort: () => formerNetwork.dnsPort,
   };
 }
 
@@ -107,6 +114,8 @@ export function joinedHosts(cluster: Cluster, informers: InformerFactory): Hosts
       }
       return [...byAddress.values()];
     },
+    dnsPort: () =>
+      parseNetworkSettings(settings.list()[0]?.data?.[networkKey])?.dnsPort ?? cluster.dnsPort ?? formerNetwork.dnsPort,
     hasOlderManager: () => nodes.list().some((node) => isLabelledControlPlane(node) && isOlder(node) === true),
   };
 }

@@ -12,10 +12,11 @@ export const addonPorts = { dnsHealth: 9_153, gatewayHealth: 10_252, metrics: 4_
 /** Cluster DNS; pods reach it by a Service. */
 export function dns({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
   const healthPort = addonPorts.dnsHealth;
-  const address = `${host.address}:53`;
+  const address = `${host.address}:${cluster.dnsPort ?? 53}`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.proxy(host.name))}`,
     `--bind-address=${host.address}`,
+    ...((cluster.dnsPort ?? 53) === 53 ? [] : [`--port=${cluster.dnsPort}`]),
     `--healthz-port=${healthPort}`,
     ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
     // Under Compose, that file names the cluster's DNS servers.

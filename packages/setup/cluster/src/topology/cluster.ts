@@ -59,6 +59,8 @@ export interface Cluster {
   readonly clusterName?: string;
   /** The cluster's DNS domain. Default: `cluster.local`. */
   readonly dnsDomain?: string;
+  /** The port of cluster DNS on the nodes' addresses. Default: 53. */
+  readonly dnsPort?: number;
   /** Whether the control planes run a cloud-controller-manager. */
   readonly hasCloudController?: boolean;
   /**

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { type NetworkSettings, vxlan } from '@flotilla/system';
 import { dns, gateway, metrics, withPlacement } from './addon-components.js';
 import { type AddonName, hasAddon } from './addon-names.js';
 import { serviceAddress } from './addresses.js';
@@ -58,6 +59,8 @@ export interface ClusterSettings {
   readonly nodeLoadBalancer?: boolean;
   /** Absent in a cluster that has never used WireGuard. */
   readonly wireguard?: WireguardSettings;
+  /** Absent in a cluster of an earlier release, until `flotilla change network`. */
+  readonly network?: NetworkSettings;
   /** Set by `init --disable`. */
   readonly disabledAddons?: readonly AddonName[];
 }
@@ -129,6 +132,7 @@ export function clusterOf({ host, externalIp, controlPlane, settings, bindPort =
     ...(storeHosts !== undefined && { storeAddresses: storeHosts }),
     ...(clusterName !== undefined && { clusterName }),
     ...(dnsDomain !== undefined && { dnsDomain }),
+    ...(settings.network !== undefined && { dnsPort: settings.network.dnsPort }),
     ...(settings.loadBalancerAddresses !== undefined && { hasCloudController: true }),
     ...(settings.disabledAddons !== undefined && { disabledAddons: settings.disabledAddons }),
     ...(hasNodeLoadBalancer(settings) && { hasNodeLoadBalancer: true }),
@@ -213,6 +217,9 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       `--default-reserved-memory=${reservedMemory[machine.controlPlane ? 'controlPlane' : 'node']}`,
       ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
       ...(machine.externalIp === undefined ? [] : [`--node-external-ip=${machine.externalIp}`]),
+      ...(settings.network === undefined
+        ? []
+        : [`--pod-mtu-overhead=${settings.network.podRouting === 'vxlan' ? vxlan.overheadBytes : 0}`]),
       ...kubeletArgs,
     ],
   };

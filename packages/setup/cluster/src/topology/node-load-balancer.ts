@@ -7,6 +7,11 @@ const tcpPorts = [...Object.values(componentPorts), ...Object.values(addonPorts)
 /** The UDP ports of VXLAN and of the virtual IP election. */
 const udpPorts = [8_472, 8_682];
 
+/** Whether a component other than cluster DNS listens on a port. */
+export function isComponentPort(port: number): boolean {
+  return [...tcpPorts, ...udpPorts].some((one) => one === port);
+}
+
 /**
  * The controller manager flags that publish LoadBalancer Services on node addresses. Proxies skip ports that
  * are in use, but the components' ports are also reserved, so that no Service takes one while its component
@@ -14,7 +19,7 @@ const udpPorts = [8_472, 8_682];
  */
 export function nodeLoadBalancerArgs(cluster: Cluster): readonly string[] {
   if (cluster.hasNodeLoadBalancer !== true) return [];
-  const dns = hasAddon(cluster, 'dns') ? [53] : [];
+  const dns = hasAddon(cluster, 'dns') ? [cluster.dnsPort ?? 53] : [];
   const reserved = [
     ...[cluster.apiPort, ...tcpPorts, ...dns].map((port) => `${port}/TCP`),
     ...[...udpPorts, ...dns].map((port) => `${port}/UDP`),

@@ -19,11 +19,12 @@ import {
 import { nextRevision } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { runRenewal } from '@flotilla/supervisor';
-import { findInterface, type NetworkInfo, primaryAddress, readNetworkInfo } from '@flotilla/system';
+import { findInterface, type NetworkInfo, readNetworkInfo } from '@flotilla/system';
 import { identityProblem } from '../preflight/probe-server.js';
 import type { Print } from '../steps/operation.js';
 import { saveMachine } from './configure-machine.js';
 import { moveHostsEntry } from './hosts-entry.js';
+import { loadInterface, replacementOn } from './own-interface.js';
 
 export function hasAddress(wanted: string, { interfaces }: NetworkInfo = readNetworkInfo()): boolean {
   return Object.values(interfaces).some((addresses = []) => addresses.some(({ address }) => address === wanted));
@@ -35,8 +36,8 @@ export function hasAddress(wanted: string, { interfaces }: NetworkInfo = readNet
  */
 export async function followAddress(state: StateDir, saved: SavedCluster, print: Print): Promise<SavedCluster> {
   const host = placeOf(saved)?.host;
-  const address = host && movedTo({ host, controlPlane: saved.machine?.controlPlane ?? true }, readNetworkInfo());
-  if (address === undefined || saved.machine?.isRetired === true) return saved;
+  const address = movedTo(state, saved);
+  if (address === undefined) return saved;
   await refuseClonedMachine(state, saved);
   print(`The address of this machine has changed from ${host?.address} to ${address}.`);
   await saveAddress(state, saved, address, [], print);
@@ -44,16 +45,22 @@ export async function followAddress(state: StateDir, saved: SavedCluster, print:
 }
 
 /**
- * A machine's new address, if it has lost its own. A control plane or store host stays in its subnet, so that an
- * interface that comes up late does not move the store to a public one.
+ * A machine's new address, if it has lost its own. It keeps its interface, so that one that comes up late, or a VPN,
+ * is never replaced by another. If that is unknown, it keeps its subnet.
  */
-export function movedTo(
-  { host, controlPlane }: Pick<Machine, 'host' | 'controlPlane'>,
-  facts: NetworkInfo,
-  inSubnetOf = (address: string): string | undefined => findInterface(address, undefined)?.address,
-): string | undefined {
-  if (hasAddress(host.address, facts)) return undefined;
-  return controlPlane ? inSubnetOf(host.address) : primaryAddress(facts);
+export function movedTo(state: StateDir, saved: SavedCluster, facts: NetworkInfo = readNetworkInfo()): string | undefined {
+  const { machine } = saved;
+  const host = placeOf(saved)?.host;
+  if (host === undefined || machine?.isRetired === true || hasAddress(host.address, facts)) return undefined;
+  const own = loadInterface(state, host.address);
+  if (own === undefined) return findInterface(host.address, undefined)?.address;
+  return replacementOn(own, facts, machine?.controlPlane ?? true, machine?.settings.virtualIp);
+}
+
+/** What a machine that lacks its address waits for, and the alternative. */
+export function missingAddressText(state: StateDir, address: string): string {
+  const name = loadInterface(state, address)?.name;
+  return `this machine no longer has its address ${address}, and waits for it${name === undefined ? '' : ` on ${name}`}; to use another, run "flotilla change address"`;
 }
 
 /** @throws ConfigError on a cloned VM, whose store member would otherwise vote under the original's identity */

@@ -14,6 +14,7 @@ import { apiServerAddresses } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
+import { announceNetwork } from './announce-network.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
 import { configureMachine } from './configure-machine.js';
 import { downloadCertificates, markControlPlane } from './publish-cluster-config.js';
@@ -86,6 +87,7 @@ export function joinControlPlaneSteps(
           await waitForControlPlane(state, client);
           await waitForNode(state, client, host.name);
           await retryWhileBusy('label this node', () => markControlPlane(client, host.name, taints));
+          await retryWhileBusy('annotate this node', () => announceNetwork(client, machine));
           await retryWhileBusy('apply the add-ons', () => applyAddons(client, clusterOf(machine), pki));
         });
         say(

@@ -7,6 +7,7 @@ import type { ClusterInfo } from '../joining/cluster-info.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { addonsServing } from './addons-serving.js';
+import { announceNetwork } from './announce-network.js';
 import { connect, withClient } from './api-clients.js';
 import { configureMachine, stopDaemons } from './configure-machine.js';
 import { recordApiServers } from './known-api-servers.js';
@@ -46,7 +47,10 @@ export function joinNodeSteps(
         recordApiServers(state, settings.controlPlaneEndpoint, [server.slice('https://'.length)]);
         const names = machineProcesses(machine, { pki, data }).map(({ name }) => name);
         say(`[kubelet-start] ${names.join(', ')} run by ${await startService(state)}`);
-        await withClient(asNode(), (client) => waitForNode(state, client, host.name));
+        await withClient(asNode(), async (client) => {
+          await waitForNode(state, client, host.name);
+          await retryWhileBusy('annotate this node', () => announceNetwork(client, machine));
+        });
         await addonsServing(state, machine, say);
         say(
           `\nThis machine has joined the cluster as the node ${host.name}. Run "kubectl get nodes" on a control plane to see it.`,

@@ -9,6 +9,7 @@ import { primaryAddress } from '@flotilla/system';
 import { portHolder } from '../preflight/port-owner.js';
 import { refuseOtherCluster, runChecks } from '../preflight/preflight.js';
 import { movedTo } from './address-change.js';
+import { observeInterface, saveInterface } from './own-interface.js';
 import { saveProxyVariables, unitText } from './service.js';
 
 test("a machine's address is that of its default route, or else its first routable address", () => {
@@ -27,29 +28,38 @@ test("a machine's address is that of its default route, or else its first routab
   assert.equal(primaryAddress({ routes: '', interfaces: { lo: interfaces.lo, eth0: at('169.254.1.1') } }), undefined);
 });
 
-test('a node adopts a changed address, but a control plane does not', () => {
+describe('a machine that was at 10.0.0.5 on vpn0, beside 10.0.7.7, and has lost that address', () => {
   const settings = { controlPlaneEndpoint: 'a:1', podSubnet: '', serviceSubnet: '', certSANs: [], extraArgs: {} };
-  const node: Machine = {
-    host: { name: 'n', address: '10.0.0.5' },
-    controlPlane: false,
-    settings,
-    runtime: 'auto',
-    taints: [],
-    kubeletArgs: [],
+  const facts = (interfaces: Readonly<Record<string, readonly string[]>>) => {
+    const entry = (cidr: string) => ({ address: cidr.replace(/\/.*/, ''), cidr, family: 'IPv4', internal: false });
+    return {
+      routes: '',
+      interfaces: Object.fromEntries(Object.entries(interfaces).map(([name, all]) => [name, all.map(entry)])),
+    };
   };
-  const at = (address: string) => ({ routes: '', interfaces: { eth0: [{ address, family: 'IPv4', internal: false }] } });
-  assert.equal(movedTo(node, at('10.0.0.5')), undefined);
-  assert.equal(movedTo(node, at('10.0.0.6')), '10.0.0.6');
-  const controlPlane = { ...node, controlPlane: true };
-  assert.equal(
-    movedTo(controlPlane, at('192.0.2.6'), () => undefined),
-    undefined,
-  );
-  assert.equal(
-    movedTo(controlPlane, at('192.0.2.6'), () => '10.0.0.6'),
-    '10.0.0.6',
-  );
-  assert.equal(movedTo(node, { routes: '', interfaces: {} }), undefined);
+  for (const { title, controlPlane = false, now, to } of [
+    { title: 'stays if the address is on another interface', now: { eth0: ['10.0.0.5/24'], vpn0: ['10.0.0.6/24'] } },
+    { title: 'adopts a new address of its interface', now: { vpn0: ['192.0.2.6/24'] }, to: '192.0.2.6' },
+    { title: 'takes no address of another interface', now: { eth0: ['10.1.0.5/8'], docker0: ['172.17.0.1/16'] } },
+    { title: 'takes no address that it had before', now: { vpn0: ['10.0.7.7/24'] } },
+    { title: 'takes no virtual or link-local address', now: { vpn0: ['10.0.0.100/32', '169.254.3.3/16'] } },
+    { title: 'as a control plane, moves within its subnet', controlPlane: true, now: { vpn0: ['10.0.0.6/24'] }, to: '10.0.0.6' },
+    { title: 'as a control plane, does not leave its subnet', controlPlane: true, now: { vpn0: ['192.0.2.6/24'] } },
+    { title: 'as a control plane, does not leave its interface', controlPlane: true, now: { eth0: ['10.1.0.5/8'] } },
+  ])
+    test(title, (t) => {
+      const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-state-')));
+      t.after(() => rmSync(state.root, { recursive: true }));
+      const host = { name: 'n', address: '10.0.0.5' };
+      const machine: Machine = { host, controlPlane, settings, runtime: 'auto', taints: [], kubeletArgs: [] };
+      state.save({
+        cluster: clusterOf({ ...machine, settings: { ...settings, serviceSubnet: '10.96.0.0/16' } }),
+        specs: [],
+        machine,
+      });
+      saveInterface(state, observeInterface(host.address, facts({ vpn0: ['10.0.0.5/24', '10.0.7.7/24'] }))!);
+      assert.equal(movedTo(state, state.load()!, facts(now)), to);
+    });
 });
 
 test('reconfiguring a machine with a different CIDR fails with an error that names the CIDRs in use', (t) => {

@@ -19,6 +19,7 @@ import {
   writePrivate,
 } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
+import { networkKey, networkSettingsText, parseNetworkSettings } from '@flotilla/system';
 import { stringifyYaml } from '@flotilla/yaml';
 import {
   generateToken,
@@ -72,6 +73,7 @@ export async function uploadSettings(client: ApiClient, settings: ClusterSetting
     LoadBalancerAddresses: loadBalancerAddresses.join(','),
     NodeLoadBalancer: String(settings.nodeLoadBalancer === true),
     ...(settings.wireguard !== undefined && { [wireguardKeys.settings]: wireguardSettingsText(settings.wireguard) }),
+    ...(settings.network !== undefined && { [networkKey]: networkSettingsText(settings.network) }),
     [disabledAddonsKey]: (settings.disabledAddons ?? []).join(','),
     EndpointRevision: String(settings.endpointRevision ?? 0),
     // Release 0.4 rejects an empty value. It never sees one, because a change needs every machine to be upgraded.
@@ -93,6 +95,7 @@ export async function downloadSettings(client: ApiClient): Promise<ClusterSettin
     disabledAddons: storedDisabledAddons(map.data?.[disabledAddonsKey]),
     nodeLoadBalancer: map.data?.['NodeLoadBalancer'] === 'true',
     wireguardSettings: parseWireguardSettings(map.data?.[wireguardKeys.settings]),
+    networkSettings: parseNetworkSettings(map.data?.[networkKey]),
     storeHosts: list(StoreHosts),
     loadBalancerAddresses: list(LoadBalancerAddresses),
   });

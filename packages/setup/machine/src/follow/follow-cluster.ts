@@ -13,6 +13,7 @@ import { followMs } from '../limits.js';
 import { isRunningElsewhere, readEntries } from '../steps/journal.js';
 import { storeMemberOf } from '../store-repair/local-member.js';
 import { followEndpoint } from './follow-endpoint.js';
+import { followNetwork } from './follow-network.js';
 import { followStoreHosts, recordMove } from './follow-store.js';
 import { followWireguard } from './follow-wireguard.js';
 import { KeptClient } from './kept-client.js';
@@ -57,6 +58,7 @@ async function followOnce(state: StateDir, saved: SavedCluster, kept: KeptClient
     else if (node !== undefined) await followPublishedCa(state, client, node);
     if (node !== undefined) await followEndpoint(state, machine, client, node);
     if (node !== undefined) await followWireguard(state, client, node);
+    if (node !== undefined) await followNetwork(state, client, node);
   });
 }
 

@@ -15,7 +15,8 @@ import { readStoreSettings } from './external-store.js';
 
 /** Maps kubeadm's names of the components that take `extraArgs` to Flotilla's. */
 const components = { apiServer: 'apiserver', controllerManager: 'controller-manager', scheduler: 'scheduler' } as const;
-const defaults = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' } as const;
+export type Cidrs = Pick<ClusterSettings, 'podSubnet' | 'serviceSubnet'>;
+export const standardCidrs: Cidrs = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' };
 
 /** Settings from the command line, which override the configuration file. */
 export interface SettingsFlags {
@@ -29,6 +30,7 @@ export interface SettingsFlags {
   readonly loadBalancerAddresses?: readonly string[];
   readonly nodeLoadBalancer?: boolean;
   readonly wireguardSettings?: ClusterSettings['wireguard'];
+  readonly networkSettings?: ClusterSettings['network'];
   readonly disabledAddons?: readonly AddonName[];
 }
 
@@ -44,8 +46,7 @@ export function readSettings(
   ownEndpoint: string,
   bindPort?: number,
 ): ClusterSettings {
-  const podSubnet = flags.podNetworkCidr ?? textAt(cluster, 'networking.podSubnet') ?? defaults.podSubnet;
-  const serviceSubnet = flags.serviceCidr ?? textAt(cluster, 'networking.serviceSubnet') ?? defaults.serviceSubnet;
+  const { podSubnet, serviceSubnet } = { ...standardCidrs, ...givenCidrs(flags, { cluster }) };
   const dnsDomain = flags.serviceDnsDomain ?? textAt(cluster, 'networking.dnsDomain') ?? defaultDnsDomain;
   if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/.test(dnsDomain))
     throw new ConfigError(`--service-dns-domain: want a lower-case DNS name, not "${dnsDomain}"`);
@@ -72,6 +73,7 @@ export function readSettings(
     ...(loadBalancerAddresses.length > 0 && { loadBalancerAddresses }),
     ...(flags.nodeLoadBalancer === true && { nodeLoadBalancer: true }),
     ...(flags.wireguardSettings !== undefined && { wireguard: flags.wireguardSettings }),
+    ...(flags.networkSettings !== undefined && { network: flags.networkSettings }),
     ...(disabledAddons.length > 0 && { disabledAddons }),
     ...(proxy !== undefined && { proxyConfiguration: JSON.stringify(proxy) }),
     ...(virtualIp !== undefined && { virtualIp }),
@@ -86,6 +88,13 @@ export function readSettings(
     certSANs: [...new Set([...listAt(cluster, 'apiServer.certSANs').map(String), ...(flags.apiserverCertExtraSans ?? [])])],
     extraArgs,
   };
+}
+
+/** The CIDRs that the flags or the configuration name. */
+export function givenCidrs(flags: SettingsFlags, { cluster }: Pick<KubeadmConfig, 'cluster'>): Partial<Cidrs> {
+  const podSubnet = flags.podNetworkCidr ?? textAt(cluster, 'networking.podSubnet');
+  const serviceSubnet = flags.serviceCidr ?? textAt(cluster, 'networking.serviceSubnet');
+  return { ...(podSubnet !== undefined && { podSubnet }), ...(serviceSubnet !== undefined && { serviceSubnet }) };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { cidrOf, cidrsOverlap, splitCidrs } from '@flotilla/base';
-import { type ClusterSettings, keepsCidrs, type StateDir } from '@flotilla/cluster';
+import { keepsCidrs, type StateDir } from '@flotilla/cluster';
 import {
   adoptedRevision,
   awaitFollowers,
@@ -14,11 +14,9 @@ import {
 } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
 import { ipv6Problem } from '@flotilla/system';
-import { checkSubnets } from '../joining/cluster-settings.js';
+import { type Cidrs, checkSubnets } from '../joining/cluster-settings.js';
 import type { Operation } from '../steps/operation.js';
 import { observeRollout, publisher, rollout } from './rollout.js';
-
-type Cidrs = Pick<ClusterSettings, 'podSubnet' | 'serviceSubnet'>;
 
 /** Adds IPv6 to a running cluster. */
 export function changeCidrs(state: StateDir, wanted: Cidrs): Operation {
@@ -55,7 +53,7 @@ function planCidrs(wanted: Cidrs, { nodes, settings, nowMs }: RolloutFacts, publ
   return olderMachine(nodes) ?? { kind: 'steps', steps, notes, warnings: isPublished ? [] : restartWarnings(nodes) };
 }
 
-/** The change cannot be undone, and a proxy does not start with a CIDR that overlaps a network of its host. */
+/** The change cannot be undone, so a CIDR must not overlap a network of this host. */
 function checkHost({ podSubnet, serviceSubnet }: Cidrs): void {
   const problem = ipv6Problem();
   if (problem !== undefined) throw new ConfigError(problem);

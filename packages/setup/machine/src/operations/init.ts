@@ -1,5 +1,6 @@
 import { applyAddons, clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
+import { announceNetwork } from '../bootstrap/announce-network.js';
 import { asAdmin, connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { configureMachine } from '../bootstrap/configure-machine.js';
 import {
@@ -63,6 +64,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       async run() {
         await withClient(connectAsAdmin(pki), (client) => waitForNode(state, client, host.name));
         await asAdmin(pki, 'label this node', (client) => markControlPlane(client, host.name, taints));
+        await asAdmin(pki, 'annotate this node', (client) => announceNetwork(client, machine));
         const tainted = taints.length > 0 ? `, with the taints [${taints.join(' ')}]` : '';
         print(`[mark-control-plane] The node ${host.name} is a control plane${tainted}`);
       },

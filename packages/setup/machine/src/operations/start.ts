@@ -4,7 +4,7 @@ import { errorMessage } from '@flotilla/base';
 import { kubeconfigNames, type Machine, placeOf, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { internalAddress } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { followAddress, hasAddress } from '../bootstrap/address-change.js';
+import { followAddress, hasAddress, missingAddressText } from '../bootstrap/address-change.js';
 import { asAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
 import { stopDaemons } from '../bootstrap/configure-machine.js';
 import { publishEndpoint } from '../bootstrap/endpoint-settings.js';
@@ -26,7 +26,13 @@ export async function startMachine(state: StateDir, saved: SavedCluster, waits: 
   refuseRetired(saved.machine);
   if ((await followAddress(state, saved, console.error)) !== saved) await stopDaemons(state);
   print(`The processes of this machine are run by ${await startService(state)}.`);
-  if (waits) await waitForMachine(state, console.error);
+  if (!waits) return;
+  await waitFor('the network', nodeWaitMs, async () => {
+    const address = placeOf(state.load())?.host.address;
+    if (address !== undefined && !hasAddress(address)) throw new Error(missingAddressText(state, address));
+    return true;
+  });
+  await waitForMachine(state, console.error);
 }
 
 /** What keeps this machine from working until its owner acts, with the fix. */
@@ -34,8 +40,7 @@ export function machineProblem(state: StateDir, nowMs: number = systemClock.wall
   const saved = state.load();
   const [machine, host] = [saved?.machine, placeOf(saved)?.host];
   if (machine?.isRetired === true) return 'this machine was retired from its cluster';
-  if (host !== undefined && !hasAddress(host.address))
-    return `this machine no longer has its address ${host.address}; give it back, or run "flotilla change address"`;
+  if (host !== undefined && !hasAddress(host.address)) return missingAddressText(state, host.address);
   if (machine?.controlPlane !== false || !existsSync(state.pki)) return undefined;
   const identity = readCertificates(state.pki).find(({ name }) => name === kubeconfigNames.kubelet(machine.host.name));
   if (identity === undefined || identity.validUntilMs > nowMs) return undefined;

@@ -11,6 +11,7 @@ import {
 import { ConfigError } from '@flotilla/process';
 import { ControlClient, firewallPreflight, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
 import { ipv6Problem } from '@flotilla/system';
+import { cidrProblem } from './cidr-checks.js';
 import { portHolder } from './port-owner.js';
 import { wireguardProblem } from './wireguard-checks.js';
 
@@ -26,7 +27,6 @@ export interface Check {
   problem(): string | undefined | Promise<string | undefined>;
 }
 
-const forwarding = '/proc/sys/net/ipv4/ip_forward';
 /** A valid node name: a DNS subdomain. */
 const nodeName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
@@ -80,9 +80,17 @@ export const kubeadmManifestChecks = ['kube-apiserver', 'kube-controller-manager
  * The checks for both control planes and nodes.
  * @param specs the machine's processes
  * @param dryRun leaves IP forwarding unchanged
+ * @param isFirst whether this machine founds the cluster
  */
-export function machineChecks(state: StateDir, machine: Machine, specs: readonly ProcessSpec[], dryRun = false): Check[] {
+export function machineChecks(
+  state: StateDir,
+  machine: Machine,
+  specs: readonly ProcessSpec[],
+  dryRun = false,
+  isFirst = false,
+): Check[] {
   const { host, runtime } = machine;
+  const isNew = state.load() === undefined;
   return [
     rootCheck,
     ...kubeadmManifestChecks,
@@ -99,6 +107,7 @@ export function machineChecks(state: StateDir, machine: Machine, specs: readonly
     },
     { name: 'IPv6', problem: () => (machine.settings.podSubnet.includes(':') ? ipv6Problem() : undefined) },
     ...(machine.settings.wireguard?.enabled === true ? [{ name: 'WireGuard', problem: wireguardProblem }] : []),
+    { name: 'CIDRs', warning: !isNew, problem: () => cidrProblem(machine.settings, isFirst && isNew) },
     { name: 'Firewall', warning: true, problem: () => firewallPreflight(machine) },
     { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => (dryRun ? undefined : allowForwarding()) },
     {
@@ -140,7 +149,8 @@ export function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Chec
         if (error.code === 'EADDRNOTAVAIL')
           return `${host} is not an address of this machine; specify one with --apiserver-advertise-address`;
         const holder = portHolder(port);
-        return `Port ${port} is in use${holder === undefined ? '' : ` by ${holder}`}; stop that program, because ${name} needs the port`;
+        const move = name === 'dns' ? ', or move it with --dns-port of "flotilla init" or "flotilla change network"' : '';
+        return `Port ${port} is in use${holder === undefined ? '' : ` by ${holder}`}; stop that program, because ${name} needs the port${move}`;
       },
     };
   });
@@ -154,9 +164,10 @@ function peerAddress(specs: readonly ProcessSpec[]): readonly { readonly name: s
 
 /**
  * Enables IP forwarding for pod traffic. The setting is lost at reboot, so every start repeats it.
+ * @param forwarding the setting of all interfaces, or of one
  * @returns an error message if it cannot be enabled
  */
-export function allowForwarding(): string | undefined {
+export function allowForwarding(forwarding = '/proc/sys/net/ipv4/ip_forward'): string | undefined {
   try {
     if (readFileSync(forwarding, 'utf8').trim() === '1') return undefined;
     writeFileSync(forwarding, '1');

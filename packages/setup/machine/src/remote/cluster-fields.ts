@@ -57,7 +57,16 @@ export const clusterFields: FieldRules = {
       ),
     },
     network: {
-      ...each(true, 'kubePodsCIDR', 'kubeServiceCIDR', 'loadBalancerAddresses', 'nodeLoadBalancer', 'wireguard'),
+      ...each(
+        true,
+        'kubePodsCIDR',
+        'kubeServiceCIDR',
+        'loadBalancerAddresses',
+        'nodeLoadBalancer',
+        'wireguard',
+        'podRouting',
+        'dnsPort',
+      ),
       ...each(builtInNetwork, 'plugin', 'calico', 'flannel', 'kubeovn', 'hybridnet', 'multusCNI'),
     },
     registry: ignored("configure registries in containerd, or with the kubelet's --registries"),

@@ -48,6 +48,8 @@ export function readInitPlan(file: Fields, stores: readonly { readonly internalA
     'load-balancer-addresses': listAt(file, 'spec.network.loadBalancerAddresses').join(','),
     'node-load-balancer': textAt(file, 'spec.network.nodeLoadBalancer'),
     wireguard: textAt(file, 'spec.network.wireguard'),
+    'pod-routing': textAt(file, 'spec.network.podRouting'),
+    'dns-port': textAt(file, 'spec.network.dnsPort'),
     'store-hosts': stores.map(({ internalAddress }) => internalAddress).join(','),
   };
   const extraArgs = (field: string, ...more: readonly string[]) => ({

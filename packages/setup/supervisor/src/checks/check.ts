@@ -6,6 +6,7 @@ export interface ProxyReport {
   readonly services?: string;
   readonly policies?: string;
   readonly wireguard?: Problem;
+  readonly overlap?: string;
 }
 
 export interface CheckContext {

@@ -3,7 +3,7 @@ import type { CheckResult } from '../system/problem.js';
 import type { Check, CheckContext } from './check.js';
 import { images, isolation, resourceLimits, userIds } from './container-checks.js';
 import { firewall } from './firewall/index.js';
-import { connectionTracking, egress, ipv6, networkPolicies, services, wireguard } from './network-checks.js';
+import { connectionTracking, egress, ipv6, networkPolicies, overlap, services, vxlan, wireguard } from './network-checks.js';
 
 /** All checks that `flotilla doctor` runs. `up`, `init`, `join` and `status` print their failures as warnings. */
 const checks: readonly Check[] = [
@@ -18,6 +18,8 @@ const checks: readonly Check[] = [
   ipv6,
   firewall,
   wireguard,
+  vxlan,
+  overlap,
 ];
 
 /**

@@ -60,6 +60,34 @@ export const wireguard: Check = {
   run: async (context) => (await context.proxyReports())[0]?.wireguard,
 };
 
+/** @returns why this machine cannot open a VXLAN tunnel */
+export async function vxlanProblem(): Promise<Problem | undefined> {
+  const { error } = await runTrial(inNetworkNamespace(...'ip link add trial type vxlan id 1 dstport 8472'.split(' ')));
+  return error === undefined ? undefined : { cause: `the kernel has no VXLAN (${error})`, fix: asRoot('modprobe vxlan') };
+}
+
+export const vxlan: Check = {
+  name: 'vxlan',
+  passed: 'The kernel can tunnel pod traffic',
+  degraded: 'Pod traffic to and from this node is routed directly, which some networks drop',
+  live: true,
+  applies: ({ saved }) =>
+    saved?.machine?.settings.network?.podRouting === 'vxlan' && saved.machine.settings.wireguard?.enabled !== true,
+  run: vxlanProblem,
+};
+
+export const overlap: Check = {
+  name: 'overlap',
+  passed: "No network of the host is reported to overlap the cluster's CIDRs",
+  degraded: 'A network of the host overlaps a CIDR of the cluster',
+  live: true,
+  applies: ({ saved }) => saved?.machine !== undefined,
+  async run(context) {
+    const cause = (await context.proxyReports())[0]?.overlap;
+    return cause === undefined ? undefined : { cause, fix: 'give that network other addresses, or remove it' };
+  },
+};
+
 export const connectionTracking: Check = {
   name: 'conntrack',
   passed: 'conntrack can list flows',

@@ -18,7 +18,10 @@ const deleteTable = (spec: ProcessSpec) => `add ${tableOf(spec)}; delete ${table
  */
 export async function holdTraffic(spec: ProcessSpec): Promise<string | undefined> {
   const { hostname, port } = new URL(spec.health.url);
-  const ports = spec.component === 'dns' ? [53] : [flagOf(spec, 'http-port'), flagOf(spec, 'https-port'), listenerPorts];
+  const ports =
+    spec.component === 'dns'
+      ? [flagOf(spec, 'port') ?? 53]
+      : [flagOf(spec, 'http-port'), flagOf(spec, 'https-port'), listenerPorts];
   const script = `${deleteTable(spec)}
 ${tableOf(spec)} {
   set held { type ipv4_addr; flags timeout; elements = { ${hostname} timeout ${holdMsMax / 1_000}s }; }

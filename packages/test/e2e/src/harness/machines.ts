@@ -23,6 +23,8 @@ interface Holder {
 }
 
 const gateway = '10.77.0.1';
+/** Below Ethernet's, as on many clouds and VPNs. */
+const mtu = 1_400;
 const unifiedCgroups = '/sys/fs/cgroup/unified';
 const packedName = 'checkout.tgz';
 /** Compressing takes long on a busy machine. */
@@ -44,7 +46,8 @@ exec "$@"`;
 
 /**
  * Machines simulated with namespaces. Each has its own network, PID namespace, host name,
- * `/var/lib` and `/run`, and has the package installed. One bridge connects them. Requires root.
+ * `/var/lib` and `/run`, and has the package installed. One bridge connects them, which has a small MTU and, like
+ * a cloud's subnet, carries only the addresses of its hosts. Requires root.
  */
 export class TestMachines {
   readonly #folder: string;
@@ -82,7 +85,9 @@ export class TestMachines {
       for (const own of ['lib', 'run']) mkdirSync(join(folder, name, own), { recursive: true });
       machines.set(name, await boot(folder, bridge, name, `10.77.0.${11 + i}`));
     }
-    return new TestMachines(folder, bridge, machines);
+    const started = new TestMachines(folder, bridge, machines);
+    await started.filterAddresses(true);
+    return started;
   }
 
   /** The path of the installed package on every machine. */
@@ -214,6 +219,14 @@ export class TestMachines {
     await shell(this.#inBridge, 'ip link set client master br0 up');
   }
 
+  /** Whether the bridge drops packets from or to addresses outside its subnets, such as those of pods. */
+  async filterAddresses(isFiltering: boolean): Promise<void> {
+    const table = `table bridge cloud { chain ports { type filter hook forward priority -10
+      ip saddr != 10.77.0.0/24 drop; ip daddr != { 10.77.0.0/24, 224.0.0.0/3 } drop
+      ip6 saddr != { 2001:db8::/64, fe80::/10, :: } drop; ip6 daddr != { 2001:db8::/64, fe80::/10, ff00::/8 } drop; }; }`;
+    await shell(this.#inBridge, isFiltering ? `nft '${table}'` : 'nft delete table bridge cloud');
+  }
+
   /** Disconnects or reconnects a machine's network link. */
   async connected(name: string, isConnected: boolean): Promise<void> {
     await shell(this.#inBridge, `ip link set ${name} ${isConnected ? 'up' : 'down'}`);
@@ -321,7 +334,7 @@ async function boot(folder: string, bridge: Holder, name: string, address: strin
   const script = `hostname ${name}; ${mounts}; ${logs}; ${cgroups}; exec env --ignore-signal=CHLD sleep infinity`;
   const holder = await hold([...inBridge, 'unshare', ...namespaces, 'sh', '-c', script]);
   // Delete any old veth link first, because the kernel removes those of a powered-off machine asynchronously.
-  const link = `link add ${name} type veth peer name eth0 netns ${holder.pid}`;
+  const link = `link add ${name} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${holder.pid}`;
   await shell(inBridge, `ip link del ${name} 2>/dev/null || true; ip ${link}; ip link set ${name} master br0 up`);
   const inMachine = ['nsenter', `--target=${holder.pid}`, '--net', '--'];
   const setUp = `ip link set lo up; ip addr add ${address}/24 dev eth0; ip link set eth0 up; ip route add default via ${gateway}`;

@@ -55,6 +55,7 @@ export class NftablesDataPlane implements DataPlane {
   /** Whether an earlier process left an IPv6 table, which must be reconciled even without IPv6 Services. */
   #inheritsIpv6: boolean | undefined;
   #serviceCidrs: readonly string[] = [];
+  #hostNetworks: readonly string[] = [];
   #timeoutsSet: Promise<void> | undefined;
 
   constructor(options: NftablesOptions, deps: NftablesDeps) {
@@ -73,7 +74,10 @@ export class NftablesDataPlane implements DataPlane {
     const failures: RuleFailure[] = [];
     for (const [family, table] of this.#tables) {
       const wanted = this.#wanted[family];
-      const elements = widestRanges(this.#serviceCidrs, family).map((key) => ({ set: safe`service-cidrs`, key }));
+      const elements = [
+        ...widestRanges(this.#serviceCidrs, family).map((key) => ({ set: safe`service-cidrs`, key })),
+        ...widestRanges(this.#hostNetworks, family).map((key) => ({ set: safe`host-networks`, key })),
+      ];
       wanted.set('ServiceCIDRs', elements.length === 0 ? undefined : { ...emptyContents, elements, fallback: emptyContents });
       const errors = await table.apply(wanted.byOwner, wanted.takeChanged()).catch((error: unknown) => {
         // Report a failure of the IPv6 table per rule instead of throwing, so that a kernel without IPv6 still serves IPv4.
@@ -94,6 +98,10 @@ export class NftablesDataPlane implements DataPlane {
 
   useServiceCidrs(cidrs: readonly string[]): void {
     this.#serviceCidrs = cidrs;
+  }
+
+  useHostNetworks(cidrs: readonly string[]): void {
+    this.#hostNetworks = cidrs;
   }
 
   close(): Promise<void> {

@@ -64,6 +64,7 @@ export function renderServicesTable(
     ),
     safe`set cluster-ips { type ${address}; }`,
     safe`set service-cidrs { type ${address}; flags interval; }`,
+    safe`set host-networks { type ${address}; flags interval; }`,
     safe`set hairpins { type ${frontend} . ${address} . ${address}; }`,
 
     safe`chain refuse { reject; }`,
@@ -105,6 +106,7 @@ export function renderServicesTable(
     // Untracked packets are exempt: a node-local DNS cache receives its queries that way.
     safe`chain unknown {`,
     safe`${ip} daddr @cluster-ips reject`,
+    safe`${ip} daddr @host-networks return`,
     safe`${ip} daddr @service-cidrs reject`,
     ...ifRange(serviceRange, (services) => safe`${ip} daddr ${services} reject`),
     safe`}`,

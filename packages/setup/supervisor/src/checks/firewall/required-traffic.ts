@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { cidrText, networkOf, parseCidr, splitCidrs } from '@flotilla/base';
 import { hasStoreMember, type Machine, splitEndpoint } from '@flotilla/cluster';
-import { wireguard } from '@flotilla/system';
+import { formerNetwork, vxlan, wireguard } from '@flotilla/system';
 
 export interface Port {
   readonly protocol: 'tcp' | 'udp';
@@ -22,14 +22,15 @@ export interface RequiredTraffic {
 export function requiredTrafficOf(machine: Machine): RequiredTraffic {
   const { host, controlPlane, settings, bindPort = 6443 } = machine;
   const hasVip = controlPlane && settings.virtualIp !== undefined;
+  const { dnsPort } = settings.network ?? formerNetwork;
   const tcp = [
-    53,
+    dnsPort,
     ...(controlPlane ? [...(hasStoreMember(machine) ? [2379, 2380] : []), 4443, bindPort] : []),
     ...[9153, 10_080, 10_252, 10_443, 10_250],
     10_256, // the proxy's port, where gateways look up original client addresses
     ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : []),
   ];
-  const udp = [53, settings.wireguard?.enabled === true ? wireguard.port : 8472, ...(hasVip ? [8682] : [])];
+  const udp = [dnsPort, settings.wireguard?.enabled === true ? wireguard.port : vxlan.port, ...(hasVip ? [8682] : [])];
   const own =
     Object.values(networkInterfaces())
       .flat()

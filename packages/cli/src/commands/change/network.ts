@@ -1,0 +1,37 @@
+import { StateDir } from '@flotilla/cluster';
+import {
+  changeNetwork,
+  defaultNetwork,
+  type NetworkFlags,
+  readNetworkFlags,
+  runOnControlPlane,
+  withRemoteCluster,
+} from '@flotilla/machine';
+import { ConfigError } from '@flotilla/process';
+import type { Subcommand } from '../command.js';
+import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
+
+export const network: Subcommand = {
+  name: 'network',
+  description: 'Change how pod traffic is routed, or the port of cluster DNS on the nodes; pods keep running',
+  options: (command) =>
+    void addOperationFlags(command)
+      .option(
+        '--pod-routing <mode>',
+        'vxlan tunnels pod traffic; direct routes it within a subnet, which must carry pod addresses',
+      )
+      .option('--dns-port <port>', `the port of cluster DNS on the nodes; new clusters use ${defaultNetwork.dnsPort}`),
+  async run(_, given) {
+    const { stateDir, filename, podRouting, dnsPort, dryRun } = given as unknown as OperationFlags & NetworkFlags; // The type matches the flags above.
+    if ((podRouting ?? dnsPort) === undefined) throw new ConfigError('nothing to change; give --pod-routing, --dns-port or both');
+    const state = new StateDir(stateDir);
+    const wanted = readNetworkFlags(
+      { podRouting, dnsPort },
+      filename === undefined ? state.load()?.machine?.bindPort : undefined,
+    );
+    const flags = forwardedFlags({ 'pod-routing': podRouting, 'dns-port': dnsPort, 'dry-run': dryRun });
+    if (filename === undefined) await runInterruptibly(state, changeNetwork(state, wanted), dryRun);
+    else await withRemoteCluster(filename, console.log, (cluster) => runOnControlPlane(cluster, ['change', 'network', ...flags]));
+    return 0;
+  },
+};

@@ -1,0 +1,79 @@
+import { readFileSync } from 'node:fs';
+import type { Cancel, Clock, Logger } from '@flotilla/base';
+import { routeProtocol, vxlan, watchMonitor, wireguard } from '@flotilla/system';
+import { hostSettleMs, sysctlPollMs } from '../limits.js';
+
+/** The kernel settings that the proxy sets, below `/proc/sys/net`. */
+const sysctls = [
+  'ipv6/conf/all/forwarding',
+  'bridge/bridge-nf-call-iptables',
+  'bridge/bridge-nf-call-ip6tables',
+  'netfilter/nf_conntrack_max',
+  'netfilter/nf_conntrack_tcp_timeout_established',
+  'netfilter/nf_conntrack_tcp_timeout_close_wait',
+];
+/** The interfaces of pods and containers, which come and go all the time. */
+const containerLink = / (?:pod[0-9a-f]|veth|cali|lxc)/;
+/** What the proxy adds itself, and what router advertisements refresh. */
+const routine = new RegExp(
+  ` proto (?:${routeProtocol}|ra) | expires | inet6 .* dynamic | table local | ${wireguard.device} +inet`,
+);
+
+/** Whether a line of `ip -o monitor label` may have changed what the proxy has set, or must set. */
+export function isHostChange(line: string): boolean {
+  const isDeletion = line.includes(']Deleted ');
+  if (line.startsWith('[NEIGH]')) return isDeletion && line.includes(` ${vxlan.device} `);
+  return !containerLink.test(line) && (isDeletion || !routine.test(line));
+}
+
+interface HostListeners {
+  /** Links, addresses or routes have changed. */
+  onNetwork(): void;
+  onSysctl(): void;
+  /** iptables-legacy is in use, whose changes cannot be watched. */
+  onLegacyPoll(): void;
+}
+
+/** Reports when something else may have changed what the proxy has set on its host. */
+export function watchHost(listeners: HostListeners, { clock, log }: { readonly clock: Clock; readonly log: Logger }): Cancel {
+  let cancelSettling: Cancel | undefined;
+  const settle = () => {
+    cancelSettling ??= clock.after(hostSettleMs, () => {
+      cancelSettling = undefined;
+      listeners.onNetwork();
+    });
+  };
+  const stopMonitor = watchMonitor(
+    ['ip', '-o', 'monitor', 'label', 'link', 'address', 'route', 'neigh'],
+    isHostChange,
+    settle,
+    log,
+  );
+  const readSysctls = () => sysctls.map((name) => readOptional(`/proc/sys/net/${name}`)).join();
+  let known = readSysctls();
+  let hadChanged = false;
+  const poll = (): void => {
+    cancelPoll = clock.after(sysctlPollMs, poll);
+    const before = known;
+    known = readSysctls();
+    // The listener may restore a value that is changed again before the next poll, so it is called until two polls agree.
+    if (known !== before || hadChanged) listeners.onSysctl();
+    hadChanged = known !== before;
+    if (readOptional('/proc/net/ip_tables_names').includes('filter')) listeners.onLegacyPoll();
+  };
+  let cancelPoll: Cancel = clock.after(sysctlPollMs, poll);
+  return () => {
+    stopMonitor();
+    cancelPoll();
+    cancelSettling?.();
+  };
+}
+
+/** Such a file is missing without its kernel module, and may be unreadable in a user namespace. */
+function readOptional(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}

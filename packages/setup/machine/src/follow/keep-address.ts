@@ -1,0 +1,62 @@
+import { type Logger, sleep } from '@flotilla/base';
+import { placeOf, type SavedCluster, type StateDir, tryListen } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
+import { readNetworkInfo } from '@flotilla/system';
+import { missingAddressText, movedTo } from '../bootstrap/address-change.js';
+import { type OwnInterface, observeInterface, saveInterface } from '../bootstrap/own-interface.js';
+import { addressPoll } from '../limits.js';
+import { allowForwarding } from '../preflight/preflight.js';
+import { isRunningElsewhere, readEntries } from '../steps/journal.js';
+
+/**
+ * Watches a machine's address and IP forwarding until the signal aborts.
+ * @param onMoved called once another address has replaced it; the next supervisor adopts that
+ * @returns resolves when the machine has its address, and rejects when the signal aborts before that
+ */
+export function keepAddress(
+  state: StateDir,
+  saved: SavedCluster,
+  onMoved: () => void,
+  log: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const address = placeOf(saved)?.host.address;
+  if (address === undefined || saved.machine?.isRetired === true) return Promise.resolve();
+  let own: OwnInterface | undefined;
+  let isMissing = false;
+  let sightings = 0;
+  const whilePresent = () => {
+    if (isMissing) log.info({ address }, 'this machine has its address');
+    [isMissing, sightings] = [false, 0];
+    if (saved.machine !== undefined) allowForwarding();
+    // systemd-networkd turns it off per interface.
+    if (saved.machine !== undefined && own !== undefined) allowForwarding(`/proc/sys/net/ipv4/conf/${own.name}/forwarding`);
+    if (own !== undefined) return;
+    own = observeInterface(address, readNetworkInfo());
+    if (own !== undefined) saveInterface(state, own);
+  };
+  const whileMissing = () => {
+    if (!isMissing) log.warn({}, missingAddressText(state, address));
+    [isMissing, own] = [true, undefined];
+    const hasMoved = movedTo(state, saved) !== undefined && !readEntries(state).some(isRunningElsewhere);
+    sightings = hasMoved ? sightings + 1 : 0;
+    if (sightings === addressPoll.sightings) onMoved();
+  };
+  return new Promise((resolve, reject) => {
+    const watch = async () => {
+      for (;;) {
+        // Unlike Node.js's list of interfaces, this finds the address of one that has no carrier.
+        const isPresent = (await tryListen(address, 0))?.code !== 'EADDRNOTAVAIL';
+        try {
+          if (isPresent) whilePresent();
+          else whileMissing();
+        } catch (err) {
+          log.warn({ err }, "failed to check this machine's interface");
+        }
+        if (isPresent) resolve();
+        await sleep(systemClock, isPresent ? addressPoll.presentMs : addressPoll.missingMs, signal);
+      }
+    };
+    watch().catch(reject);
+  });
+}
