@@ -34,6 +34,8 @@ import { serveUdp } from './server/udp-server.js';
 import { upstreamMetrics } from './upstream-metrics.js';
 import type { Transport } from './wire/query.js';
 
+const hostResolvConf = '/etc/resolv.conf';
+
 export const daemon = defineDaemon<Options>({
   name: 'dns',
   description: 'Serves DNS records of Services and pods, and forwards other queries',
@@ -52,7 +54,7 @@ export const daemon = defineDaemon<Options>({
     booleanFlag(command, 'endpoint-pod-names', 'name endpoints without a hostname after their pod instead of their IP', false);
     integerFlag(command, 'ttl', 'TTL of cluster records, in seconds', 30, { min: 0, max: 3_600 });
     listFlag(command, 'upstream', 'upstream servers for all other names (default: those in --resolv-conf)');
-    command.option('--resolv-conf <file>', 'file with the upstream servers; reloaded when it changes', '/etc/resolv.conf');
+    command.option('--resolv-conf <file>', 'file with the upstream servers; reloaded when it changes', hostResolvConf);
     integerFlag(command, 'cache-ttl', 'maximum time to cache upstream responses, in seconds', 30, { min: 0, max: 3_600 });
     addCheckpointFlags(command);
     integerFlag(command, 'healthz-port', 'port of the health, readiness and metrics endpoints', 9_153, { min: 0, max: 65_535 });
@@ -100,7 +102,13 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     servers.push(udp, tcp, await serveHealth({ address, port: options.healthzPort, ...health }));
   }
   // Set the upstream servers only after listening, so that a probe for forwarding loops can arrive back here.
-  const stopUpstreams = syncUpstreams(forwarder, config.upstreams, options.resolvConf, log);
+  const stopUpstreams = syncUpstreams(
+    forwarder,
+    config.upstreams,
+    options.resolvConf,
+    log,
+    options.resolvConf === hostResolvConf,
+  );
   log.info({ addresses: options.bindAddress, port: options.port }, 'answering');
   await Promise.all([factory.run(signal), custom.run(signal)]);
 

@@ -113,9 +113,11 @@ test('returns REFUSED above the limit of concurrent upstream queries', async (co
   assert.equal(clock.pending, 0);
 });
 
-test('removes an upstream server that causes a forwarding loop', async (context) => {
-  const { forwarder, upstreams } = await setUp(context, withAddress);
+test('skips an upstream server for as long as it causes a forwarding loop', async (context) => {
+  const { forwarder, upstreams, clock, ask } = await setUp(context, withAddress);
+  let isLooping = true;
   const back = await FakeUpstream.start(({ name, type = 'A' }) => {
+    if (!isLooping) return [{}];
     const kind = type === 'HINFO' ? 'hinfo' : 'a';
     void forwarder.ask({ ...asked, question: question(name, kind) });
     return [];
@@ -124,6 +126,10 @@ test('removes an upstream server that causes a forwarding loop', async (context)
   forwarder.servers = [back.address, upstreams[0]!.address];
   await eventually('it is noticed', () => forwarder.servers.length === 1);
   assert.deepEqual(forwarder.servers, [upstreams[0]?.address]);
+  isLooping = false;
+  clock.advance(upstreamCooldownMs);
+  assert.deepEqual(await ask(asked), found);
+  await eventually('it is used again', () => forwarder.servers.length === 2);
 });
 
 test('coalesces identical concurrent queries and caches the response', async (context) => {

@@ -32,6 +32,10 @@ interface Upstream {
   readonly address: ServerAddress;
   failures: number;
   failedAtMs: number;
+  /** Whether the server forwards queries back to this one, and so is not used. */
+  isLooping: boolean;
+  /** The latest probe for a loop. */
+  probe?: { readonly name: Name; readonly atMs: number; hasReturned: boolean };
 }
 
 /**
@@ -42,7 +46,6 @@ export class Forwarder {
   readonly #options: ForwarderOptions;
   readonly #encoder = new Encoder();
   #upstreams: readonly Upstream[] = [];
-  readonly #probes = new Map<Name, ServerAddress>();
   #pending = 0;
   #queries = 0;
 
@@ -51,19 +54,19 @@ export class Forwarder {
   }
 
   get servers(): readonly ServerAddress[] {
-    return this.#upstreams.map(({ address }) => address);
+    return this.#usable().map(({ address }) => address);
   }
 
-  /** Probes each server with a unique name. A server whose probe loops back here is removed. */
+  /** Probes each server with a unique name. A server is skipped for as long as its probes loop back here. */
   set servers(servers: readonly ServerAddress[]) {
-    this.#upstreams = servers.map((address) => ({ address, failures: 0, failedAtMs: 0 }));
-    this.#probes.clear();
+    this.#upstreams = servers.map((address) => ({ address, failures: 0, failedAtMs: 0, isLooping: false }));
     for (const upstream of this.#upstreams) this.#probe(upstream);
   }
 
   /** Returns REFUSED if too many queries are pending, and SERVFAIL if no server responds. */
   async ask(query: Query): Promise<Answer> {
     if (this.#isOwnProbe(query.question)) return failure(rcode.serverFailure);
+    this.#probeSuspects();
     if (this.#pending >= upstreamQueriesMax) return failure(rcode.refused);
     this.#pending++;
     try {
@@ -73,24 +76,46 @@ export class Forwarder {
     }
   }
 
-  #probe({ address }: Upstream): void {
-    const { clock, random } = this.#options;
+  #usable(): readonly Upstream[] {
+    return this.#upstreams.filter(({ isLooping }) => !isLooping);
+  }
+
+  /** A loop can end, or begin, at any time. */
+  #probeSuspects(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    for (const upstream of this.#upstreams) {
+      const isSuspect = upstream.isLooping || upstream.failures > 0;
+      if (isSuspect && nowMs - (upstream.probe?.atMs ?? 0) >= upstreamCooldownMs) this.#probe(upstream);
+    }
+  }
+
+  #probe(upstream: Upstream): void {
+    const { address } = upstream;
+    const { clock, random, log } = this.#options;
     const label = () => labelOf(String(randomInt(random, 0, Number.MAX_SAFE_INTEGER)));
     const question = { name: label() + label() + rootName, type: recordType.hinfo, class: classInternet };
-    this.#probes.set(question.name, address);
+    const probe = { name: question.name, atMs: clock.monotonicMs(), hasReturned: false };
+    upstream.probe = probe;
     const query = { question, transport: 'udp', udpSize: undefined, dnssecOk: false, checkingDisabled: false } as const;
-    // Ignore the result: a forwarding loop is detected when the probe arrives at this server as a query.
-    exchangeUdp(address, this.#request(query), upstreamAttemptTimeoutMs, clock).catch(() => {});
+    const conclude = () => {
+      if (!upstream.isLooping || probe.hasReturned) return;
+      upstream.isLooping = false;
+      log.info({ server: serverAddressText(address) }, 'the forwarding loop has ended; using this upstream server again');
+    };
+    // The response does not matter: a forwarding loop is detected when the probe arrives at this server as a query.
+    exchangeUdp(address, this.#request(query), upstreamAttemptTimeoutMs, clock).then(conclude, conclude);
   }
 
   #isOwnProbe({ name, type }: Question): boolean {
-    const looping = type === recordType.hinfo ? this.#probes.get(name) : undefined;
-    if (looping === undefined) return false;
-    this.#options.log.error(
-      { server: serverAddressText(looping) },
-      'forwarding loop detected; ignoring this upstream server. Remove it from --upstream, --resolv-conf or coredns-custom',
-    );
-    this.#upstreams = this.#upstreams.filter(({ address }) => address !== looping);
+    const looping = type === recordType.hinfo ? this.#upstreams.find(({ probe }) => probe?.name === name) : undefined;
+    if (looping?.probe === undefined) return false;
+    if (!looping.isLooping)
+      this.#options.log.error(
+        { server: serverAddressText(looping.address) },
+        'forwarding loop detected; skipping this upstream server until it ends. Remove it from --upstream, --resolv-conf or coredns-custom',
+      );
+    looping.isLooping = true;
+    looping.probe.hasReturned = true;
     return true;
   }
 
@@ -147,12 +172,13 @@ export class Forwarder {
   #order(): Upstream[] {
     const { clock, random, policy = 'random' } = this.#options;
     const nowMs = clock.monotonicMs();
-    const count = this.#upstreams.length;
+    const usable = this.#usable();
+    const count = usable.length;
     const shift = policy === 'round_robin' ? this.#queries++ : 0;
     const fraction = (index: number) => (policy === 'random' ? random.next() : ((index + shift) % count) / count);
     const resting = ({ failures, failedAtMs }: Upstream) =>
       failures >= upstreamFailuresMax && nowMs - failedAtMs < upstreamCooldownMs ? 1 : 0;
-    return this.#upstreams
+    return usable
       .map((upstream, index) => ({ upstream, place: resting(upstream) + fraction(index) }))
       .sort((a, b) => a.place - b.place)
       .map(({ upstream }) => upstream);

@@ -26,3 +26,12 @@ test('reloads upstream servers when resolv.conf changes, unless they are set exp
   syncUpstreams(forwarder, given, join(folder, 'nope'), silentLogger);
   assert.deepEqual(forwarder.servers, given);
 });
+
+test("waits for the host's resolv.conf, which may appear with its network", async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), 'flotilla-dns-'));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const forwarder: { servers: readonly ServerAddress[] } = { servers: [] };
+  context.after(syncUpstreams(forwarder, undefined, join(folder, 'resolv.conf'), silentLogger, true));
+  writeFileSync(join(folder, 'resolv.conf'), 'nameserver 192.0.2.2\n');
+  await eventually('it is used', () => forwarder.servers[0]?.host === '192.0.2.2');
+});

@@ -1,9 +1,13 @@
+import { readFileSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
 import { reloadingFile } from '@flotilla/process';
 import { nameServersOf, type ServerAddress, serverAddressText } from './server-address.js';
 
+const filePollMs = 3_000;
+
 /**
  * Sets the forwarder's servers to `given`, or else keeps them in sync with the resolv.conf file.
+ * @param isHostFile the host's file may appear only with its network, or be a mount, whose changes its directory does not report
  * @returns a function that stops watching the file
  * @throws ConfigError if the file is needed and cannot be read
  */
@@ -12,6 +16,7 @@ export function syncUpstreams(
   given: readonly ServerAddress[] | undefined,
   resolvConf: string,
   log: Logger,
+  isHostFile = false,
 ): () => void {
   const use = (servers: readonly ServerAddress[]) => {
     forwarder.servers = servers;
@@ -26,8 +31,30 @@ export function syncUpstreams(
     use(given);
     return () => {};
   }
+  if (isHostFile) return pollFile(resolvConf, (text) => use(nameServersOf(text)));
   const file = reloadingFile(resolvConf, log);
   use(nameServersOf(file.current().toString()));
   file.onChange((now) => use(nameServersOf(now.toString())));
   return () => file.close();
+}
+
+/** Reports a file's text now, and after each change. While it cannot be read, the last text stays; at first, that is empty. */
+function pollFile(path: string, changed: (text: string) => void): () => void {
+  let known: string | undefined;
+  const poll = () => {
+    const text = readOptional(path) ?? known ?? '';
+    if (text !== known) changed(text);
+    known = text;
+  };
+  poll();
+  const timer = setInterval(poll, filePollMs).unref();
+  return () => clearInterval(timer);
+}
+
+function readOptional(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return undefined; // Whatever the cause, the cluster's own names must resolve.
+  }
 }
