@@ -66,4 +66,4 @@ export {
 } from './socket-relay.js';
 export { trustedCas } from './system-cas.js';
 export { hasSystemd, isShuttingDown } from './systemd-state.js';
-export { hasWireguardDevice, isPublicAddress, wireguard } from './wireguard.js';
+export { hasWireguardDevice, isPublicAddress, readWireguardMtu, wireguard } from './wireguard.js';
