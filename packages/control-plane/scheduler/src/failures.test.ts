@@ -354,15 +354,6 @@ test('a pod stops waiting if its chosen volume is deleted just as its claim is b
   );
 });
 
-test('a pod with a ResourceClaim is not bound and preempts nothing', async (t) => {
-  const cluster = setUp(t, ['a']);
-  const spec = { priority: 9, resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] };
-  cluster.create(running('victim', 'a'), makePod('large', { cpu: '4', spec }), makePod('small', { spec }));
-  await cluster.settle();
-  assert.deepEqual([cluster.evicted, cluster.bindings], [[], []]);
-  assert.match(cluster.failures[0]?.message ?? '', /dynamic resource allocation is not supported/);
-});
-
 test('a change of taints retries a pod that another plugin rejected', async (t) => {
   const cluster = setUp(t, ['a']);
   cluster.create(makePod('p', { cpu: '9' }));

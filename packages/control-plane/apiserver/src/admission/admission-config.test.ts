@@ -142,17 +142,6 @@ test('rejects admission plugin settings that would not be enforced', () => {
   assert.throws(() => config({ name: 'EventRateLimit', configuration: {} }), /settings for EventRateLimit are not supported/);
 });
 
-test('warns that dynamic resource allocation is unsupported', async () => {
-  const warnings = async (spec: object, more: object = {}) =>
-    (await admit(unsupportedFeatures(), 'default', spec, more)).warnings.join();
-  assert.equal(await warnings({}), '');
-  assert.match(
-    await warnings({ resourceClaims: [{ name: 'gpu' }] }),
-    /^spec\.resourceClaims: dynamic resource allocation is not supported/,
-  );
-  assert.match(await warnings({}, { definition: kinds.resourceClaims }), /^dynamic resource allocation is not supported/);
-});
-
 test('creating a CNI add-on pod returns a warning if a node uses the built-in runtime', async () => {
   const warnings = async (spec: object) => (await admit(unsupportedFeatures(), 'default', spec)).warnings.join();
   const mounting = (path: string) => ({ volumes: [{ hostPath: { path } }] });

@@ -66,7 +66,6 @@ test('drops the pod status fields of disabled feature gates', () => {
   const status = {
     containerStatuses: [{ ...running, volumeMounts: [{ ...mounted, volumeStatus: {} }] }],
     nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: 'x', resources: { cpu: '1' } }],
-    extendedResourceClaimStatus: { resourceClaimName: 'x', requestMappings: [] },
   };
   const now = Reflect.get(updated(kinds.pods, pod, { status }, 'status'), 'status');
   assert.deepEqual(now, { containerStatuses: [{ ...running, volumeMounts: [mounted] }], qosClass: 'BestEffort' });
@@ -107,10 +106,3 @@ for (const [definition, spec, disabled] of [
     assert.deepEqual(Reflect.get(updated(definition, { ...plain, ...change }, {}), 'spec'), change.spec);
   });
 }
-
-test('a pod status update keeps a stored extendedResourceClaimStatus', () => {
-  const requestMappings = [{ containerName: 'c', requestName: 'r', resourceName: 'example.com/gpu' }];
-  const status = { qosClass: 'BestEffort', extendedResourceClaimStatus: { resourceClaimName: 'x', requestMappings } };
-  const pod = { ...created(kinds.pods, { spec: { containers: [container] } }), status };
-  assert.deepEqual(Reflect.get(updated(kinds.pods, pod, {}, 'status'), 'status'), status);
-});

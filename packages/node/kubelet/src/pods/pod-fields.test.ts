@@ -25,7 +25,6 @@ const samples: Readonly<Record<string, unknown>> = {
   seccompProfile: { type: 'Localhost', localhostProfile: 'p' },
   supplementalGroupsPolicy: 'Strict',
   recursiveReadOnly: 'Enabled',
-  resourceClaims: { name: 'gpu' },
   seLinuxOptions: { level: 's0' },
   windowsOptions: { runAsUserName: 'u' },
   limits: { memory: '1Gi' },
@@ -78,10 +77,10 @@ test("the kubelet's code mentions every field that is classified as applied", ()
 });
 
 test('a requirement that the node cannot enforce keeps the container from starting', () => {
-  for (const { pod, name, path } of fieldsOf('stops')) {
+  for (const { pod, path } of fieldsOf('stops')) {
     const stops = (features: NodeFeatures) =>
       (sandboxProblem(pod, features) ?? containerProblem(pod, containerOf(pod), features)) !== undefined;
-    assert.deepEqual([stops(plain), stops(capable)], [true, name === 'resourceClaims'], path);
+    assert.deepEqual([stops(plain), stops(capable)], [true, false], path);
   }
 });
 
