@@ -203,6 +203,20 @@ export { defaultPodTemplate } from './pods/default-pod-spec.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
 export {
+  deviceClassFor,
+  deviceKeyOf,
+  draNames,
+  isAvailableOn,
+  isClaimedResource,
+  isDeviceResource,
+  isExtendedResourceClaim,
+  isReservedFor,
+  podClaimsOf,
+  reservedPodsOf,
+  resourceClaimNamesOf,
+  toleratesDeviceTaint,
+} from './pods/resource-claims.js';
+export {
   hasRestartAllRule,
   mayRestart,
   /** @deprecated Use `mayRestart`. */
@@ -210,6 +224,7 @@ export {
   restartAction,
 } from './pods/restart-rules.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
+export type { ClaimContext } from './quota/device-usage.js';
 export { type CountedObjects, recountQuota } from './quota/recount.js';
 export { inQuotaScopes } from './quota/scopes.js';
 export { quotaNamesOf } from './quota/tracked.js';

@@ -63,6 +63,7 @@ export {
   type Random,
   randomInt,
   randomSuffix,
+  randomUuid,
   seededRandom,
   shuffled,
 } from './random.js';

@@ -52,3 +52,14 @@ export function shuffled<T>(items: readonly T[], random: Random): readonly T[] {
   }
   return order;
 }
+
+/** A version 4 UUID (RFC 9562). */
+export function randomUuid(random: Random): string {
+  const hex = Array.from({ length: 4 }, () =>
+    randomInt(random, 0, 2 ** 32)
+      .toString(16)
+      .padStart(8, '0'),
+  ).join('');
+  const variant = (8 | (Number.parseInt(hex.charAt(16), 16) & 3)).toString(16);
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
+}

@@ -1,5 +1,6 @@
 export { LazyObject, ValueList } from './collections.js';
 export { CelCostError, CostBudget, matchConditionsCostBudget, runtimeCostBudget } from './cost.js';
+export { compileDeviceSelector, selectsDevice } from './device-selector.js';
 export { applyConfigurationType, type Environment, jsonPatchType, mutationEnvironment } from './environment.js';
 export type { DeclaredSize, Path } from './estimate/operand.js';
 export { times, upTo } from './estimate/size.js';

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
 import { type Definition, hasReason, kinds, type Lease, labelValueProblems } from '@flotilla/api';
-import { sleepUnlessAborted } from '@flotilla/base';
+import { randomUuid, sleepUnlessAborted } from '@flotilla/base';
 import { apiServerUser } from '../requests/user-info.js';
 import type { StatusWriterContext } from '../requests/write-status.js';
-import { newUid } from '../storage/identity.js';
 import { ensureObjects } from './ensure.js';
 
 const definition = kinds.leases as unknown as Definition; // widens the definition to the generic type
@@ -21,7 +20,7 @@ const leaseDurationSeconds = 3_600;
 export async function keepIdentityLease(context: StatusWriterContext, hostname: string): Promise<void> {
   const { registry, clock, random, log, signal } = context;
   const name = leaseName(hostname);
-  const holderIdentity = `${name}_${newUid(random)}`;
+  const holderIdentity = `${name}_${randomUuid(random)}`;
   const isLabel = labelValueProblems(hostname).length === 0;
   const labels = { [identityLabel]: component, ...(isLabel && { 'kubernetes.io/hostname': hostname }) };
   let hasFailed = false;

@@ -10,9 +10,8 @@ import {
   StatusError,
   schemaOf,
 } from '@flotilla/api';
-import { type Clock, defined, errorMessage, type Random } from '@flotilla/base';
+import { type Clock, defined, errorMessage, type Random, randomUuid } from '@flotilla/base';
 import { conversionResponseBytesMax, conversionTimeoutMs } from '../limits.js';
-import { newUid } from '../storage/identity.js';
 import type { ServiceReads, WebhookClient } from '../webhooks/webhook-client.js';
 import type { ConversionFailure, CountConversion } from './conversion-metrics.js';
 import { acceptConverted, ConvertedObjectError, convertedObjects } from './conversion-response.js';
@@ -128,7 +127,7 @@ async function review(
   const known = conversionReviewVersions.find((candidate) => knownReviews.includes(candidate));
   if (known === undefined) throw new StatusError(500, '', 'no supported conversion review versions');
   const kinds = { kind: 'ConversionReview', apiVersion: `apiextensions.k8s.io/${known}` };
-  const uid = newUid(random);
+  const uid = randomUuid(random);
   // Kubernetes sends an empty response, which a webhook may fill in without creating it.
   const response = { uid: '', convertedObjects: null, result: { metadata: {} } };
   const body = { ...kinds, request: { uid, desiredAPIVersion: apiVersion, objects }, response };

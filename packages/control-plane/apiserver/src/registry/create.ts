@@ -12,12 +12,13 @@ import {
   statusErrors,
   timeText,
 } from '@flotilla/api';
+import { randomUuid } from '@flotilla/base';
 import type { AdmissionRequest } from '../admission/admission.js';
 import { toStorage } from '../catalogue/convert.js';
 import { decodeBody, matchBodyToUrl } from '../field-validation/decode-body.js';
 import { generateNameAttemptsMax, updateAttemptsMax } from '../limits.js';
 import type { CreateRequest, ObjectResponse } from '../requests/registry.js';
-import { generateName, newUid } from '../storage/identity.js';
+import { generateName } from '../storage/identity.js';
 import { type ExtraTxnOps, noExtraTxnOps } from '../storage/object-store.js';
 import { type Storable, StoredObject, storable } from '../storage/stored-object.js';
 import { admissionRequest } from './admission-request.js';
@@ -71,7 +72,7 @@ export async function createObject(
   if (request.name !== undefined) matchBodyToUrl(draft, definition, request);
   applyDefaults(definition, draft);
   if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
-  const uid = request.notes?.uidFor?.(draft) ?? newUid(context.random);
+  const uid = request.notes?.uidFor?.(draft) ?? randomUuid(context.random);
   draft.metadata = { ...draft.metadata, uid, creationTimestamp: timeText(context.clock.wallMs()) };
   return insert(context, definition, { isApply: owned !== undefined, ...request }, draft, admitted);
 }

@@ -67,9 +67,7 @@ export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): vo
   if (old.status?.qosClass !== undefined) status.qosClass ||= old.status.qosClass;
   if (old.status?.observedGeneration !== undefined) status.observedGeneration ||= old.status.observedGeneration;
   keepObservedGenerations(status.conditions ?? [], old.status?.conditions ?? []);
-  for (const name of ['extendedResourceClaimStatus', 'nodeAllocatableResourceClaimStatuses'] as const) {
-    if (old.status?.[name] === undefined) delete status[name];
-  }
+  if (old.status?.nodeAllocatableResourceClaimStatuses === undefined) delete status.nodeAllocatableResourceClaimStatuses;
   for (const name of statusLists) {
     for (const container of status[name] ?? []) {
       for (const mount of container.volumeMounts ?? []) delete mount.volumeStatus;

@@ -32,6 +32,16 @@ const cases: readonly [string, object, string][] = [
     },
     '[status.containerStatuses[0].allocatedResourcesStatus[0].name: Invalid value: "a.io/b": must match one of the container\'s resource requests, status.containerStatuses[0].allocatedResourcesStatus[0].resources[0].health: Unsupported value: "Hot": supported values: "Healthy", "Unhealthy", "Unknown"]',
   ],
+  [
+    'an extended resource claim for a resource that the container does not request',
+    {
+      extendedResourceClaimStatus: {
+        resourceClaimName: 'x',
+        requestMappings: [{ containerName: 'c', resourceName: 'a.io/b', requestName: 'r' }],
+      },
+    },
+    'status.extendedResourceClaimStatus.requestMappings[0].resourceName: Invalid value: "a.io/b": must be a resource that the container requests',
+  ],
   ['a valid resource claim', { resourceClaimStatuses: [{ name: 'gpu', resourceClaimName: 'x' }] }, ''],
   [
     'negative user and group IDs',

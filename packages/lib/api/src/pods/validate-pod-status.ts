@@ -1,11 +1,18 @@
 import { isIpv4 } from '@flotilla/base';
-import { duplicate, type FieldError, invalid } from '../errors/field-error.js';
+import { duplicate, type FieldError, invalid, required } from '../errors/field-error.js';
 import { goForm } from '../errors/go-form.js';
-import type { Pod, PodCondition, PodResourceClaimStatus, PodSpec, PodStatus } from '../generated/types.js';
+import type {
+  Pod,
+  PodCondition,
+  PodExtendedResourceClaimStatus,
+  PodResourceClaimStatus,
+  PodSpec,
+  PodStatus,
+} from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { problemsOf } from '../validation/check.js';
 import { validateIp } from '../validation/ip.js';
-import { dns1123SubdomainProblems, qualifiedNameProblems } from '../validation/names.js';
+import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from '../validation/names.js';
 import { immutable } from '../validation/object-meta.js';
 import { repeated } from '../validation/repeated.js';
 import { validateAllUsers, validateTerminatedStates } from './validate-container-status.js';
@@ -31,6 +38,7 @@ export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[]
     ...immutable('status.qosClass', status.qosClass, before.qosClass),
     ...validateTerminatedStates(status, before, old.spec),
     ...validateClaims(status.resourceClaimStatuses ?? [], old.spec, 'status.resourceClaimStatuses'),
+    ...validateExtendedClaim(status.extendedResourceClaimStatus, old.spec, 'status.extendedResourceClaimStatus'),
     ...validateAddresses(status.podIPs ?? [], 'status.podIPs'),
     ...validateHostAddresses(status),
     ...validateAllUsers(status, old.spec),
@@ -65,6 +73,35 @@ function validateClaims(
       ...(claim === undefined ? [] : problemsOf(`${field}[${index}].resourceClaimName`, claim, dns1123SubdomainProblems(claim))),
     ];
   });
+}
+
+function validateExtendedClaim(
+  status: Draft<PodExtendedResourceClaimStatus> | undefined,
+  spec: PodSpec,
+  field: string,
+): FieldError[] {
+  if (status === undefined) return [];
+  const { requestMappings: mappings = [], resourceClaimName: claim = '' } = status;
+  const containers = [...(spec.initContainers ?? []), ...spec.containers];
+  const repeats = repeated(mappings.map((one) => JSON.stringify([one.containerName, one.resourceName, one.requestName])));
+  const errors = mappings.flatMap(({ containerName = '', resourceName = '', requestName = '' }, index) => {
+    const at = `${field}.requestMappings[${index}]`;
+    const container = containers.find(({ name }) => name === containerName);
+    const isRequested = container === undefined || Object.hasOwn(container.resources?.requests ?? {}, resourceName);
+    return [
+      ...(container === undefined
+        ? [invalid(`${at}.containerName`, containerName, 'must be the name of a container or init container')]
+        : []),
+      ...(isRequested ? [] : [invalid(`${at}.resourceName`, resourceName, 'must be a resource that the container requests')]),
+      ...problemsOf(`${at}.requestName`, requestName, dns1123LabelProblems(requestName)),
+      ...(repeats.has(index) ? [duplicate(`${at}.requestName`, requestName)] : []),
+    ];
+  });
+  const nameField = `${field}.resourceClaimName`;
+  return [
+    ...(mappings.length === 0 ? [required(`${field}.requestMappings`, 'at least one request mapping is required')] : errors),
+    ...(claim === '' ? [required(nameField)] : problemsOf(nameField, claim, dns1123SubdomainProblems(claim))),
+  ];
 }
 
 type Addresses = readonly { readonly ip?: string | undefined }[];

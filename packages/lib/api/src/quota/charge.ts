@@ -1,6 +1,7 @@
 import type { Pod, ResourceQuota } from '../generated/types.js';
 import { type Draft, type GroupResource, groupResourceText, type KubernetesObject } from '../objects.js';
 import { addQuantities, compareQuantities, parseQuantity, quantityText } from '../values/quantity.js';
+import type { ClaimContext } from './device-usage.js';
 import { inQuotaScopes } from './scopes.js';
 import { quotaNamesOf } from './tracked.js';
 import { quotaUsageOf, unspecifiedOf } from './usage.js';
@@ -13,6 +14,8 @@ export interface QuotaRequest {
   readonly object: Draft<KubernetesObject>;
   /** On update, the stored object, whose usage is already charged. */
   readonly old?: KubernetesObject | undefined;
+  /** Set for a ResourceClaim. */
+  readonly claims?: ClaimContext | undefined;
 }
 
 /**
@@ -24,7 +27,7 @@ export function chargeQuotas(
   request: QuotaRequest,
   nowMs: number,
 ): { readonly quotas: readonly ResourceQuota[] } | { readonly refusal: string } {
-  const usage = quotaUsageOf(request.resource, request.object, nowMs);
+  const usage = quotaUsageOf(request.resource, request.object, nowMs, request.claims);
   const charged: ResourceQuota[] = [];
   for (const quota of quotas) {
     const names = matchingResourceNames(quota, request);

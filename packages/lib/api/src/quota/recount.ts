@@ -1,6 +1,7 @@
 import type { ResourceQuota } from '../generated/types.js';
 import type { Draft, GroupResource, KubernetesObject } from '../objects.js';
 import { type Amounts, addAmounts } from '../pods/pod-amounts.js';
+import type { ClaimContext } from './device-usage.js';
 import { inQuotaScopes } from './scopes.js';
 import { quotaNamesOf } from './tracked.js';
 import { quotaUsageOf } from './usage.js';
@@ -20,6 +21,7 @@ export function recountQuota(
   { spec = {}, status }: ResourceQuota,
   counted: Iterable<CountedObjects>,
   nowMs: number,
+  claims?: ClaimContext,
 ): NonNullable<ResourceQuota['status']> {
   const hard = spec.hard ?? {};
   const names = Object.keys(hard);
@@ -31,7 +33,7 @@ export function recountQuota(
     for (const object of objects) {
       const draft = object as Draft<KubernetesObject>; // safe cast: `Draft` only loosens the type
       if (!inQuotaScopes(spec, resource, draft)) continue;
-      const usage = Object.entries(quotaUsageOf(resource, draft, nowMs));
+      const usage = Object.entries(quotaUsageOf(resource, draft, nowMs, claims));
       sum = addAmounts(sum, Object.fromEntries(usage.filter(([name]) => tracked.includes(name))));
     }
   }

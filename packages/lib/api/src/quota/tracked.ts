@@ -1,4 +1,5 @@
 import { type GroupResource, groupResourceText } from '../objects.js';
+import { draNames } from '../pods/resource-claims.js';
 import { isHugePages, isNative } from '../validation/resource-names.js';
 
 const ofPods: ReadonlySet<string> = new Set([
@@ -16,6 +17,13 @@ const countedByName: ReadonlySet<string> = new Set(['configmaps', 'resourcequota
  */
 export const storageClassSuffix = '.storageclass.storage.k8s.io/';
 
+/** Follows the name of a DeviceClass in the quota on its devices. */
+export const deviceClassSuffix = '.deviceclass.resource.k8s.io/devices';
+
+export function isResourceClaims({ group, resource }: GroupResource): boolean {
+  return group === 'resource.k8s.io' && resource === 'resourceclaims';
+}
+
 /** Returns the name of a resource's object count quota, such as `count/deployments.apps`. */
 export function countName(resource: GroupResource): string {
   return `count/${groupResourceText(resource)}`;
@@ -24,6 +32,8 @@ export function countName(resource: GroupResource): string {
 /** Filters a quota's entry names, such as `limits.cpu`, to those that objects of the given API resource are charged to. */
 export function quotaNamesOf(resource: GroupResource, names: readonly string[]): readonly string[] {
   const count = countName(resource);
+  if (isResourceClaims(resource))
+    return names.filter((name) => name === count || name.endsWith(deviceClassSuffix) || isRequestOfDevices(name));
   const tracks = resource.group === '' ? coreTracks(resource.resource) : undefined;
   return names.filter((name) => name === count || tracks?.(name) === true);
 }
@@ -40,7 +50,11 @@ function coreTracks(plural: string): ((name: string) => boolean) | undefined {
  * overcommitted, so quotas do not track their limits.
  */
 function isRequestOfPods(name: string): boolean {
-  return name.startsWith('requests.hugepages-') || (name.startsWith('requests.') && !isNative(name));
+  return name.startsWith('requests.hugepages-') || isRequestOfDevices(name);
+}
+
+function isRequestOfDevices(name: string): boolean {
+  return (name.startsWith('requests.') && !isNative(name)) || name.startsWith(`requests.${draNames.classResourcePrefix}`);
 }
 
 function isOfStorageClass(name: string): boolean {

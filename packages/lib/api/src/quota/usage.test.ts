@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { draNames } from '../pods/resource-claims.js';
+import type { ClaimContext } from './device-usage.js';
 import { quotaUsageOf } from './usage.js';
 
 const usageOf = (resource: string, object: object) => quotaUsageOf({ group: '', resource }, object, 0);
@@ -27,4 +29,36 @@ test('quota usage does not add pod overhead to a limit of zero, which means no l
 test("the quota usage of a PVC's storage request is rounded up to whole bytes", () => {
   const claim = { spec: { resources: { requests: { storage: '1181116006400m' } } } };
   assert.equal(usageOf('persistentvolumeclaims', claim)['requests.storage'], '1181116007');
+});
+
+const claims = { group: 'resource.k8s.io', resource: 'resourceclaims' };
+
+test('a ResourceClaim is charged the most devices that it could get', () => {
+  const firstAvailable = [2, 3].map((count) => ({ deviceClassName: 'gpu', count }));
+  const requests = [{ firstAvailable }, { exactly: { deviceClassName: 'gpu', allocationMode: 'All' } }];
+  assert.deepEqual(quotaUsageOf(claims, { metadata: {}, spec: { devices: { requests } } } as object, 0), {
+    'count/resourceclaims.resource.k8s.io': '1',
+    'gpu.deviceclass.resource.k8s.io/devices': '35',
+    'requests.deviceclass.resource.kubernetes.io/gpu': '35',
+  });
+});
+
+test('only one claim is exempt from what its pod has paid for an extended resource', () => {
+  const pod = { metadata: { uid: 'u' }, spec: { containers: [{ resources: { requests: { 'a.io/gpu': '2' } } }] } };
+  const [first, second] = ['first', 'second'].map((name) => ({
+    metadata: {
+      name,
+      annotations: { [draNames.extendedClaimAnnotation]: 'true' },
+      ownerReferences: [{ uid: 'u', controller: true }],
+    },
+    spec: { devices: { requests: [{ exactly: { deviceClassName: 'gpu', count: 3 } }] } },
+  }));
+  const context = {
+    deviceClass: () => ({ spec: { extendedResourceName: 'a.io/gpu' } }),
+    pod: () => pod,
+    claims: () => [second, first],
+  };
+  const chargeOf = (claim: unknown) =>
+    quotaUsageOf(claims, claim as object, 0, context as unknown as ClaimContext)['requests.a.io/gpu'];
+  assert.deepEqual({ first: chargeOf(first), second: chargeOf(second) }, { first: '1', second: '3' });
 });

@@ -1,19 +1,28 @@
-import type { Container, PersistentVolumeClaim, Pod, PodSpec, Service } from '../generated/types.js';
+import type { Container, PersistentVolumeClaim, Pod, PodSpec, ResourceClaim, Service } from '../generated/types.js';
 import { storageClassOf } from '../kinds/storage/class-name.js';
 import type { Draft, GroupResource, KubernetesObject } from '../objects.js';
 import { type Amounts, addAmounts, isPodLevelResource, largerAmounts, podAmounts } from '../pods/pod-amounts.js';
+import { draNames } from '../pods/resource-claims.js';
 import { isExtended, isHugePages } from '../validation/resource-names.js';
 import { compareQuantities, parseQuantity, quantityText } from '../values/quantity.js';
 import { durationMs, parseTime } from '../values/time.js';
-import { countName, storageClassSuffix } from './tracked.js';
+import { type ClaimContext, deviceUsage } from './device-usage.js';
+import { countName, isResourceClaims, storageClassSuffix } from './tracked.js';
 
 type Usage = Readonly<Record<string, string>>;
 
 /** Returns an object's quota usage, by quota resource name. */
-export function quotaUsageOf(resource: GroupResource, object: Draft<KubernetesObject>, nowMs: number): Usage {
+export function quotaUsageOf(
+  resource: GroupResource,
+  object: Draft<KubernetesObject>,
+  nowMs: number,
+  claims?: ClaimContext,
+): Usage {
   const count = { [countName(resource)]: '1' };
-  if (resource.group !== '') return count;
   // The casts are safe, because `resource` identifies the object's kind.
+  if (isResourceClaims(resource))
+    return { ...count, ...deviceUsage(object as unknown as ResourceClaim, claims, (pod) => podUsage(pod as Draft<Pod>, nowMs)) };
+  if (resource.group !== '') return count;
   if (resource.resource === 'pods') return { ...count, ...podUsage(object as Draft<Pod>, nowMs) };
   if (resource.resource === 'services') return { ...count, ...serviceUsage(object as Draft<Service>) };
   if (resource.resource === 'persistentvolumeclaims') return { ...count, ...claimUsage(object as Draft<PersistentVolumeClaim>) };
@@ -79,7 +88,8 @@ function computeUsage(requests: Amounts, limits: Amounts): Usage {
   }
   for (const [name, request] of Object.entries(requests)) {
     if (isHugePages(name)) usage[name] = request;
-    if (isHugePages(name) || isExtended(name)) usage[`requests.${name}`] = request;
+    if (isHugePages(name) || isExtended(name) || name.startsWith(draNames.classResourcePrefix))
+      usage[`requests.${name}`] = request;
   }
   return usage;
 }

@@ -31,7 +31,7 @@ const q = 'kubernetes.Quantity';
 
 /** The resource quantity library: `quantity('1Gi').isGreaterThan(quantity('512Mi'))`. */
 export const quantities: readonly Overload[] = [
-  overload(`quantity(string): ${q}`, (text: string) => new CelQuantity(parse(text).nano, isWrittenWhole(text)), parsing),
+  overload(`quantity(string): ${q}`, celQuantity, parsing),
   overload('isQuantity(string): bool', isQuantity, parsing),
   overload(`sign(${q}): int`, ({ nano }: CelQuantity) => (nano < 0n ? -1n : nano > 0n ? 1n : 0n)),
   overload(`${q}.isGreaterThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano > b.nano),
@@ -61,6 +61,10 @@ export function isQuantitySum(value: Value): boolean {
 
 function sum(a: CelQuantity, nano: bigint, isWhole: boolean): CelQuantity {
   return new CelQuantity(a.nano + nano, nano === 0n ? a.isWhole : isWhole && (a.isWhole || a.nano === 0n), true);
+}
+
+export function celQuantity(text: string): CelOpaque {
+  return new CelQuantity(parse(text).nano, isWrittenWhole(text));
 }
 
 function notAnInteger(): CelError {

@@ -27,13 +27,13 @@ const s = 'kubernetes.Semver';
 /** The semantic version library, with the ordering of semver.org. */
 export const semver: readonly Overload[] = [
   stricter(
-    overload(`semver(string): ${s}`, (text: string) => parse(text), parsing),
+    overload(`semver(string): ${s}`, (text: string) => parseSemver(text), parsing),
     rangeError,
   ),
   stricter(
     overload(
       `semver(string, bool): ${s}`,
-      (text: string, normalize: boolean) => parse(normalize ? normalized(text) : text),
+      (text: string, normalize: boolean) => parseSemver(normalize ? normalized(text) : text),
       parsing,
     ),
     rangeError,
@@ -56,7 +56,7 @@ export const semver: readonly Overload[] = [
 ];
 
 /** @throws CelError with the same message as Kubernetes' semver parser */
-function parse(text: string): CelSemver {
+export function parseSemver(text: string): CelSemver {
   if (text === '') throw new CelError('Version string empty');
   const [, major, minor, rest] = /^([^.]*)\.([^.]*)\.(.*)$/s.exec(text) ?? [];
   if (major === undefined || minor === undefined || rest === undefined) {
@@ -80,7 +80,7 @@ function rangeError({ numbers, prerelease }: CelSemver): CelError | undefined {
 }
 
 function falseIfOutOfRange(isValid: boolean, text: string, normalize = false): false | undefined {
-  return isValid && rangeError(parse(normalize ? normalized(text) : text)) !== undefined ? false : undefined;
+  return isValid && rangeError(parseSemver(normalize ? normalized(text) : text)) !== undefined ? false : undefined;
 }
 
 const identifier = /^[0-9A-Za-z-]+$/;
@@ -102,7 +102,7 @@ function checkPrerelease(part: string): void {
 
 function parses(text: string): boolean {
   try {
-    parse(text);
+    parseSemver(text);
     return true;
   } catch {
     // The parser throws if the text is not a semantic version.

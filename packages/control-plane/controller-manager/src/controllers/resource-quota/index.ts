@@ -1,4 +1,5 @@
 import {
+  type ClaimContext,
   equalJson,
   type GroupResource,
   groupResourceText,
@@ -12,7 +13,7 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import { sleepUnlessAborted } from '@flotilla/base';
-import { type Informer, keyOf, namespaceIndex, type ServedResource } from '@flotilla/client';
+import { type Informer, joinKey, keyOf, namespaceIndex, type ServedResource } from '@flotilla/client';
 import { changed, done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessNotFound } from '../../shared/not-found.js';
@@ -63,11 +64,30 @@ export const resourceQuotaController: Controller = {
     /** By quota: when one of its objects was last deleted or changed its usage. */
     const releasedAtMs = new Map<string, number>();
     const counted = new Set<Counted>();
+    let claimContextOf: ((namespace: string) => ClaimContext) | undefined;
+    /** What a ResourceClaim is charged depends on DeviceClasses and on its pod. */
+    const followClaims = () => {
+      const classes = informers.informer(resourceTypes.deviceClasses);
+      const pods = informers.informer(resourceTypes.pods);
+      const claims = informers.informer(resourceTypes.resourceClaims);
+      controller.watch(
+        classes,
+        () => quotas.list().map(keyOf),
+        changed(({ spec }) => spec.extendedResourceName),
+      );
+      return (namespace: string): ClaimContext => ({
+        deviceClass: (className) => classes.get(className),
+        pod: (podName) => pods.get(joinKey(namespace, podName)),
+        claims: () => claims.byIndex(namespaceIndex, namespace),
+      });
+    };
     const count = (type: ServedResource, gone: AbortSignal) => {
       if (!isCounted(type)) return;
       const resource = { group: type.group, resource: type.plural };
       const isChanging = resource.group === '' && changing.has(resource.resource);
-      const informer = isChanging ? informers.informer<KubernetesObject>(type) : informers.metadataInformer(type);
+      const isClaims = groupResourceText(resource) === 'resourceclaims.resource.k8s.io';
+      if (isClaims) claimContextOf ??= followClaims();
+      const informer = isChanging || isClaims ? informers.informer<KubernetesObject>(type) : informers.metadataInformer(type);
       const limits = ({ spec }: ResourceQuota) => quotaNamesOf(resource, Object.keys(spec?.hard ?? {})).length > 0;
       // Compare scopes too: an update can move unchanged usage into or out of a quota's scope.
       const usage = (object: Persisted) => ({
@@ -125,7 +145,7 @@ export const resourceQuotaController: Controller = {
         resource,
         objects: informer.byIndex(namespaceIndex, namespace),
       }));
-      const counts = recountQuota(quota, objects, clock.wallMs());
+      const counts = recountQuota(quota, objects, clock.wallMs(), claimContextOf?.(namespace));
       const { hard: hardBefore, used: usedBefore = {} } = quota.status ?? {};
       const nowMs = clock.monotonicMs();
       const sample = samples.get(key);

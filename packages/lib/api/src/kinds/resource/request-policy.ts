@@ -1,16 +1,15 @@
 import { type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
 import type { CapacityRequestPolicyRange, DeviceCapacity } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { addQuantities, compareQuantities, parseQuantity } from '../../values/quantity.js';
-import { itself, validateSet } from './collections.js';
+import { addQuantities, compareQuantities, parseQuantity, quantityValue } from '../../values/quantity.js';
+import { validateSet } from './collections.js';
 import { validValuesMax } from './limits.js';
 
 const exceeds = (a: string, b: string) => compareQuantities(a, b) > 0;
 
 /**
  * Validates which amounts of a device's capacity a claim may consume.
- * Kubernetes rounds amounts up before it checks steps and duplicates. No device is allocated here, so they have no
- * effect.
+ * Steps are exact here, while Kubernetes rounds them up to integers.
  * @param isShared whether the device allows multiple allocations
  */
 export function validateRequestPolicy(capacity: Draft<DeviceCapacity>, isShared: boolean, field: string): FieldError[] {
@@ -38,8 +37,12 @@ function validateValues(values: readonly string[], byDefault: string, total: str
         ? [invalid(`${at}[${index}]`, value, 'values must be sorted in ascending order')]
         : [],
     ),
-    ...validateSet(values, at, validValuesMax, itself, (value, field) =>
-      exceeds(value, total) ? [invalid(field, value, `option is larger than capacity value: ${total}`)] : [],
+    ...validateSet(
+      values,
+      at,
+      validValuesMax,
+      (value) => String(quantityValue(value)),
+      (value, field) => (exceeds(value, total) ? [invalid(field, value, `option is larger than capacity value: ${total}`)] : []),
     ),
     ...(hasDefault ? [] : [invalid(at, byDefault, 'default value is not valid according to the requestPolicy')]),
   ];

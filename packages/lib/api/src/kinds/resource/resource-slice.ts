@@ -13,10 +13,7 @@ import { validatePoolName } from './device-names.js';
 import { advancedDevicesPerSliceMax, counterSetsPerSliceMax, devicesPerSliceMax } from './limits.js';
 import { validateDeviceNodes, validateSliceNodes } from './node-selection.js';
 
-/**
- * Kubernetes also rejects a `validValues` amount that is repeated in another notation, and an empty `devices` or
- * `sharedCounters` beside the other. No device is allocated here, so they have no effect.
- */
+/** Kubernetes also rejects an empty `devices` or `sharedCounters` beside the other. Here an empty list equals an absent one. */
 export const resourceSlices = define<ResourceSlice>({
   ...resourceTypes.resourceSlices,
   returnsDeleted: true,

@@ -13,18 +13,7 @@ import {
   type ResourceClaimTemplate,
   statusErrors,
 } from '@flotilla/api';
-import {
-  CelCompileError,
-  CelError,
-  celTypes,
-  compile,
-  type DeclaredSize,
-  libraryTypes,
-  mapOf,
-  objectType,
-  type Program,
-  upTo,
-} from '@flotilla/cel';
+import { CelCompileError, CelError, celTypes, compileDeviceSelector, type DeclaredSize, type Program, upTo } from '@flotilla/cel';
 import type { AdmissionPlugin } from '../../admission.js';
 
 /** A selector and its field path. */
@@ -75,18 +64,6 @@ function placed(selectors: readonly DeviceSelector[] = [], field: string): Place
   return selectors.map((selector, index) => [selector, `${field}[${index}]`]);
 }
 
-/**
- * The CEL type of `device` in a device selector. `attributes` and `capacity` are keyed by domain, then by the
- * name within that domain.
- */
-const device = objectType('kubernetes.DRADevice', {
-  driver: celTypes.string,
-  allowMultipleAllocations: celTypes.bool,
-  attributes: mapOf(celTypes.string, mapOf(celTypes.string, celTypes.dyn)),
-  capacity: mapOf(celTypes.string, mapOf(celTypes.string, libraryTypes.quantity)),
-});
-const variables = new Map([['device', device]]);
-
 /** The cost limit of one evaluation. A scheduler evaluates a selector once per device. */
 const costMax = 1_000_000;
 
@@ -94,7 +71,7 @@ function problemsOf({ cel }: DeviceSelector, field: string): FieldError[] {
   const { expression = '' } = cel ?? {};
   let program: Program;
   try {
-    program = compile(expression, variables);
+    program = compileDeviceSelector(expression);
   } catch (error) {
     if (error instanceof CelError) return [internalError(field, `program instantiation failed: ${error.message}`)];
     if (!(error instanceof CelCompileError)) throw error;

@@ -1,7 +1,11 @@
 import {
+  type ClaimContext,
   chargeQuotas,
+  type DeviceClass,
   type KubernetesObject,
+  type Pod,
   type QuotaRequest,
+  type ResourceClaim,
   type ResourceQuota,
   resourceTypes,
   type StatusError,
@@ -14,7 +18,7 @@ import { admissionDenied } from '../rejection.js';
 import { listCached } from '../typed-reads.js';
 import { type LimitedResource, missingQuota } from './limited-resources.js';
 
-const { resourceQuotas } = resourceTypes;
+const { deviceClasses, pods, resourceClaims, resourceQuotas } = resourceTypes;
 /**
  * The maximum number of namespaces for which this server caches its own ResourceQuota updates. Without a
  * limit, deleted namespaces would stay cached. An eviction causes at most one write conflict.
@@ -23,6 +27,7 @@ const rememberedNamespacesMax = 100;
 
 interface Waiting {
   readonly request: AdmissionRequest;
+  readonly usage: QuotaRequest;
   resolve(): void;
   reject(error: unknown): void;
 }
@@ -53,18 +58,19 @@ export class QuotaLedger {
    */
   async charge(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
     const cached = await listCached(reads, resourceQuotas, request.namespace);
-    const missing = this.#limits && missingQuota(this.#limits, cached, quotaRequestOf(request), this.#clock.wallMs());
+    if (cached.length === 0 && this.#limits === undefined) return;
+    const usage = await quotaRequestOf(request, reads);
+    const missing = this.#limits && missingQuota(this.#limits, cached, usage, this.#clock.wallMs());
     if (missing !== undefined) throw admissionDenied(request, missing);
-    if (cached.length === 0) return;
-    const result = chargeQuotas(cached, quotaRequestOf(request), this.#clock.wallMs());
+    const result = chargeQuotas(cached, usage, this.#clock.wallMs());
     // Return early if the request consumes no quota, so that it neither waits for a batch of quota updates nor fails with it.
     if ('quotas' in result && result.quotas.every((quota, index) => quota === cached[index])) return;
-    return this.#enqueue(request, reads);
+    return this.#enqueue(request, usage, reads);
   }
 
-  #enqueue(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
+  #enqueue(request: AdmissionRequest, usage: QuotaRequest, reads: AdmissionReads): Promise<void> {
     return new Promise((resolve, reject) => {
-      const waiting = { request, resolve, reject };
+      const waiting = { request, usage, resolve, reject };
       const batch = this.#waiting.get(request.namespace);
       if (batch !== undefined) batch.push(waiting);
       else {
@@ -112,7 +118,7 @@ export class QuotaLedger {
     const nowMs = this.#clock.wallMs();
     let charged = quotas;
     for (const waiting of batch) {
-      const result = chargeQuotas(charged, quotaRequestOf(waiting.request), nowMs);
+      const result = chargeQuotas(charged, waiting.usage, nowMs);
       if ('refusal' in result) refusals.set(waiting, admissionDenied(waiting.request, result.refusal));
       else if (!waiting.request.dryRun) charged = result.quotas;
     }
@@ -169,8 +175,25 @@ export class QuotaLedger {
   }
 }
 
-function quotaRequestOf({ definition, object = {}, old }: AdmissionRequest): QuotaRequest {
-  return { resource: { group: definition.group, resource: definition.plural }, object, old };
+async function quotaRequestOf(
+  { definition, namespace, object = {}, old }: AdmissionRequest,
+  reads: AdmissionReads,
+): Promise<QuotaRequest> {
+  const { group, plural: resource } = definition;
+  const isClaim = group === resourceClaims.group && resource === resourceClaims.plural;
+  return { resource: { group, resource }, object, old, claims: isClaim ? await claimContextOf(namespace, reads) : undefined };
+}
+
+async function claimContextOf(namespace: string, reads: AdmissionReads): Promise<ClaimContext> {
+  const [classes, podCache, claims] = await Promise.all(
+    [deviceClasses, pods, resourceClaims].map(async (type) => reads.cached(type)),
+  );
+  // The casts are safe, because the resource determines the type of its objects.
+  return {
+    deviceClass: (name) => classes?.get('', name) as DeviceClass | undefined,
+    pod: (name) => podCache?.get(namespace, name) as Pod | undefined,
+    claims: () => [...(claims?.list(namespace) ?? [])] as ResourceClaim[],
+  };
 }
 
 function settle({ resolve, reject }: Waiting, refusal: StatusError | undefined): void {

@@ -49,10 +49,10 @@ export function readLimitedResources(settings: ConfigNode): readonly LimitedReso
 export function missingQuota(
   limits: readonly LimitedResource[],
   quotas: readonly ResourceQuota[],
-  { resource, object, old }: QuotaRequest,
+  { resource, object, old, claims }: QuotaRequest,
   nowMs: number,
 ): string | undefined {
-  const usage = quotaUsageOf(resource, object, nowMs);
+  const usage = quotaUsageOf(resource, object, nowMs, claims);
   const stored = old as QuotaRequest['object'] | undefined; // safe cast: `Draft` only loosens the type
   const before = stored === undefined ? {} : quotaUsageOf(resource, stored, nowMs);
   const grown = quotaNamesOf(resource, Object.keys(usage)).filter(

@@ -44,6 +44,15 @@ describe('ResourceQuota', () => {
     assert.deepEqual(await usedOf(namespace), { pods: '1', 'requests.cpu': '100m' });
   });
 
+  test("charges a ResourceClaim to its DeviceClass's extended resource", async () => {
+    await client.create(kinds.deviceClasses, { metadata: { name: 'gpu' }, spec: { extendedResourceName: 'a.io/gpu' } });
+    await client.list(kinds.deviceClasses);
+    const namespace = await limited({ 'requests.a.io/gpu': '1' });
+    const spec = { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', count: 2 } }] } };
+    const rejection = await failure(client.create(kinds.resourceClaims, { metadata: { name: 'c' }, spec }, { namespace }));
+    assert.match(rejection, /exceeded quota: q, requested: requests\.a\.io\/gpu=2/);
+  });
+
   test('charges the storage that a status update allocates to a claim', async () => {
     const namespace = await limited({ 'requests.storage': '3Gi' });
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
