@@ -11,7 +11,8 @@ export type Expression =
   | MapLiteral
   | ObjectLiteral
   | Comprehension
-  | OptionalBinding;
+  | OptionalBinding
+  | Binding;
 
 interface Located {
   readonly offset: number;
@@ -118,4 +119,12 @@ export interface OptionalBinding extends Located {
   readonly name: string;
   readonly result: Expression;
   readonly flat: boolean;
+}
+
+/** `cel.bind(name, operand, result)`. The parser yields a call, which the checker replaces if its environment has this macro. */
+export interface Binding extends Located {
+  readonly kind: 'binding';
+  readonly operand: Expression;
+  readonly name: string;
+  readonly result: Expression;
 }

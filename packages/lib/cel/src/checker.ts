@@ -1,4 +1,5 @@
 import type {
+  Binding,
   Call,
   Comprehension,
   Expression,
@@ -11,6 +12,7 @@ import type {
   Select,
 } from './ast.js';
 import type { Environment } from './environment.js';
+import { expandBinding } from './macros.js';
 import { namedTypes, qualifiedName, Scope } from './scope.js';
 import type { Issue } from './source.js';
 import { isOptional, TypeRules } from './type-rules.js';
@@ -39,7 +41,7 @@ export function check(
   environment: Environment,
 ): { readonly issues: readonly Issue[] } | { readonly checked: CheckedExpression } {
   const rules = new TypeRules(environment);
-  const checker = new Checker(rules);
+  const checker = new Checker(rules, environment.hasBindings === true);
   const { expression: resolved } = checker.check(expression, new Scope(variables));
   if (rules.issues.length > 0) return { issues: [...rules.issues].sort((a, b) => a.offset - b.offset) };
   const partType = (part: Expression) => rules.types.resolve(checker.types.get(part) ?? celTypes.dyn, celTypes.dyn);
@@ -51,8 +53,10 @@ class Checker {
   /** The type of each checked subexpression. Its type parameters may still be bound later. */
   readonly types = new Map<Expression, CelType>();
   readonly #rules: TypeRules;
+  readonly #hasBindings: boolean;
 
-  constructor(rules: TypeRules) {
+  constructor(rules: TypeRules, hasBindings: boolean) {
+    this.#hasBindings = hasBindings;
     this.#rules = rules;
   }
 
@@ -82,6 +86,8 @@ class Checker {
         return this.#comprehension(expression, scope);
       case 'optional-binding':
         return this.#optionalBinding(expression, scope);
+      case 'binding':
+        return this.#binding(expression, scope);
     }
   }
 
@@ -135,6 +141,8 @@ class Checker {
   }
 
   #call(expression: Call, scope: Scope): Checked {
+    const binding = this.#hasBindings ? expandBinding(expression) : undefined;
+    if (binding !== undefined) return this.#binding(binding, scope);
     const { target, name, offset } = expression;
     const global = target === undefined ? name.replace(/^\./, '') : this.#qualifiedFunction(target, expression, scope);
     const args = expression.args.map((arg) => this.check(arg, scope));
@@ -288,6 +296,12 @@ class Checker {
         return this.#rules.noOverload('cel.@mapInsert', [mapOf(celTypes.dyn, celTypes.dyn), type], false, offset);
       }
     }
+  }
+
+  #binding(expression: Binding, scope: Scope): Checked {
+    const operand = this.check(expression.operand, scope);
+    const result = this.check(expression.result, scope.with([[expression.name, operand.type]]));
+    return { expression: { ...expression, operand: operand.expression, result: result.expression }, type: result.type };
   }
 
   #optionalBinding(expression: OptionalBinding, scope: Scope): Checked {

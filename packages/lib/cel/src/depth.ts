@@ -30,6 +30,7 @@ export function childrenOf(expression: Expression): readonly Expression[] {
       return expression.fields.map(({ value }) => value);
     case 'comprehension':
       return [expression.range, expression.condition, expression.result].filter((part) => part !== undefined);
+    case 'binding':
     case 'optional-binding':
       return [expression.operand, expression.result];
   }

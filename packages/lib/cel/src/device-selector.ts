@@ -1,5 +1,6 @@
 import type { Device, DeviceAttribute } from '@flotilla/api';
 import { LazyObject, ValueMap } from './collections.js';
+import { baseEnvironment } from './environment.js';
 import { libraryTypes } from './libraries/opaque-types.js';
 import { celQuantity } from './libraries/quantity.js';
 import { parseSemver } from './libraries/semver.js';
@@ -20,7 +21,7 @@ const deviceType = objectType('kubernetes.DRADevice', {
  * @throws as `compile`
  */
 export function compileDeviceSelector(expression: string): Program {
-  return compile(expression, new Map([['device', deviceType]]));
+  return compile(expression, new Map([['device', deviceType]]), { ...baseEnvironment, hasBindings: true });
 }
 
 /**

@@ -6,6 +6,8 @@ import { celTypes, type ObjectType, objectType } from './types.js';
 /** The functions that an expression may call, and the object types that it may construct. */
 export interface Environment {
   readonly functions: FunctionTable;
+  /** Whether the macro `cel.bind` is available. */
+  readonly hasBindings?: boolean;
   /** Resolves the type name of an object literal. Returns undefined if it is not declared. */
   objectType(name: string): ObjectType | undefined;
 }

@@ -1,4 +1,4 @@
-import type { Call, Expression, ListLiteral, Literal, MapLiteral, OptionalBinding, Select } from './ast.js';
+import type { Binding, Call, Expression, ListLiteral, Literal, MapLiteral, OptionalBinding, Select } from './ast.js';
 import { ValueList, ValueMap } from './collections.js';
 import { planComprehension } from './comprehensions.js';
 import { fold, isConstant, planConstantMembership } from './constant-folding.js';
@@ -47,6 +47,8 @@ function planNode(expression: Expression, rootCost: number): Step {
       return planComprehension(expression, plan);
     case 'optional-binding':
       return planOptionalBinding(expression);
+    case 'binding':
+      return planBinding(expression);
   }
 }
 
@@ -226,6 +228,24 @@ function planMap({ entries }: MapLiteral): Step {
     }
     frame.meter.charge(mapCost);
     return map;
+  };
+}
+
+/** The operand is evaluated at its first use, so the result can guard against its error. */
+function planBinding({ operand, name, result }: Binding): Step {
+  const inner = plan(operand);
+  const body = plan(result);
+  return (frame) => {
+    let value: Value | undefined;
+    const locals = {
+      name,
+      outer: frame.locals,
+      get value() {
+        if (value === undefined) value = inner(frame);
+        return value;
+      },
+    };
+    return body({ ...frame, locals });
   };
 }
 

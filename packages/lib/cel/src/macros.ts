@@ -1,4 +1,4 @@
-import type { ComprehensionMacro, Expression } from './ast.js';
+import type { Binding, Call, ComprehensionMacro, Expression } from './ast.js';
 import { CelSyntaxError } from './syntax-error.js';
 
 /**
@@ -67,6 +67,14 @@ export function expandMemberMacro(
   const condition = shape.rest === 'r' ? undefined : rest[0];
   const result = shape.rest === 'c' ? undefined : rest.at(-1);
   return { kind: 'comprehension', offset, macro: shape.macro, range: operand, first, second, condition, result };
+}
+
+/** @returns undefined if the call is not `cel.bind(name, value, result)` */
+export function expandBinding({ target, name, args, offset }: Call): Binding | undefined {
+  const [variable, operand, result] = args;
+  if (target?.kind !== 'identifier' || target.name !== 'cel' || name !== 'bind' || args.length !== 3) return undefined;
+  if (variable?.kind !== 'identifier' || operand === undefined || result === undefined) return undefined;
+  return { kind: 'binding', offset, operand, name: variable.name, result };
 }
 
 function variableName(expression: Expression, errorMessage: string): string {

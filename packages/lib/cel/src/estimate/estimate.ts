@@ -1,4 +1,4 @@
-import type { Call, Comprehension, Expression, ListLiteral, MapLiteral, OptionalBinding, Select } from '../ast.js';
+import type { Binding, Call, Comprehension, Expression, ListLiteral, MapLiteral, OptionalBinding, Select } from '../ast.js';
 import type { CheckedExpression } from '../checker.js';
 import { callCost, listCost, mapCost, selectCost, structCost } from '../cost.js';
 import { isOptional } from '../type-rules.js';
@@ -75,6 +75,8 @@ class Estimation {
         return this.#comprehension(expression);
       case 'optional-binding':
         return this.#optionalBinding(expression);
+      case 'binding':
+        return this.#binding(expression);
     }
   }
 
@@ -229,6 +231,16 @@ class Estimation {
         };
       }
     }
+  }
+
+  #binding(expression: Binding): number {
+    const { operand, name, result } = expression;
+    const cost = this.cost(operand) + listCost;
+    return this.#within(new Map([[name, { path: this.#path(operand), size: this.#size(operand) }]]), () => {
+      const resultCost = this.cost(result);
+      this.#setSize(expression, this.#size(result));
+      return cost + resultCost;
+    });
   }
 
   /**
