@@ -105,7 +105,7 @@ const directoryLayers = {
 
   scheduler: [['config'], ['extenders']],
 
-  scheduling: [['cache', 'storage'], ['framework'], ['plugins']],
+  scheduling: [['cache', 'devices', 'storage'], ['framework'], ['plugins']],
 
   sim: [['checkers'], ['raft']],
 

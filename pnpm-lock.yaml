@@ -607,6 +607,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../../lib/base
+      '@flotilla/cel':
+        specifier: workspace:*
+        version: link:../../lib/cel
       '@flotilla/client':
         specifier: workspace:*
         version: link:../../lib/client

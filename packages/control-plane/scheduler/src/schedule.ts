@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
 import { runWhenSynced } from '@flotilla/controller-kit';
-import { apiStorage, defaultSelector, openInformers } from '@flotilla/scheduling';
+import { apiStorage, ClusterDevices, defaultSelector, openInformers } from '@flotilla/scheduling';
 import { type BindingApi, bindingWriter } from './binding-writer.js';
 import { profilesOf } from './config/profiles.js';
 import { enforceRanges } from './config/ranges.js';
@@ -34,6 +34,16 @@ export async function schedule(
   const informers = openInformers(factory);
   const events = new PodEvents({ events: client.resource(resourceTypes.eventsV1), host: hostName, clock, random, log });
   const storage = apiStorage(client, factory, () => scheduler.moved({ type: 'storageChanged' }));
+  const devices = new ClusterDevices({
+    client,
+    factory,
+    signal,
+    onChange: (claim) => scheduler.moved({ type: 'devicesChanged', claim }),
+    onBindingWait(pod, nodeName) {
+      const note = `waiting for binding conditions for device on node ${nodeName}`;
+      events.tell(pod, { type: 'Normal', reason: 'BindingConditionsPending', action: 'Scheduling', note });
+    },
+  });
   const retry = (uid: string) => scheduler.queue.retry(uid);
   const hold = (uid: string, evictions: Promise<unknown>): void => void scheduler.queue.holdUntil(uid, evictions);
   const cancelBinding = (uid: string): Promise<boolean> => scheduler.cancelBinding(uid);
@@ -45,6 +55,7 @@ export async function schedule(
       namespaceLabels: (name) => informers.namespaces.get(name)?.metadata.labels,
       defaultSelector: defaultSelector(informers),
       storage,
+      devices,
       budgets: () => informers.budgets.list(),
       evict(victims, preemptor, nodeName) {
         metrics.preempted(victims.length);

@@ -1,13 +1,16 @@
 import type { Persisted, Pod } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
 import { hardEffects, podIsTerminal, untoleratedTaint } from '@flotilla/controller-kit';
 import { Cache } from './cache/cache.js';
 import type { NodeInfo } from './cache/node-info.js';
 import { type PodInfo, podInfo } from './cache/pod-info.js';
 import { defaultSelector } from './default-selector.js';
+import { ClusterDevices } from './devices/cluster-devices.js';
 import { CycleState } from './framework/cycle-state.js';
 import { Framework } from './framework/framework.js';
 import { openInformers } from './informers.js';
+import { needsDevices } from './plugins/dynamic-resources/pod-claims.js';
 import { untolerated } from './plugins/taint-toleration/index.js';
 import { defaultProfile } from './profile.js';
 import { apiStorage } from './storage/api-storage.js';
@@ -38,13 +41,18 @@ export async function explain(client: ApiClient, pod: Persisted<Pod>): Promise<E
   const storage = apiStorage(client, factory, () => {});
   const watching = factory.run(stop.signal);
   try {
-    await factory.synced(AbortSignal.timeout(10_000));
+    const timeout = AbortSignal.timeout(10_000);
+    await factory.synced(timeout);
+    const devices = new ClusterDevices({ client, factory, signal: stop.signal, isReadOnly: true, onChange() {} });
+    // A user who may not list all claims gets the reason that the pod waits for that list.
+    if (needsDevices(pod, devices) !== false) await devices.untilListed(timeout);
     const refuse = () => Promise.reject(new Error('explain does not bind pods'));
     const deps = {
       writeBinding: refuse,
       evict: () => {},
       budgets: () => [],
       storage,
+      devices,
       defaultSelector: defaultSelector(informers),
       namespaceLabels: (name: string) => informers.namespaces.get(name)?.metadata.labels,
     };
@@ -54,7 +62,12 @@ export async function explain(client: ApiClient, pod: Persisted<Pod>): Promise<E
       const isElsewhere = other.metadata.uid !== pod.metadata.uid && (other.spec.nodeName ?? '') !== '';
       if (isElsewhere && !podIsTerminal(other)) cache.setPod(other);
     }
-    return judge(new Framework(defaultProfile(deps, { fits: () => false })), withoutNode(pod), cache);
+    const framework = new Framework(defaultProfile(deps, { fits: () => false }));
+    try {
+      return judge(framework, withoutNode(pod), cache);
+    } catch (error) {
+      return { everywhere: errorMessage(error), nodes: [] }; // such as a device selector that fails
+    }
   } finally {
     stop.abort();
     await watching;

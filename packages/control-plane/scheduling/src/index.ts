@@ -4,6 +4,7 @@ export type { NodeInfo } from './cache/node-info.js';
 export { type PodInfo, podInfo } from './cache/pod-info.js';
 export { type Snapshot, withNode } from './cache/snapshot.js';
 export { defaultSelector } from './default-selector.js';
+export { ClusterDevices } from './devices/cluster-devices.js';
 export type { ClusterEvent } from './framework/cluster-event.js';
 export { CycleState } from './framework/cycle-state.js';
 export { FitError, fitMessage, noNodesMessage } from './framework/fit-error.js';

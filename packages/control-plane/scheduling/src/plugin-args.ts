@@ -1,6 +1,7 @@
 import type { NodeAffinity } from '@flotilla/api';
 import { volumeTimeoutMs } from './limits.js';
 import { defaultMinCandidateNodes, type MinCandidateNodes } from './plugins/default-preemption/index.js';
+import { type DeviceLimits, defaultDeviceLimits } from './plugins/dynamic-resources/attempt.js';
 import { type AffinityWeights, defaultAffinityWeights } from './plugins/inter-pod-affinity/affinity-counts.js';
 import type { IgnoredResources } from './plugins/node-resources-fit/index.js';
 import { leastAllocated, type ScoringStrategy } from './plugins/node-resources-fit/scoring.js';
@@ -18,6 +19,7 @@ export interface PluginArgs {
   readonly spreadDefaults: SpreadDefaults;
   readonly affinityWeights: AffinityWeights;
   readonly preemption: MinCandidateNodes;
+  readonly devices: DeviceLimits;
 }
 
 export const defaultResources = [
@@ -33,4 +35,5 @@ export const defaultArgs: PluginArgs = {
   spreadDefaults: systemDefaults,
   affinityWeights: defaultAffinityWeights,
   preemption: defaultMinCandidateNodes,
+  devices: defaultDeviceLimits,
 };

@@ -1,4 +1,5 @@
 import type { NamespaceLabels } from './cache/affinity-term.js';
+import type { ClusterDevices } from './devices/cluster-devices.js';
 import type { FilterSimulation, ProfilePlugin } from './framework/plugin.js';
 import { defaultArgs } from './plugin-args.js';
 import { defaultBinder, type WriteBinding } from './plugins/default-binder/index.js';
@@ -30,6 +31,7 @@ export interface ProfileDeps {
   readonly evict: Evict;
   readonly budgets: Budgets;
   readonly storage: Storage;
+  readonly devices?: ClusterDevices;
 }
 
 /**
@@ -44,14 +46,14 @@ export function defaultProfile(deps: ProfileDeps, trial: FilterSimulation, args 
     { plugin: taintToleration, weight: 3 },
     { plugin: nodeAffinityWith(args.addedAffinity), weight: 2 },
     { plugin: nodePorts, weight: 0 },
-    { plugin: nodeResourcesFit(args.scoring, args.ignoredResources), weight: 1 },
+    { plugin: nodeResourcesFit(args.scoring, args.ignoredResources, deps.devices), weight: 1 },
     { plugin: volumeRestrictions(deps.storage), weight: 0 },
     { plugin: nodeVolumeLimits(deps.storage), weight: 0 },
     { plugin: volumeBinding(deps.storage, args.volumeTimeoutMs), weight: 0 },
     { plugin: volumeZone(deps.storage), weight: 0 },
     { plugin: podTopologySpread(deps.defaultSelector, args.spreadDefaults), weight: 2 },
     { plugin: interPodAffinity(deps.namespaceLabels, args.affinityWeights), weight: 2 },
-    { plugin: dynamicResources, weight: 0 },
+    { plugin: dynamicResources(deps.devices, args.devices), weight: 2 },
     { plugin: nodeDeclaredFeatures, weight: 0 },
     { plugin: nodeResourcesBalancedAllocation(args.balancedResources), weight: 1 },
     { plugin: imageLocality, weight: 1 },

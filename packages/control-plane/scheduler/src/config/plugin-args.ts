@@ -1,4 +1,5 @@
 import type { NodeAffinity, TopologySpreadConstraint } from '@flotilla/api';
+import { errorMessage, parseGoDuration } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import {
   defaultArgs,
@@ -39,6 +40,14 @@ const readers: Readonly<Record<string, ReadArg>> = {
     return names.length === 0 ? {} : { balancedResources: names };
   },
   'VolumeBinding.bindTimeoutSeconds': (value) => ({ volumeTimeoutMs: Number(value) * 1_000 }),
+  // The allocator counts steps, and its default budget stands for the default timeout of 10 s.
+  'DynamicResources.filterTimeout': (value, { devices }, fail) => {
+    const timeoutMs = readDuration('filterTimeout', value, 0, fail) || Number.POSITIVE_INFINITY;
+    return { devices: { ...devices, stepsMax: (timeoutMs / 10_000) * defaultArgs.devices.stepsMax } };
+  },
+  'DynamicResources.bindingTimeout': (value, { devices }, fail) => ({
+    devices: { ...devices, bindingTimeoutMs: readDuration('bindingTimeout', value, 1, fail) },
+  }),
   'NodeAffinity.addedAffinity': (value) => ({ addedAffinity: value as NodeAffinity }),
   'PodTopologySpread.defaultConstraints': (value, { spreadDefaults }, fail) => {
     const constraints = value as readonly TopologySpreadConstraint[];
@@ -86,6 +95,17 @@ export function readPluginArgs({ schedulerName, args }: ProfileConfig): PluginAr
   // `List` without constraints disables default spreading.
   if (!system && constraints === systemDefaults.constraints) return { ...read, spreadDefaults: { constraints: [], system } };
   return read;
+}
+
+function readDuration(name: string, value: unknown, secondsMin: number, fail: (problem: string) => Error): number {
+  let durationMs: number;
+  try {
+    durationMs = parseGoDuration(String(value));
+  } catch (error) {
+    throw fail(`${name} of DynamicResources: ${errorMessage(error)}`);
+  }
+  if (durationMs < secondsMin * 1_000) throw fail(`${name} of DynamicResources: want at least ${secondsMin}s`);
+  return durationMs;
 }
 
 function isNameList(value: unknown): value is readonly string[] {

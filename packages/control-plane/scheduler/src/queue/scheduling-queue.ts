@@ -8,7 +8,7 @@ import { backoffAfter, type QueuedPod, queuedPod } from './queued-pod.js';
 export interface QueueDeps {
   readonly clock: Clock;
   readonly timing?: QueueTiming | undefined;
-  /** A reason to keep a pod out of the queue (scheduling gates). */
+  /** A reason to keep a pod out of the queue (scheduling gates, missing ResourceClaims). */
   readonly gate: (pod: Pod) => string | undefined;
   /** Queueing hint: whether the event may make a pod that these plugins rejected schedulable. */
   readonly wakes: (rejectedBy: ReadonlySet<string>, event: ClusterEvent, pod: PodInfo) => boolean;
@@ -153,8 +153,7 @@ export class SchedulingQueue {
   /** Retries the unschedulable pods that the event may make schedulable. */
   moved(event: ClusterEvent): void {
     for (const [uid, item] of this.#unschedulable) {
-      if (item.gate !== undefined) continue;
-      if (item.rejectedBy.size > 0 && !this.#deps.wakes(item.rejectedBy, event, item.info)) continue;
+      if (!this.#isWoken(item, event)) continue;
       this.#unschedulable.delete(uid);
       this.#retry(item);
     }
@@ -182,6 +181,11 @@ export class SchedulingQueue {
     this.#cancelBackoff?.();
     this.#cancelFlush?.();
     this.#wake?.();
+  }
+
+  #isWoken({ gate, rejectedBy, info }: QueuedPod, event: ClusterEvent): boolean {
+    if (gate !== undefined) return event.type === 'devicesChanged' && this.#deps.gate(info.pod) === undefined;
+    return rejectedBy.size === 0 || this.#deps.wakes(rejectedBy, event, info);
   }
 
   #now(): number {
@@ -267,7 +271,7 @@ function isBefore(a: QueuedPod, b: QueuedPod): boolean {
 }
 
 /**
- * Whether the spec, labels, annotations or deletion timestamp changed. The status is ignored
+ * Whether the spec, labels, annotations, deletion timestamp or generated claims changed. The rest of the status is ignored
  * because the scheduler writes it.
  */
 function affectsScheduling(before: Pod, after: Pod): boolean {
@@ -276,6 +280,7 @@ function affectsScheduling(before: Pod, after: Pod): boolean {
     !equalJson(before.spec, after.spec) ||
     !equalJson(before.metadata.labels ?? {}, labels ?? {}) ||
     !equalJson(before.metadata.annotations ?? {}, annotations ?? {}) ||
+    !equalJson(before.status?.resourceClaimStatuses ?? [], after.status?.resourceClaimStatuses ?? []) ||
     before.metadata.deletionTimestamp !== deletionTimestamp
   );
 }

@@ -1,4 +1,4 @@
-import type { Node, Persisted, Pod } from '@flotilla/api';
+import type { Node, Persisted, Pod, ResourceClaim } from '@flotilla/api';
 
 /** A cluster change that may make a pod schedulable. Pod events are about assigned pods. */
 export type ClusterEvent =
@@ -9,7 +9,9 @@ export type ClusterEvent =
   | { readonly type: 'podUpdated'; readonly before: Persisted<Pod>; readonly after: Persisted<Pod> }
   | { readonly type: 'podDeleted'; readonly pod: Persisted<Pod> }
   /** A PersistentVolumeClaim, PersistentVolume or StorageClass changed. */
-  | { readonly type: 'storageChanged' };
+  | { readonly type: 'storageChanged' }
+  /** Devices may have become available; or, if `claim` is set, only that ResourceClaim changed. */
+  | { readonly type: 'devicesChanged'; readonly claim?: ResourceClaim | undefined };
 
 /** The node that an event makes available or changes. */
 export function nodeOf(event: ClusterEvent): Persisted<Node> | undefined {

@@ -37,6 +37,7 @@ export function interPodAffinity(namespaceLabels: NamespaceLabels, weights = def
           return !equalJson(event.before.metadata.labels ?? {}, event.after.metadata.labels ?? {});
         case 'nodeDeleted':
         case 'storageChanged':
+        case 'devicesChanged':
           return false;
         case 'podAdded': {
           const other = podInfo(event.pod);

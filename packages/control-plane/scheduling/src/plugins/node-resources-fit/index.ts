@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { type DeviceClass, deviceClassFor, isDeviceResource, type Pod } from '@flotilla/api';
 import { parseResources, podRequests, type Resources } from '../../cache/resources.js';
 import { nodeOf } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';
@@ -16,31 +16,51 @@ export function isExtendedResource(name: string): boolean {
 
 /**
  * Rejects nodes whose remaining allocatable resources do not cover the pod's requests, and scores the others
- * with `score`.
+ * with `score`. An extended resource that a node lacks is left to DynamicResources if a DeviceClass provides it.
  */
-export const nodeResourcesFit = (score: ScoringStrategy, ignored: IgnoredResources = { names: [], groups: [] }): Plugin => ({
-  name: 'NodeResourcesFit',
-  shape: ({ requests, nonZeroRequests }) => [[...requests], [...nonZeroRequests]],
-  wakes(event, pod) {
-    if (event.type === 'podDeleted') return true;
-    if (event.type === 'podUpdated') return shrinks(event);
-    const node = nodeOf(event);
-    if (node === undefined) return false;
-    const allocatable = parseResources(node.status?.allocatable);
-    if (event.type === 'nodeUpdated' && !grows(parseResources(event.before.status?.allocatable), allocatable, pod.requests)) {
-      return false;
-    }
-    return shortages(checked(pod.requests, ignored), allocatable, new Map(), 0).length === 0;
-  },
-  filter(_state, pod, node) {
-    const reasons = shortages(checked(pod.requests, ignored), node.allocatable, node.requested, node.podCount);
-    if (reasons.length === 0) return undefined;
-    // The request exceeds the node's allocatable resources, so preemption cannot help.
-    const unresolvable = shortages(checked(pod.requests, ignored), node.allocatable, new Map(), 0).length > 0;
-    return { reasons, unresolvable };
-  },
-  score: (_state, pod, node) => score(pod, node),
-});
+export function nodeResourcesFit(
+  score: ScoringStrategy,
+  ignored: IgnoredResources = { names: [], groups: [] },
+  devices?: { readonly classes: readonly DeviceClass[] | undefined },
+): Plugin {
+  const ofClasses = (requests: Resources) => {
+    const names: string[] = [];
+    for (const name of requests.keys())
+      if (isDeviceResource(name) && deviceClassFor(name, devices?.classes ?? [])) names.push(name);
+    return names;
+  };
+  const checkedOn = (allocatable: Resources, requests: Resources) => {
+    const delegated = ofClasses(requests).filter((name) => !allocatable.get(name));
+    const own = checked(requests, ignored);
+    return delegated.length === 0 ? own : new Map([...own].filter(([name]) => !delegated.includes(name)));
+  };
+  return {
+    name: 'NodeResourcesFit',
+    shape: ({ requests, nonZeroRequests }) => [[...requests], [...nonZeroRequests], ofClasses(requests)],
+    wakes(event, { requests }) {
+      if (event.type === 'podDeleted') return true;
+      if (event.type === 'podUpdated') return shrinks(event);
+      if (event.type === 'devicesChanged') return event.claim === undefined && ofClasses(requests).length > 0;
+      const node = nodeOf(event);
+      if (node === undefined) return false;
+      const allocatable = parseResources(node.status?.allocatable);
+      const mayFit =
+        event.type !== 'nodeUpdated' ||
+        grows(parseResources(event.before.status?.allocatable), allocatable, requests) ||
+        ofClasses(requests).length > 0;
+      return mayFit && shortages(checkedOn(allocatable, requests), allocatable, new Map(), 0).length === 0;
+    },
+    filter(_state, pod, node) {
+      const requests = checkedOn(node.allocatable, pod.requests);
+      const reasons = shortages(requests, node.allocatable, node.requested, node.podCount);
+      if (reasons.length === 0) return undefined;
+      // The request exceeds the node's allocatable resources, so preemption cannot help.
+      const unresolvable = shortages(requests, node.allocatable, new Map(), 0).length > 0;
+      return { reasons, unresolvable };
+    },
+    score: (_state, pod, node) => score(pod, node),
+  };
+}
 
 function checked(requests: Resources, { names, groups }: IgnoredResources): Resources {
   if (names.length + groups.length === 0) return requests;

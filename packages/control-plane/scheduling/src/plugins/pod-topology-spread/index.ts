@@ -43,6 +43,7 @@ export function podTopologySpread(defaultSelector: DefaultSelector, defaults = s
             !equalJson(event.before.spec ?? {}, event.after.spec ?? {})
           );
         case 'storageChanged':
+        case 'devicesChanged':
           return false;
         default:
           return true; // any node change may add or remove a topology domain
