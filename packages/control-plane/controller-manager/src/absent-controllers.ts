@@ -12,11 +12,6 @@ export const absentByReason: Readonly<Record<string, readonly string[]>> = {
     'cloud-node-lifecycle',
   ],
   'the API server does its work': ['validatingadmissionpolicy-status-controller'],
-  'dynamic resource allocation is not supported': [
-    'resourceclaim-controller',
-    'resource-claim-controller',
-    'device-taint-eviction-controller',
-  ],
   'it is not implemented': [
     ...['legacy-serviceaccount-token-cleaner-controller', 'legacy-service-account-token-cleaner', 'selinux-warning-controller'],
     ...['storageversion-garbage-collector-controller', 'storage-version-gc', 'storage-version-migrator-controller'],

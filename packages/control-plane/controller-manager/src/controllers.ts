@@ -12,6 +12,7 @@ import { clusterRoleAggregationController } from './controllers/clusterrole-aggr
 import { cronJobController } from './controllers/cronjob/index.js';
 import { daemonSetController } from './controllers/daemonset/index.js';
 import { deploymentController } from './controllers/deployment/index.js';
+import { deviceTaintEvictionController } from './controllers/device-taint-eviction/index.js';
 import { disruptionController } from './controllers/disruption/index.js';
 import { endpointBoundaryController } from './controllers/endpoint-boundary/index.js';
 import { endpointSliceController, endpointsController } from './controllers/endpointslice/index.js';
@@ -31,6 +32,7 @@ import { pvProtectionController } from './controllers/pv-protection/index.js';
 import { pvcProtectionController } from './controllers/pvc-protection/index.js';
 import { replicaSetController } from './controllers/replicaset/index.js';
 import { replicationControllerController } from './controllers/replicationcontroller/index.js';
+import { resourceClaimController } from './controllers/resource-claim/index.js';
 import { resourceQuotaController } from './controllers/resource-quota/index.js';
 import { rootCaController } from './controllers/root-ca/index.js';
 import { serviceCidrController } from './controllers/service-cidr/index.js';
@@ -78,6 +80,8 @@ export const controllers: readonly Controller[] = [
   persistentVolumeExpanderController,
   attachDetachController,
   ephemeralVolumeController,
+  resourceClaimController,
+  deviceTaintEvictionController,
   localVolumeProvisioner,
   serviceLbController,
   pvcProtectionController,
