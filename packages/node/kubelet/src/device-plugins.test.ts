@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { kinds, type Pod } from '@flotilla/api';
 import { GrpcClient } from '@flotilla/protobuf/grpc';
 import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
 import { eventually, longRun, requires, until } from '@flotilla/testing';
 import { podResourcesLister } from './devices/protocol.js';
 import { FakeDevicePlugin, stick } from './testing/fake-device-plugin.js';
+import { driverName, FakeDraDriver, putClaim } from './testing/fake-dra-driver.js';
 import { eventOf, isReady, statusOf } from './testing/node-objects.js';
 import { nodeName, type TestNode, testNode } from './testing/test-node.js';
 import { registration } from './volumes/csi/protocol.js';
@@ -91,6 +92,52 @@ test("a pod's devices are allocated once, before its volumes, its sandbox and it
   assert.equal(plugin.service.calls.filter((call) => call === 'Allocate').length, 1);
 });
 
+/** Registers a DRA driver, and adds a pod with a claim for its device. */
+async function addClaimUser(t: TestContext, node: TestNode, script: string): Promise<FakeDraDriver> {
+  const driver = new FakeDraDriver(t, node.api);
+  await driver.service
+    .on(registration.getInfo, () => ({ type: 'DRAPlugin', name: driverName, supportedVersions: ['v1.DRAPlugin'] }))
+    .on(registration.notifyRegistrationStatus, () => ({}))
+    .listen(join(node.rootDir, 'plugins_registry/dra.sock'));
+  const main = {
+    name: 'main',
+    image: 'test/busybox',
+    command: ['/bin/sh', '-c', script],
+    resources: { claims: [{ name: 'gpu' }] },
+  };
+  const containers = [{ ...main, imagePullPolicy: 'IfNotPresent' as const }];
+  const pod = node.addPod('claims', {
+    restartPolicy: 'Never',
+    containers,
+    resourceClaims: [{ name: 'gpu', resourceClaimName: 'c' }],
+  });
+  putClaim(node.api, 'c', [pod], ['d0']);
+  return driver;
+}
+
+test('a pod starts after its claim is prepared, and finishes after it is unprepared', requires(longRun), async (t) => {
+  const node = await testNode(t);
+  await node.start();
+  await until(() => existsSync(join(node.rootDir, 'plugins_registry')));
+  node.assignRange('127.61.1.0/24');
+  const done = join(node.rootDir, 'done');
+  const driver = await addClaimUser(t, node, `until [ -e ${done} ]; do sleep 0.1; done`);
+  Object.assign(driver, { hasCdi: false, error: 'busy' });
+  await eventOf(node, 'FailedPrepareDynamicResources');
+  driver.error = '';
+  await node.untilPod('claims', isReady);
+  driver.report('d0', 'Unhealthy');
+  await node.untilPod('claims', (pod) => healthOf(pod) === 'Unhealthy');
+  driver.error = 'busy';
+  await writeFile(done, '');
+  await eventOf(node, 'FailedKillPod');
+  const exited = await node.untilPod('claims', (pod) => statusOf(pod, 'main')?.state?.terminated !== undefined);
+  assert.equal(exited.status?.phase, 'Running');
+  driver.error = '';
+  const finished = await node.untilPod('claims', ({ status }) => status?.phase === 'Succeeded');
+  assert.equal(healthOf(finished), 'Unhealthy');
+});
+
 const skip = requires(longRun).skip || whyNoContainerd() || false;
 
 test("containerd gets a plugin's devices and mounts, and never starts a container without its CDI device", {
@@ -115,4 +162,6 @@ test("containerd gets a plugin's devices and mounts, and never starts a containe
   plugin.extras = { cdiDevices: [{ name: `${stick}=undefined` }] };
   addPod(node, 'cdi', 'true');
   await node.untilPod('cdi', waitsFor('CDI device'));
+  await addClaimUser(t, node, 'true');
+  await node.untilPod('claims', waitsFor(`${driverName}/gpu=d0`));
 });

@@ -121,6 +121,7 @@ export class Kubelet {
     });
     this.#devices = this.#host.openDevices({
       config,
+      client,
       runtime: this.#runtime,
       clock,
       log,
@@ -448,6 +449,7 @@ export class Kubelet {
       backoff,
       hostIp,
       hostIps: this.#config.nodeIps,
+      resourceClaims: this.#devices.claims,
       cgroups: settings,
       times: podTimes(this.#deps.metrics),
       traces: this.#traces,

@@ -116,6 +116,8 @@ export const runtimeSilenceMaxMs = 30_000;
 export const csiTimeoutMs = 120_000;
 /** How often the plugin directory is rescanned to retry failed registrations. Flotilla-specific. */
 export const pluginRescanMs = 10_000;
+/** The pause after a plugin's first failure to register. Its socket appears before it listens. */
+export const pluginFirstRetryMs = 500;
 /** How often a CSIDriver is reread to detect a change to `nodeAllocatableUpdatePeriodSeconds`. Flotilla-specific. */
 export const csiDriverRereadMs = 60_000;
 /** How long a pod waits for its volumes to be attached before the timeout is reported. */
@@ -124,6 +126,15 @@ export const attachWaitMs = 123_000;
 export const devicePluginTimeoutMs = 30_000;
 /** How long a Node keeps the capacity of a device plugin that has disconnected. */
 export const devicePluginGraceMs = 300_000;
+/** The timeout of a call to a DRA driver, and how long one may be away before its ResourceSlices are deleted, as in Kubernetes. */
+export const draTimeoutMs = 45_000;
+export const draDriverGraceMs = 30_000;
+/** The pause before the health stream of a DRA driver is opened again. */
+export const draProbeMs = 5_000;
+/** How long a DRA driver's report on a device's health is valid, unless it says otherwise. */
+export const deviceHealthTimeoutMs = 30_000;
+/** The timeout of a plugin's registration calls. Other plugins wait meanwhile. */
+export const pluginRegistrationTimeoutMs = 10_000;
 
 /** Backoff between attempts to unstage a CSI volume. */
 export const unstageRetry = { baseMs: 500, maxMs: 122_000 };

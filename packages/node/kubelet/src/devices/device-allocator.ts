@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type Container, type Pod, quantityValue } from '@flotilla/api';
+import { type Container, isClaimedResource, type Pod, quantityValue } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { KeyedLock } from '../keyed-lock.js';
@@ -41,7 +41,7 @@ export class DeviceAllocator {
    */
   async allocate(pod: Pod, container: Container, sandboxId: string = this.#nextSandbox): Promise<void> {
     for (const resource of this.#deps.state.resources) {
-      if (deviceCount(container, resource) === 0) continue;
+      if (deviceCount(container, resource) === 0 || isClaimedResource(pod, resource)) continue;
       await this.#lock
         .run(resource, () => this.#allocate(pod, container, resource, sandboxId))
         .catch(failed('allocate', resource));

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Container, Pod } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
 import { systemClock } from '@flotilla/process';
 import { GrpcClient } from '@flotilla/protobuf/grpc';
 import type { PodSandbox } from '@flotilla/runtimes';
@@ -26,7 +27,8 @@ async function setUp(t: TestContext, plugin: FakeDevicePlugin) {
   const ready = { state: 'SANDBOX_READY' } as PodSandbox;
   const open = () =>
     new DeviceManager({
-      config: { rootDir },
+      config: { nodeName: 'n1', rootDir },
+      client: {} as ApiClient,
       runtime: { ownRoot: true, podStatus: async (uid) => ({ sandboxes: running.has(uid) ? [ready] : [], containers: [] }) },
       clock: { ...systemClock, monotonicMs: () => time.ms },
       log: silentLogger,

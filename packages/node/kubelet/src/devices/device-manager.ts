@@ -4,6 +4,7 @@ import {
   type Container,
   type ContainerStatus,
   canonicalQuantity,
+  isClaimedResource,
   type Node,
   type NodeStatus,
   type Pod,
@@ -11,6 +12,7 @@ import {
   podIsTerminal,
 } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
 import type { Metrics } from '@flotilla/process';
 import { GrpcServer } from '@flotilla/protobuf/grpc';
 import type { ContainerRuntime } from '@flotilla/runtimes';
@@ -21,11 +23,17 @@ import { type DeviceConfig, deviceConfig } from './container-config.js';
 import { DeviceAllocator, deviceCount } from './device-allocator.js';
 import { DevicePlugins, healthyIds } from './device-plugins.js';
 import { DeviceState } from './device-state.js';
+import { ClaimCheckpoint } from './dra/claim-checkpoint.js';
+import { type ClaimDrivers, ClaimManager } from './dra/claim-manager.js';
+import { DraDrivers } from './dra/dra-drivers.js';
 import { podResourcesServer } from './pod-resources.js';
 import { register } from './protocol.js';
 
 export interface DeviceManagerOptions {
-  readonly config: { readonly rootDir: string; readonly hostPaths?: HostPathRules | undefined };
+  readonly config: { readonly nodeName: string; readonly rootDir: string; readonly hostPaths?: HostPathRules | undefined };
+  readonly client: ApiClient;
+  /** Replaces the DRA drivers, on a simulated node. */
+  readonly claimDrivers?: ClaimDrivers;
   readonly runtime: Pick<ContainerRuntime, 'podStatus' | 'ownRoot'>;
   readonly clock: Clock;
   readonly log: Logger;
@@ -35,8 +43,10 @@ export interface DeviceManagerOptions {
   onChange(): void;
 }
 
-/** Connects device plugins to the rest of the kubelet: the Node's status, admission, container starts and pod status. */
+/** Connects device plugins and DRA drivers to the rest of the kubelet: the Node's status, admission, container starts and pod status. */
 export class DeviceManager {
+  readonly claims: ClaimManager;
+  readonly #draDrivers: DraDrivers;
   readonly #options: DeviceManagerOptions;
   readonly #state: DeviceState;
   readonly #plugins: DevicePlugins;
@@ -67,6 +77,12 @@ export class DeviceManager {
       for (const pod of this.#usersOf(resource)) workers().wake(podUid(pod));
     };
     this.#plugins = new DevicePlugins({ state: this.#state, clock, log, onChange });
+    const checkpoint = new ClaimCheckpoint(config.rootDir, log);
+    const onHealthChange = (driver: string) => {
+      for (const uid of this.claims.holders(driver)) workers().wake(uid);
+    };
+    this.#draDrivers = new DraDrivers({ client: options.client, nodeName: config.nodeName, checkpoint, onHealthChange });
+    this.claims = new ClaimManager(options.client, checkpoint, options.claimDrivers ?? this.#draDrivers);
     const shared = { state: this.#state, plugins: this.#plugins, activePods: () => workers().active() };
     this.#allocator = new DeviceAllocator({ ...shared, runtime, startTimer: (name) => durations.labels(name).startTimer() });
     const pluginsDir = join(config.rootDir, 'device-plugins');
@@ -79,12 +95,13 @@ export class DeviceManager {
     });
     this.#servers = new Map([
       [pluginsDir, registration],
-      [join(config.rootDir, 'pod-resources'), podResourcesServer({ ...shared, metrics })],
+      [join(config.rootDir, 'pod-resources'), podResourcesServer({ ...shared, claims: this.claims, metrics })],
     ]);
   }
 
   /** Never rejects, because pods without devices must run even if, for example, the disk is full. */
   async start(): Promise<void> {
+    this.#draDrivers.start();
     for (const [directory, server] of this.#servers) {
       try {
         await mkdir(directory, { recursive: true, mode: 0o750 });
@@ -103,13 +120,18 @@ export class DeviceManager {
 
   async close(): Promise<void> {
     this.#plugins.close();
+    this.#draDrivers.close();
     await Promise.all([...this.#servers.values()].map((server) => server.close()));
   }
 
-  /** @returns a function that disconnects the plugin */
-  async connect(resource: string, endpoint: string, versions: readonly string[]): Promise<() => void> {
+  /**
+   * @param resource for a DRA driver, its name
+   * @returns a function that disconnects the plugin
+   */
+  async connect(resource: string, endpoint: string, versions: readonly string[], type = 'DevicePlugin'): Promise<() => void> {
     const isOwnPath = endpoint.startsWith(`${this.#options.config.rootDir}/`);
     const socketPath = isOwnPath ? endpoint : await this.#hostPaths.locateHostPath(endpoint);
+    if (type === 'DRAPlugin') return this.#draDrivers.connect(resource, socketPath, versions);
     const disconnect = await this.#plugins.connect(resource, socketPath, versions);
     this.#registrations.labels(resource).inc();
     return disconnect;
@@ -123,6 +145,10 @@ export class DeviceManager {
   /** Prepares the container's allocated devices for its start. Undefined if it has none. */
   async prepare(pod: Pod, container: Container): Promise<DeviceConfig | undefined> {
     const allocations = await this.#allocator.prepare(pod, container);
+    const cdiDevices = this.claims
+      .claimsOf(pod, container)
+      .flatMap(({ devices }) => devices.flatMap(({ cdiNames }) => cdiNames.map((name) => ({ name }))));
+    if (cdiDevices.length > 0) allocations.push({ envs: {}, annotations: {}, mounts: [], devices: [], cdiDevices });
     return allocations.length === 0 ? undefined : deviceConfig(allocations, this.#hostPaths, this.#options.runtime);
   }
 
@@ -160,12 +186,16 @@ export class DeviceManager {
       return devices.get(id)?.health === 'Healthy' ? 'Healthy' : 'Unhealthy';
     };
     const add = (container: ContainerStatus): ContainerStatus => {
-      const allocatedResourcesStatus = podIsTerminal(pod)
-        ? pod.status?.containerStatuses?.find(({ name }) => name === container.name)?.allocatedResourcesStatus
-        : this.#state.assignmentsOf(podUid(pod), container.name).map(({ resource, ids }) => ({
-            name: resource,
-            resources: ids.map((id) => ({ resourceID: id, health: healthOf(resource, id) })),
-          }));
+      const isIt = ({ name }: { readonly name: string }) => name === container.name;
+      const last = pod.status?.containerStatuses?.find(isIt)?.allocatedResourcesStatus;
+      const ofPlugins = this.#state.assignmentsOf(podUid(pod), container.name).map(({ resource, ids }) => ({
+        name: resource,
+        resources: ids.map((id) => ({ resourceID: id, health: healthOf(resource, id) })),
+      }));
+      const ofClaims = this.claims.healthOf(pod, pod.spec.containers.find(isIt));
+      // Claims are released just before the pod is reported as finished.
+      const ofReleased = ofClaims.length > 0 ? [] : (last ?? []).filter(({ name }) => name.startsWith('claim:'));
+      const allocatedResourcesStatus = podIsTerminal(pod) ? last : [...ofPlugins, ...ofClaims, ...ofReleased];
       return allocatedResourcesStatus?.length ? { ...container, allocatedResourcesStatus } : container;
     };
     return status.containerStatuses === undefined ? status : { ...status, containerStatuses: status.containerStatuses.map(add) };
@@ -183,7 +213,8 @@ export class DeviceManager {
   }
 
   #usersOf(resource: string): Pod[] {
-    const uses = ({ spec }: Pod) => containersOf(spec).some((container) => deviceCount(container, resource) > 0);
+    const uses = (pod: Pod) =>
+      !isClaimedResource(pod, resource) && containersOf(pod.spec).some((container) => deviceCount(container, resource) > 0);
     return this.#options.workers().active().filter(uses);
   }
 }

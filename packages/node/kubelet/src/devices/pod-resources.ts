@@ -5,17 +5,19 @@ import { Counter } from 'prom-client';
 import { isSidecar, podUid } from '../pod-model/pod-state.js';
 import { type DevicePlugins, healthyIds } from './device-plugins.js';
 import type { DeviceState } from './device-state.js';
+import type { ClaimManager } from './dra/claim-manager.js';
 import { podResourcesLister } from './protocol.js';
 
 interface Deps {
   readonly state: DeviceState;
   readonly plugins: DevicePlugins;
+  readonly claims: ClaimManager;
   readonly metrics: Pick<Metrics, 'registry'>;
   activePods(): readonly Pod[];
 }
 
 /** The pod resources API, from which monitoring agents and network plugins learn which container has which device. */
-export function podResourcesServer({ state, plugins, metrics, activePods }: Deps): GrpcServer {
+export function podResourcesServer({ state, plugins, claims, metrics, activePods }: Deps): GrpcServer {
   const requests = new Counter({
     name: 'kubelet_pod_resources_endpoint_requests_total',
     help: 'Requests to the pod resources API.',
@@ -27,9 +29,14 @@ export function podResourcesServer({ state, plugins, metrics, activePods }: Deps
   const describe = (pod: Pod) => ({
     name: pod.metadata.name,
     namespace: pod.metadata.namespace,
-    containers: [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers].map(({ name }) => ({
-      name,
-      devices: state.assignmentsOf(podUid(pod), name).flatMap(({ resource, ids }) => entries(resource, ids)),
+    containers: [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers].map((container) => ({
+      name: container.name,
+      devices: state.assignmentsOf(podUid(pod), container.name).flatMap(({ resource, ids }) => entries(resource, ids)),
+      claims: claims.claimsOf(pod, container).map(({ claim, devices }) => ({
+        name: claim.name,
+        namespace: claim.namespace,
+        devices: devices.map((one) => ({ ...one, cdiDevices: one.cdiNames.map((name) => ({ name })) })),
+      })),
     })),
   });
   const list = (version: string) => {

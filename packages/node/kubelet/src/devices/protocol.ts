@@ -45,10 +45,18 @@ export const devicePlugin = {
 };
 
 const devices = new Message({ resource: text(1), ids: texts(2), topology: one(3, topology) });
+const claimedDevice = new Message({
+  cdiDevices: many(1, new Message({ name: text(1) })),
+  driver: text(2),
+  pool: text(3),
+  device: text(4),
+  shareId: text(5),
+});
+const claim = new Message({ name: text(2), namespace: text(3), devices: many(4, claimedDevice) });
 const pod = new Message({
   name: text(1),
   namespace: text(2),
-  containers: many(3, new Message({ name: text(1), devices: many(2, devices) })),
+  containers: many(3, new Message({ name: text(1), devices: many(2, devices), claims: many(5, claim) })),
 });
 const pods = new Message({ pods: many(1, pod) });
 

@@ -52,6 +52,9 @@ const machineInfo: MachineInfo = {
   architecture: 'amd64',
 };
 
+/** Every DRA driver is present, and prepares its claims without a device for the container. */
+const claimDrivers = { require() {}, prepare: async () => [], unprepare: async () => {}, healthOf: () => ({}) };
+
 /** An idle machine that mounts nothing, keeps no logs and has no CSI drivers or device plugins. */
 export function hollowHost(disk: HollowDisk, usedMemoryBytes = () => 0): NodeHost {
   return {
@@ -67,7 +70,8 @@ export function hollowHost(disk: HollowDisk, usedMemoryBytes = () => 0): NodeHos
       csi.volumes.recover = async () => {};
       return { ...csi, start: async () => {} };
     },
-    openDevices: (options) => Object.assign(realHost.openDevices(options), { start: async () => {}, close: async () => {} }),
+    openDevices: (options) =>
+      Object.assign(realHost.openDevices({ ...options, claimDrivers }), { start: async () => {}, close: async () => {} }),
     openVolumes: (options) => new HollowVolumes(options, disk),
     openPodLogs: (...args) => new HollowPodLogs(...args),
     openEndedLogs: (...args) => new HollowArchivedLogs(...args),

@@ -1,4 +1,12 @@
-import { type Amounts, addAmounts, type Node, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
+import {
+  type Amounts,
+  addAmounts,
+  isClaimedResource,
+  type Node,
+  type Pod,
+  quantityMilliValue,
+  quantityValue,
+} from '@flotilla/api';
 import { hostPortsCollide, hostPortsOf, matchesRequiredNodes, untoleratedTaint } from '@flotilla/controller-kit';
 import { podRequests } from './resources.js';
 
@@ -79,8 +87,9 @@ function shortages(pod: Pod, node: Node, others: readonly Pod[]): readonly Short
   });
 }
 
-function requestsOf({ spec }: Pod): Amounts {
-  return { pods: '1', ...podRequests(spec) };
+function requestsOf(pod: Pod): Amounts {
+  const own = Object.entries(podRequests(pod.spec)).filter(([name]) => !isClaimedResource(pod, name));
+  return { pods: '1', ...Object.fromEntries(own) };
 }
 
 function amountOf(name: string, amount: string): number {

@@ -47,7 +47,6 @@ export function sandboxProblem({ spec }: Pod, features: NodeFeatures): string | 
     const runtime = spec.runtimeClassName ? `the handler of RuntimeClass "${spec.runtimeClassName}"` : 'runtime';
     return `can't set spec.hostUsers: false, ${runtime} does not support user namespaces`;
   }
-  if (isSet(spec.resourceClaims)) return 'dynamic resource allocation is not supported; remove spec.resourceClaims';
   return undefined;
 }
 

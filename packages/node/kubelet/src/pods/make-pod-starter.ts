@@ -160,6 +160,7 @@ export function createPodStarter({
     backoff,
     logs,
     countStart,
+    resourceClaims: devices.claims,
     networkProblem,
     cgroups: settings,
     node: { nodeName, hostIp, dns, resolvConf },

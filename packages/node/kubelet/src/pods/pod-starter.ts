@@ -1,6 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, unlessAborted } from '@flotilla/base';
 import { type ContainerRuntime, type PodSandbox, StopDeadline } from '@flotilla/runtimes';
+import type { ClaimManager } from '../devices/dra/claim-manager.js';
 import { attachPollMs, postStartTimeoutMs } from '../limits.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { CountPodStart } from '../metrics/pod-starts.js';
@@ -26,6 +27,7 @@ export interface PodStarterDeps {
   readonly volumes: VolumeManager;
   readonly logs: PodLogs;
   readonly containers: ContainerStarter;
+  readonly resourceClaims?: Pick<ClaimManager, 'prepare'>;
   readonly backoff: RestartBackoff;
   readonly node: NodeIdentity;
   readonly countStart: CountPodStart;
@@ -77,6 +79,8 @@ export class PodStarter {
       // Volumes first: until they are mounted, the pod gets no IP and no process.
       const containers = next.start.map(({ container }) => container);
       const volumes = await this.#deps.volumes.prepare(pod, next.createSandbox ? {} : { isRunning: true, containers });
+      const unprepared = await this.#prepareClaims(pod, next.createSandbox, context.signal);
+      if (unprepared !== undefined) return [unprepared];
       if (context.signal.aborted) return [];
       const known = next.createSandbox ? undefined : runtime.sandbox;
       const sandbox = known ?? (await context.limit(() => this.#createSandbox(pod)));
@@ -125,6 +129,18 @@ export class PodStarter {
   async #loadFeatures(pod: Pod): Promise<void> {
     const { runtime, runtimeHandler } = this.#deps;
     if (!this.#features.has(podUid(pod))) this.#features.set(podUid(pod), await nodeFeatures(runtime, await runtimeHandler(pod)));
+  }
+
+  async #prepareClaims(pod: Pod, isNewSandbox: boolean, signal: AbortSignal): Promise<StartFailure | undefined> {
+    try {
+      await this.#deps.resourceClaims?.prepare(pod, isNewSandbox, signal);
+      return undefined;
+    } catch (error) {
+      if (signal.aborted) return undefined;
+      const [reason, message] = ['FailedPrepareDynamicResources', `Failed to prepare dynamic resources: ${errorMessage(error)}`];
+      this.#deps.events.record(pod, 'Warning', reason, message);
+      return { container: undefined, reason, message, retryMs: undefined };
+    }
   }
 
   async #createSandbox(pod: Pod): Promise<PodSandbox> {

@@ -2,6 +2,7 @@ import type { Node, Pod } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { DeviceManager } from '../devices/device-manager.js';
+import type { ClaimManager } from '../devices/dra/claim-manager.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
 import type { PodTimes } from '../metrics/pod-times.js';
 import type { AdmissionRejection } from '../pod-model/admission.js';
@@ -35,6 +36,7 @@ export interface PodWorkerDeps {
   readonly volumes: VolumeManager;
   readonly endedLogs: ArchivedLogs;
   readonly withTerminationMessages: typeof withTerminationMessages;
+  readonly resourceClaims?: Pick<ClaimManager, 'release' | 'holders'>;
   readonly devices?: Pick<DeviceManager, 'forAdmission' | 'withHealth'>;
   readonly starter: PodStarter;
   /** Undefined if the kubelet is configured to watch no ConfigMaps and Secrets. */

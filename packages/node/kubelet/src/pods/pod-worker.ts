@@ -256,6 +256,8 @@ export class PodWorker {
       stopped = await runtimePod(uid);
       const survivor = stopped.containers.find((status) => status.state === 'CONTAINER_RUNNING');
       if (survivor !== undefined) throw new Error(`container "${survivor.name}" still runs after the runtime stopped it`);
+      // Before the pod is reported as finished, because the control plane then gives its devices to others.
+      await this.#deps.resourceClaims?.release(uid);
     } catch (error) {
       events.record(this.#pod, 'Warning', 'FailedKillPod', `error killing pod: ${errorMessage(error)}`);
       this.#reporter.reportInBackground();

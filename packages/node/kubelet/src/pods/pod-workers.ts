@@ -86,8 +86,9 @@ export class PodWorkers {
    * the kubelet was down.
    */
   async removeOrphans(): Promise<void> {
-    // Check pod directories too, because they are created before the sandbox and deleted after it.
-    const directories = (await this.#deps.volumes.podUids()).map((uid) => ({ podUid: uid, namespace: '', name: '' }));
+    // Check pod directories and claims too, because they are set up before the sandbox and outlast it.
+    const uids = [...(await this.#deps.volumes.podUids()), ...(this.#deps.resourceClaims?.holders() ?? [])];
+    const directories = uids.map((uid) => ({ podUid: uid, namespace: '', name: '' }));
     for (const sandbox of [...(await this.#deps.runtime.listPodSandboxes()), ...directories]) {
       if (this.#workers.has(sandbox.podUid) || this.#deps.expects(sandbox.podUid)) continue;
       this.#removeOrphan(sandbox, 'removing an orphaned pod that is not in the API');

@@ -194,7 +194,13 @@ function withOthersChanges({ wanted, apiUid }: Entry, pod: Pod): PodStatus {
   const { phase, reason, message, conditions: stored = [] } = pod.status ?? {};
   const own = (wanted.conditions ?? []).filter(isKubeletCondition);
   const others = stored.filter((one) => !isKubeletCondition(one) && !own.some(({ type }) => type === one.type));
-  const status = { ...wanted, conditions: [...own, ...others] };
+  const { resourceClaimStatuses, extendedResourceClaimStatus } = pod.status ?? {};
+  const status = {
+    ...wanted,
+    conditions: [...own, ...others],
+    ...(resourceClaimStatuses !== undefined && { resourceClaimStatuses }),
+    ...(extendedResourceClaimStatus !== undefined && { extendedResourceClaimStatus }),
+  };
   if (phase === undefined || !podIsTerminal(pod) || apiUid !== pod.metadata.uid) return status;
   return { ...status, phase, ...(reason !== undefined && { reason }), ...(message !== undefined && { message }) };
 }

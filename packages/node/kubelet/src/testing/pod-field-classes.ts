@@ -19,11 +19,11 @@ const container = `args command env envFrom image imagePullPolicy lifecycle live
 export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass, string>>>> = {
   PodSpec: {
     applied: `activeDeadlineSeconds containers dnsConfig dnsPolicy enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID
-      hostname hostnameOverride imagePullSecrets initContainers nodeName os overhead priority readinessGates resources restartPolicy runtimeClassName
-      securityContext serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain terminationGracePeriodSeconds volumes`,
+      hostname hostnameOverride imagePullSecrets initContainers nodeName os overhead priority readinessGates resourceClaims resources restartPolicy
+      runtimeClassName securityContext serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain terminationGracePeriodSeconds volumes`,
     controlPlane: `affinity automountServiceAccountToken nodeSelector preemptionPolicy priorityClassName schedulerName schedulingGates
       serviceAccount tolerations topologySpreadConstraints`,
-    stops: 'hostUsers resourceClaims',
+    stops: 'hostUsers',
     dropped: 'schedulingGroup',
   },
   Container: { applied: `${container} restartPolicyRules` },
@@ -39,8 +39,7 @@ export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass,
     stops: 'appArmorProfile seccompProfile',
     warns: 'seLinuxOptions windowsOptions',
   },
-  // `claims` counts as a control plane field, because the API server requires each to name an entry of spec.resourceClaims.
-  ResourceRequirements: { applied: 'requests', warns: 'limits', controlPlane: 'claims' },
+  ResourceRequirements: { applied: 'claims requests', warns: 'limits' },
   VolumeMount: { applied: 'mountPath mountPropagation name readOnly subPath subPathExpr', stops: 'recursiveReadOnly' },
   Volume: {
     applied: 'configMap csi downwardAPI emptyDir ephemeral hostPath name nfs persistentVolumeClaim projected secret',

@@ -210,6 +210,7 @@ export class WorkerRig {
       endedLogs: { keepRun: async () => {}, keepPod: async () => {} },
       withTerminationMessages,
       devices: undefined,
+      resourceClaims: undefined,
       starter: { start, featuresOf: ignore, forget: ignore },
       configWatches: undefined,
       backoff,

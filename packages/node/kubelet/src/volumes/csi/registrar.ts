@@ -3,7 +3,7 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { GrpcClient } from '@flotilla/protobuf/grpc';
-import { csiTimeoutMs, pluginRescanMs } from '../../limits.js';
+import { pluginFirstRetryMs, pluginRegistrationTimeoutMs, pluginRescanMs } from '../../limits.js';
 import type { AllocatableUpdater } from './allocatable-updater.js';
 import { CsiDriver, type CsiDrivers } from './drivers.js';
 import type { NodeDrivers } from './node-drivers.js';
@@ -17,14 +17,14 @@ export interface RegistrarOptions {
   readonly updater: Pick<AllocatableUpdater, 'follow'>;
   /** `connect` returns a function that disconnects the plugin. */
   readonly devicePlugins?:
-    | { connect(resource: string, endpoint: string, versions: readonly string[]): Promise<Cancel> }
+    | { connect(name: string, endpoint: string, versions: readonly string[], type: string): Promise<Cancel> }
     | undefined;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
 interface Registered {
-  /** Undefined for a device plugin. */
+  /** Undefined for a device plugin or a DRA driver. */
   readonly driver?: CsiDriver;
   /** The socket's inode and ctime. They change when a plugin restarts on the same path. */
   readonly socket: string;
@@ -32,7 +32,7 @@ interface Registered {
 }
 
 /**
- * Watches the plugin registry directory. Registers a CSI driver or device plugin when its socket appears, notifies
+ * Watches the plugin registry directory. Registers a CSI driver, device plugin or DRA driver when its socket appears, notifies
  * it of the result, and unregisters it when the socket disappears.
  */
 export class Registrar {
@@ -78,6 +78,7 @@ export class Registrar {
   }
 
   async #lookWhileNeeded(): Promise<void> {
+    const refusedBefore = new Set(this.#refused.keys());
     while (this.#again && !this.#closed) {
       this.#again = false;
       this.#cancel?.();
@@ -87,23 +88,25 @@ export class Registrar {
       });
       if (sockets === undefined) break;
       for (const [path, known] of this.#registered) if (sockets.get(path) !== known.socket) await this.#forget(path, known);
+      for (const path of this.#refused.keys()) if (!sockets.has(path)) this.#refused.delete(path);
       for (const [path, socket] of sockets) if (!this.#registered.has(path)) await this.#register(path, socket);
     }
-    if (!this.#closed) this.#cancel = this.#options.clock.after(pluginRescanMs, () => void this.look());
+    const pauseMs = [...this.#refused.keys()].some((path) => !refusedBefore.has(path)) ? pluginFirstRetryMs : pluginRescanMs;
+    if (!this.#closed) this.#cancel = this.#options.clock.after(pauseMs, () => void this.look());
   }
 
   async #register(path: string, socket: string): Promise<void> {
     const { rootDir, drivers, nodeDrivers, updater, devicePlugins, log } = this.#options;
     const plugin = new GrpcClient({ socketPath: path });
-    const call = { timeoutMs: csiTimeoutMs };
+    const call = { timeoutMs: pluginRegistrationTimeoutMs };
     let driver: CsiDriver | undefined;
     try {
       const info = await plugin.call(registration.getInfo, {}, call);
       const endpoint = info.endpoint === '' ? path : info.endpoint;
-      if (info.type === 'DevicePlugin' && devicePlugins !== undefined) {
+      if (['DevicePlugin', 'DRAPlugin'].includes(info.type) && devicePlugins !== undefined) {
         this.#registered.set(path, {
           socket,
-          stopUpdates: await devicePlugins.connect(info.name, endpoint, info.supportedVersions),
+          stopUpdates: await devicePlugins.connect(info.name, endpoint, info.supportedVersions, info.type),
         });
       } else {
         if (info.type !== 'CSIPlugin') throw new Error(`plugins of type ${info.type} are not supported`);
