@@ -22,6 +22,7 @@ import { analyseCronJob, analyseJob } from './kinds/job.js';
 import { analyseNetworkPolicy } from './kinds/network-policy.js';
 import { analysePod } from './kinds/pod.js';
 import { analyseQuota } from './kinds/quota.js';
+import { analyseResourceClaim } from './kinds/resource-claim.js';
 import { analyseRoute, routeTypes } from './kinds/route.js';
 import { analyseService } from './kinds/service.js';
 import { analyseDaemonSet, analyseDeployment, analyseReplicated } from './kinds/workload.js';
@@ -67,6 +68,7 @@ export const analysers: readonly Analyser[] = [
   analyser(types.networkPolicies, analyseNetworkPolicy),
   analyser(types.resourceQuotas, analyseQuota),
   analyser(types.persistentVolumeClaims, analyseClaim),
+  analyser(types.resourceClaims, analyseResourceClaim),
   analyser(types.namespaces, analyseNamespace),
 ];
 

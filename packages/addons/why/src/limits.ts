@@ -38,3 +38,5 @@ export const warnAboveFraction = 0.8;
 export const alertsConfirmedSeconds = 900;
 /** Without a schedule, a backup of this age is no longer recent. */
 export const backupAgeDaysMax = 7;
+/** How many nodes the explanation of an unallocated ResourceClaim covers. */
+export const nodesShownMax = 3;

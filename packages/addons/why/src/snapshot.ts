@@ -9,6 +9,7 @@ import {
   StatusError,
 } from '@flotilla/api';
 import { type ApiClient, resourcePath } from '@flotilla/client';
+import type { Diagnose } from '@flotilla/scheduling/diagnose';
 import {
   diskTimeoutMs,
   logBytesMax,
@@ -152,6 +153,10 @@ export class Snapshot implements View {
       const { fs, runtime, localVolumes } = summary?.node ?? {};
       return fs && { ...fs, images: runtime?.imageFs, volumes: localVolumes };
     });
+  }
+
+  deviceDiagnosis(): Diagnose | undefined {
+    return this.#need('device diagnosis', async () => (await import('@flotilla/scheduling/diagnose')).loadDiagnosis());
   }
 
   #need<T>(key: string, load: () => Promise<T | undefined>): T | undefined {

@@ -7,6 +7,7 @@ import {
   type ResourceType,
   resourceTypes,
 } from '@flotilla/api';
+import type { Diagnose } from '@flotilla/scheduling/diagnose';
 
 /**
  * What analysers know about the cluster. Every method returns undefined for "unknown": not loaded yet, or forbidden for this user.
@@ -33,6 +34,8 @@ export interface View {
   listens(pod: Persisted<Pod>, port: number): boolean | undefined;
   /** Returns the capacity and free space of the node's file system that holds the kubelet's root directory. */
   disk(node: Persisted<Node>): Disk | undefined;
+  /** The scheduler's device allocator, which is large and so is loaded on demand. */
+  deviceDiagnosis?(): Diagnose | undefined;
 }
 
 export interface FileSystem {

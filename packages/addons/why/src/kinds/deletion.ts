@@ -5,7 +5,7 @@ import { listText, patchCommand } from '../text.js';
 import { conditionOf, lastWarning, secondsSince, type View } from '../view.js';
 
 /** Built-in finalizers that wait for other objects, whose own findings explain the delay. */
-const builtIn = /^(foregroundDeletion|orphan|kubernetes\.io\/pvc?-protection)$/;
+const builtIn = /^(foregroundDeletion|orphan|kubernetes\.io\/pvc?-protection|resource\.kubernetes\.io\/delete-protection)$/;
 
 /** Reports the finalizers that block the deletion of an object of any kind. */
 export function stuckFinalizers(view: View, object: Persisted): readonly Finding[] {

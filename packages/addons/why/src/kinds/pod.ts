@@ -5,6 +5,7 @@ import { failingUnmount, missingVolumeData } from '../infrastructure/volume.js';
 import { containerProblems } from '../pods/containers.js';
 import { missingNode } from '../pods/missing-node.js';
 import { missingReferences } from '../pods/references.js';
+import { preparationProblems } from '../pods/resource-claims.js';
 import { schedulingProblems } from '../pods/scheduling.js';
 import { kubectlOn, listText } from '../text.js';
 import { conditionOf, lastWarning, type View } from '../view.js';
@@ -31,7 +32,8 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? schedulingProblems(view, pod) : [];
   if (node === null) return missingNode(view, pod);
   if (down.length > 0) return down;
-  if (metadata.deletionTimestamp !== undefined) return [];
+  const claims = preparationProblems(view, pod);
+  if (claims.length > 0 || metadata.deletionTimestamp !== undefined) return claims;
   const isWaiting = status?.phase !== 'Running' || status.containerStatuses?.some(({ state }) => state?.waiting !== undefined);
   const missing = isWaiting ? missingReferences(view, pod) : [];
   if (missing.length > 0) return missing;

@@ -14,7 +14,7 @@ export function noDevices(pod: Pod, resource: string, nodes: readonly Node[]): C
     cause: `Pod ${pod.metadata.name} requests ${resource}, but no node has ${known.length === 0 ? 'that resource' : 'a healthy one'}`,
     fix:
       known.length === 0
-        ? 'Install its device plugin, or correct the resource name.'
+        ? 'Install its device plugin or DRA driver, or correct the resource name.'
         : `Check the device and its plugin's pod on ${listText(known)}.`,
   };
 }

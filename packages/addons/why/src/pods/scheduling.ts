@@ -23,6 +23,7 @@ import { didYouMean, flag, kubectl, listText, patchCommand } from '../text.js';
 import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
 import { noDevices } from './devices.js';
+import { allocationProblems, hasDeviceClass } from './resource-claims.js';
 
 type Cause = Omit<Parameters<typeof finding>[1], 'scope' | 'root'>;
 
@@ -42,6 +43,8 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
     });
   });
   if (claims.length > 0) return claims;
+  const devices = allocationProblems(view, pod);
+  if (devices.length > 0) return devices;
   const report = (cause: Cause | undefined) =>
     cause === undefined ? [] : [finding(pod, { ...cause, scope: workloadScope(view, pod) })];
   const message = conditionOf(pod, 'PodScheduled', 'False')?.message;
@@ -131,6 +134,7 @@ function tooLarge(view: View, pod: Persisted<Pod>, nodes: readonly Persisted<Nod
       .sort(compareQuantities)
       .at(-1);
     if (largest === undefined || compareQuantities(request, largest) <= 0) continue;
+    if (hasDeviceClass(view, resource)) continue;
     if (largest === '0' && resource.includes('/')) return noDevices(pod, resource, nodes);
     return {
       reason: 'RequestTooLarge',
@@ -144,6 +148,11 @@ function tooLarge(view: View, pod: Persisted<Pod>, nodes: readonly Persisted<Nod
 
 const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
   [/Insufficient|Too many pods/, 'Lower the requests, remove other pods, or add a node.'],
+  [
+    /resourceclaim not available/,
+    'Let the pod run where the other pods of its ResourceClaim run, or give it a claim of its own.',
+  ],
+  [/cannot allocate all claims/, 'Let the pod run on a node that has the devices, or free some.'],
   [/free ports/, 'Remove hostPort and use a Service, or run at most one such pod per node.'],
   [/anti-affinity/, 'Add a node, run fewer replicas, or make the anti-affinity preferred instead of required.'],
   [/topology spread/, 'Label the nodes with the topologyKey, or set whenUnsatisfiable to ScheduleAnyway.'],
