@@ -16,6 +16,7 @@ import {
   type User,
   users,
 } from '@flotilla/test-cluster/assembly';
+import { checkClaims } from './checks/device-checker.js';
 import { type Machine, PodChecker } from './checks/pod-checker.js';
 import { StoredObjects } from './checks/stored-objects.js';
 import { discardingEvents } from './faults/event-sink.js';
@@ -60,7 +61,6 @@ const lean = {
     'flowcontrol.apiserver.k8s.io/v1',
     'networking.k8s.io/v1',
     'rbac.authorization.k8s.io/v1',
-    'resource.k8s.io/v1',
     'scheduling.k8s.io/v1',
     'authentication.k8s.io/v1',
   ].map((api) => `--runtime-config=${api}=false`),
@@ -80,6 +80,7 @@ export class SimCluster {
   readonly kubelets: readonly SimProcess[];
   /** An administrator's client, whose process never crashes. */
   readonly admin: ApiClient;
+  readonly hasDevices: boolean;
   readonly #world: World;
   readonly #isLean: boolean;
   readonly #urls: readonly string[];
@@ -87,8 +88,9 @@ export class SimCluster {
   readonly #users: ReadonlyMap<string, User>;
 
   /** @param rootDir holds the kubelets' root directories */
-  constructor(world: World, rootDir: string) {
+  constructor(world: World, rootDir: string, hasDevices: boolean) {
     const { queue, random, trace } = world;
+    this.hasDevices = hasDevices;
     this.#world = world;
     this.#isLean = random.next() < lean.chance;
     const { clock } = new Host(queue);
@@ -101,6 +103,7 @@ export class SimCluster {
       disk: new HollowDisk(),
     }));
     this.checker = new PodChecker(world, this.objects, this.machines);
+    checkClaims(trace, this.objects, this.machines, this.checker.forceDeleted);
     const all = [users.admin, users.scheduler, users.controllerManager, ...this.machines.map(({ name }) => users.node(name))];
     this.#users = new Map(all.map((user) => [user.name, user]));
     const serverNames = numbered('apiserver', random.next() < 0.15 ? 2 : 1);
@@ -116,10 +119,11 @@ export class SimCluster {
   }
 
   #apiServer(name: string, address: string): SimProcess {
+    const disabledApis = [...lean.disabledApis, ...(this.hasDevices ? [] : ['--runtime-config=resource.k8s.io/v1=false'])];
     const run = (life: Life) => {
       let listen = () => {};
       return runApiServer(life, {
-        args: [...apiServerFlags, ...(this.#isLean ? lean.disabledApis : []), `--advertise-address=${address}`],
+        args: [...apiServerFlags, ...(this.#isLean ? disabledApis : []), `--advertise-address=${address}`],
         store: faultyStore(this.#world, life, this.store),
         users: this.#users,
         onWire: (wire) => {
@@ -136,6 +140,7 @@ export class SimCluster {
 
   /** Creates the scheduler and controller manager processes. With leader election, each also gets a standby. */
   #controlPlane(leaderElect: boolean): SimProcess[] {
+    const controllers = [...lean.controllers, ...(this.hasDevices ? ['resourceclaim-controller'] : [])];
     const replicas = (name: string, user: User, run: typeof runScheduler) =>
       numbered(name, leaderElect ? 2 : 1).map((replica) => {
         const start = (life: Life) => run(life, this.#access(life, user), leaderElect);
@@ -144,7 +149,7 @@ export class SimCluster {
     return [
       ...replicas('scheduler', users.scheduler, runScheduler),
       ...replicas('controllers', users.controllerManager, (...args) =>
-        runControllerManager(...args, this.#isLean ? lean.controllers : ['*']),
+        runControllerManager(...args, this.#isLean ? controllers : ['*']),
       ),
     ];
   }

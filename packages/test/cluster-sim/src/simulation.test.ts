@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { resourceTypes } from '@flotilla/api';
 import { longRun, requires } from '@flotilla/testing';
 import type { Machine } from './checks/pod-checker.js';
 import { drillNames } from './drills.js';
@@ -80,6 +81,25 @@ const plantedBugs: readonly { readonly bug: string; readonly violation: RegExp; 
     },
   },
 ];
+
+test('the simulation detects a device in two claims', requires(longRun), async () => {
+  const { violation } = await simulate({
+    seed: 1,
+    hasDevices: true,
+    durationMs: 5_000,
+    prepare({ objects, admin }) {
+      const claims = admin.resource(resourceTypes.resourceClaims);
+      const copy = async () => {
+        const original = objects.list(resourceTypes.resourceClaims).find(({ status }) => status?.allocation !== undefined);
+        if (original === undefined) return;
+        const twin = await claims.create({ ...original, metadata: { name: 'twin' } });
+        await claims.updateStatus({ ...twin, status: original.status ?? {} });
+      };
+      objects.listeners.push(() => void copy().catch(() => {}));
+    },
+  });
+  assert.match(violation ?? '', /^no device is given to two claims/);
+});
 
 const seedsMax = 20;
 

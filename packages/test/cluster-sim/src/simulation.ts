@@ -10,6 +10,7 @@ import { FaultPlan, type World } from './faults/fault-plan.js';
 import { Trace } from './faults/trace.js';
 import { outages } from './outages.js';
 import { SimCluster } from './sim-cluster.js';
+import { createDevices } from './workload/devices.js';
 import { User } from './workload/user.js';
 
 export interface SimulationOptions {
@@ -20,6 +21,8 @@ export interface SimulationOptions {
   readonly convergenceMs?: number;
   /** The drill to run. By default, the seed chooses it. */
   readonly drill?: string;
+  /** Whether the pods request devices. By default they do in every fourth seed. */
+  readonly hasDevices?: boolean;
   /** Called before anything starts. Tests plant bugs here. */
   prepare?(cluster: SimCluster): void;
 }
@@ -55,7 +58,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const crashed = (error: unknown) =>
     trace.violated('no component has a bug', error instanceof Error ? `${error.stack}` : String(error));
   const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-sim-'));
-  const cluster = new SimCluster(world, rootDir);
+  const cluster = new SimCluster(world, rootDir, options.hasDevices ?? options.seed % 4 === 3);
   process.on('unhandledRejection', crashed);
   try {
     options.prepare?.(cluster);
@@ -89,7 +92,11 @@ async function play(world: World, cluster: SimCluster, options: SimulationOption
   for (const component of cluster.processes) component.start();
   await converge(startupMsMax);
   if (cluster.objects.list(resourceTypes.serviceAccounts).length === 0) await runFor(stepMs);
-  const user = new User(world, cluster.admin, cluster.objects, cluster.checker.forceDeleted);
+  if (cluster.hasDevices) {
+    createDevices(cluster.admin).catch((error: unknown) => trace.violated('the API accepts valid requests', String(error)));
+    await runFor(100);
+  }
+  const user = new User(world, cluster.admin, cluster.objects, cluster.checker.forceDeleted, cluster.hasDevices);
   user.begin().catch((error: unknown) => trace.violated('the API accepts valid requests', String(error)));
   await runFor(100);
 

@@ -1,5 +1,6 @@
 import { type Persisted, type Pod, type PodTemplateSpec, resourceTypes } from '@flotilla/api';
 import { podIsReady, podIsTerminal } from '@flotilla/controller-kit';
+import { idleClaims } from './device-checker.js';
 import type { Machine } from './pod-checker.js';
 import type { StoredObjects } from './stored-objects.js';
 
@@ -15,6 +16,7 @@ export function* divergences(objects: StoredObjects, machines: readonly Machine[
   yield* ofReplicas(objects, pods, machines.length);
   yield* ofJobs(objects, pods);
   yield* ofServices(objects, pods);
+  yield* idleClaims(objects, pods);
 }
 
 function* ofNodes(objects: StoredObjects, machines: readonly Machine[]): Generator<string> {

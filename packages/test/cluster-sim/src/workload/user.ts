@@ -3,6 +3,7 @@ import { pick, randomInt } from '@flotilla/base';
 import { type ApiClient, ConnectionError } from '@flotilla/client';
 import type { StoredObjects } from '../checks/stored-objects.js';
 import type { World } from '../faults/fault-plan.js';
+import { withDevices } from './devices.js';
 import { type Workload, workloads } from './manifests.js';
 
 const namespace = 'default';
@@ -17,10 +18,12 @@ export class User {
   readonly #objects: StoredObjects;
   readonly #forceDeleted: Set<string>;
   readonly #workloads: readonly Workload[];
+  readonly #hasDevices: boolean;
   #version = 0;
 
   /** @param forceDeleted receives the UID of each pod before it is deleted without a grace period */
-  constructor(world: World, client: ApiClient, objects: StoredObjects, forceDeleted: Set<string>) {
+  constructor(world: World, client: ApiClient, objects: StoredObjects, forceDeleted: Set<string>, hasDevices: boolean) {
+    this.#hasDevices = hasDevices;
     this.#world = world;
     this.#client = client;
     this.#objects = objects;
@@ -55,7 +58,9 @@ export class User {
   }
 
   #create({ name, type, spec }: Workload): Promise<unknown> {
-    const object = { apiVersion: apiVersionOf(type), kind: type.kind, metadata: { name }, spec: spec(this.#world.random) };
+    const { random } = this.#world;
+    const wanted = this.#hasDevices ? withDevices(spec(random), random) : spec(random);
+    const object = { apiVersion: apiVersionOf(type), kind: type.kind, metadata: { name }, spec: wanted };
     return this.#client.resource(type).create(object);
   }
 
