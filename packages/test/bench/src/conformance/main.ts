@@ -9,8 +9,8 @@ import { runInOwnMachine } from '../support/own-machine.js';
 import { buildComposeImage } from './compose-image.js';
 import { packImages } from './pack-images.js';
 import { Results } from './results.js';
-import { groups, narrow, needsCsiDriver, needsDualStack, selectSpecs } from './selection.js';
-import { substitutes } from './substitutes.js';
+import { groups, isConformance, isDra, narrow, needsCsiDriver, needsDualStack, selectSpecs } from './selection.js';
+import { samplePluginImage, substitutes } from './substitutes.js';
 import { Suite } from './suite.js';
 import { failsRun, summarize } from './verdict.js';
 
@@ -48,7 +48,7 @@ const command: Command = new Command('pnpm conformance')
       .implies({ kind: 'compose' }),
   )
   .addOption(
-    namesOption('select', 'conformance specs, those with a CSI driver, or the others of all or some SIGs', groups).default(
+    namesOption('select', 'conformance specs, those with a CSI or DRA driver, or the others of all or some SIGs', groups).default(
       ['conformance'],
       'conformance',
     ),
@@ -108,7 +108,8 @@ async function run(flags: Flags): Promise<number> {
   if (flags.composeImage !== undefined && kind !== 'compose') throw new ConfigError('--compose-image needs --kind compose');
   const csi = specs.some(needsCsiDriver);
   const snapshots = csi ? { controller: suite.program('snapshot-controller'), crds: suite.data('snapshot-crds') } : undefined;
-  const images = await packImages(suite, contents.images, substitutes(suite, { csi }));
+  const dra = specs.some((spec) => isDra(spec) && !isConformance(spec));
+  const images = await packImages(suite, [...contents.images, samplePluginImage], substitutes(suite, { csi, dra }));
   process.off('SIGINT', exit);
 
   const builtImage = kind === 'compose' && flags.composeImage === undefined ? join(results.directory, 'image.tar') : undefined;

@@ -9,7 +9,11 @@ const csi = [
   '[sig-storage] CSI Mock attaches',
   '[sig-storage] CSI Volumes [Driver: csi-hostpath] [Testpattern: Dynamic PV] stores',
 ];
+const dra = ['[sig-node] [DRA] kubelet [Feature:DynamicResourceAllocation] registers'];
 const specs = [
+  ...dra,
+  '[sig-node] [DRA] kubelet with v1beta1 API works',
+  '[sig-node] [DRA] evicts [Beta] [Feature:OffByDefault]',
   ...csi,
   ...conformance,
   ...network,
@@ -33,6 +37,10 @@ test("a SIG's name selects those of its non-conformance specs that a local clust
 
 test('csi selects the specs that deploy the mock or hostpath driver', () => {
   assert.deepEqual(selectSpecs(specs, { groups: ['csi'] }), csi);
+});
+
+test('dra selects the specs for the API version and the feature gates that are on by default', () => {
+  assert.deepEqual(selectSpecs(specs, { groups: ['dra'] }), dra);
 });
 
 test('focus and skip narrow the selection', () => {

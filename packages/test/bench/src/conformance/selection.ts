@@ -14,9 +14,9 @@ const sigs = [
 
 /**
  * `other` selects the non-conformance specs of all SIGs; a SIG's name selects only its own.
- * Specs that deploy a CSI driver need more programs, so only `csi` selects them. Those of `dual-stack` need such a cluster.
+ * Specs that deploy a CSI driver need more programs, so only `csi` selects them, and likewise `dra`. Those of `dual-stack` need such a cluster.
  */
-export const groups: readonly string[] = ['conformance', 'other', 'csi', 'dual-stack', ...sigs];
+export const groups: readonly string[] = ['conformance', 'other', 'csi', 'dra', 'dual-stack', ...sigs];
 
 /**
  * A `[Feature:…]` tag marks a spec that needs something of the cluster. These are the ones that a
@@ -26,6 +26,7 @@ const providedFeatures = new Set([
   'BootstrapTokens',
   'ComprehensiveNamespaceDraining',
   'ContainerRestartRules',
+  'DynamicResourceAllocation',
   'EnvFiles',
   'EphemeralStorage',
   'Example',
@@ -56,8 +57,8 @@ const providedFeatures = new Set([
 const excluded = [
   // Exclude specs that the suite marks as flaky, or that need alpha features or a specific provider.
   /\[(Flaky|Alpha|Provider:[^\]]*)\]/,
-  // Dynamic resource allocation is unsupported.
-  /\[DRA\]/,
+  // Exclude specs for the beta versions of the DRA API, which Kubernetes does not serve by default.
+  /\[DRA\].* with v1beta\d API /,
   // Exclude specs that restart or partition nodes over SSH.
   /\[Disruptive\]/,
   // Exclude specs that need the image of a storage server.
@@ -81,6 +82,8 @@ export const isConformance = (spec: string): boolean => spec.includes('[Conforma
 
 export const needsCsiDriver = (spec: string): boolean => /CSI Mock|CSI Volumes|MutableCSINodeAllocatableCount/.test(spec);
 
+export const isDra = (spec: string): boolean => spec.includes('[DRA]');
+
 export const needsDualStack = (spec: string): boolean => spec.includes('[Feature:IPv6DualStack]');
 
 /** Whether the spec must have the cluster to itself. */
@@ -89,8 +92,9 @@ export const isSerial = (spec: string): boolean => /\[(Serial|Disruptive)\]/.tes
 export function selectSpecs(specs: readonly string[], selection: Selection): string[] {
   const chosenSigs = selection.groups.includes('other') ? sigs : selection.groups;
   const inGroup = (spec: string) => {
+    if (isDra(spec) && selection.groups.includes('dra')) return canRun(spec);
     if (isConformance(spec)) return selection.groups.includes('conformance');
-    if (!canRun(spec)) return false;
+    if (!canRun(spec) || isDra(spec)) return false;
     if (needsDualStack(spec)) return selection.groups.includes('dual-stack');
     return needsCsiDriver(spec) ? selection.groups.includes('csi') : chosenSigs.some((sig) => spec.startsWith(`[sig-${sig}]`));
   };

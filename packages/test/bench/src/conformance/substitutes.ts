@@ -43,6 +43,8 @@ const csiSidecars = [
   'csi-snapshotter',
   'livenessprobe',
 ];
+/** The suite deploys this image from a manifest, and does not list it. */
+export const samplePluginImage = 'registry.k8s.io/e2e-test-images/sample-device-plugin:1.7';
 const webRoot = 'usr/share/nginx/html';
 
 const text = (name: string, ...lines: string[]): LayerEntry => ({ name, type: '0', mode: 0o644, data: `${lines.join('\n')}\n` });
@@ -55,7 +57,7 @@ const directory = (name: string, mode = 0o755): LayerEntry => ({ name: `${name}/
  */
 export function substitutes(
   suite: Pick<Suite, 'program' | 'data'>,
-  { csi }: { readonly csi: boolean },
+  { csi, dra }: { readonly csi: boolean; readonly dra: boolean },
 ): ReadonlyMap<string, Substitute> {
   const program = (name: string, source: string, mode = 0o755): LayerEntry => ({
     name,
@@ -113,16 +115,16 @@ export function substitutes(
     hostpathplugin: {
       layers: [
         tools,
-        ['hostpathplugin', 'fallocate', 'findmnt', 'losetup', 'mount', 'tar', 'umount'].map((name) =>
-          program(`usr/local/bin/${name}`, name),
-        ),
+        [program('hostpathplugin', 'hostpathplugin')],
+        ['fallocate', 'findmnt', 'losetup', 'mount', 'tar', 'umount'].map((name) => program(`usr/local/bin/${name}`, name)),
       ],
-      config: { Entrypoint: ['hostpathplugin'] },
+      config: { Entrypoint: ['/hostpathplugin'] },
     },
   });
   return new Map<string, Substitute>(
     Object.entries({
       agnhost: { layers: [tools, agnhost], config: { Entrypoint: ['/agnhost'], Cmd: ['pause'] } },
+      ...(dra && { hostpathplugin: server('hostpathplugin'), 'sample-device-plugin': server('sample-device-plugin') }),
       ...(csi && csiImages()),
       // Use ash as /bin/sh, because specs check the exact messages of the busybox image's shell.
       busybox: { ...shell, layers: [tools, [program('bin/sh', 'ash')]] },
