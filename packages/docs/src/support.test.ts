@@ -119,8 +119,7 @@ See also the [differences from Kubernetes](differences.md).
 
 ## API resources
 
-The API server has these kinds built in, and serves custom resources and aggregated APIs. The \`resource.k8s.io\` kinds are stored, but
-[nothing acts on them](flags.md#unsupported-features).
+The API server has these kinds built in, and serves custom resources and aggregated APIs.
 
 ${resources()}
 

@@ -125,12 +125,6 @@ export const missingFeatures = names(`
   TopologyManagerPolicyBetaOptions
   TopologyManagerPolicyOptions
 
-  # Device allocation
-  DRAAdminAccess DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints
-  DRAExtendedResource DRAPartitionableDevices DRAPrioritizedList DRAResourceClaimDeviceStatus
-  DRASchedulerFilterTimeout DynamicResourceAllocation
-  KubeletPodResourcesDynamicResources
-
   # Windows
   WinDSR WinOverlay WindowsGracefulNodeShutdown
 `);

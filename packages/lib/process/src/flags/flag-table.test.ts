@@ -100,11 +100,8 @@ acl:`);
 });
 
 test('--feature-gates accepts values that the daemon honors, warns of those without effect, and rejects invalid or unenforceable ones', async () => {
-  const gates = '--feature-gates=SidecarContainers=true, kube:WatchList=false,HPAScaleToZero=true,DynamicResourceAllocation=true';
-  assert.deepEqual((await read(gates)).ignored, [
-    'feature gate HPAScaleToZero=true',
-    'feature gate DynamicResourceAllocation=true',
-  ]);
+  const gates = '--feature-gates=SidecarContainers=true, kube:WatchList=false,HPAScaleToZero=true,WinOverlay=true';
+  assert.deepEqual((await read(gates)).ignored, ['feature gate HPAScaleToZero=true', 'feature gate WinOverlay=true']);
   await assert.rejects(read('--feature-gates=Nonsense=true'), /unrecognized feature gate: Nonsense/);
   await assert.rejects(read('--feature-gates=WatchList'), /invalid entry "WatchList"/);
   await assert.rejects(read('--feature-gates=UserNamespacesSupport=false'), /is not supported/);
