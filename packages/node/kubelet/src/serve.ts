@@ -64,6 +64,7 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
         runtime: deps.runtime,
         rootDir,
         holds: deps.backupHolds,
+        thresholds: config.thresholds,
         claims: deps.claims,
         clock,
         log,

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, longRun, until } from '@flotilla/testing';
 import { flotilla, type TestCluster } from './harness/cluster.js';
+import { output } from './harness/command.js';
 import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 import { toolsImage } from './harness/tools-image.js';
 
@@ -59,19 +60,21 @@ before(async () => {
 });
 after(() => cluster.wipe());
 
-test('a paused pod resumes when the backup command is killed', async () => {
+test('a pod runs while its volume is uploaded, and a killed backup leaves no copy on its node', async () => {
   await inPod('dd if=/dev/zero of=/data/large bs=1M count=128'); // too large to be buffered, so the backup stalls
   const command = spawn(flotilla, ['backup', 'create', '-', `--state-dir=${cluster.stateDir}`]);
   const isPaused = async () => (await inPod('cat /proc/1/status')).includes('T (stopped)');
+  const copies = () => output('find', [join(cluster.stateDir, 'data'), '-maxdepth', '2', '-name', 'volume-copies']);
   try {
     command.stdout.on('data', (chunk: Buffer) => chunk.includes('./large') && command.stdout.pause());
     await until(() => command.stdout.isPaused());
-    assert.ok(await isPaused());
+    assert.ok(!(await isPaused()));
+    assert.notEqual(await copies(), '');
   } finally {
     command.kill('SIGKILL');
     command.stdout.destroy();
   }
-  await until(async () => !(await isPaused()));
+  await until(async () => (await copies()) === '');
   await inPod('rm /data/large');
 });
 

@@ -70,6 +70,12 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
     const fix = 'Everything else was saved. Correct these errors; to back up immediately, set the schedule again.';
     report('BackupPartial', `The last scheduled backup of ${host} is partial`, errors, fix);
   }
+  const pauses = annotations[backupAnnotations.longPause]?.split('\n');
+  if (pauses !== undefined) {
+    const fix =
+      "A short pause needs room for a copy of the pod's volumes on its node. Free space there, or give the pod a backup hook.";
+    report('BackupPausedLong', `The last scheduled backup of ${host} paused pods for long`, pauses, fix);
+  }
   return findings;
 }
 

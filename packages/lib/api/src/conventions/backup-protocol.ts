@@ -5,6 +5,8 @@ export const backupAnnotations = {
   postHook: 'backup.flotilla.local/post-hook',
   hookContainer: 'backup.flotilla.local/hook-container',
   hookTimeout: 'backup.flotilla.local/hook-timeout',
+  /** Claim annotation: `true` if its application replicates the data. Backups skip it, and it is created again, empty, when it is lost. */
+  replicated: 'backup.flotilla.local/replicated',
   /** Marks a PersistentVolume whose data has not been restored to a node yet. The value is the reason. */
   restorePending: 'backup.flotilla.local/restore-pending',
   /** PersistentVolume annotation: the node to which a pending restore writes the data. */
@@ -20,6 +22,8 @@ export const backupAnnotations = {
   lastHost: 'backup.flotilla.local/last-host',
   /** Why the last backup is partial, one error per line. */
   partial: 'backup.flotilla.local/partial',
+  /** Why the last backup paused pods for long, one reason per line. */
+  longPause: 'backup.flotilla.local/long-pause',
   lastError: 'backup.flotilla.local/last-error',
   /** The host that is creating a backup now. */
   runningOn: 'backup.flotilla.local/running-on',
@@ -52,6 +56,8 @@ export interface VolumeNote {
   readonly message: string;
   /** Whether it makes the backup partial. */
   readonly isError: boolean;
+  /** Whether it says why pods were paused for longer than their changes took to copy. */
+  readonly isLongPause?: boolean;
 }
 
 /** The kubelet's response once it has restored a volume. */

@@ -1,7 +1,7 @@
 import { type BackupVolume, claimNameOf, type Pod } from '@flotilla/api';
 import { podUid } from '../pod-model/pod-state.js';
 
-/** A volume backup in progress. Until it is released, pods that can write to its volumes start no containers. */
+/** A volume backup in progress. A node has at most one. */
 export interface BackupHold {
   readonly volumes: readonly BackupVolume[];
   /** The UIDs of the paused pods. */
@@ -23,6 +23,7 @@ export function writesTo(pod: Pod, { claim }: BackupVolume): boolean {
 /** Tells the rest of the kubelet which volumes are being copied, and which pods are paused. */
 export class BackupHolds {
   #current: BackupHold | undefined;
+  #writersKeptOut: Promise<void> | undefined;
 
   /** Marks the volumes as being backed up. Waits for another backup, because finishing one would resume the other's pods. */
   async acquire(volumes: readonly BackupVolume[], aborter: AbortController): Promise<BackupHold> {
@@ -40,6 +41,18 @@ export class BackupHolds {
     return this.#current;
   }
 
+  /** Until the result is called, pods that can write to the current backup's volumes start no containers. */
+  keepWritersOut(): () => void {
+    let notify = () => {};
+    this.#writersKeptOut = new Promise((resolve) => {
+      notify = resolve;
+    });
+    return () => {
+      this.#writersKeptOut = undefined;
+      notify();
+    };
+  }
+
   /** Records that the backup's destination is making progress, although the client may not be reading. */
   renew(): void {
     if (this.#current !== undefined) this.#current.idleMs = 0;
@@ -49,9 +62,10 @@ export class BackupHolds {
     return this.#current?.paused.has(podUid(pod)) ?? false;
   }
 
-  /** Resolves when no volume that the pod can write is being copied. */
+  /** Resolves when no volume that the pod can write must stay unchanged. */
   async untilStartable(pod: Pod): Promise<void> {
-    while (this.#current?.volumes.some((volume) => writesTo(pod, volume))) await this.#current.released;
+    while (this.#writersKeptOut !== undefined && this.#current?.volumes.some((volume) => writesTo(pod, volume)))
+      await this.#writersKeptOut;
   }
 
   /** Aborts the current backup for a node shutdown, so that its paused pods resume and can terminate gracefully. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -14,8 +14,9 @@ import { systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
 import { BackupHolds } from './backup-holds.js';
 import { threadStates } from './container-processes.js';
-import { copyVolumes, planCopies, type VolumeBackupDeps } from './copy-volumes.js';
+import { copyVolumes } from './copy-volumes.js';
 import { harmlessStallMs, heartbeatMs, transferStallMs } from './limits.js';
+import { planCopies, type VolumeBackupDeps } from './node-volumes.js';
 
 const volume = (name: string) => ({ name, claim: { namespace: 'default', name } });
 
@@ -32,8 +33,9 @@ function podWith(claims: readonly string[], metadata: Pod['metadata'] = {}): Pod
 /**
  * Creates a fake node whose only container is a real process with a child. Short timers run in real time;
  * tests advance the clock for longer ones.
+ * @param hasRoom whether a volume fits on the node twice. If not, the pod stays paused while the test does not read.
  */
-async function setUp(t: TestContext, annotations: Record<string, string> = {}) {
+async function setUp(t: TestContext, annotations: Record<string, string> = {}, hasRoom = false) {
   const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-copy-'));
   for (const name of ['a', 'b', 'c', 'd']) mkdirSync(join(rootDir, 'volumes', name), { recursive: true });
   writeFileSync(join(rootDir, 'volumes/a/file'), 'x'.repeat(2 ** 20));
@@ -51,6 +53,7 @@ async function setUp(t: TestContext, annotations: Record<string, string> = {}) {
   const deps: VolumeBackupDeps = {
     rootDir,
     holds: new BackupHolds(),
+    thresholds: hasRoom ? [] : [{ signal: 'nodefs.available', least: { fraction: 1 } } as never],
     claims: { locals: () => [] },
     log: silentLogger,
     pods: () => pods,
@@ -74,7 +77,67 @@ async function setUp(t: TestContext, annotations: Record<string, string> = {}) {
   return { deps, pods, pids, containers, commands, clock, output, start, pausedCount };
 }
 
-test('pauses all processes of a pod, and holds container starts and other backups, during the copy', async (t) => {
+test('a pod runs, and its containers may start, while the copy of its volume is sent', async (t) => {
+  const { deps, output, start, pausedCount } = await setUp(t, {}, true);
+  await start();
+  assert.equal(pausedCount(), 0);
+  await deps.holds.untilStartable(podWith(['a']));
+  writeFileSync(join(deps.rootDir, 'volumes/a/file'), 'later');
+  const frames = await buffer(output);
+  assert.deepEqual(
+    { last: frames.at(-5), hasLaterWrite: frames.includes('later'), isWhole: frames.length > 2 ** 20 },
+    { last: volumeFrames.done, hasLaterWrite: false, isWhole: true },
+  );
+  assert.ok(!existsSync(join(deps.rootDir, 'volume-copies')));
+});
+
+test('a post-hook runs before the copy is sent', async (t) => {
+  const node = await setUp(t, { [backupAnnotations.preHook]: '["lock"]', [backupAnnotations.postHook]: '["unlock"]' }, true);
+  await node.start();
+  assert.deepEqual(node.commands, ['lock', 'unlock']);
+  assert.equal((await buffer(node.output)).at(-5), volumeFrames.done);
+});
+
+test('a failed pre-hook is not run again without a local copy', async (t) => {
+  const node = await setUp(t, { [backupAnnotations.preHook]: '["fail"]' }, true);
+  await node.start();
+  assert.match(await text(node.output), /pre-hook of pod default\/db exited with 3/);
+  assert.deepEqual(node.commands, ['fail']);
+});
+
+test('all volumes of a pod are copied as they were at one moment', async (t) => {
+  const { deps, pods } = await setUp(t, {}, true);
+  // The count in b never leads that in a, and lags it by at most one.
+  const script = 'i=0; while i=$((i+1)); do for v in a b; do echo "count=$i." >>$v/counts; done; done';
+  const writer = spawn('sh', ['-c', script], { cwd: join(deps.rootDir, 'volumes'), detached: true });
+  const runtime = { ...deps.runtime, containerStats: async () => new Map([[id, { pid: writer.pid } as never]]) };
+  const id = (await deps.runtime.podStatus('uid')).containers[0]!.id;
+  const lag = async () => {
+    const output = new PassThrough();
+    void copyVolumes({ ...deps, runtime }, ['b', 'a'].map(volume), output, true);
+    const [, b = '', a = ''] = (await text(output)).split('count=1.');
+    const last = (counts: string) => Number(/.*count=(\d+)\./s.exec(counts)?.[1]);
+    return last(a) - last(b);
+  };
+  try {
+    await until(() => existsSync(join(deps.rootDir, 'volumes/b/counts')));
+    pods[0] = podWith(['a', 'b']);
+    assert.match(String(await lag()), /^[01]$/);
+    pods[0] = podWith(['a', 'b'], { annotations: { [backupAnnotations.preHook]: '["true"]' } });
+    assert.ok((await lag()) > 1, 'negative control: without a pause, the volumes differ');
+  } finally {
+    writer.kill('SIGKILL');
+    await once(writer, 'exit');
+  }
+});
+
+test('without room for a copy, a note says why the pause is long', async (t) => {
+  const { output, start } = await setUp(t);
+  await start();
+  assert.match(await text(output), /pod default\/db is paused for the whole upload, because the node's disk is almost full/);
+});
+
+test('without room for a copy, pauses all processes of a pod, and holds container starts and other backups', async (t) => {
   const { deps, output, start, pausedCount } = await setUp(t);
   await start();
   const started: string[] = [];

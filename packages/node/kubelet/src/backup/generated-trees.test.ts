@@ -10,6 +10,7 @@ import { ManualClock, pick, type Random, randomInt, seededRandom, silentLogger }
 import { PinnedPath, removeTree } from '@flotilla/runtimes';
 import { fileRequires, longRun, program } from '@flotilla/testing';
 import { pathBytesMax } from './limits.js';
+import { StagedVolume } from './staged-volume.js';
 import { packVolume } from './tar.js';
 import { VolumeRestores } from './volume-restores.js';
 
@@ -166,4 +167,36 @@ test('a generated tree is restored as it was, except for what the backup or the 
     for (const tree of [source, path]) await removeTree(tree);
   }
   assert.ok(seeds < 10 || partialTrees > 0, 'some trees have a path that is too long');
+});
+
+test('a staged copy of a generated tree equals it, although it has changed since the first copy', async (t) => {
+  const rootDir = fs.mkdtempSync(join(tmpdir(), 'flotilla-trees-'));
+  t.after(() => removeTree(rootDir));
+  const { signal } = new AbortController();
+  let pooledFiles = 0;
+  for (let seed = firstSeed; seed < firstSeed + seeds / 4; seed++) {
+    const source = join(rootDir, `source-${seed}`);
+    const random = seededRandom(seed);
+    const addTree = async (name: string) => {
+      fs.mkdirSync(join(source, name), { recursive: true });
+      fs.writeFileSync(join(source, name, 'linked'), name);
+      // A head start of 1,500 bytes keeps the paths short enough for tar to set their attributes.
+      await PinnedPath.openSync(join(source, name)).use((dir) =>
+        fill(dir, 1_500, random, { entries: 12 }, join(source, name, 'linked')),
+      );
+    };
+    for (const name of ['a', 'b']) await addTree(name);
+    const staged = await StagedVolume.create(source, join(rootDir, `copy-${seed}`), { thresholds: [], signal });
+    const { settled, recent } = await staged.survey();
+    await staged.pool.add([...settled, ...recent], signal);
+    fs.renameSync(join(source, 'a'), join(source, 'moved'));
+    fs.appendFileSync(join(source, 'b/linked'), 'more');
+    await addTree('a');
+
+    const tree = await staged.assemble(await staged.capture(false));
+    const [copy, original] = await Promise.all([tree, source].map((path) => PinnedPath.openSync(path).use(describeTree)));
+    assert.deepEqual(copy, original, `seed ${seed}`);
+    pooledFiles += staged.pool.keys.size;
+  }
+  assert.ok(pooledFiles > seeds / 2, 'files have come from the pool');
 });

@@ -16,3 +16,18 @@ export const messagesMax = 20;
 export const messageCharsMax = 300;
 /** The longest path that a system call takes: PATH_MAX without the terminating NUL. */
 export const pathBytesMax = 4_095;
+/**
+ * A file that changed more recently than this could change again and keep its timestamp. It exceeds the coarsest
+ * resolution of the file systems whose timestamps are trusted, which is one second.
+ */
+export const settleMs = 2_000;
+/** Less than this is copied during the pause, where it takes some tens of milliseconds. */
+export const precopyMin = { bytes: 16 * 2 ** 20, files: 500 } as const;
+export const precopyPassesMax = 4;
+/** What one run of `cp` copies, unless a single file is larger. Each file needs a descriptor. */
+export const copyBatchMax = { bytes: 2 ** 30, files: 128 } as const;
+/** Files with longer paths are left to tar, so that a copy's absolute path stays within `pathBytesMax`. */
+export const pooledPathBytesMax = 2_048;
+/** What a staged copy leaves free beyond the eviction thresholds: the lower of the two. */
+export const roomMargin = { bytes: 2 ** 30, fraction: 0.05 } as const;
+export const roomPollMs = 250;

@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { backupAnnotations, type Pod } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import type { ContainerRuntime } from '@flotilla/runtimes';
@@ -44,27 +44,52 @@ export async function whileQuiesced(
   return failures.map(errorMessage);
 }
 
-async function whilePaused({ runtime, clock }: QuiesceDeps, pods: readonly Pod[], hold: BackupHold, copy: () => Promise<void>) {
-  const runningIds = async (pod: Pod) =>
-    (await runtime.podStatus(podUid(pod))).containers.filter(({ state }) => state === 'CONTAINER_RUNNING').map(({ id }) => id);
-  const pausedIds = new Set<string>();
+/** Pauses the pods that have no pre-hook for an instant. A process stops only once its write has ended. */
+export async function awaitWrites(deps: QuiesceDeps, pods: readonly Pod[]): Promise<void> {
+  const pause = new ProcessPause();
+  try {
+    for (const pod of pods) if (!hasPreHook(pod)) await pausePod(deps, pod, pause);
+  } finally {
+    pause.resume();
+  }
+}
+
+export function hasPreHook({ metadata }: Pod): boolean {
+  return metadata.annotations?.[backupAnnotations.preHook] !== undefined;
+}
+
+async function runningIds({ runtime }: QuiesceDeps, pod: Pod): Promise<readonly string[]> {
+  const { containers } = await runtime.podStatus(podUid(pod));
+  return containers.filter(({ state }) => state === 'CONTAINER_RUNNING').map(({ id }) => id);
+}
+
+/** @returns the IDs of the containers that it has paused */
+async function pausePod(deps: QuiesceDeps, pod: Pod, pause: ProcessPause): Promise<readonly string[]> {
+  const { runtime, clock } = deps;
+  const ids = await runningIds(deps, pod);
+  const stats = await runtime.containerStats();
+  const paused: string[] = [];
+  for (const id of ids) {
+    const find = () => processesOf({ id, pid: stats.get(id)?.pid, ownRoot: runtime.ownRoot });
+    await pause.stop(find, clock);
+    if (find().length > 0) paused.push(id);
+  }
+  return paused;
+}
+
+async function whilePaused(deps: QuiesceDeps, pods: readonly Pod[], hold: BackupHold, copy: () => Promise<void>) {
+  const pausedIds: string[] = [];
   const pause = new ProcessPause();
   try {
     for (const pod of pods) {
       hold.paused.add(podUid(pod));
-      const ids = await runningIds(pod);
-      const stats = await runtime.containerStats();
-      for (const id of ids) {
-        const find = () => processesOf({ id, pid: stats.get(id)?.pid, ownRoot: runtime.ownRoot });
-        await pause.stop(find, clock);
-        if (find().length > 0) pausedIds.add(id);
-      }
+      pausedIds.push(...(await pausePod(deps, pod, pause)));
     }
     await copy();
     // Fail the backup if a running container was not paused. It may have been starting, or its processes may
     // be invisible, as in a VM.
     for (const pod of pods) {
-      if ((await runningIds(pod)).some((id) => !pausedIds.has(id)))
+      if ((await runningIds(deps, pod)).some((id) => !pausedIds.includes(id)))
         throw new Error(`a container of pod ${keyOf(pod)} could not be paused; try again, or give the pod a backup hook`);
     }
   } finally {

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { messageCharsMax, messagesMax, pathBytesMax } from './limits.js';
 
-interface TarResult {
+export interface TarResult {
   /** Set if the archive, or the extracted directory, must not be used. */
   readonly failure?: Error;
   /** Names the files that were left out or changed. */
@@ -41,8 +41,9 @@ const permanentErrors = [
  * Archives a directory. GNU tar opens each entry relative to its parent's descriptor and with
  * `O_NOFOLLOW`, so a running container cannot redirect it with a symlink.
  * @param mayChange whether files may change or vanish meanwhile
+ * @param exclusions a file with the paths to leave out, one on each line
  */
-export function packVolume(directory: string, mayChange: boolean): Tar {
+export function packVolume(directory: string, mayChange: boolean, exclusions?: string): Tar {
   const tar = run('tar', [
     `--directory=${directory}`,
     ...commonFlags,
@@ -53,6 +54,7 @@ export function packVolume(directory: string, mayChange: boolean): Tar {
     // tar names the mounts that it skips only if it is verbose.
     ...['--one-file-system', '--verbose', '--index-file=/dev/null'],
     ...['--anchored', `--exclude=${tooLong}`],
+    ...(exclusions === undefined ? [] : ['--no-wildcards', `--exclude-from=${exclusions}`]),
     ...(mayChange ? ['--warning=no-file-changed', '--warning=no-file-removed'] : []),
     // Make the archive reproducible, so that a backup repository can deduplicate unchanged files.
     '--sort=name',
@@ -84,12 +86,12 @@ export function packVolume(directory: string, mayChange: boolean): Tar {
 
 /**
  * Extracts an archive. GNU tar rejects `..`, strips leading slashes, and creates escaping symlinks last. This
- * prevents writes outside the directory only if it is empty and no other process can modify it.
+ * prevents writes outside the directory only if it has no symlinks and no other process can modify it.
  */
-export function unpackVolume(emptyDirectory: string): Tar {
+export function unpackVolume(directory: string): Tar {
   // --ignore-zeros reads to the end of the input, so that writing the padding cannot fail.
   const flags = ['--extract', '--same-owner', '--same-permissions', '--ignore-zeros', '--warning=no-timestamp'];
-  const tar = run('tar', [`--directory=${emptyDirectory}`, ...commonFlags, ...flags]);
+  const tar = run('tar', [`--directory=${directory}`, ...commonFlags, ...flags]);
   const ended = tar.exit.then(({ code, stderr }): TarResult => {
     const isUsable = code === 0 || (stderr.hasReachedEnd && stderr.unexpected === undefined);
     return { ...(!isUsable && { failure: stderr.toError() }), messages: stderr.list(), isPartial: stderr.list().length > 0 };

@@ -7,13 +7,16 @@ import { promisify } from 'node:util';
 import type { RestoredVolume } from '@flotilla/api';
 import { type Cancel, type Clock, ignoreCodes, type Logger, sleep } from '@flotilla/base';
 import { removeTree } from '@flotilla/runtimes';
+import { linkFiles } from './file-pool.js';
 import { commitWaitMs, transferStallMs } from './limits.js';
+import { LinkListReader } from './link-list.js';
 import { type Tar, unpackVolume } from './tar.js';
 
 interface Upload {
   readonly tar: Tar;
   readonly expectedSha256: string;
   readonly hash: Hash;
+  readonly base: { readonly directory: string; readonly list: LinkListReader } | undefined;
   cancelExpiry: Cancel;
   committed?: Promise<RestoredVolume>;
 }
@@ -39,9 +42,10 @@ export class VolumeRestores {
 
   /**
    * Starts an upload, and discards an unfinished one.
+   * @param base for an incremental copy: the pool with its unchanged files, which is deleted when the volume is complete
    * @returns the volume if it was already restored from this archive
    */
-  async begin(name: string, sha256: string): Promise<RestoredVolume | undefined> {
+  async begin(name: string, sha256: string, base?: string): Promise<RestoredVolume | undefined> {
     const { volume, staging, receipt } = this.#pathsOf(name);
     await this.#discard(name);
     if (existsSync(volume)) {
@@ -52,16 +56,24 @@ export class VolumeRestores {
     await mkdir(dirname(staging), { recursive: true, mode: 0o700 });
     await mkdir(staging); // Not recursive, so that a concurrent upload fails instead of extracting into the same directory.
     const tar = unpackVolume(staging);
-    this.#uploads.set(name, { tar, expectedSha256: sha256, hash: createHash('sha256'), cancelExpiry: () => {} });
+    this.#uploads.set(name, {
+      tar,
+      expectedSha256: sha256,
+      hash: createHash('sha256'),
+      base: base === undefined ? undefined : { directory: base, list: new LinkListReader() },
+      cancelExpiry: () => {},
+    });
     this.#touch(name);
     return undefined;
   }
 
   async append(name: string, body: AsyncIterable<Buffer>): Promise<void> {
-    const { tar, hash } = this.#touch(name);
+    const { tar, hash, base } = this.#touch(name);
     for await (const chunk of body) {
       hash.update(chunk);
-      await new Promise((resolve) => tar.stdin.write(chunk, resolve));
+      const { links, rest } = base?.list.read(chunk) ?? { links: [], rest: chunk };
+      if (base !== undefined) await linkFiles(base.directory, this.#pathsOf(name).staging, links);
+      await new Promise((resolve) => tar.stdin.write(rest, resolve));
     }
     if (tar.stdin.destroyed) throw (await tar.ended).failure ?? new Error('the upload has already ended');
   }
@@ -78,16 +90,21 @@ export class VolumeRestores {
     return Promise.race([upload.committed, timeout]).finally(() => answered.abort());
   }
 
+  directoryOf(name: string): string {
+    return this.#pathsOf(name).volume;
+  }
+
   async close(): Promise<void> {
     for (const name of [...this.#uploads.keys()]) await this.#discard(name);
   }
 
-  async #publish(name: string, { tar, hash, expectedSha256 }: Upload): Promise<RestoredVolume> {
+  async #publish(name: string, { tar, hash, expectedSha256, base }: Upload): Promise<RestoredVolume> {
     const { volume, staging, receipt } = this.#pathsOf(name);
     tar.stdin.end();
     const { failure, messages: changes } = await tar.ended;
     if (hash.digest('hex') !== expectedSha256) throw new Error('the uploaded archive has the wrong checksum');
     if (failure !== undefined) throw failure;
+    if (base !== undefined) await removeTree(base.directory);
     await writeFile(receipt, [expectedSha256, ...changes].join('\n'));
     await mkdir(dirname(volume), { recursive: true });
     await promisify(execFile)('sync', ['--file-system', receipt]);

@@ -3,7 +3,7 @@ import type { Clock } from '@flotilla/base';
 import { HealthMetrics, type Metrics, metricsText, type ZPages } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import type { VolumeBackupDeps } from '../backup/copy-volumes.js';
+import type { VolumeBackupDeps } from '../backup/node-volumes.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
 import type { Readiness } from '../node/node-object.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';

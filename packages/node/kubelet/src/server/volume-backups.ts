@@ -1,6 +1,12 @@
+import { join } from 'node:path';
+import type { Writable } from 'node:stream';
 import type { BackupVolume } from '@flotilla/api';
-import type { FastifyInstance } from 'fastify';
-import { copyVolumes, planCopies, type VolumeBackupDeps } from '../backup/copy-volumes.js';
+import { removeTree } from '@flotilla/runtimes';
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import { copyVolumes } from '../backup/copy-volumes.js';
+import { IncrementalCopies } from '../backup/incremental-copies.js';
+import { planCopies, type VolumeBackupDeps } from '../backup/node-volumes.js';
+import { stagingDirectory } from '../backup/staging.js';
 import { VolumeRestores } from '../backup/volume-restores.js';
 import { volumeName } from './local-volumes.js';
 
@@ -8,38 +14,68 @@ const text = { type: 'string' };
 const name = { ...text, pattern: volumeName.source };
 const claim = { type: 'object', required: ['namespace', 'name'], properties: { namespace: text, name: text } };
 const volume = { type: 'object', required: ['name'], properties: { name, claim } };
-const checksum = { type: 'object', required: ['sha256'], properties: { sha256: text } };
+const upload = { type: 'object', required: ['sha256'], properties: { sha256: text, isIncremental: { type: 'boolean' } } };
 
 type Copy = { Body: readonly BackupVolume[]; Querystring: { notes?: string } };
-type Restore = { Params: { name: string }; Body: { sha256: string } };
+type Part = { Body: readonly [BackupVolume]; Querystring: { id: string } };
+type Restore = { Params: { name: string }; Body: { sha256: string; isIncremental?: boolean } };
 
-/** The routes of `flotilla backup`. All use POST, so that they require `create` on `nodes/proxy`. */
+/** The routes of `flotilla backup` and `retire`. All use POST, so that they require `create` on `nodes/proxy`. */
 export function addVolumeBackupRoutes(parent: FastifyInstance, deps: VolumeBackupDeps): void {
   parent.register(async (app) => {
+    const basesDirectory = join(deps.rootDir, 'volume-bases');
+    // The copies that an earlier kubelet has left may be large, so only these routes wait for their deletion.
+    const cleaned = Promise.all([stagingDirectory(deps), basesDirectory].map(removeTree)).catch((err: unknown) =>
+      deps.log.warn({ err }, 'failed to delete unfinished copies of volumes'),
+    );
+    app.addHook('onRequest', async () => void (await cleaned));
     app.addContentTypeParser('application/json', { parseAs: 'string' }, app.getDefaultJsonParser('error', 'error'));
-    const copying = { schema: { body: { type: 'array', items: volume } } };
-    app.post<Copy>('/volumeBackups/plan', copying, async ({ body }) => planCopies(deps, body));
-    app.post<Copy>('/volumeBackups/copy', copying, async ({ body, query }, reply) => {
-      const response = reply.hijack().raw.writeHead(200, { 'content-type': 'application/octet-stream' });
-      if (!response.destroyed) await copyVolumes(deps, body, response, query.notes === 'true');
-    });
-    app.post('/volumeBackups/renew', async () => {
-      deps.holds.renew();
+    addCopyRoutes(app, deps);
+    const bases = new VolumeRestores({ ...deps, rootDir: basesDirectory });
+    addUploadRoutes(app, '/volumeBases', bases);
+    addUploadRoutes(app, '/volumeRestores', new VolumeRestores(deps), bases);
+    app.post<Restore>('/volumeBases/:name/delete', { schema: { params: volume } }, async ({ params }) => {
+      await removeTree(bases.directoryOf(params.name));
       return {};
     });
-
-    const restores = new VolumeRestores(deps);
-    const schema = { params: volume };
-    app.addHook('onClose', () => restores.close());
-    app.post<Restore>('/volumeRestores/:name/begin', { schema: { ...schema, body: checksum } }, async ({ params, body }) => ({
-      ...(await restores.begin(params.name, body.sha256)),
-    }));
-    app.post<Restore>('/volumeRestores/:name/append', { schema }, async ({ params, raw }) => {
-      await restores.append(params.name, raw);
-      return {};
-    });
-    app.post<Restore>('/volumeRestores/:name/commit', { schema }, async ({ params }) => ({
-      ...(await restores.commit(params.name)),
-    }));
   });
+}
+
+function addCopyRoutes(app: FastifyInstance, deps: VolumeBackupDeps): void {
+  const copying = { schema: { body: { type: 'array', items: volume } } };
+  const stream = async (reply: FastifyReply, send: (output: Writable) => Promise<void>) => {
+    const response = reply.hijack().raw.writeHead(200, { 'content-type': 'application/octet-stream' });
+    if (!response.destroyed) await send(response);
+  };
+  app.post<Copy>('/volumeBackups/plan', copying, async ({ body }) => planCopies(deps, body));
+  app.post<Copy>('/volumeBackups/copy', copying, ({ body, query }, reply) =>
+    stream(reply, (output) => copyVolumes(deps, body, output, query.notes === 'true')),
+  );
+  app.post('/volumeBackups/renew', async () => {
+    deps.holds.renew();
+    return {};
+  });
+
+  const copies = new IncrementalCopies(deps);
+  const querystring = { type: 'object', required: ['id'], properties: { id: text } };
+  const part = { schema: { body: { ...copying.schema.body, minItems: 1, maxItems: 1 }, querystring } };
+  app.post<Part>('/volumeBackups/base', part, ({ body, query }, reply) =>
+    stream(reply, (output) => copies.sendBase(body[0], query.id, output)),
+  );
+  app.post<Part>('/volumeBackups/rest', part, ({ body, query }, reply) =>
+    stream(reply, (output) => copies.sendRest(body[0], query.id, output)),
+  );
+}
+
+function addUploadRoutes(app: FastifyInstance, prefix: string, restores: VolumeRestores, bases?: VolumeRestores): void {
+  const schema = { params: volume };
+  app.addHook('onClose', () => restores.close());
+  app.post<Restore>(`${prefix}/:name/begin`, { schema: { ...schema, body: upload } }, async ({ params: { name }, body }) => ({
+    ...(await restores.begin(name, body.sha256, body.isIncremental ? bases?.directoryOf(name) : undefined)),
+  }));
+  app.post<Restore>(`${prefix}/:name/append`, { schema }, async ({ params, raw }) => {
+    await restores.append(params.name, raw);
+    return {};
+  });
+  app.post<Restore>(`${prefix}/:name/commit`, { schema }, async ({ params }) => ({ ...(await restores.commit(params.name)) }));
 }

@@ -43,6 +43,8 @@ export interface BackupOmission {
   readonly kind: 'missing' | 'error' | 'warning';
   readonly message: string;
   readonly volume?: BackupVolume;
+  /** On a warning that says why a pod was paused for long. */
+  readonly isLongPause?: boolean;
 }
 
 /** What a backup contains. */

@@ -15,6 +15,8 @@ interface Download {
   /** Increases while the destination makes progress. */
   activity(): number;
   readonly reporter: Reporter;
+  /** Requests one part of an incremental copy, which has that ID. */
+  readonly part?: { readonly route: 'base' | 'rest'; readonly id: string } | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -53,21 +55,21 @@ export async function downloadVolumes(group: CopyGroup, download: Download): Pro
     await reader.close();
   }
   if (failure !== undefined) return volumes.map((volume) => missingVolume(volume, `the copy from ${node} failed: ${failure}`));
-  return notes.map(({ volume: name, message, isError }) => {
+  return notes.map(({ volume: name, message, isError, isLongPause }) => {
     const volume = volumes.find((one) => one.name === name);
     const kind = isError ? 'error' : 'warning';
-    if (volume === undefined) return { kind, message: printable(message) };
+    if (volume === undefined) return { kind, message: printable(message), ...(isLongPause === true && { isLongPause }) };
     return { kind, volume, message: printable(`volume ${volumeTitle(volume)}: ${message}`) };
   });
 }
 
-async function* responseTo({ node, volumes }: CopyGroup, { client, signal }: Download): AsyncGenerator<Buffer> {
+async function* responseTo({ node, volumes }: CopyGroup, { client, part, signal }: Download): AsyncGenerator<Buffer> {
   const silence = new AbortController();
   const { body } = await client
     .stream({
       method: 'POST',
-      path: kubeletPath(node, 'volumeBackups', 'copy'),
-      query: { notes: 'true' },
+      path: kubeletPath(node, 'volumeBackups', part?.route ?? 'copy'),
+      query: part === undefined ? { notes: 'true' } : { id: part.id },
       body: volumes,
       streaming: true,
       signal: AbortSignal.any([silence.signal, ...(signal === undefined ? [] : [signal])]),

@@ -69,6 +69,7 @@ async function backUp(run: Run, wasInterrupted: boolean): Promise<void> {
   }
   const { createdAt, clusterId } = contents.manifest;
   const errors = errorsOf(contents);
+  const longPauses = contents.notes.flatMap(({ isLongPause, message }) => (isLongPause ? message : []));
   const tookMs = clock.wallMs() - startMs;
   const nextMs = await end(run, errors.length === 0 ? 'complete' : 'partial');
   await record(run, {
@@ -76,6 +77,7 @@ async function backUp(run: Run, wasInterrupted: boolean): Promise<void> {
     lastBackup: createdAt,
     lastHost: plane.host,
     partial: errors.length === 0 ? null : errors.join('\n').slice(0, errorTextMax),
+    longPause: longPauses.length === 0 ? null : longPauses.join('\n').slice(0, errorTextMax),
     lastError: null,
     overdueAfter: timeText(nextMs + tookMs + retryMs(settings)),
   });

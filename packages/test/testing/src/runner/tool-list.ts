@@ -75,6 +75,8 @@ export const releaseTools: { readonly system: Packages; readonly conda: Packages
     'qemu-aarch64-static': 'qemu-user-static',
     'qemu-system-aarch64': 'qemu-system-arm',
     'prometheus-alertmanager': 'prometheus-alertmanager',
+    'mkfs.btrfs': 'btrfs-progs',
+    'mkfs.xfs': 'xfsprogs',
     restic: 'restic',
   },
   conda: { actionlint: 'actionlint', ntfy: 'ntfy', weed: 'seaweedfs' },

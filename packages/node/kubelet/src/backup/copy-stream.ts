@@ -1,0 +1,151 @@
+import { once } from 'node:events';
+import type { Writable } from 'node:stream';
+import { type BackupVolume, type Pod, type VolumeNote, volumeFrameHeaderBytes, volumeFrames } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import { keyOf } from '@flotilla/client';
+import type { BackupHold } from './backup-holds.js';
+import { harmlessStallMs, heartbeatMs, transferStallMs } from './limits.js';
+import { type VolumeBackupDeps, writersOf } from './node-volumes.js';
+import { whileQuiesced } from './quiesce.js';
+import type { Tar, TarResult } from './tar.js';
+
+export interface CopyRequest {
+  readonly volumes: readonly BackupVolume[];
+  readonly output: Writable;
+  /** Whether the client knows the frame type `note`. Otherwise every error fails the copy. */
+  readonly takesNotes: boolean;
+}
+
+/** A response of `volumeFrames`. It has the node's only backup hold, and is aborted if the client leaves or nothing moves. */
+export class CopyStream {
+  readonly #deps: VolumeBackupDeps;
+  readonly #request: CopyRequest;
+  readonly hold: BackupHold;
+  /** While hooks run, only their own timeouts apply. */
+  #isInHook = false;
+  /** Set while pods are kept from the volumes. Only pods deleted since then abort the copy, or one that is stuck would fail each. */
+  #terminatingBefore: ReadonlySet<string> | undefined;
+
+  private constructor(deps: VolumeBackupDeps, request: CopyRequest, hold: BackupHold) {
+    this.#deps = deps;
+    this.#request = request;
+    this.hold = hold;
+  }
+
+  /** Ends the response with the outcome of `work`. Never rejects. */
+  static async respond(deps: VolumeBackupDeps, request: CopyRequest, work: (stream: CopyStream) => Promise<void>): Promise<void> {
+    const { clock, holds, log } = deps;
+    const { output, volumes } = request;
+    const aborter = new AbortController();
+    output.once('close', () => aborter.abort(new Error('the client disconnected')));
+    let stream: CopyStream | undefined;
+    const beat = () => {
+      writeFrame(output, volumeFrames.heartbeat);
+      cancelBeat = clock.after(heartbeatMs, beat);
+      if (stream !== undefined) stream.#check();
+    };
+    let cancelBeat = clock.after(heartbeatMs, beat);
+    try {
+      const hold = await holds.acquire(volumes, aborter);
+      stream = new CopyStream(deps, request, hold);
+      await work(stream).finally(() => hold.release());
+      writeFrame(output, volumeFrames.done);
+    } catch (error) {
+      log.warn({ err: error }, 'failed to copy volumes for a backup');
+      writeFrame(output, volumeFrames.error, Buffer.from(errorMessage(error)));
+    } finally {
+      cancelBeat();
+      output.end();
+    }
+  }
+
+  get signal(): AbortSignal {
+    return this.hold.aborter.signal;
+  }
+
+  note(note: VolumeNote): void {
+    if (this.#request.takesNotes) writeFrame(this.#request.output, volumeFrames.note, Buffer.from(JSON.stringify(note)));
+    else if (note.isError) throw new Error(note.message);
+  }
+
+  /** Runs `copy` while each pod that can write the volumes is paused or has run its pre-hook, and no other starts. */
+  async whileQuiesced(copy: () => Promise<void>): Promise<void> {
+    const { holds, log, clock } = this.#deps;
+    const startMs = clock.monotonicMs();
+    const allowStarts = holds.keepWritersOut();
+    this.#terminatingBefore = new Set(this.#terminating().map(keyOf));
+    this.#isInHook = true;
+    try {
+      const pods = writersOf(this.#deps, this.hold.volumes);
+      const betweenHooks = () => {
+        this.#isInHook = false;
+        return copy().finally(() => {
+          this.#isInHook = true;
+        });
+      };
+      for (const message of await whileQuiesced(this.#deps, pods, this.hold, betweenHooks)) this.note({ message, isError: true });
+      log.info({ pods: pods.map(keyOf), durationMs: Math.round(clock.monotonicMs() - startMs) }, 'quiesced pods for a backup');
+    } finally {
+      this.#isInHook = false;
+      this.#terminatingBefore = undefined;
+      allowStarts();
+    }
+  }
+
+  async write(chunk: Buffer): Promise<void> {
+    const { output } = this.#request;
+    if (!writeFrame(output, volumeFrames.data, chunk)) await once(output, 'drain', { signal: this.signal });
+    this.hold.idleMs = 0;
+  }
+
+  /**
+   * Sends a volume's archive.
+   * @param earlier the result of the archive from which the directory was assembled
+   */
+  async send({ name }: BackupVolume, tar: Tar, earlier?: TarResult): Promise<void> {
+    const { signal } = this;
+    signal.addEventListener('abort', tar.kill);
+    try {
+      signal.throwIfAborted();
+      for await (const chunk of tar.stdout) await this.write(chunk);
+      const result = await tar.ended;
+      if (result.failure !== undefined) throw result.failure;
+      const messages = [...(earlier?.messages ?? []), ...result.messages];
+      const isError = result.isPartial || earlier?.isPartial === true;
+      if (messages.length > 0) this.note({ volume: name, message: messages.join('; '), isError });
+      writeFrame(this.#request.output, volumeFrames.endOfVolume);
+    } catch (error) {
+      throw signal.reason ?? error;
+    } finally {
+      signal.removeEventListener('abort', tar.kill);
+      tar.kill();
+    }
+  }
+
+  #terminating(): readonly Pod[] {
+    return (this.#deps.pods() ?? []).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  }
+
+  /** Called at each heartbeat. */
+  #check(): void {
+    if (this.#isInHook) return;
+    const { hold } = this;
+    const before = this.#terminatingBefore;
+    const deleted = before && this.#terminating().find((pod) => this.#deps.holds.isPaused(pod) && !before.has(keyOf(pod)));
+    if (deleted !== undefined) hold.aborter.abort(new Error(`pod ${keyOf(deleted)} is terminating; try again`));
+    hold.idleMs += heartbeatMs;
+    const isBlocked = this.#request.output.writableNeedDrain;
+    const podsWait = before !== undefined && writersOf(this.#deps, hold.volumes).length > 0;
+    const limitMs = isBlocked && podsWait ? transferStallMs : harmlessStallMs;
+    if (hold.idleMs < limitMs) return;
+    const what = isBlocked ? "the backup's destination made no progress" : 'the volume yielded no data';
+    hold.aborter.abort(new Error(`${what} for ${limitMs / 1_000} s`));
+  }
+}
+
+/** @returns false if the caller should wait for `drain` */
+function writeFrame(output: Writable, type: number, payload: Buffer = Buffer.alloc(0)): boolean {
+  const header = Buffer.alloc(volumeFrameHeaderBytes, type);
+  header.writeUInt32BE(payload.length, 1);
+  return output.write(Buffer.concat([header, payload]));
+}

@@ -1,0 +1,51 @@
+import type { Writable } from 'node:stream';
+import type { BackupVolume } from '@flotilla/api';
+import { CopyStream } from './copy-stream.js';
+import { listFiles } from './file-listing.js';
+import { linksOf } from './file-pool.js';
+import { encodeLinks } from './link-list.js';
+import { requireDirectory, type VolumeBackupDeps } from './node-volumes.js';
+import { packWithout } from './staged-volume.js';
+import { withPrecopies, withStagingDirectory } from './staging.js';
+import { packVolume } from './tar.js';
+
+/** Sends a volume to another node in two parts: a base while its pods run, and the rest once they have stopped. */
+export class IncrementalCopies {
+  readonly #deps: VolumeBackupDeps;
+  /** The versions of the files in each volume's last base. */
+  readonly #bases = new Map<string, { readonly id: string; readonly keys: ReadonlySet<string> }>();
+
+  constructor(deps: VolumeBackupDeps) {
+    this.#deps = deps;
+  }
+
+  /** Sends the pool of the files that have stopped changing. */
+  sendBase(volume: BackupVolume, id: string, output: Writable): Promise<void> {
+    return CopyStream.respond(this.#deps, { volumes: [volume], output, takesNotes: true }, (stream) =>
+      withPrecopies(this.#deps, stream, async ({ stages }) => {
+        for (const { copy } of stages) {
+          await stream.send(volume, packVolume(copy.pool.directory, false));
+          this.#bases.set(volume.name, { id, keys: copy.pool.keys });
+        }
+      }),
+    );
+  }
+
+  /** Sends the list of the files that the base has, and an archive of everything else. An unknown base counts as empty. */
+  sendRest(volume: BackupVolume, id: string, output: Writable): Promise<void> {
+    const deps = this.#deps;
+    const base = this.#bases.get(volume.name);
+    this.#bases.delete(volume.name);
+    return CopyStream.respond(deps, { volumes: [volume], output, takesNotes: true }, (stream) =>
+      withStagingDirectory(deps, (scratch) =>
+        stream.whileQuiesced(async () => {
+          const directory = requireDirectory(deps, volume);
+          const files = await listFiles(directory, stream.signal);
+          const links = linksOf(files.filter(({ key }) => base?.id === id && base.keys.has(key)));
+          await stream.write(encodeLinks(links));
+          await stream.send(volume, await packWithout(directory, links, scratch, false));
+        }),
+      ),
+    );
+  }
+}

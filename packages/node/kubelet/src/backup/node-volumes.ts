@@ -1,0 +1,56 @@
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BackupVolume, Pod } from '@flotilla/api';
+import type { Logger } from '@flotilla/base';
+import type { Threshold } from '../configuration/eviction-thresholds.js';
+import type { ClaimedVolumes } from '../volumes/claims.js';
+import { type BackupHolds, writesTo } from './backup-holds.js';
+import type { QuiesceDeps } from './quiesce.js';
+
+export interface VolumeBackupDeps extends QuiesceDeps {
+  readonly rootDir: string;
+  readonly holds: BackupHolds;
+  readonly claims: Pick<ClaimedVolumes, 'locals'>;
+  readonly log: Logger;
+  /** A staged copy keeps clear of these. */
+  readonly thresholds: readonly Threshold[];
+  /** @returns undefined until the kubelet has listed its pods */
+  pods(): readonly Pod[] | undefined;
+}
+
+/**
+ * Returns a volume's directory, if this node provisioned the volume or a pod here uses it. Clients cannot
+ * supply arbitrary paths.
+ */
+function directoryOf({ rootDir, claims }: VolumeBackupDeps, { name, claim }: BackupVolume): string | undefined {
+  const inUse = claims.locals().find(({ pvcRef }) => pvcRef.namespace === claim?.namespace && pvcRef.name === claim.name);
+  const path = inUse?.path ?? join(rootDir, 'volumes', name);
+  // Check with existsSync first, which never throws, so that one broken mount does not fail the node's other volumes.
+  return existsSync(path) && statSync(path).isDirectory() ? path : undefined;
+}
+
+export function requireDirectory(deps: VolumeBackupDeps, volume: BackupVolume): string {
+  const directory = directoryOf(deps, volume);
+  if (directory === undefined) throw new Error(`volume ${volume.name} no longer exists; try again`);
+  return directory;
+}
+
+export function writersOf(deps: VolumeBackupDeps, volumes: readonly BackupVolume[]): readonly Pod[] {
+  const pods = deps.pods();
+  if (pods === undefined) throw new Error('the kubelet is still starting');
+  const isFinished = ({ status }: Pod) => status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  return pods.filter((pod) => !isFinished(pod) && volumes.some((volume) => writesTo(pod, volume)));
+}
+
+/**
+ * Groups the volumes that share a pod, such as a database's data and its log, which must be copied
+ * in one pause. Volumes that this node lacks are left out.
+ */
+export function planCopies(deps: VolumeBackupDeps, volumes: readonly BackupVolume[]): readonly (readonly string[])[] {
+  let groups = volumes.filter((volume) => directoryOf(deps, volume) !== undefined).map((volume) => [volume]);
+  for (const pod of writersOf(deps, groups.flat())) {
+    const shared = groups.filter((group) => group.some((volume) => writesTo(pod, volume)));
+    groups = [...groups.filter((group) => !shared.includes(group)), shared.flat()];
+  }
+  return groups.map((group) => group.map(({ name }) => name));
+}

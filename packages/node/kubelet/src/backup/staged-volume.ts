@@ -1,0 +1,190 @@
+import { constants, createReadStream, createWriteStream } from 'node:fs';
+import { copyFile, mkdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { type Clock, sleep } from '@flotilla/base';
+import { removeTree } from '@flotilla/runtimes';
+import type { Threshold } from '../configuration/eviction-thresholds.js';
+import { bytesOf, type FileVersion, listFiles } from './file-listing.js';
+import { FilePool, type Link, linkFiles, linksOf } from './file-pool.js';
+import { precopyMin, precopyPassesMax, settleMs } from './limits.js';
+import { runProgram } from './programs.js';
+import { requireRoom } from './room.js';
+import { packVolume, type Tar, type TarResult, unpackVolume } from './tar.js';
+
+/**
+ * ext2 to ext4, XFS, btrfs and F2FS update a file's ctime when a mapped page that is clean is written. tmpfs does not, and
+ * network file systems cache timestamps.
+ */
+const trustedFileSystems = [0xef53, 0x5846_5342, 0x9123_683e, 0xf2f5_2010];
+
+interface StagingDeps {
+  readonly thresholds: readonly Threshold[];
+  readonly signal: AbortSignal;
+}
+
+/** The files whose current version has no copy. */
+interface Survey {
+  /** Their next change will give them another ctime. */
+  readonly settled: readonly FileVersion[];
+  readonly recent: readonly FileVersion[];
+}
+
+/** A volume at one moment: its pooled files, and `rest.tar` with everything else. */
+interface Capture extends TarResult {
+  readonly links: readonly Link[];
+}
+
+/**
+ * A copy of a volume on its own node: `precopy` while the pods run, `capture` while they are paused, and then `assemble`.
+ * See ADR "Backups copy first, and pause briefly".
+ */
+export class StagedVolume {
+  readonly pool: FilePool;
+  /** Whether a file with the same ctime has the same content. Otherwise nothing is copied before the pause. */
+  readonly hasTrustedTimes: boolean;
+  readonly hasReflinks: boolean;
+  readonly #volume: string;
+  readonly #directory: string;
+  readonly #deps: StagingDeps;
+
+  private constructor(volume: string, directory: string, deps: StagingDeps, hasTrustedTimes: boolean, hasReflinks: boolean) {
+    this.pool = new FilePool(volume, join(directory, 'pool'));
+    this.hasTrustedTimes = hasTrustedTimes;
+    this.hasReflinks = hasReflinks;
+    this.#volume = volume;
+    this.#directory = directory;
+    this.#deps = deps;
+  }
+
+  /** @param directory for the copy, which the caller deletes */
+  static async create(volume: string, directory: string, deps: StagingDeps): Promise<StagedVolume> {
+    await mkdir(join(directory, 'pool'), { recursive: true, mode: 0o700 });
+    const probe = join(directory, 'probe');
+    await writeFile(probe, 'x');
+    const [cloning] = await Promise.allSettled([copyFile(probe, `${probe}.clone`, constants.COPYFILE_FICLONE_FORCE)]);
+    const hasReflinks = cloning.status === 'fulfilled' && (await stat(probe)).dev === (await stat(volume)).dev;
+    return new StagedVolume(volume, directory, deps, trustedFileSystems.includes((await statfs(volume)).type >>> 0), hasReflinks);
+  }
+
+  /** Also deletes the copies that are outdated. */
+  async survey(): Promise<Survey> {
+    const probe = join(this.#directory, 'probe');
+    await writeFile(probe, 'x');
+    const nowMs = (await stat(probe)).ctimeMs; // the clock that stamps the volume's files
+    const files = await listFiles(this.#volume, this.#deps.signal);
+    await this.pool.retain(files);
+    const missing = this.#missing(files);
+    const isSettled = ({ changedMs }: FileVersion) => Math.abs(nowMs - changedMs) > settleMs;
+    return { settled: missing.filter(isSettled), recent: missing.filter((file) => !isSettled(file)) };
+  }
+
+  /** Writes dirty pages to the disk. That write-protects mapped pages, so that their next change updates the ctime. */
+  flush(): Promise<void> {
+    return runProgram(['sync', '--file-system', this.#volume], this.#deps.signal);
+  }
+
+  /** What copies of these files would occupy. */
+  spaceFor(files: readonly FileVersion[]): { readonly bytes: number; readonly files: number } {
+    return { bytes: this.hasReflinks ? 0 : bytesOf(files), files: files.length };
+  }
+
+  /** @param mayChange whether a pod still runs, because it has a hook */
+  async capture(mayChange: boolean): Promise<Capture> {
+    const { signal, thresholds } = this.#deps;
+    const files = await listFiles(this.#volume, signal);
+    const missing = this.#missing(files);
+    const check = () => requireRoom(this.#directory, thresholds, this.spaceFor(missing), 0.5);
+    // Deleting takes time, so outdated copies stay unless their space is needed.
+    await check().catch(() => this.pool.retain(files).then(check));
+    await this.pool.add(missing, signal);
+    const links = linksOf(files.filter(({ key }) => this.pool.keys.has(key)));
+    const tar = await packWithout(this.#volume, links, this.#directory, mayChange);
+    const result = await finish(tar, pipeline(tar.stdout, createWriteStream(this.#rest), { signal }), signal);
+    if (!mayChange) return { ...result, links };
+    // A file that was deleted meanwhile may have lost its directory too.
+    const remaining = new Set((await listFiles(this.#volume, signal)).flatMap(({ paths }) => paths));
+    return { ...result, links: links.filter(([, path]) => remaining.has(path)) };
+  }
+
+  /** @returns a directory that equals the volume at the capture */
+  async assemble({ links }: Capture): Promise<string> {
+    const { signal, thresholds } = this.#deps;
+    const tree = join(this.#directory, 'tree');
+    await mkdir(tree, { mode: 0o700 });
+    await linkFiles(this.pool.directory, tree, links);
+    await removeTree(this.pool.directory);
+    await requireRoom(this.#directory, thresholds, { bytes: (await stat(this.#rest)).size, files: 0 }, 0.5);
+    const tar = unpackVolume(tree);
+    tar.stdout.resume();
+    const { messages } = await finish(tar, pipeline(createReadStream(this.#rest), tar.stdin, { signal }), signal);
+    if (messages.length > 0) throw new Error(`the node cannot copy a file exactly (${messages[0]})`);
+    await rm(this.#rest);
+    return tree;
+  }
+
+  get #rest(): string {
+    return join(this.#directory, 'rest.tar');
+  }
+
+  #missing(files: readonly FileVersion[]): readonly FileVersion[] {
+    return files.filter(({ key }) => !this.pool.keys.has(key));
+  }
+}
+
+/** Archives a volume without the given files. */
+export async function packWithout(volume: string, links: readonly Link[], scratch: string, mayChange: boolean): Promise<Tar> {
+  const exclusions = join(scratch, 'exclusions');
+  await writeFile(exclusions, links.map(([, path]) => `./${path}\n`).join(''), 'latin1');
+  return packVolume(volume, mayChange, exclusions);
+}
+
+async function finish(tar: Tar, transfer: Promise<void>, signal: AbortSignal): Promise<TarResult> {
+  signal.addEventListener('abort', tar.kill);
+  const [transferred] = await Promise.allSettled([transfer]);
+  if (transferred.status === 'rejected') tar.kill();
+  const result = await tar.ended;
+  signal.removeEventListener('abort', tar.kill);
+  signal.throwIfAborted();
+  if (transferred.status === 'rejected') throw transferred.reason;
+  if (result.failure !== undefined) throw result.failure;
+  return result;
+}
+
+interface PrecopyDeps extends StagingDeps {
+  readonly clock: Clock;
+  /** Resolves once every write that has begun has ended. A write updates the ctime only at its start. */
+  awaitWrites(): Promise<void>;
+}
+
+const isWorthCopying = (files: readonly FileVersion[]) => bytesOf(files) >= precopyMin.bytes || files.length >= precopyMin.files;
+
+/**
+ * Copies the files that have stopped changing, until little else is left.
+ * @returns whether a volume has much data that it cannot copy in advance, because of its file system
+ * @throws Error if the volumes do not fit, before it has copied much
+ */
+export async function precopy(volumes: readonly StagedVolume[], deps: PrecopyDeps): Promise<boolean> {
+  const { clock, signal, thresholds } = deps;
+  let hasWaited = false;
+  let isHindered = false;
+  for (let pass = 0; pass < precopyPassesMax; pass++) {
+    const all = await Promise.all(volumes.map(async (volume) => ({ volume, ...(await volume.survey()) })));
+    const spaces = all.map(({ volume, settled, recent }) => volume.spaceFor([...settled, ...recent]));
+    const total = spaces.reduce((a, b) => ({ bytes: a.bytes + b.bytes, files: a.files + b.files }));
+    await requireRoom(volumes[0]?.pool.directory ?? '', thresholds, total);
+    isHindered = all.some(({ volume, settled }) => !volume.hasTrustedTimes && isWorthCopying(settled));
+    const surveys = all.filter(({ volume }) => volume.hasTrustedTimes);
+    if (isWorthCopying(surveys.flatMap(({ settled }) => settled))) {
+      await deps.awaitWrites();
+      for (const { volume, settled } of surveys) {
+        await volume.flush();
+        await volume.pool.add(settled, signal);
+      }
+    } else if (!hasWaited && isWorthCopying(surveys.flatMap(({ recent }) => recent))) {
+      hasWaited = true;
+      await sleep(clock, settleMs, signal);
+    } else break;
+  }
+  return isHindered;
+}

@@ -1,0 +1,77 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { BackupVolume } from '@flotilla/api';
+import { errorMessage, sleepUnlessAborted } from '@flotilla/base';
+import { removeTree } from '@flotilla/runtimes';
+import type { CopyStream } from './copy-stream.js';
+import { roomPollMs } from './limits.js';
+import { requireDirectory, type VolumeBackupDeps, writersOf } from './node-volumes.js';
+import { awaitWrites } from './quiesce.js';
+import { requireRoom } from './room.js';
+import { precopy, StagedVolume } from './staged-volume.js';
+
+export interface Stage {
+  readonly volume: BackupVolume;
+  readonly copy: StagedVolume;
+}
+
+export interface Staging {
+  readonly stages: readonly Stage[];
+  /** Whether a file system keeps much of its data from being copied in advance. */
+  readonly isHindered: boolean;
+  /** Also aborts when the disk becomes too full. */
+  readonly signal: AbortSignal;
+}
+
+export function stagingDirectory({ rootDir }: Pick<VolumeBackupDeps, 'rootDir'>): string {
+  return join(rootDir, 'volume-copies');
+}
+
+/** Provides the empty staging directory, which belongs to the stream that has the hold. */
+export async function withStagingDirectory<T>(deps: VolumeBackupDeps, work: (directory: string) => Promise<T>): Promise<T> {
+  const directory = stagingDirectory(deps);
+  try {
+    await removeTree(directory);
+    await mkdir(directory, { mode: 0o700 });
+    return await work(directory);
+  } finally {
+    await removeTree(directory);
+  }
+}
+
+/** Copies the stream's volumes while their pods run, and deletes the copies after `work`. */
+export function withPrecopies<T>(deps: VolumeBackupDeps, stream: CopyStream, work: (staging: Staging) => Promise<T>): Promise<T> {
+  const { clock, thresholds } = deps;
+  const { hold } = stream;
+  return withStagingDirectory(deps, async (directory) => {
+    const aborter = new AbortController();
+    const signal = AbortSignal.any([stream.signal, aborter.signal]);
+    const stages: Stage[] = [];
+    const watch = async () => {
+      for (let seen = ''; !signal.aborted; await sleepUnlessAborted(clock, roomPollMs, signal)) {
+        await requireRoom(directory, thresholds, { bytes: 0, files: 0 }, 0.5);
+        const progress = String(await Promise.all(stages.map(({ copy }) => copy.pool.progress())));
+        if (progress !== seen) hold.idleMs = 0;
+        seen = progress;
+      }
+    };
+    const watching = watch().catch((error: unknown) => aborter.abort(new Error(errorMessage(error))));
+    try {
+      for (const [index, volume] of hold.volumes.entries()) {
+        const copy = await StagedVolume.create(requireDirectory(deps, volume), join(directory, `${index}`), {
+          thresholds,
+          signal,
+        });
+        stages.push({ volume, copy });
+      }
+      const isHindered = await precopy(
+        stages.map(({ copy }) => copy),
+        { clock, thresholds, signal, awaitWrites: () => awaitWrites(deps, writersOf(deps, hold.volumes)) },
+      );
+      return await work({ stages, isHindered, signal });
+    } finally {
+      aborter.abort();
+      await watching;
+    }
+  });
+}
