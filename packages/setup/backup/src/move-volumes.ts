@@ -1,7 +1,8 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  type BackupVolume,
   backupAnnotations,
   ignoreNotFound,
   matchesTerm,
@@ -9,6 +10,7 @@ import {
   type PersistentVolume,
   resourceTypes,
 } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import type { ControlPlane } from './access/control-plane.js';
 import { kubeletPath } from './access/nodes.js';
 import { downloadVolumes } from './create/download-volumes.js';
@@ -22,8 +24,32 @@ type Volume = Persisted<PersistentVolume>;
 /** What `flotilla retire` needs to move `standard` volumes between nodes. */
 export function volumeAccess(plane: ControlPlane, reporter: Reporter) {
   const { client, registry } = plane;
+  /** The ID of each base that a node has got, by `NODE/VOLUME`. */
+  const bases = new Map<string, string>();
+  const discardBase = async (node: string, name: string): Promise<void> => {
+    bases.delete(`${node}/${name}`);
+    await client.request({ method: 'POST', path: kubeletPath(node, 'volumeBases', name, 'delete'), body: {} });
+  };
+  /** An incremental copy only saves time, so its failure is a warning. */
+  const warnOfFullCopy = async ({ volume, to, signal }: Copy, error: unknown): Promise<undefined> => {
+    signal.throwIfAborted();
+    reporter.warn(`the pods of ${volume.name} are down until all of it has been copied: ${errorMessage(error)}`);
+    await Promise.allSettled([discardBase(to, volume.name)]);
+  };
   return {
     client,
+    discardBase,
+    async precopy(volume: BackupVolume, from: string, to: string, signal: AbortSignal): Promise<void> {
+      const copy = { volume, from, to, signal, part: { route: 'base', id: randomUUID() } } as const;
+      try {
+        await discardBase(to, volume.name);
+        const [change] = (await copyVolume(plane, copy, reporter)).changes;
+        if (change !== undefined) throw new Error(change);
+        bases.set(`${to}/${volume.name}`, copy.part.id);
+      } catch (error) {
+        await warnOfFullCopy(copy, error);
+      }
+    },
     async present(node: string, names: readonly string[]): Promise<readonly string[]> {
       const path = kubeletPath(node, 'volumeBackups', 'plan');
       const body = names.map((name) => ({ name }));
@@ -34,7 +60,16 @@ export function volumeAccess(plane: ControlPlane, reporter: Reporter) {
     },
     async copy(name: string, from: string, to: string, signal: AbortSignal): Promise<(volume: Volume) => Volume> {
       const target = await client.resource(resourceTypes.nodes).get(to);
-      const { path, changes } = await copyVolume(plane, { name, from, to, signal }, reporter);
+      const copy = { volume: { name }, from, to, signal };
+      const id = bases.get(`${to}/${name}`);
+      bases.delete(`${to}/${name}`);
+      const incremental =
+        id === undefined
+          ? undefined
+          : await copyVolume(plane, { ...copy, part: { route: 'rest', id } }, reporter).catch((error: unknown) =>
+              warnOfFullCopy(copy, error),
+            );
+      const { path, changes } = incremental ?? (await copyVolume(plane, copy, reporter));
       for (const change of changes) reporter.warn(`volume ${name}: ${change}`);
       // The cast is safe, because both functions keep the identity in the metadata.
       return (volume) => withChanges(placedVolume(volume, target, path), changes) as Volume;
@@ -84,14 +119,16 @@ export async function moveVolumes(
 }
 
 interface Copy {
-  readonly name: string;
+  readonly volume: BackupVolume;
+  readonly part?: { readonly route: 'base' | 'rest'; readonly id: string };
   readonly from: string;
   readonly to: string;
   readonly signal: AbortSignal;
 }
 
 /** The archive passes through a file, because the receiving kubelet needs its checksum first. */
-function copyVolume({ client, state }: ControlPlane, { name, from, to, signal }: Copy, reporter: Reporter) {
+function copyVolume({ client, state }: ControlPlane, { volume, from, to, part, signal }: Copy, reporter: Reporter) {
+  const { name } = volume;
   const file = join(state.data, 'moving-volume.tar');
   const hash = createHash('sha256');
   let bytes = 0;
@@ -107,12 +144,12 @@ function copyVolume({ client, state }: ControlPlane, { name, from, to, signal }:
     return { bytes, sha256: hash.copy().digest('hex') };
   };
   return withTemporary(file, async () => {
-    const group = { node: from, volumes: [{ name, node: from, section: name }] };
-    const download = { client, archive: { add }, activity: () => bytes, reporter, signal };
+    const group = { node: from, volumes: [{ ...volume, node: from, section: name }] };
+    const download = { client, archive: { add }, activity: () => bytes, reporter, part, signal };
     for (const { kind, message } of await downloadVolumes(group, download)) {
-      if (kind !== 'warning') throw new Error(message);
+      if (kind !== 'warning') throw new Error(message.replace(/^volume \S+ is missing: /, ''));
       reporter.warn(message);
     }
-    return uploadVolume(client, { node: to, name, file, sha256: hash.digest('hex'), signal }, reporter);
+    return uploadVolume(client, { node: to, name, file, sha256: hash.digest('hex'), part: part?.route, signal }, reporter);
   });
 }

@@ -10,6 +10,8 @@ interface Upload {
   readonly name: string;
   readonly file: string;
   readonly sha256: string;
+  /** For a part of an incremental copy. */
+  readonly part?: 'base' | 'rest' | undefined;
   readonly signal?: AbortSignal;
 }
 
@@ -18,18 +20,18 @@ interface Upload {
  */
 export async function uploadVolume(
   client: ApiClient,
-  { node, name, file, sha256, signal }: Upload,
+  { node, name, file, sha256, part, signal }: Upload,
   reporter: Reporter,
 ): Promise<Required<RestoredVolume>> {
   const post = (step: string, body: unknown, contentType = 'application/json') =>
     client.request<Partial<RestoredVolume>>({
       method: 'POST',
-      path: kubeletPath(node, 'volumeRestores', name, step),
+      path: kubeletPath(node, part === 'base' ? 'volumeBases' : 'volumeRestores', name, step),
       body,
       contentType,
       ...(signal !== undefined && { signal }),
     });
-  let response = await post('begin', { sha256 });
+  let response = await post('begin', { sha256, ...(part === 'rest' && { isIncremental: true }) });
   if (response.path === undefined) {
     const chunks = createReadStream(file, { highWaterMark: uploadChunkBytes });
     for await (const chunk of reportBytes(chunks, `Copying volume ${name} to ${node}`, reporter))

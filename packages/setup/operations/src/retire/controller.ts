@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  type BackupVolume,
   hasReason,
   ignoreNotFound,
   moveOf,
@@ -31,6 +32,9 @@ export interface VolumeAccess {
   /** Those of the volumes that have a directory on the node. */
   present(node: string, names: readonly string[]): Promise<readonly string[]>;
   discard(node: string, name: string): Promise<void>;
+  /** Sends a base of the volume while its pods run, so that `copy` needs to send only the changes. A failure only warns. */
+  precopy?(volume: BackupVolume, from: string, to: string, signal: AbortSignal): Promise<void>;
+  discardBase?(node: string, name: string): Promise<void>;
   /** @returns the change that points a PersistentVolume to the copy */
   copy(name: string, from: string, to: string, signal: AbortSignal): Promise<(volume: Volume) => Volume>;
   /** Changes those that exist, in one transaction. */
@@ -55,6 +59,7 @@ export function retireController(request: RetireRequest, site: RetireSite): Cont
       hasBegun: step !== undefined,
       ownsCordon: step === unknownStep,
       earlierPods: new Set(),
+      precopied: new Set(),
       copies: new Map(),
     };
     return run;
@@ -131,11 +136,24 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
     );
     return isSame;
   };
+  const patch: RetireActions['patch'] =
+    ({ metadata: { resourceVersion } }, annotations, spec = {}) =>
+    async () =>
+      void (await nodes.patch(from, { metadata: { resourceVersion, annotations }, spec }).catch(ignoreNotFound));
   return {
-    patch:
-      ({ metadata: { resourceVersion } }, annotations, spec = {}) =>
-      async () =>
-        void (await nodes.patch(from, { metadata: { resourceVersion, annotations }, spec }).catch(ignoreNotFound)),
+    patch,
+    unmark: (node, spec, bases) => async (signal, confirmLock) => {
+      // A base that stays on an unreachable node is deleted when its kubelet starts.
+      await Promise.allSettled(bases.map(([volume, to]) => site.discardBase?.(to, volume)));
+      return patch(node, { [retirement.cordon]: null }, spec)(signal, confirmLock);
+    },
+    precopy:
+      ({ metadata: { name }, spec }, to) =>
+      async (signal) => {
+        const claim = { namespace: spec?.claimRef?.namespace ?? '', name: spec?.claimRef?.name ?? '' };
+        await site.precopy?.({ name, claim }, from, to, signal);
+        return void run.precopied.add(name);
+      },
     evict: (pods) => async () =>
       wait(`the pods of ${from} to stop: ${(await Promise.all(pods.map((pod) => evict(site.client, pod)))).join(', ')}`),
     hold: (volumes, to) => async () => {

@@ -36,7 +36,14 @@ const nodes = [
 
 /** The titles of the steps, or the reason for the refusal. */
 function plan(facts: Partial<RetireFacts>, request = {}): string {
-  const run = { id: '1', hasBegun: true, ownsCordon: false, earlierPods: new Set<string>(), copies: new Map() };
+  const run = {
+    id: '1',
+    hasBegun: true,
+    ownsCordon: false,
+    earlierPods: new Set<string>(),
+    precopied: new Set<string>(),
+    copies: new Map(),
+  };
   const endpoint = { text: 'api:6443', addresses: ['10.0.0.9'] };
   const defaults = { self: 'cp', nodes, volumes: [], pods: [], members: [], apiServers: [], directories: new Set(['old/v']) };
   const act = new Proxy({} as RetireActions, { get: () => () => {} });
@@ -58,6 +65,12 @@ test('volumes go to the emptiest node that accepts their pods', () => {
   assert.match(target({ nodeSelector: { host: 'busy' } }), /Move to busy/);
   assert.match(target({ nodeSelector: { host: 'old' } }), /no other ready node accepts the pods of v \(shop\/v\)/);
   assert.match(target({}, 'old'), /--to: "old" is not another ready node/);
+});
+
+test('a volume is sent ahead while its pod runs', () => {
+  const volumes = [volume('v', 'old')];
+  assert.match(plan({ volumes, pods: [pod()] }), /^Cordon old\nCopy to busy while its pods run: v .*\nKeep new pods off/);
+  assert.doesNotMatch(plan({ volumes }), /while its pods run/);
 });
 
 test('what a retirement would lose is named, and needs --force', () => {

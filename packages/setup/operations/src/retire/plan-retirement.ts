@@ -46,6 +46,7 @@ export interface RunFacts {
   nodeUid?: string | undefined;
   /** The pods from before the cordon. Later ones tolerate it, and would return after each eviction. */
   readonly earlierPods: Set<string>;
+  readonly precopied: Set<string>;
   readonly copies: Map<string, (volume: Volume) => Volume>;
 }
 
@@ -54,6 +55,9 @@ type Action = PlannedStep['run'];
 /** Each fails or does nothing if its object is no longer as it was observed. */
 export interface RetireActions {
   patch(node: Persisted<Node>, annotations: Readonly<Record<string, string | null>>, spec?: object): Action;
+  /** Removes the mark of the cordon, and deletes the bases that were sent ahead. */
+  unmark(node: Persisted<Node>, spec: object, bases: readonly (readonly [volume: string, node: string])[]): Action;
+  precopy(volume: Volume, to: string): Action;
   evict(pods: readonly Persisted<Pod>[]): Action;
   hold(volumes: readonly Volume[], to: string): Action;
   release(volumes: readonly Volume[]): Action;
@@ -182,11 +186,15 @@ function planEmptying(
   const stayers = users.filter((pod) => !drained.includes(pod));
   const isCopied = ({ metadata }: Volume) =>
     held.length > 0 && run.copies.has(metadata.name) && directories.has(`${to}/${metadata.name}`);
+  const isInUse = (volume: Volume) =>
+    users.some((pod) => pod.metadata.deletionTimestamp === undefined && usesVolume(pod, volume));
+  const unsent = held.length > 0 ? [] : batch.filter((volume) => isInUse(volume) && !run.precopied.has(volume.metadata.name));
   const steps = [
     ...when(
       !isCordoned || cordon === undefined,
       step('cordon', `Cordon ${name}`, act.patch(node, { [retirement.cordon]: mark }, { unschedulable: true })),
     ),
+    ...unsent.map((one) => step('precopy', `Copy to ${to} while its pods run: ${volumeTitle(one)}`, act.precopy(one, to ?? ''))),
     ...when(drained.length > 0, step('evict', 'Evict its pods', act.evict(drained))),
     ...when(batch.length > held.length, step('hold', `Keep new pods off ${titles(batch)}`, act.hold(batch, to ?? ''))),
     ...when(stayers.length > 0, step('evict-users', 'Evict the other pods of those volumes', act.evict(stayers))),
@@ -213,9 +221,11 @@ export function planCallingOff(name: string, facts: Inventory & Pick<RetireFacts
   const cordon = jsonAnnotation<Cordon>(node, retirement.cordon);
   const uncordons = node?.spec?.unschedulable === true && (facts.run.ownsCordon || cordon?.wasCordoned === false);
   const title = uncordons ? `Undo: uncordon ${name}` : `Undo: remove the mark on ${name}`;
+  const own = facts.volumes.filter((volume) => nodeOf(volume, facts.nodes) === name);
+  const bases = own.flatMap(({ metadata }) => (cordon?.to === undefined ? [] : [[metadata.name, cordon.to] as const]));
   const steps =
     node !== undefined && (uncordons || cordon !== undefined)
-      ? [step('uncordon', title, act.patch(node, { [retirement.cordon]: null }, uncordons ? { unschedulable: null } : {}))]
+      ? [step('uncordon', title, act.unmark(node, uncordons ? { unschedulable: null } : {}, bases))]
       : [];
   return { kind: 'steps', steps, notes: movedFrom(name, facts).map(([volume, to]) => `${volume} has moved, and stays on ${to}`) };
 }
