@@ -50,7 +50,7 @@ const directoryLayers = {
     ['serving'],
   ],
 
-  backup: [['access', 'archive'], ['locations'], ['create', 'restore'], ['schedule']],
+  backup: [['access', 'archive'], ['locations'], ['schedule-state'], ['create', 'restore'], ['schedule']],
 
   bench: [['support'], ['fuzz', 'servers'], ['comparisons'], ['benchmarks', 'conformance']],
 
@@ -70,7 +70,7 @@ const directoryLayers = {
     ['operations'],
   ],
 
-  operations: [['retire'], ['simulation']],
+  operations: [['retire'], ['replace'], ['simulation']],
 
   supervisor: [['system'], ['sandbox'], ['processes'], ['hosts'], ['checks'], ['control'], ['compose']],
 

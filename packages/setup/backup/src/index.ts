@@ -13,6 +13,7 @@ export { importStore } from './restore/import-store.js';
 export {
   checkPreparedRestore,
   hasPreparedRestore,
+  type PreparedRestore,
   preparedCredentials,
   prepareRestore,
   refusePreparedRestore,

@@ -22,6 +22,7 @@ export {
 } from './checkout.js';
 export { openCluster } from './cluster-client.js';
 export { manifestErrors } from './manifests/manifest-errors.js';
+export { manifestBytesMax, manifestPaths, manifestsDirectory } from './manifests/manifest-paths.js';
 export {
   createEncryptionKey,
   type EncryptionKey,

@@ -66,6 +66,7 @@ export {
 export { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from './joining/config-file.js';
 export { readTokens } from './joining/configured-tokens.js';
 export { defaultNetwork, initialNetwork, type NetworkFlags, readNetworkFlags } from './joining/network-settings.js';
+export { restoredInit } from './joining/restored-init.js';
 export { initialWireguard } from './joining/wireguard-settings.js';
 export { encryptSecrets, importEncryptionKeys } from './keys/encrypt-secrets.js';
 export { keyWarnings } from './keys/key-warnings.js';

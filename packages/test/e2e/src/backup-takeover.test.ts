@@ -95,14 +95,16 @@ test('backups continue after the loss of the machine that makes them, and restor
   assert.doesNotMatch(await sh('cp1', 'flotilla status || true'), /backup/i);
   for (const name of ['cp1', 'cp2', 'cp3']) await machines.powerOff(name);
 
-  const restored = await sh('new', `${manual('restore latest')}\n${init}`);
+  const refusal = await sh('new', `! ${manual('restore latest').replace(/#.*/, '')}`);
+  const [, completeId = '', partialId = ''] =
+    /the last complete one is (\w+).*The latest is (\w+)/s.exec(refusal) ?? assert.fail(refusal);
+  const restored = await sh('new', `${manual('restore latest').replace('latest', `${partialId} --no-schedule`)}\n${init}`);
   const [, createdAt = ''] =
     /created (\S+),.*is partial:\n +volume default\/cp1 is missing/s.exec(restored) ?? assert.fail(restored);
   assert.ok(Date.parse(createdAt) > lostMs);
   assert.deepEqual(writer.lost(await configMaps('new'), Date.parse(createdAt)), []);
   await statusShows('new', /left out or changed data of volume cp1.*Next backup: none/s);
 
-  const [, completeId = ''] = /the last complete one is (\w+)/.exec(restored) ?? assert.fail(restored);
   await sh('new', 'kubectl delete pvc cp1');
   await sh('new', manual('restore ID').replace('ID', completeId).replace('shop', 'default'));
   await eventually('both volumes are back', async () =>

@@ -12,6 +12,7 @@ export interface Flags {
   readonly identity?: string;
   readonly namespace?: string;
   readonly restoreAccess?: boolean;
+  readonly schedule?: boolean;
   readonly node?: readonly string[];
   readonly otherStateDirs?: readonly string[];
   readonly every?: number;
@@ -55,11 +56,16 @@ export function repositoryOf(
  * Opens a backup for reading.
  * @param name a file path, or a backup's name if the flags select a backup repository
  */
-export function sourceOf(name: string | undefined, flags: Flags, reporter: Reporter): AsyncIterable<Buffer> {
+export function sourceOf(
+  name: string | undefined,
+  flags: Flags,
+  reporter: Reporter,
+  isForRestore = false,
+): AsyncIterable<Buffer> {
   const repository = repositoryOf(flags, reporter);
   if (repository === undefined && name === undefined)
     throw new ConfigError('name a backup file, or "-" for standard input, or pass --repository');
   const keys = { passwordFile: flags.passwordFile, identityFile: flags.identity };
-  const source = repository?.read(name ?? 'latest') ?? decrypted(fileSource(String(name)), keys);
+  const source = repository?.read(name ?? 'latest', isForRestore) ?? decrypted(fileSource(String(name)), keys);
   return reportBytes(source, 'Reading the backup', reporter);
 }

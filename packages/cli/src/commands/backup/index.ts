@@ -9,6 +9,7 @@ import {
   readArchive,
   readOutline,
   recordManualBackup,
+  repositorySettings,
   restoreNamespace,
   restoreVolumes,
   reviewRestoredStore,
@@ -20,6 +21,7 @@ import { ConfigError, listFlag, withProgress } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import type { Subcommand, SubcommandGroup } from '../command.js';
 import { addPkiFlag, addRepositoryFlags, addSourceFlags, type Flags, repositoryOf, sourceOf, stateOf } from './flags.js';
+import { setupLines, startText } from './next-steps.js';
 import { consoleReporter, describeOutline, openingRepositoryText, partialText, summaryOf } from './output.js';
 import { schedule, unschedule } from './schedule.js';
 import { exitOnSignals, interruptible } from './signals.js';
@@ -31,8 +33,7 @@ const create: Subcommand = {
   name: 'create',
   named: true,
   arguments: '[file]',
-  description:
-    'Save the store, the keys and all local volumes to a file, "-" or a repository; pods pause while their volumes are copied',
+  description: 'Save the store, the keys and all local volumes to a file, "-" or a repository; pods that use them pause briefly',
   options(command) {
     addPkiFlag(command);
     addRepositoryFlags(command);
@@ -112,6 +113,7 @@ const restore: Subcommand = {
     addSourceFlags(command);
     command.option('-n, --namespace <name>', "create this namespace's missing objects and volumes in the running cluster");
     command.option('--restore-access', 'with --namespace: also create the role bindings that may have been withdrawn', false);
+    command.option('--no-schedule', "do not continue the repository's backup schedule, as in a rehearsal beside the original");
     listFlag(command, 'node', 'OLD=NEW: the node that gets the volumes of an old node');
     listFlag(command, 'other-state-dirs', 'used by Docker Compose: the state directories of the other control planes');
   },
@@ -122,7 +124,7 @@ const restore: Subcommand = {
       throw new ConfigError('--restore-access needs --namespace; a new cluster always gets all access of the backup');
     const state = stateOf(flags);
     const reporter = consoleReporter();
-    const source = sourceOf(name, flags, reporter);
+    const source = sourceOf(name, flags, reporter, true);
     if (namespace !== undefined) {
       if (otherStateDirs.length > 0)
         throw new ConfigError('--namespace restores into a running cluster; run it on a control plane');
@@ -136,6 +138,9 @@ const restore: Subcommand = {
       source,
       nodePairs,
       otherStateDirs.map((path) => new StateDir(path)),
+      flags.repository === undefined || flags.schedule === false
+        ? undefined
+        : repositorySettings(flags.repository, flags.passwordFile, process.env),
     );
     for (const { kind, message } of contents.notes) if (kind === 'warning') reporter.warn(message);
     const credentials = await preparedCredentials(state);
@@ -143,16 +148,11 @@ const restore: Subcommand = {
       reporter.warn(
         `these come back with the roles of the backup; revoke again what you have revoked since: ${credentials.join(', ')}`,
       );
-    const start =
-      otherStateDirs.length > 0
-        ? '"docker compose up -d --wait"'
-        : '"flotilla up", or with "flotilla init" here and "flotilla join" on the other machines';
     console.log(`Prepared ${state.root} from the backup: ${summaryOf(contents)}${partialText(contents)}
 Left out: events, Leases of the system, volume attachments, pods that a controller replaces or that were being deleted,
 and the Nodes ${contents.manifest.nodes.map((node) => node.name).join(', ')} with their labels and taints. Other pods are scheduled again.
-Start the cluster with ${start}.
-Volumes are copied to the nodes as they become ready, and get new paths; "flotilla status" lists those that remain or lack files.
-Then run "flotilla backup schedule" again, if the cluster had a schedule.`);
+Volumes are copied to the nodes as they become ready, and get new paths; "flotilla status" lists those that remain or lack files.`);
+    for (const line of [startText(state, contents, otherStateDirs.length > 0), ...setupLines(state, contents)]) console.log(line);
     return 0;
   },
 };

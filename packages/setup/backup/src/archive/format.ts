@@ -43,6 +43,8 @@ export interface BackupOmission {
   readonly kind: 'missing' | 'error' | 'warning';
   readonly message: string;
   readonly volume?: BackupVolume;
+  /** On the warning for a volume that its application replicates. A restore leaves out the volume and its claim. */
+  readonly isReplicated?: boolean;
   /** On a warning that says why a pod was paused for long. */
   readonly isLongPause?: boolean;
 }
@@ -60,6 +62,11 @@ export function outlineOf(manifest: Manifest, notes: readonly BackupOmission[]):
     ({ name }) => !notes.some((one) => one.kind === 'missing' && one.volume?.name === name),
   );
   return { manifest: { ...manifest, volumes }, notes };
+}
+
+/** The volumes that a backup has skipped, because their applications replicate them. */
+export function replicatedVolumes(notes: readonly BackupOmission[]): readonly BackupVolume[] {
+  return notes.flatMap(({ isReplicated, volume }) => (isReplicated && volume ? volume : []));
 }
 
 /** The reasons why a backup is partial. */

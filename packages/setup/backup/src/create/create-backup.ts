@@ -10,11 +10,13 @@ import type { Registry, SavedEntry } from '../access/registry.js';
 import { ArchiveWriter } from '../archive/archive-writer.js';
 import { type BackupOmission, type Contents, formatVersion, type Manifest, outlineOf, sections } from '../archive/format.js';
 import { jsonLine } from '../archive/json-lines.js';
+import { setupName } from '../archive/setup.js';
 import type { Destination, Output } from '../locations/files.js';
 import { type Reporter, reportBytes, sizeText } from '../reporter.js';
 import { downloadVolumes } from './download-volumes.js';
 import { exportObjects } from './export-objects.js';
 import { planVolumes } from './plan-volumes.js';
+import { readSetup } from './read-setup.js';
 
 type AddNote = (note: BackupOmission) => void;
 
@@ -36,10 +38,10 @@ export async function createBackup(
       notes.push(one);
       reporter.warn(one.message);
     };
-    const { manifest, groups, revision, store, objects } = await readCluster(plane, clusterId, note, reporter);
+    const { manifest, setup, groups, revision, store, objects } = await readCluster(plane, clusterId, note, reporter);
     const archive = new ArchiveWriter(sink);
     await archive.addJson(sections.manifest, manifest);
-    await archive.addJson(sections.keys, keys);
+    await archive.addJson(sections.keys, { ...keys, [setupName]: JSON.stringify(setup) });
     const { bytes } = await archive.add(sections.store, reportBytes(store, 'Copying the store', reporter));
     await archive.add(sections.objects, reportBytes(objects, 'Copying objects', reporter));
     reporter.step(`Copied the keys, and the store at revision ${revision} (${sizeText(bytes)})`);
@@ -56,7 +58,8 @@ export async function clusterIdOf({ client, registry }: ControlPlane): Promise<s
   return defined(await registry.get('namespaces/kube-system'), 'the Namespace kube-system').metadata.uid;
 }
 
-async function readCluster({ saved, client, registry }: ControlPlane, clusterId: string, note: AddNote, reporter: Reporter) {
+async function readCluster(plane: ControlPlane, clusterId: string, note: AddNote, reporter: Reporter) {
+  const { saved, client, registry } = plane;
   const createdAt = new Date(client.clock.wallMs()).toISOString();
   const { revision } = await registry.status();
   const list = <T extends KubernetesObject>(resource: string) =>
@@ -64,9 +67,11 @@ async function readCluster({ saved, client, registry }: ControlPlane, clusterId:
   const namespaces = await list('namespaces');
   const nodes = await list<Node>('minions');
   const volumes = await list<PersistentVolume>('persistentvolumes');
+  const claims = await list('persistentvolumeclaims');
+  const setup = await readSetup(plane, nodes, (message) => note({ kind: 'warning', message }));
   const store = await readAhead(reportBytes(exportStore(registry, revision, note), 'Reading the store', reporter));
   const objects = await readAhead(reportBytes(exportObjects(client, note), 'Reading objects', reporter));
-  const { groups, notes } = await planVolumes(client, nodes, volumes);
+  const { groups, notes } = await planVolumes(client, nodes, volumes, claims);
   for (const one of notes) note(one);
   const manifest: Manifest = {
     version: formatVersion,
@@ -78,7 +83,7 @@ async function readCluster({ saved, client, registry }: ControlPlane, clusterId:
     nodes: nodes.map((node) => ({ name: node.metadata.name, taints: taintsOf(node) })),
     volumes: groups.flatMap((group) => group.volumes),
   };
-  return { manifest, groups, revision, store, objects };
+  return { manifest, setup, groups, revision, store, objects };
 }
 
 async function* exportStore(registry: Registry, revision: number, note: AddNote): AsyncGenerator<Buffer> {

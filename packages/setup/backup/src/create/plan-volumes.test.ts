@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { backupAnnotations } from '@flotilla/api';
 import { node } from '../testing/fixtures.js';
 import { planVolumes } from './plan-volumes.js';
 
@@ -8,7 +9,7 @@ const local = {
   metadata: { name: 'pv', annotations: { 'pv.kubernetes.io/provisioned-by': 'flotilla.local/folder' } },
   spec: {
     local: {},
-    claimRef: { namespace: 'shop', name: 'db' },
+    claimRef: { namespace: 'shop', name: 'db', uid: 'claim' },
     nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
   },
 } as never;
@@ -24,6 +25,15 @@ test('a volume is missing if its node is deleted, not ready or unreachable, or l
   assert.match(await missing(kubeletWith(), node('a', 'Unknown')), /its node a is not ready/);
   assert.match(await missing({ request: () => Promise.reject(new Error('refused')) }, node('a')), /node a failed: refused/);
   assert.match(await missing(kubeletWith(), node('a')), /its directory is not on its node/);
+});
+
+test('a volume that its application replicates is skipped, even if its node is lost', async () => {
+  const kinds = async (value: string) => {
+    const claim = { metadata: { uid: 'claim', annotations: { [backupAnnotations.replicated]: value } } } as never;
+    return (await planVolumes(kubeletWith(), [], [local], [claim])).notes.map(({ kind }) => kind);
+  };
+  assert.deepEqual(await kinds('true'), ['warning']);
+  assert.deepEqual(await kinds('yes'), ['warning', 'missing']);
 });
 
 test('network volumes only warn, and a missing node without volumes costs nothing', async () => {

@@ -28,10 +28,22 @@ export async function planVolumes(
   client: Pick<ApiClient, 'request'>,
   nodes: readonly Persisted<Node>[],
   all: readonly Volume[],
+  claims: readonly Persisted[] = [],
 ): Promise<{ readonly groups: readonly CopyGroup[]; readonly notes: readonly BackupOmission[] }> {
   const notes: BackupOmission[] = [];
+  const claimsByUid = new Map(claims.map((claim) => [claim.metadata.uid, claim]));
   const byNode = new Map<string, Volume[]>();
   for (const volume of all.filter(holdsData)) {
+    const claim = claimsByUid.get(volume.spec?.claimRef?.uid ?? '');
+    const replicated = claim?.metadata.annotations?.[backupAnnotations.replicated] ?? 'false';
+    if (replicated === 'true') {
+      notes.push({ ...skippedVolume(referenceTo(volume), 'its application replicates it'), isReplicated: true });
+      continue;
+    }
+    if (replicated !== 'false') {
+      const message = `claim ${volumeTitle(referenceTo(volume))}: ${backupAnnotations.replicated} must be "true" or "false"`;
+      notes.push({ kind: 'warning', message });
+    }
     const node = nodeOf(volume, nodes);
     if (typeof node !== 'string') notes.push(node);
     else byNode.set(node, [...(byNode.get(node) ?? []), volume]);

@@ -50,6 +50,10 @@ test("retention keeps the last complete backup and other clusters' backups, and 
   await repository.save(writing('partial', [{ kind: 'error', message: 'a hook failed' }]), 'own');
   assert.deepEqual((await repository.outline('latest')).notes, [{ kind: 'error', message: 'a hook failed' }]);
   assert.match(reports.join('\n'), /the latest backup is partial; the last complete one is/);
+  await assert.rejects(
+    text(repository.read('latest', true)),
+    /is partial; the last complete one is .*Name the ID.*a hook failed/s,
+  );
   await repository.save(writing('foreign'), 'other');
   restic('half', 'backup', '--stdin', '--host=own', '--tag=flotilla-archive');
   await repository.retain('own', 1, () => false);

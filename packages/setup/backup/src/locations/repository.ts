@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { backoffMs, type Clock, ConfigError, errorMessage, sleep } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
-import { type BackupOutline, isPartial } from '../archive/format.js';
+import { type BackupOutline, errorsOf, isPartial } from '../archive/format.js';
 import { readOutline } from '../archive/read-archive.js';
 import { clockSkewMs, lockRetry, resticStallMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
@@ -127,9 +127,10 @@ export class Repository implements Destination {
   /**
    * Streams a backup from the repository.
    * @param name `latest`, or a prefix of a snapshot ID
+   * @param isForRestore rejects a `latest` that is partial, so that the user chooses between lacking data and older data
    */
-  async *read(name: string): AsyncGenerator<Buffer> {
-    yield* this.#dump((await this.#find(name)).id, fileNames.archive);
+  async *read(name: string, isForRestore = false): AsyncGenerator<Buffer> {
+    yield* this.#dump((await this.#find(name, isForRestore)).id, fileNames.archive);
   }
 
   /** Reads what a backup contains, without downloading it. */
@@ -146,7 +147,7 @@ export class Repository implements Destination {
     return JSON.parse(await text(this.#dump(resultId, fileNames.result)));
   }
 
-  async #find(name: string): Promise<Pick<StoredBackup, 'id' | 'resultId'>> {
+  async #find(name: string, isForRestore = false): Promise<Pick<StoredBackup, 'id' | 'resultId'>> {
     const { snapshots } = await this.#listing();
     const backups = backupsIn(snapshots);
     // An ID may also name an unlisted archive, which the reader rejects unless it is whole.
@@ -158,10 +159,17 @@ export class Repository implements Destination {
       throw new ConfigError(`"${name}" matches several backups or clusters; ${advice}`);
     const backup = backups.find(({ id }) => id === snapshot.id);
     const complete = backups.filter((one) => !one.isPartial && one.hostname === snapshot.hostname).at(-1);
-    if (name === 'latest' && backup?.isPartial && complete !== undefined)
-      this.#reporter.warn(
-        `the latest backup is partial; the last complete one is ${complete.id.slice(0, 8)} of ${complete.time}`,
-      );
+    if (name === 'latest' && backup?.isPartial) {
+      const other = complete ? `the last complete one is ${complete.id.slice(0, 8)} of ${complete.time}` : 'none is complete';
+      const text = `the latest backup is partial; ${other}`;
+      if (!isForRestore) this.#reporter.warn(text);
+      else {
+        const lacks = errorsOf(await this.#outlineOf(backup)).join('\n  ');
+        throw new ConfigError(
+          `${text}. Name the ID to restore. The latest is ${backup.id.slice(0, 8)} of ${backup.time}, in which:\n  ${lacks}`,
+        );
+      }
+    }
     if (name === 'latest' && this.#isFuture(snapshot))
       this.#reporter.warn(`the latest backup is dated in the future, ${snapshot.time}, so another may be newer; ${advice}`);
     return backup ?? snapshot;

@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import {
+  type BackupVolume,
   backupAnnotations,
   jsonText,
   type KubernetesObject,
@@ -11,12 +12,12 @@ import { ConfigError, defined } from '@flotilla/base';
 import { backupFiles } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Entry, Registry, SavedEntry } from '../access/registry.js';
-import type { BackupOutline } from '../archive/format.js';
+import { replicatedVolumes } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { importBatch } from '../limits.js';
 import { errorsOfVolume, pendingVolume, withChanges } from './placement.js';
 import { isRecreated, unscheduled } from './pods.js';
-import { checkPreparedRestore, loadPlan } from './prepare-restore.js';
+import { checkPreparedRestore, loadPlan, type RestorePlan } from './prepare-restore.js';
 
 /** Store keys that describe the old cluster's machines. They are not restored, because the new machines write their own. */
 const machineKeys = [
@@ -51,12 +52,12 @@ export async function importStore({ state, saved, registry }: Pick<ControlPlane,
   rmSync(storeToImport);
 }
 
-async function* batchesOf(path: string, outline: BackupOutline, registry: Registry): AsyncGenerator<readonly Entry[]> {
+async function* batchesOf(path: string, plan: RestorePlan, registry: Registry): AsyncGenerator<readonly Entry[]> {
   let batch: Entry[] = [];
   let bytes = 0;
   for await (const { key, base64 } of readJsonLines<SavedEntry>(path)) {
     const saved = Buffer.from(base64, 'base64');
-    const restored = await restoredValue({ key, value: saved }, outline, registry);
+    const restored = await restoredValue({ key, value: saved }, plan, registry);
     if (restored === undefined) continue;
     // Count the plain text, because every control plane must form the same batches, and a KMS envelope varies in size.
     const size = Buffer.isBuffer(restored) ? restored.length : Buffer.byteLength(jsonText(restored));
@@ -74,11 +75,14 @@ async function* batchesOf(path: string, outline: BackupOutline, registry: Regist
 /** @returns the stored value, a changed object, or undefined for an entry that the new cluster must not have */
 async function restoredValue(
   entry: Entry,
-  { manifest, notes }: BackupOutline,
+  { manifest, notes, resumedSchedule }: RestorePlan,
   registry: Registry,
 ): Promise<Buffer | KubernetesObject | undefined> {
   if (machineKeys.some((pattern) => pattern.test(entry.key))) return undefined;
   const [resource, name = ''] = entry.key.split('/');
+  const isOfEntry = ({ name: volume, claim }: BackupVolume) =>
+    [`persistentvolumes/${volume}`, `persistentvolumeclaims/${claim?.namespace}/${claim?.name}`].includes(entry.key);
+  if (resource?.startsWith('persistentvolume') && replicatedVolumes(notes).some(isOfEntry)) return undefined;
   if (resource === 'persistentvolumes') {
     if (manifest.volumes.some((volume) => volume.name === name))
       return pendingVolume(await registry.decode<PersistentVolume>(entry), 'Waiting for its turn.');
@@ -86,14 +90,15 @@ async function restoredValue(
     const errors = errorsOfVolume(notes, name);
     return errors.length === 0 ? entry.value : withChanges(await registry.decode<PersistentVolume>(entry), errors);
   }
-  if (entry.key.startsWith('configmaps/kube-system/flotilla-backup-')) return withoutSchedule(await registry.decode(entry));
+  if (entry.key.startsWith('configmaps/kube-system/flotilla-backup-'))
+    return resumedSchedule === undefined ? withoutSchedule(await registry.decode(entry)) : undefined;
   if (resource !== 'pods') return entry.value;
   const pod = await registry.decode<Pod>(entry);
   if (podIsTerminal(pod)) return entry.value; // Keep a finished pod, because its Job may not have counted it yet.
   return isRecreated(pod) || pod.metadata.deletionTimestamp !== undefined ? undefined : unscheduled(pod);
 }
 
-/** The schedule is not restored. Its status stays, so that `flotilla status` asks for a new one. */
+/** The status of a schedule that does not continue stays, so that `flotilla status` asks for a new one. */
 function withoutSchedule(status: KubernetesObject): KubernetesObject {
   const annotations = { ...status.metadata.annotations };
   for (const key of ['nextBackup', 'takeoverAfter', 'runningOn'] as const) delete annotations[backupAnnotations[key]];

@@ -2,18 +2,30 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync 
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import { backupFiles, keepsCidrs, type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
 import { encryptionConfigOf } from '../access/control-plane.js';
-import { encryptionConfigName, writeKeys } from '../access/keys.js';
+import { encryptionConfigName, type Keys, writeKeys } from '../access/keys.js';
 import type { SavedEntry } from '../access/registry.js';
 import { type Contents, sections } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
+import { type Setup, setupName } from '../archive/setup.js';
 import { renameDurably, sync, withTemporary } from '../locations/files.js';
+import type { RepositorySettings } from '../locations/repository-settings.js';
 import { credentialText, isCredential } from './access.js';
 import { parseNodeMap } from './placement.js';
+import { resumedSchedule, writeManifests, writeSchedule } from './restore-setup.js';
 
 export interface RestorePlan extends Contents {
   readonly nodeMap: readonly (readonly [from: string, to: string])[];
+  /** The repository of the schedule that continues. */
+  readonly resumedSchedule?: string | undefined;
+}
+
+export interface PreparedRestore extends RestorePlan {
+  readonly setup: Setup | undefined;
+  /** Whether the backup's manifests have been written. */
+  readonly hasManifests: boolean;
 }
 
 const planName = 'plan.json';
@@ -34,13 +46,15 @@ export function savePlan(directory: string, plan: RestorePlan): void {
  * @param nodePairs the values of `--node`
  * @param others the state directories of control planes that start at the same time. They get the store too,
  * so that their API servers wait for its import.
+ * @param repository the one that has the backup, if its schedule is to continue
  */
 export async function prepareRestore(
   state: StateDir,
   source: AsyncIterable<Buffer>,
   nodePairs: readonly string[],
   others: readonly StateDir[] = [],
-): Promise<Contents> {
+  repository?: RepositorySettings,
+): Promise<PreparedRestore> {
   for (const one of [state, ...others]) {
     if (one.load() !== undefined || (existsSync(one.data) && readdirSync(one.data).length > 0))
       throw new ConfigError(
@@ -55,9 +69,15 @@ export async function prepareRestore(
         return [sections.keys, sections.store, ...manifest.volumes.map(({ section }) => section)];
       },
     });
-    const plan = { ...contents, nodeMap: [...parseNodeMap(nodePairs, contents.manifest)] };
+    const keys: Keys = JSON.parse(readFileSync(join(directory, sections.keys), 'utf8'));
+    const setup: Setup | undefined = JSON.parse(keys[setupName] ?? 'null') ?? undefined;
+    const schedule = resumedSchedule(setup, repository);
+    const nodeMap = [...parseNodeMap(nodePairs, contents.manifest)];
+    const plan = { ...contents, nodeMap, resumedSchedule: schedule?.repository['RESTIC_REPOSITORY'] };
     savePlan(directory, plan);
-    writeKeys(state.pki, JSON.parse(readFileSync(join(directory, sections.keys), 'utf8')));
+    writeKeys(state.pki, keys);
+    const hasManifests = setup !== undefined && writeManifests(state, setup);
+    writeSchedule(state, schedule, systemClock.wallMs());
     rmSync(join(directory, sections.keys));
     for (const other of others) {
       await staged(other, async (copy) => {
@@ -66,7 +86,7 @@ export async function prepareRestore(
         savePlan(copy, plan);
       });
     }
-    return contents;
+    return { ...plan, setup, hasManifests };
   });
 }
 

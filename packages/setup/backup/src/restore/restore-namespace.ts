@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Persisted, PersistentVolume } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import type { ControlPlane } from '../access/control-plane.js';
-import { sections } from '../archive/format.js';
+import { replicatedVolumes, sections } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
 import { temporaryPath, withTemporary } from '../locations/files.js';
@@ -71,7 +71,16 @@ async function restoreExtracted(restore: ExtractedBackup & Options): Promise<voi
     changes.set(change, [...(changes.get(change) ?? []), `${titleOf(object)}${subjects && ` (for ${subjects})`}`]);
   };
   const errors: string[] = [];
-  const wanted = objectsToRestore(objects, (object, reason) => name(object, `Left out, because ${reason}`));
+  const replicated = objects.filter(
+    ({ kind, metadata }) =>
+      kind === 'PersistentVolumeClaim' &&
+      replicatedVolumes(notes).some(({ claim }) => claim?.namespace === namespace && claim.name === metadata.name),
+  );
+  for (const claim of replicated) name(claim, 'Left out, because their StatefulSets create them empty');
+  const wanted = objectsToRestore(
+    objects.filter((object) => !replicated.includes(object)),
+    (object, reason) => name(object, `Left out, because ${reason}`),
+  );
   const found = await findLiveObjects(client, wanted, errors);
   const withheld = restore.restoresAccess ? [] : withdrawnAccess(found, namespace);
   for (const { saved } of withheld)

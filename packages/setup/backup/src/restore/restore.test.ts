@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { backupAnnotations, type Pod } from '@flotilla/api';
 import { valueCipher } from '@flotilla/apiserver/value-cipher';
 import { ManualClock, seededRandom } from '@flotilla/base';
-import { StateDir, writePrivate } from '@flotilla/cluster';
+import { backupFiles, StateDir, writePrivate } from '@flotilla/cluster';
 import { openLocal } from '@flotilla/store-client';
 import { writeKeys } from '../access/keys.js';
 import { Registry } from '../access/registry.js';
@@ -59,6 +59,39 @@ test('restoring the store drops old Nodes and controller-owned pods, unschedules
   assert.deepEqual(await registry.list<Pod>('pods'), [{ metadata: { name: 'bare' }, spec: {}, status: { phase: 'Pending' } }]);
   const [volume] = await registry.list('persistentvolumes');
   assert.ok(volume?.metadata.annotations?.[backupAnnotations.restorePending]);
+});
+
+test('a restore leaves out the claim and the volume that an application replicates', async (t) => {
+  const store = {
+    'persistentvolumes/replica': { metadata: {} },
+    'persistentvolumeclaims/shop/db': {},
+    'persistentvolumeclaims/shop/other': {},
+  };
+  const volume = { name: 'replica', claim: { namespace: 'shop', name: 'db' } };
+  const notes = [{ kind: 'warning', message: 'skipped', volume, isReplicated: true }] as const;
+  const registry = emptyRegistry();
+  await importStore({ state: await prepared(t, await sampleBackup({ store, notes })), saved, registry });
+  assert.equal((await registry.status()).count, 1);
+});
+
+test('a restore writes the manifests, and continues only the schedule of the repository that it reads', async (t) => {
+  const setup = {
+    manifests: { 'site/web.yaml': btoa('web') },
+    schedules: [{ location: '/backups', everyMs: 60_000, keep: 3 }],
+    addresses: [],
+  };
+  const restoreFrom = async (location: string, manifests: typeof setup.manifests | object = setup.manifests) => {
+    const state = new StateDir(temporaryDirectory(t));
+    const backup = await sampleBackup({ setup: { ...setup, manifests: { ...manifests } } });
+    await prepareRestore(state, streamOf(backup), [], [], { RESTIC_REPOSITORY: location, RESTIC_PASSWORD: 'secret' });
+    return { root: state.root, schedule: backupFiles(state).schedule };
+  };
+  const { root, schedule } = await restoreFrom('/backups');
+  assert.equal(readFileSync(join(root, 'manifests/site/web.yaml'), 'utf8'), 'web');
+  const { keep, repository } = JSON.parse(readFileSync(schedule, 'utf8'));
+  assert.deepEqual({ keep, password: repository.RESTIC_PASSWORD }, { keep: 3, password: 'secret' });
+  assert.ok(!existsSync((await restoreFrom('/copy')).schedule));
+  await assert.rejects(restoreFrom('/backups', { '../cluster.json': '' }), /a manifest has an invalid path/);
 });
 
 test('restores objects that are encrypted at rest, and marks a volume that the backup lacks', async (t) => {

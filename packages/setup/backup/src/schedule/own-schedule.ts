@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { backupFiles, writePrivate } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
-import { nextAttemptMs, type Schedule, type Settings } from './schedule.js';
-import type { SharedSchedules } from './shared-schedules.js';
+import { nextAttemptMs, type Schedule, type Settings } from '../schedule-state/schedule.js';
+import type { SharedSchedules } from '../schedule-state/shared-schedules.js';
 
 type Plane = Pick<ControlPlane, 'state' | 'host' | 'client'>;
 

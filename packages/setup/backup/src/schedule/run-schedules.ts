@@ -5,8 +5,6 @@ import { clusterIdOf, createBackup } from '../create/create-backup.js';
 import { errorTextMax, scheduleLeaseMs } from '../limits.js';
 import { Repository } from '../locations/repository.js';
 import type { Reporter } from '../reporter.js';
-import { shareOwnSchedule } from './own-schedule.js';
-import { publish, type Status, timeText, writeStatus } from './publish.js';
 import {
   type BackupOutcome,
   beginAttempt,
@@ -16,8 +14,10 @@ import {
   retryMs,
   type Schedule,
   type Settings,
-} from './schedule.js';
-import { SharedSchedules } from './shared-schedules.js';
+} from '../schedule-state/schedule.js';
+import { SharedSchedules } from '../schedule-state/shared-schedules.js';
+import { shareOwnSchedule } from './own-schedule.js';
+import { publish, type Status, timeText, writeStatus } from './publish.js';
 
 interface Run {
   readonly plane: ControlPlane;

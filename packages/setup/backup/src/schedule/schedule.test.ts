@@ -8,10 +8,17 @@ import { backupFiles, StateDir, writePrivate } from '@flotilla/cluster';
 import { openLocal } from '@flotilla/store-client';
 import { Registry } from '../access/registry.js';
 import { scheduleLeaseMs, takeoverDelayMs } from '../limits.js';
+import {
+  type BackupOutcome,
+  beginAttempt,
+  dueMs,
+  finishAttempt,
+  nextAttemptMs,
+  type Schedule,
+} from '../schedule-state/schedule.js';
+import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { temporaryDirectory } from '../testing/fixtures.js';
 import { saveOwnSchedule, shareOwnSchedule } from './own-schedule.js';
-import { type BackupOutcome, beginAttempt, dueMs, finishAttempt, nextAttemptMs, type Schedule } from './schedule.js';
-import { SharedSchedules } from './shared-schedules.js';
 
 const hourMs = 3_600_000;
 const settings = { repository: { RESTIC_PASSWORD: 'confidential' }, everyMs: 24 * hourMs, keep: 7 };

@@ -5,10 +5,10 @@ import { scheduleIntervalMsMin } from '../limits.js';
 import { Repository } from '../locations/repository.js';
 import { directoryOf } from '../locations/repository-settings.js';
 import type { Reporter } from '../reporter.js';
+import type { Schedule, Settings } from '../schedule-state/schedule.js';
+import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { shareOwnSchedule } from './own-schedule.js';
 import { publish, timeText, writeStatus } from './publish.js';
-import type { Schedule, Settings } from './schedule.js';
-import { SharedSchedules } from './shared-schedules.js';
 
 /**
  * Sets this control plane's schedule, which also replaces another's for the same bucket. The supervisor starts

@@ -6,6 +6,7 @@ import type { Node, Persisted } from '@flotilla/api';
 import { ArchiveWriter } from '../archive/archive-writer.js';
 import { type BackupOmission, type BackupOutline, formatVersion, type Manifest, sections } from '../archive/format.js';
 import { jsonLine } from '../archive/json-lines.js';
+import { type Setup, setupName } from '../archive/setup.js';
 import type { Output } from '../locations/files.js';
 import type { Reporter } from '../reporter.js';
 
@@ -29,6 +30,7 @@ interface Parts {
   readonly manifest?: Partial<Manifest> & { readonly warnings?: readonly string[] };
   readonly notes?: readonly BackupOmission[];
   readonly store?: Readonly<Record<string, object | Buffer>>;
+  readonly setup?: Setup;
   readonly volume?: Buffer;
 }
 
@@ -37,6 +39,7 @@ export async function sampleBackup({
   manifest,
   notes = [],
   store = {},
+  setup,
   volume = Buffer.from('data'),
 }: Parts = {}): Promise<Buffer> {
   const chunks: Buffer[] = [];
@@ -49,7 +52,12 @@ export async function sampleBackup({
     volumes: [{ name: 'pv', node: 'old', section: sections.volume(0) }],
     ...manifest,
   });
-  await archive.addJson(sections.keys, { 'ca.key': 'key', 'ca.crt': 'certificate', '../unknown': 'ignored' });
+  await archive.addJson(sections.keys, {
+    'ca.key': 'key',
+    'ca.crt': 'certificate',
+    '../unknown': 'ignored',
+    [setupName]: JSON.stringify(setup),
+  });
   const entries = Object.entries(store).map(([key, value]) =>
     jsonLine({ key, base64: (Buffer.isBuffer(value) ? value : Buffer.from(JSON.stringify(value))).toString('base64') }),
   );

@@ -8,6 +8,7 @@ import type { SavedCluster, StateDir } from '../state-dir.js';
 import { kubeconfigNames } from '../topology/credential-names.js';
 import { ManifestDirectory } from './manifest-directory.js';
 import { type ManifestError, saveManifestErrors } from './manifest-errors.js';
+import { manifestsDirectory } from './manifest-paths.js';
 
 /** The directory is polled, because file events do not cross all bind mounts and links. */
 const pollMs = 2_000;
@@ -21,7 +22,7 @@ interface Deps extends Pick<ApiClientOptions, 'clock' | 'random' | 'log'> {
 /** Applies `manifests/` of the state directory through this host's API servers, now and after each change. Never rejects. */
 export async function keepManifestsApplied(deps: Deps, saved: SavedCluster): Promise<void> {
   const { state, clock, log, signal } = deps;
-  const path = join(state.root, 'manifests');
+  const path = manifestsDirectory(state);
   const directory = new ManifestDirectory(path, clock, log);
   let reported: readonly ManifestError[] | undefined;
   while (!signal.aborted) {

@@ -1,14 +1,12 @@
-import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { statSync } from 'node:fs';
 import { type KubernetesObject, StatusError } from '@flotilla/api';
-import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { readManifests } from '../addons/read-manifests.js';
 import type { ManifestError } from './manifest-errors.js';
+import { manifestBytesMax, manifestPaths } from './manifest-paths.js';
 
 const retryMs = { first: 1_000, last: 60_000 } as const;
-/** The supervisor parses each file in its own memory. */
-const fileBytesMax = 16 * 2 ** 20;
 
 export type ApplyObject = (object: KubernetesObject) => Promise<void>;
 
@@ -64,7 +62,8 @@ export class ManifestDirectory {
   /** @returns the error of the first object that was rejected */
   async #applyPending(path: string, progress: Progress, apply: ApplyObject): Promise<string | undefined> {
     const stats = statSync(path);
-    if (!stats.isFile() || stats.size > fileBytesMax) return `it must be a regular file of at most ${fileBytesMax / 2 ** 20} MiB`;
+    if (!stats.isFile() || stats.size > manifestBytesMax)
+      return `it must be a regular file of at most ${manifestBytesMax / 2 ** 20} MiB`;
     progress.pending ??= readManifests(path, (warning) => this.#log.warn({}, warning));
     const rejected = new Map<KubernetesObject, string>();
     for (const object of progress.pending) {
@@ -76,22 +75,6 @@ export class ManifestDirectory {
     }
     progress.pending = [...rejected.keys()];
     return [...rejected.values()][0];
-  }
-}
-
-/** Hidden entries, such as `.git` and editors' files, are skipped. Links to subdirectories are not followed, because they can form loops. */
-function manifestPaths(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true })
-      .filter(({ name }) => !name.startsWith('.'))
-      .flatMap((entry) => {
-        const path = join(directory, entry.name);
-        if (entry.isDirectory()) return manifestPaths(path);
-        return /\.(ya?ml|json)$/i.test(path) ? path : [];
-      })
-      .sort();
-  } catch (error) {
-    return ignoreCodes('ENOENT')(error) ?? [];
   }
 }
 

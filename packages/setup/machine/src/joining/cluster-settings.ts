@@ -141,15 +141,19 @@ export function checkSubnets(settings: Pick<ClusterSettings, 'podSubnet' | 'serv
   }
 }
 
+/** Flags in the form of kubeadm's `extraArgs`. */
+export function namedArgs(args: readonly string[]): readonly { readonly name: string; readonly value: string }[] {
+  return args.map((arg) => {
+    const [, name = '', value = ''] = /^--([^=]+)=?(.*)$/s.exec(arg) ?? [];
+    return { name, value };
+  });
+}
+
 /** Serializes the settings as the ClusterConfiguration in the ConfigMap `kubeadm-config`. */
 export function writeSettings(settings: ClusterSettings): string {
   const { controlPlaneEndpoint, podSubnet, serviceSubnet, certSANs, extraArgs, clusterName, externalStore } = settings;
   const { dnsDomain = defaultDnsDomain } = settings;
-  const argsOf = (component: string) =>
-    (extraArgs[component] ?? []).map((arg) => {
-      const [, name = '', value = ''] = /^--([^=]+)=?(.*)$/s.exec(arg) ?? [];
-      return { name, value };
-    });
+  const argsOf = (component: string) => namedArgs(extraArgs[component] ?? []);
   const given = Object.entries(components).map(([field, component]) => [
     field,
     {
