@@ -102,10 +102,10 @@ test('a volume that a restore has left out is to be taken from another backup', 
 
 test("the advice for a lost node's volume leads to the last backup, if backups have that kind of volume", () => {
   const objects = [node('a', {}, ready('Unknown')), claim(), backup];
-  assert.match(advice([...objects, volume, boundPod()]), /volumes of default\/data.*from a backup/);
+  assert.match(advice([...objects, volume, boundPod()]), /volumes of default\/data.*"flotilla replace a", which restores/);
   assert.match(
     advice([...objects, volume, unscheduled(taints)]),
-    /Last complete backup: 2026-01-01T09:00.*Bring the node back.*backup restore/,
+    /Last complete backup: 2026-01-01T09:00.*Bring the node back.*flotilla replace a/,
   );
   const csi = make('PersistentVolume', 'pv', { spec: volumeSpec });
   assert.match(advice([...objects, csi, unscheduled(taints)]), /does not save this kind of volume/);

@@ -100,7 +100,7 @@ function operationWarnings(view: View): readonly Warning[] {
   // Release 0.5 kept the journal on one machine, which may be gone.
   const stopped = (view.list(resourceTypes.nodes) ?? [])
     .flatMap(({ metadata: { name, annotations } }) => (annotations?.[operationAnnotations.retired] === undefined ? [] : name))
-    .filter((node) => !recorded.some(({ name }) => name === `retire ${node}`))
+    .filter((node) => !recorded.some(({ name }) => name === `retire ${node}` || name === `replace ${node}`))
     .map((node) => ({ command: `flotilla retire ${node}`, title: `Stop ${node}` }));
   return [...recorded, ...stopped].map(({ command, title }) =>
     isHeld && holderIdentity.endsWith(`: ${command}`)

@@ -29,6 +29,7 @@ export const subcommands: Readonly<Record<string, () => Promise<Subcommand | Sub
   certs: async () => (await import('./certs/index.js')).certs,
   change: async () => (await import('./change/index.js')).change,
   retire: async () => (await import('./retire/index.js')).retire,
+  replace: async () => (await import('./replace/index.js')).replace,
   cancel: async () => (await import('./cancel/index.js')).cancel,
   'secrets-encrypt': async () => (await import('./secrets-encrypt/index.js')).secretsEncrypt,
   user: async () => (await import('./user/index.js')).user,

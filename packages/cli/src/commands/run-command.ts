@@ -20,6 +20,7 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
     'certs',
     'change',
     'retire',
+    'replace',
     'cancel',
     'secrets-encrypt',
     'user',

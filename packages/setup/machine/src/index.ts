@@ -81,6 +81,7 @@ export { changeNetwork } from './operations/change-network.js';
 export { changeWireguard } from './operations/change-wireguard.js';
 export { initSteps } from './operations/init.js';
 export { outageWarning } from './operations/outage.js';
+export { replaceNode } from './operations/replace.js';
 export { resetSteps } from './operations/reset.js';
 export { restoreSteps } from './operations/restore.js';
 export { retireNode } from './operations/retire.js';

@@ -21,6 +21,8 @@ export {
   planEndpointChange,
   revisionAnnotation,
 } from './plan-endpoint.js';
+export { type BackupAccess, planCallingOffReplacement, replaceController } from './replace/controller.js';
+export type { ReplaceRequest } from './replace/plan-replacement.js';
 export { type RetireSite, retireController, retirementsUnderWay, type VolumeAccess } from './retire/controller.js';
 export type { RetireRequest } from './retire/plan-retirement.js';
 export { onlyCopies } from './retire/volumes.js';

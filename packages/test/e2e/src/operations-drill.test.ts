@@ -174,7 +174,7 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
     await site.sh('cp1', /flotilla join .*/.exec(printed)?.[0] ?? assert.fail(printed));
     await site.machines.powerOff('cp1');
     await site.soon('cp2', 'kubectl get node cp1', /NotReady/);
-    await site.sh('cp2', manual('retire cp1 --force'));
+    await site.sh('cp2', `${manual('flotilla replace')} --force`);
     assert.doesNotMatch(await site.sh('cp2', 'eval "$(flotilla env)"; etcdctl member list'), /cp1/);
   });
 

@@ -4,7 +4,7 @@ import { backupAnnotations } from '@flotilla/api';
 import { analyseCluster, analyseInfrastructure } from '../analysers.js';
 import { ago, make, viewOf } from '../testing/objects.js';
 
-const { host, overdueAfter, lastError, partial, restorePending, restoreChanges } = backupAnnotations;
+const { host, overdueAfter, lastError, partial, longPause, restorePending, restoreChanges } = backupAnnotations;
 
 test('why and status report failed, partial and overdue backups, and volumes that are not fully restored', () => {
   for (const analyse of [analyseCluster, analyseInfrastructure]) {
@@ -14,6 +14,7 @@ test('why and status report failed, partial and overdue backups, and volumes tha
     assert.deepEqual(reasons('ConfigMap', { [host]: 'cp', [overdueAfter]: ago(1) }), ['BackupOverdue']);
     assert.deepEqual(reasons('ConfigMap', { [host]: 'cp', [lastError]: 'denied' }), ['BackupFailed']);
     assert.deepEqual(reasons('ConfigMap', { [host]: 'cp', [partial]: 'db is missing' }), ['BackupPartial']);
+    assert.deepEqual(reasons('ConfigMap', { [host]: 'cp1', [longPause]: 'no room' }), ['BackupPausedLong']);
     assert.deepEqual(reasons('PersistentVolume', { [restoreChanges]: 'too long' }), ['VolumeRestoredPartly']);
     assert.deepEqual(reasons('PersistentVolume', { [restorePending]: 'Waiting.' }), ['VolumeNotRestored']);
     assert.deepEqual(reasons('PersistentVolume', { [restorePending]: '"flotilla retire n1" is moving it.' }), ['VolumeMoving']);

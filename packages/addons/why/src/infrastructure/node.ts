@@ -94,8 +94,8 @@ export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] 
   const claims = volumesOn(view, node).flatMap(({ spec }) =>
     spec?.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : [],
   );
-  const restore = claims.length === 0 ? '' : ' --force" and restore its volumes from a backup';
-  const forGood = `If it is gone for good, run "flotilla retire ${name}${restore || '"'}.`;
+  const restore = claims.length === 0 ? '' : ', which restores its volumes from their last backups';
+  const forGood = `If it is gone for good, run "flotilla replace ${name}"${restore}.`;
   return [
     finding(node, {
       reason: isSilent ? 'NodeUnreachable' : 'NodeNotReady',
@@ -114,7 +114,7 @@ export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] 
         ? `Check that the host is up, its kubelet runs, and it can reach the API server. ${forGood}`
         : "Check the kubelet's log on that host.",
       command: 'flotilla status',
-      ...(node.metadata.annotations?.[operationAnnotations.retired] !== undefined && retirementAdvice(node)),
+      ...(node.metadata.annotations?.[operationAnnotations.retired] !== undefined && retirementAdvice(node, view)),
     }),
   ];
 }

@@ -36,3 +36,22 @@ export function restoreAdvice(view: View, { spec }: Persisted<PersistentVolume>)
     command: restoreCommand(spec.claimRef?.namespace),
   };
 }
+
+/**
+ * How to replace the machine that has a local volume.
+ * @returns undefined for a volume that a restore has left out: its backups have to be named, and may be of a former cluster
+ */
+export function replaceAdvice(
+  { metadata, spec }: Persisted<PersistentVolume>,
+  node: string | undefined,
+): Omit<Advice, 'evidence'> | undefined {
+  const [pin] = spec?.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions ?? [];
+  const name = node ?? (pin?.key === 'kubernetes.io/hostname' ? pin.values?.[0] : undefined);
+  const isLeftOut = node === undefined && metadata.annotations?.[backupAnnotations.restoreChanges] !== undefined;
+  if (spec?.local === undefined || name === undefined || isLeftOut) return undefined;
+  return {
+    steps:
+      'replace the machine, which restores its volumes from their last backups. Without a backup, deleting the claim and the pod starts over with no data.',
+    command: `flotilla replace ${name}`,
+  };
+}

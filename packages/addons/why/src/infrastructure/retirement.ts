@@ -1,5 +1,13 @@
-import { type Node, operationAnnotations, type Persisted } from '@flotilla/api';
+import {
+  type Node,
+  operationAnnotations,
+  operationLease,
+  type Persisted,
+  resourceTypes,
+  unfinishedOperationsIn,
+} from '@flotilla/api';
 import { kubectl } from '../text.js';
+import type { View } from '../view.js';
 
 interface Advice {
   readonly fix: string;
@@ -7,7 +15,14 @@ interface Advice {
 }
 
 /** For a node that `flotilla retire` has begun to remove. Starting or uncordoning it would work against that. */
-export function retirementAdvice({ metadata: { name } }: Persisted<Node>): Advice {
+export function retirementAdvice({ metadata: { name } }: Persisted<Node>, view?: View): Advice {
+  const lease = view?.get(resourceTypes.leases, operationLease.namespace, operationLease.name);
+  const replacement = unfinishedOperationsIn(lease).find((entry) => entry.name === `replace ${name}`);
+  if (replacement !== undefined)
+    return {
+      fix: 'It is being replaced. If that command has stopped, run it again on a control plane.',
+      command: replacement.command,
+    };
   return {
     fix: 'It is being retired. If that command has stopped, run it again on a control plane.',
     command: `flotilla retire ${name}`,

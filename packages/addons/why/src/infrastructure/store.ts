@@ -73,7 +73,7 @@ export function storeProblems(view: View): readonly Finding[] {
         ? `The control plane of store member ${title} is down or cut off`
         : `Store member ${title} is down or cut off`,
       evidence: [quorumCost(members), apiTally, lacksApiServer ? dnsRedundancy(view) : undefined, `Probe: ${error}`],
-      fix: 'Start or reconnect that host before any other maintenance. If the member keeps exiting, run "flotilla rejoin" there. If it is gone for good, remove it with "flotilla retire", and join another.',
+      fix: 'Start or reconnect that host before any other maintenance. If the member keeps exiting, run "flotilla rejoin" there. If it is gone for good, remove it with "flotilla replace", and join another.',
       command: 'flotilla status',
     });
   });

@@ -14,7 +14,7 @@ import { attributeTo, type Finding, finding } from '../finding.js';
 import { listText } from '../text.js';
 import { conditionOf, eventsOf, lastWarning, type View } from '../view.js';
 import { pendingRestore } from './backup.js';
-import { restoreAdvice } from './restore-advice.js';
+import { replaceAdvice, restoreAdvice } from './restore-advice.js';
 import { cordonAdvice } from './retirement.js';
 
 const unmountFix =
@@ -61,6 +61,7 @@ function stranded(view: View, volume: Volume): readonly Finding[] {
   }
   const names = nodes.map(({ metadata }) => metadata.name);
   const { evidence, steps, command } = restoreAdvice(view, volume);
+  const replace = replaceAdvice(volume, names[0]);
   return [
     finding(volume, {
       reason: 'VolumeOnLostNode',
@@ -71,9 +72,9 @@ function stranded(view: View, volume: Volume): readonly Finding[] {
       evidence: [pinned, ...(annotations?.[backupAnnotations.restoreChanges]?.split('\n') ?? []), evidence],
       fix:
         names.length === 0
-          ? `If that machine still has the data, join it again under the same name. Otherwise ${steps}`
-          : `Bring the node back, which loses nothing. If it is gone for good, run "flotilla retire ${names[0]} --force", ${steps}`,
-      command,
+          ? `If that machine still has the data, join it again under the same name. Otherwise ${replace?.steps ?? steps}`
+          : `Bring the node back, which loses nothing. If it is gone for good, ${replace?.steps ?? steps}`,
+      command: replace?.command ?? command,
     }),
   ];
 }

@@ -1,6 +1,13 @@
 import type { UnfinishedOperation } from '@flotilla/api';
 import type { StateDir } from '@flotilla/cluster';
-import { callOff, planForwardOnly, refuse, retirementsUnderWay, type VolumeAccess } from '@flotilla/operations';
+import {
+  callOff,
+  planCallingOffReplacement,
+  planForwardOnly,
+  refuse,
+  retirementsUnderWay,
+  type VolumeAccess,
+} from '@flotilla/operations';
 import type { RunOptions } from '../steps/operation.js';
 import { isRunning } from '../steps/preconditions.js';
 import { retireNode } from './retire.js';
@@ -15,7 +22,8 @@ export async function cancelOperations(state: StateDir, access: VolumeAccess | u
   const isClusterWide = access !== undefined && (await isRunning(state));
   const undoOf = (entry: UnfinishedOperation) => {
     const [kind, node = ''] = entry.name.split(' ');
-    if (kind !== 'retire') return planForwardOnly(entry);
+    if (kind !== 'retire' && kind !== 'replace') return planForwardOnly(entry);
+    if (isClusterWide && kind === 'replace') return () => planCallingOffReplacement(node, access);
     if (isClusterWide) return retireNode(state, { node, force: false }, access).undo;
     return async () => refuse('this machine is stopped', 'start it with "flotilla start"');
   };

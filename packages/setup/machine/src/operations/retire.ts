@@ -15,25 +15,33 @@ export function retireNode(
   access: VolumeAccess,
 ): Operation & Required<Pick<Controller, 'undo'>> {
   const machine = loadMachine(state);
-  const store = <T>(use: (members: StoreMembers) => Promise<T>) =>
-    withStore([machine.host.address], state.pki, use).catch((error: unknown) => {
-      throw new StatusError(503, 'ServiceUnavailable', errorMessage(error));
-    });
   const site: RetireSite = {
     ...access,
     self: machine.host.name,
     runId: randomUUID(),
-    async members() {
-      const hosts = hasStoreMember(machine) ? await store((members) => members.hosts()) : [];
-      const others = hosts.filter(({ name }) => name !== request.node).map(({ address }) => address);
-      const ready = others.length < hosts.length ? await readyMembers(others, state.pki) : [];
-      return hosts.map((host) => ({ ...host, isReady: ready.includes(host.address) }));
-    },
-    removeMember: (member) => store((members) => members.remove(member)),
+    ...memberAccess(state, request.node),
     async endpoint() {
       const text = loadMachine(state).settings.controlPlaneEndpoint;
       return { text, addresses: await resolveEndpoint(text) };
     },
   };
   return { ...retireController(request, site), isClusterWide: true, needsFollower: true };
+}
+
+/** @param leaving the machine whose member is to be removed */
+export function memberAccess(state: StateDir, leaving: string): Pick<RetireSite, 'members' | 'removeMember'> {
+  const machine = loadMachine(state);
+  const store = <T>(use: (members: StoreMembers) => Promise<T>) =>
+    withStore([machine.host.address], state.pki, use).catch((error: unknown) => {
+      throw new StatusError(503, 'ServiceUnavailable', errorMessage(error));
+    });
+  return {
+    async members() {
+      const hosts = hasStoreMember(machine) ? await store((members) => members.hosts()) : [];
+      const others = hosts.filter(({ name }) => name !== leaving).map(({ address }) => address);
+      const ready = others.length < hosts.length ? await readyMembers(others, state.pki) : [];
+      return hosts.map((host) => ({ ...host, isReady: ready.includes(host.address) }));
+    },
+    removeMember: (member) => store((members) => members.remove(member)),
+  };
 }

@@ -88,7 +88,7 @@ export async function retirementsUnderWay(client: Api): Promise<readonly Unfinis
   ];
 }
 
-async function inventory(client: Api): Promise<Inventory> {
+export async function inventory(client: Api): Promise<Inventory> {
   const { items: nodes } = await client.resource(resourceTypes.nodes).list();
   return { nodes, volumes: (await client.resource(resourceTypes.persistentVolumes).list()).items };
 }

@@ -73,7 +73,8 @@ type Cordon = { readonly wasCordoned: boolean; readonly to: string | undefined }
 export const podName = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
 const controllerKind = ({ metadata }: Pod) => metadata.ownerReferences?.find(({ controller }) => controller)?.kind;
 /** Static pods and those of DaemonSets would come back, so they run until the machine stops. */
-const isDrained = (pod: Pod) => !podIsTerminal(pod) && !isMirror(pod) && controllerKind(pod) !== 'DaemonSet';
+export const isDrained = (pod: Pod): boolean => !podIsTerminal(pod) && !isMirror(pod) && controllerKind(pod) !== 'DaemonSet';
+export const lacksController = (pod: Pod): boolean => controllerKind(pod) === undefined;
 const titles = (volumes: readonly Volume[]) => volumes.map(volumeTitle).join(', ');
 const step = (id: string, title: string, run: Action): PlannedStep => ({ id, title, run, withinMs: drainWaitMs });
 const when = (isDue: boolean, planned: PlannedStep) => (isDue ? [planned] : []);
@@ -165,11 +166,16 @@ function planEmptying(
       .filter((one) => !movable.includes(one))
       .map((one) => `the volume ${volumeTitle(one)} cannot move, because ${obstacle(one)}`),
     ...pods
-      .filter((pod) => isDrained(pod) && controllerKind(pod) === undefined && !isRetired(node))
+      .filter((pod) => isDrained(pod) && lacksController(pod) && !isRetired(node))
       .map((pod) => `the pod ${podName(pod)} has no controller that would recreate it`),
   ];
   if (losses.length > 0 && !force)
-    return refuse(`cannot retire ${name}:\n  ${losses.join('\n  ')}`, 'move these yourself, or give them up with --force');
+    return refuse(
+      `cannot retire ${name}:\n  ${losses.join('\n  ')}`,
+      isRunning
+        ? 'move these yourself, or give them up with --force'
+        : `start it, or restore them with "flotilla replace ${name}", or give them up with --force`,
+    );
   if (!isRunning) return { kind: 'steps', steps: [], warnings: losses };
   const cordon = jsonAnnotation<Cordon>(node, retirement.cordon);
   const batch = held.length > 0 ? held : movable.slice(0, volumesPerMoveMax);

@@ -1,0 +1,55 @@
+import { resolve } from 'node:path';
+import { decrypted, fileSource, lostVolumeAccess, withControlPlane } from '@flotilla/backup';
+import { replaceNode } from '@flotilla/machine';
+import { ConfigError } from '@flotilla/process';
+import { addSourceFlags, type Flags as BackupFlags, repositoryOf, stateOf } from '../backup/flags.js';
+import { consoleReporter } from '../backup/output.js';
+import type { Subcommand } from '../command.js';
+import { confirm } from '../confirm.js';
+import { addDryRunFlag, forwardedFlags, runInterruptibly } from '../operation-flags.js';
+
+type Flags = BackupFlags & {
+  readonly to?: string;
+  readonly backup?: string;
+  readonly withoutBackup?: boolean;
+  readonly force?: boolean;
+  readonly dryRun?: boolean;
+};
+
+export const replace: Subcommand = {
+  name: 'replace',
+  arguments: '<node>',
+  description: 'Give up a lost machine, and restore its volumes on another node from their last backups; later writes are lost',
+  options(command) {
+    addDryRunFlag(command)
+      .option('--to <node>', 'the node that gets the volumes (default: a suitable one with the fewest)')
+      .option('--without-backup', 'continue although a volume is in no backup', false)
+      .option('--force', 'do not prompt for confirmation', false)
+      .option('--backup <file>', "a backup file to use instead of the schedules' repositories");
+    addSourceFlags(command);
+  },
+  async run([node = ''], flags: Flags) {
+    const { to, backup, withoutBackup = false, force = false, dryRun = false, passwordFile, identity } = flags;
+    if (backup === '-' || (backup !== undefined && flags.repository !== undefined))
+      throw new ConfigError('--backup needs a file, and cannot be combined with --repository');
+    if (backup === undefined && flags.repository === undefined && (passwordFile ?? identity) !== undefined)
+      throw new ConfigError('--password-file and --identity need --backup or --repository');
+    const state = stateOf(flags);
+    const step = (text: string) => console.log(`[replace] ${text}`);
+    const reporter = { ...consoleReporter(), step, warn: (text: string) => step(`Warning: ${text}`) };
+    const read = () => decrypted(fileSource(String(backup)), { passwordFile, identityFile: identity });
+    const sources = {
+      repository: repositoryOf(flags, reporter),
+      file: backup === undefined ? undefined : { name: backup, read },
+    };
+    const sourceFlags = forwardedFlags({ backup: backup && resolve(backup), repository: flags.repository });
+    return withControlPlane(state, async (plane) => {
+      const operation = replaceNode(state, { node, to, withoutBackup }, lostVolumeAccess(plane, sources, reporter), sourceFlags);
+      if (dryRun || !force) await runInterruptibly(state, operation, true);
+      if (dryRun) return 0;
+      if (!force && !(await confirm('[replace] Continue?', 'nothing was changed'))) return 1;
+      await runInterruptibly(state, operation, false);
+      return 0;
+    });
+  },
+};

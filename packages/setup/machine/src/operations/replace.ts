@@ -1,0 +1,33 @@
+import { type StateDir, splitEndpoint } from '@flotilla/cluster';
+import { type BackupAccess, type ReplaceRequest, replaceController } from '@flotilla/operations';
+import { ConfigError, systemClock } from '@flotilla/process';
+import type { Operation } from '../steps/operation.js';
+import { loadMachine } from '../steps/preconditions.js';
+import { resolveEndpoint } from './change-endpoint.js';
+import { memberAccess } from './retire.js';
+import { observeRollout, publisher, rollout } from './rollout.js';
+
+/**
+ * Gives up a lost machine, and restores its volumes on another node.
+ * @param flags those that name the backups
+ */
+export function replaceNode(state: StateDir, request: ReplaceRequest, access: BackupAccess, flags: readonly string[]): Operation {
+  const { host, bindPort } = loadMachine(state);
+  const site = {
+    ...access,
+    ...memberAccess(state, request.node),
+    self: { name: host.name, endpoint: `${host.address}:${splitEndpoint(host.address, bindPort).port}` },
+    startMs: systemClock.wallMs(),
+    publish: publisher(state),
+    async settings() {
+      const { settings } = await observeRollout(state);
+      // A name that does not resolve now is not known to lead to the lost machine.
+      const endpointAddresses = await resolveEndpoint(settings.controlPlaneEndpoint).catch((error: unknown) => {
+        if (error instanceof ConfigError) return [];
+        throw error;
+      });
+      return { settings, endpointAddresses };
+    },
+  };
+  return { ...replaceController(request, site, flags), ...rollout };
+}

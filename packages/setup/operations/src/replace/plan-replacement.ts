@@ -1,0 +1,214 @@
+import {
+  backupAnnotations,
+  isReady,
+  moveOf,
+  type Node,
+  type Persisted,
+  type PersistentVolumeClaim,
+  type Pod,
+  podIsTerminal,
+} from '@flotilla/api';
+import type { Host } from '@flotilla/cluster';
+import { volumesPerMoveMax } from '../limits.js';
+import { internalAddress, isRetired, olderMachine } from '../node-state.js';
+import { adoptedRevision, type EndpointSettings, planEndpoint } from '../plan-endpoint.js';
+import { isDrained, lacksController, podName } from '../retire/plan-retirement.js';
+import { chooseTarget, type Inventory, nodeOf, usesVolume, type Volume, volumeTitle } from '../retire/volumes.js';
+import { awaitFollowers, type RolloutFacts } from '../rollout.js';
+import { type Plan, type PlannedStep, type Refusal, refuse } from '../runner.js';
+
+export type Claim = Persisted<PersistentVolumeClaim>;
+
+export interface ReplaceRequest {
+  readonly node: string;
+  /** The node that gets the volumes. */
+  readonly to?: string | undefined;
+  /** Accepts that some volumes are in no backup. */
+  readonly withoutBackup: boolean;
+}
+
+/** The last backup that has a volume. */
+export interface VolumeBackup {
+  readonly id: string;
+  readonly createdAt: string;
+  /** Which of the volume's files it lacks. */
+  readonly errors: readonly string[];
+}
+
+export interface ReplaceFacts extends Inventory, Omit<RolloutFacts, 'nodes'> {
+  /** The control plane that runs the command, with the `host:port` of its API server. */
+  readonly self: { readonly name: string; readonly endpoint: string };
+  /** Those on the lost node, and those without a node. */
+  readonly pods: readonly Persisted<Pod>[];
+  /** Those of the lost volumes, by the volume's name, unless they are being deleted. */
+  readonly claims: ReadonlyMap<string, Claim>;
+  readonly backups: ReadonlyMap<string, VolumeBackup>;
+  readonly members: readonly Host[];
+  readonly endpointAddresses: readonly string[];
+  readonly apiServers: readonly string[];
+  /** Whether this run or an unfinished one has seen the machine, so that its absence means success. */
+  readonly hasBegun: boolean;
+  /** The node to which this run has restored each volume. The next run restores them again. */
+  readonly restored: ReadonlyMap<string, string>;
+}
+
+type Action = PlannedStep['run'];
+
+/** Each fails or does nothing if its object is no longer as it was observed. */
+export interface ReplaceActions {
+  restore(backup: string, volumes: readonly Volume[], to: string): Action;
+  giveUp(node: Persisted<Node>): Action;
+  switchOver(volumes: readonly Volume[]): Action;
+  deleteClaims(claims: readonly Claim[]): Action;
+  publish(settings: EndpointSettings): Action;
+  removeMember(member: Host): Action;
+  deleteNode(node: Persisted<Node>): Action;
+  deletePods(pods: readonly Persisted<Pod>[]): Action;
+}
+
+export const isReplicated = (claim: Claim | undefined): boolean =>
+  claim?.metadata.annotations?.[backupAnnotations.replicated] === 'true';
+const titles = (volumes: readonly Volume[]) => volumes.map(volumeTitle).join(', ');
+const when = (isDue: boolean, id: string, title: string, run: () => Action) => (isDue ? [{ id, title, run: run() }] : []);
+
+/** The volumes that only one machine has, also if its Node has been deleted. */
+export function volumesOn(name: string, { nodes, volumes }: Inventory): readonly Volume[] {
+  // The cast is safe, because a node affinity reads only names and labels.
+  const deleted = { metadata: { name, labels: { 'kubernetes.io/hostname': name } } } as unknown as Persisted<Node>;
+  const all = nodes.some(({ metadata }) => metadata.name === name) ? nodes : [...nodes, deleted];
+  return volumes.filter((volume) => nodeOf(volume, all) === name);
+}
+
+/** Nothing is lost before the step `give-up`, which follows the restore of every volume. */
+export function planReplacement(request: ReplaceRequest, facts: ReplaceFacts, act: ReplaceActions): Plan {
+  const { node: name } = request;
+  const node = facts.nodes.find(({ metadata }) => metadata.name === name);
+  const member = facts.members.find((one) => one.name === name);
+  const own = volumesOn(name, facts);
+  const addresses = [member?.address ?? [], node?.status?.addresses?.map(({ address }) => address) ?? []].flat();
+  if (!facts.hasBegun) return refuse(`there is no node "${name}", and no volume of one`, 'see "kubectl get nodes"');
+  const isRunning = (node !== undefined && isReady(node)) || addresses.some((address) => facts.apiServers.includes(address));
+  if (name === facts.self.name || (isRunning && !isRetired(node)))
+    return refuse(
+      `${name} is still running`,
+      `"flotilla retire ${name}" keeps its data; if it has only just failed, try again in a minute`,
+    );
+  const moving = own.filter((volume) => moveOf(volume) !== undefined);
+  if (moving.length > 0) return refuse(`a retirement holds ${titles(moving)}`, 'run "flotilla cancel" first');
+
+  const volumes = planVolumes(request, own, facts, act);
+  if (volumes.kind === 'refuse') return volumes;
+  const endpoint = planNewEndpoint(name, addresses, facts, act);
+  if (endpoint.kind === 'refuse') return endpoint;
+  const others = facts.nodes.filter((one) => one !== node);
+  const behind = others.filter((one) => adoptedRevision(one) < (facts.settings.endpointRevision ?? 0));
+  const followers = awaitFollowers('Wait for every machine to adopt the endpoint', behind);
+  const pods = facts.pods.filter((pod) => pod.spec.nodeName === name && isDrained(pod));
+  const steps = [
+    ...volumes.restores,
+    ...(node === undefined || isRetired(node) ? [] : [{ id: 'give-up', title: `Give up ${name}`, run: act.giveUp(node) }]),
+    ...volumes.changes,
+    ...endpoint.steps,
+    ...(member === undefined ? [] : [{ id: 'remove-member', title: 'Remove its store member', run: act.removeMember(member) }]),
+    ...(node === undefined ? [] : [{ id: 'delete-node', title: 'Delete its Node', run: act.deleteNode(node) }]),
+    ...when(pods.length > 0, 'delete-pods', 'Delete its pods', () => act.deletePods(pods)),
+    ...followers.steps,
+  ];
+  const warnings = [
+    ...volumes.warnings,
+    ...pods.filter(lacksController).map((pod) => `the pod ${podName(pod)} has no controller that would recreate it`),
+    ...(endpoint.warnings ?? []),
+    ...(node === undefined ? [] : [`keep ${name} off: if it is only cut off, its pods still run`]),
+  ];
+  const join = '"flotilla certs upload" for a control plane, or "flotilla token create --print-join-command" for a node';
+  return {
+    kind: 'steps',
+    steps,
+    warnings,
+    notes: [...followers.notes, `${name} is out of the cluster. To add a machine, run ${join}`],
+  };
+}
+
+interface VolumePlan {
+  readonly kind: 'volumes';
+  readonly restores: readonly PlannedStep[];
+  /** What follows once the machine is given up. */
+  readonly changes: readonly PlannedStep[];
+  readonly warnings: readonly string[];
+}
+
+/** All volumes go to one node, because a pod may need several. */
+function planVolumes(
+  { node: name, to: wanted, withoutBackup }: ReplaceRequest,
+  own: readonly Volume[],
+  facts: ReplaceFacts,
+  act: ReplaceActions,
+): VolumePlan | Refusal {
+  const claimOf = ({ metadata }: Volume) => facts.claims.get(metadata.name);
+  const backupOf = ({ metadata }: Volume) => facts.backups.get(metadata.name);
+  const replicated = own.filter((volume) => isReplicated(claimOf(volume)));
+  const kept = own.filter((one) => !replicated.includes(one) && (claimOf(one) !== undefined || !isDeletedWithClaim(one)));
+  const saved = kept.filter((volume) => backupOf(volume) !== undefined);
+  const unsaved = kept.filter((volume) => !saved.includes(volume));
+  const needed = unsaved.filter((volume) => claimOf(volume) !== undefined);
+  if (needed.length > 0 && !withoutBackup)
+    return refuse(
+      `found no backup of ${titles(needed)}`,
+      'name one with --repository or --backup, or go on without that data with --without-backup',
+    );
+  const users = facts.pods.filter((pod) => !podIsTerminal(pod) && saved.some((volume) => usesVolume(pod, volume)));
+  const [preferred] = facts.restored.values();
+  const to = chooseTarget(name, { wanted, preferred }, users.filter(isDrained), facts) ?? '';
+  if (to === '' && wanted !== undefined)
+    return refuse(`--to: "${wanted}" is not another ready node with Flotilla's kubelet`, 'see "kubectl get nodes"');
+  if (to === '' && saved.length > 0)
+    return refuse(`no other ready node accepts the pods of ${titles(saved)}`, 'join one, or choose one with --to');
+  const pending = saved.filter(({ metadata }) => facts.restored.get(metadata.name) !== to);
+  const restores = [...new Set(pending.flatMap((volume) => backupOf(volume)?.id ?? []))].map((id) => {
+    const volumes = pending.filter((volume) => backupOf(volume)?.id === id);
+    return { id: 'restore', title: `Restore to ${to} from backup ${id}: ${titles(volumes)}`, run: act.restore(id, volumes, to) };
+  });
+  const batch = saved.slice(0, volumesPerMoveMax);
+  const changes = [
+    ...when(batch.length > 0, 'switch', `Use the copies on ${to}: ${titles(batch)}`, () => act.switchOver(batch)),
+    ...when(replicated.length > 0, 'delete-claims', `Delete the claims of ${titles(replicated)}`, () =>
+      act.deleteClaims(replicated.flatMap((volume) => claimOf(volume) ?? [])),
+    ),
+  ];
+  const warnings = [
+    ...saved.flatMap((volume) => {
+      const { createdAt = '', errors = [] } = backupOf(volume) ?? {};
+      const age = ageText(facts.nowMs - Date.parse(createdAt));
+      return [
+        `${volumeTitle(volume)} returns to its backup of ${createdAt}, which is ${age} old; later writes are lost`,
+        ...errors,
+      ];
+    }),
+    ...replicated.map((volume) => `${volumeTitle(volume)} starts empty, and its application copies the data from a replica`),
+    ...unsaved.map((volume) => `${volumeTitle(volume)} is in no backup; its pods wait until you delete its claim`),
+  ];
+  return { kind: 'volumes', restores, changes, warnings };
+}
+
+function isDeletedWithClaim({ spec }: Volume): boolean {
+  return spec?.claimRef?.uid !== undefined && spec.persistentVolumeReclaimPolicy === 'Delete';
+}
+
+function ageText(ms: number): string {
+  const minutes = Math.max(0, Math.ceil(ms / 60_000));
+  if (minutes < 120) return `${minutes} min`;
+  return minutes < 48 * 60 ? `${Math.round(minutes / 60)} h` : `${Math.round(minutes / (24 * 60))} days`;
+}
+
+/** Makes this control plane the endpoint, if the current one leads only to the lost machine. */
+function planNewEndpoint(name: string, addresses: readonly string[], facts: ReplaceFacts, act: ReplaceActions): Plan {
+  const { endpointAddresses, nodes, settings, self, nowMs } = facts;
+  if (endpointAddresses.length === 0 || !endpointAddresses.every((address) => addresses.includes(address)))
+    return { kind: 'steps', steps: [] };
+  const next = planEndpoint(settings, self.endpoint, settings.virtualIp, [...addresses, ...nodes.map(internalAddress)], nowMs);
+  const steps = [{ id: 'publish', title: `Publish the endpoint ${self.endpoint}`, run: act.publish(next) }];
+  const warnings = [
+    `${name} is the API endpoint, which becomes https://${self.endpoint}; set that server in your own kubeconfigs`,
+  ];
+  return olderMachine(nodes.filter(({ metadata }) => metadata.name !== name)) ?? { kind: 'steps', steps, warnings };
+}
