@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { runProgram } from '../support/cleanup.js';
 import { benchApiserver } from './apiserver/bench-apiserver.js';
+import { benchBackupPauses } from './backup-pauses.js';
 import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
 import { benchCompose } from './compose.js';
@@ -22,6 +23,7 @@ import { benchWireguard } from './wireguard.js';
 
 const benchmarks = [
   benchApiserver,
+  benchBackupPauses,
   benchChurn,
   benchCluster,
   benchCompose,

@@ -8,7 +8,7 @@ export const postgresImage = 'localhost/postgres:1';
 const copyPostgres = `
 version=$(ls -d /usr/lib/postgresql/*/bin/postgres | tail -n 1 | cut -d/ -f5)
 home=/usr/lib/postgresql/$version
-files="$home/bin/postgres $home/bin/initdb $home/bin/psql $home/lib/plpgsql.so $home/lib/dict_snowball.so"
+files="$home/bin/postgres $home/bin/initdb $home/bin/psql $home/lib/amcheck.so $home/lib/plpgsql.so $home/lib/dict_snowball.so"
 cp -rL --parents $files $(ldd $files | grep -o '/[^ ]* (' | cut -d' ' -f1 | sort -u) /usr/share/postgresql/$version /usr/share/zoneinfo/UTC .
 mkdir -p -m 1777 tmp var/run/postgresql
 echo postgres:x:70:70::/tmp:/bin/sh >>etc/passwd

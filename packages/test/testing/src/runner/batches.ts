@@ -47,7 +47,9 @@ export function hasLargeCluster(path: string): boolean {
 
 /** Whether an end-to-end file takes several machines through a long series of operations. */
 export function runsOperations(path: string): boolean {
-  return /\/e2e\/src\/(alerts-drill|operations|operations-drill|store-hosts-drill|key-rotation)\.test\.ts$/.test(path);
+  return /\/e2e\/src\/(alerts-drill|backup-pgbench|operations|operations-drill|store-hosts-drill|key-rotation)\.test\.ts$/.test(
+    path,
+  );
 }
 
 /** Whether an end-to-end file builds a root file system or an image before it starts a cluster. These take longest of all. */
