@@ -40,6 +40,8 @@ export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass,
     warns: 'seLinuxOptions windowsOptions',
   },
   ResourceRequirements: { applied: 'claims requests', warns: 'limits' },
+  ContainerResourceClaim: { applied: 'name request' },
+  PodResourceClaim: { applied: 'name resourceClaimName', controlPlane: 'resourceClaimTemplateName' },
   VolumeMount: { applied: 'mountPath mountPropagation name readOnly subPath subPathExpr', stops: 'recursiveReadOnly' },
   Volume: {
     applied: 'configMap csi downwardAPI emptyDir ephemeral hostPath name nfs persistentVolumeClaim projected secret',
