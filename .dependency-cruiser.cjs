@@ -82,7 +82,7 @@ const directoryLayers = {
 
   gateway: [['forward'], ['access'], ['connections', 'routing'], ['tls'], ['gateway-api', 'ingress'], ['l4', 'ownership']],
 
-  images: [['credentials', 'garbage-collection', 'layers'], ['files', 'registry'], ['store'], ['own', 'transfer']],
+  images: [['blobs', 'credentials', 'garbage-collection', 'layers'], ['files', 'registry'], ['store'], ['own', 'transfer']],
 
   kubelet: [
     ['configuration', 'credentials', 'logs', 'tracing'],

@@ -214,6 +214,35 @@ services:
     volumes: ["pki-control-plane-1:/pki:ro"]
     networks: [hosts]
 
+  # A registry for your own images. To add it, write COMPOSE_PROFILES=registry in .env.
+  registry:
+    <<: *flotilla
+    profiles: [registry]
+    restart: unless-stopped
+    # Connections to a published port come from the network's gateway, or from Docker Desktop's. Pods may not push.
+    command:
+      - registry
+      - --kubeconfig=/pki/admin.conf
+      - --bind-address=0.0.0.0
+      - --port=${REGISTRY_PORT:-5001}
+      - --allowed-clients=${REGISTRY_CLIENTS:-${SUBNET_PREFIX:-172.31.240}.1,192.168.65.1}
+    depends_on: [loadbalancer]
+    volumes: ["pki-control-plane-1:/pki:ro"]
+    ports: ["127.0.0.1:${REGISTRY_PORT:-5001}:${REGISTRY_PORT:-5001}"]
+    networks: { hosts: { ipv4_address: "${SUBNET_PREFIX:-172.31.240}.9" } }
+
+  # Runs only on request: `docker compose run --rm -v "$HOME/.kube:/kube" kubeconfig merge` adds the cluster's context.
+  kubeconfig:
+    <<: *flotilla
+    profiles: [kubeconfig]
+    entrypoint: [flotilla, kubeconfig]
+    environment:
+      FLOTILLA_KUBECONFIG_FROM: /pki/admin-external.conf
+      FLOTILLA_KUBECONFIG_FILE: /kube/config
+      FLOTILLA_KUBECONFIG_CONTEXT: compose-${COMPOSE_PROJECT_NAME}
+    network_mode: none
+    volumes: ["pki-control-plane-1:/pki:ro"]
+
   # Runs only on request: `docker compose run --rm restore BACKUP` fills the volumes of a new cluster from a backup.
   restore:
     <<: *flotilla

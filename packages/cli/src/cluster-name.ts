@@ -1,6 +1,9 @@
-import { defaultStateDir, shellQuote } from '@flotilla/cluster';
+import { defaultStateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import type { Command } from 'commander';
+
+export function isClusterName(name: string): boolean {
+  return /^[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?$/.test(name);
+}
 
 /**
  * The state directory of `--name NAME`: beside the default one, so that wiping either leaves the
@@ -8,15 +11,9 @@ import type { Command } from 'commander';
  * @throws ConfigError
  */
 export function namedStateDir(name: string): string {
-  if (!/^[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?$/.test(name))
+  if (!isClusterName(name))
     throw new ConfigError(`--name: want up to 40 lower-case letters, digits and "-", not ${JSON.stringify(name)}`);
   return `${defaultStateDir}-${name}`;
-}
-
-/** The flag by which this run selected its cluster, with a leading space; empty for the default cluster. */
-export function selectingFlag(command: Command): string {
-  if (command.getOptionValueSource('stateDir') === 'cli') return ` --state-dir ${shellQuote(command.getOptionValue('stateDir'))}`;
-  return command.getOptionValueSource('stateDir') === 'implied' ? ` --name ${command.getOptionValue('name')}` : '';
 }
 
 /**

@@ -12,6 +12,7 @@ export interface Options {
   readonly kubeconfig?: string;
   readonly bindAddress: string;
   readonly port: number;
+  readonly clusterName?: string;
   readonly storeMetricsUrls: readonly string[];
   readonly supervisorSocket?: string;
   readonly tlsCertFile?: string;
@@ -29,6 +30,7 @@ export const daemon = defineDaemon<Options>({
     command
       .option('--kubeconfig <file>', 'kubeconfig for the API server; its credentials only redeem sign-in links')
       .option('--bind-address <ip>', 'IP address to listen on', '127.0.0.1')
+      .option('--cluster-name <name>', "the name that the dashboard shows (default: the API server's host)")
       .option('--supervisor-socket <path>', "control socket of a local cluster's supervisor, for the fault lab")
       .option('--tls-cert-file <file>', 'TLS serving certificate (default: plain HTTP)')
       .option('--tls-private-key-file <file>', 'private key for --tls-cert-file');
@@ -53,6 +55,7 @@ export const daemon = defineDaemon<Options>({
       log,
       page: new PageFiles(pageFolder),
       podPages,
+      clusterName: options.clusterName ?? new URL(client.transport.server).hostname,
       storeUrls: options.storeMetricsUrls,
       supervisorSocket: options.supervisorSocket,
     });

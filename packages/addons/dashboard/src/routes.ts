@@ -19,6 +19,7 @@ export interface RouteDeps {
   /** The clients of signed-in users. */
   readonly clients: ApiClients;
   readonly podPages: PodPages;
+  readonly clusterName: string;
   /** Metrics URLs of the store members. */
   readonly storeUrls: readonly string[];
   /** Control socket of a local cluster's supervisor. */
@@ -52,7 +53,7 @@ export function jsonRoutes(app: FastifyInstance, deps: RouteDeps): void {
   app.register(async (scope) => userRoutes(scope, deps));
 }
 
-function userRoutes(app: FastifyInstance, { clients, podPages, storeUrls, supervisorSocket }: RouteDeps): void {
+function userRoutes(app: FastifyInstance, { clients, podPages, clusterName, storeUrls, supervisorSocket }: RouteDeps): void {
   app.decorateRequest('user');
   app.addHook('onRequest', async (request) => {
     const token = /^Bearer (\S+)$/i.exec(request.headers.authorization ?? '')?.[1];
@@ -67,6 +68,10 @@ function userRoutes(app: FastifyInstance, { clients, podPages, storeUrls, superv
   app.delete('/pod-pages', async (request) => {
     podPages.endOf(user(request));
     return {};
+  });
+  app.get('/cluster', async (request) => {
+    await user(request).request({ method: 'GET', path: '/api' }); // checks the token
+    return { name: clusterName };
   });
   app.get('/capacity', (request) => capacity(user(request)));
   app.get('/raft/members', (request) => raftMembers(storeUrls, user(request)));

@@ -17,6 +17,7 @@ export interface Options extends CheckpointFlags {
   readonly ttl: number;
   readonly upstream: readonly string[];
   readonly resolvConf: string;
+  readonly machineAddressFile?: string;
   readonly cacheTtl: number;
   readonly healthzPort: number;
 }

@@ -26,6 +26,7 @@ import { Forwarder } from './forward/forwarder.js';
 import { serverAddressText } from './forward/server-address.js';
 import { syncUpstreams } from './forward/upstreams.js';
 import { customConfigWaitMs } from './limits.js';
+import { withMachineName } from './machine-name.js';
 import { type Listener, servedMetrics } from './served-metrics.js';
 import { allowedClients } from './server/allowed-clients.js';
 import { Responder } from './server/responder.js';
@@ -56,6 +57,7 @@ export const daemon = defineDaemon<Options>({
     listFlag(command, 'upstream', 'upstream servers for all other names (default: those in --resolv-conf)');
     command.option('--resolv-conf <file>', 'file with the upstream servers; reloaded when it changes', hostResolvConf);
     integerFlag(command, 'cache-ttl', 'maximum time to cache upstream responses, in seconds', 30, { min: 0, max: 3_600 });
+    command.option('--machine-address-file <file>', 'file with the address of host.flotilla.internal, in a local cluster');
     addCheckpointFlags(command);
     integerFlag(command, 'healthz-port', 'port of the health, readiness and metrics endpoints', 9_153, { min: 0, max: 65_535 });
   },
@@ -83,7 +85,12 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
       .filter((address) => address !== undefined)
       .filter((address) => !isUnspecified(address)),
   });
-  const resolver = new CustomResolver({ zone, upstream, openUpstream, clusterDomain: domain });
+  const resolver = new CustomResolver({
+    zone: withMachineName(zone, options.machineAddressFile, clock),
+    upstream,
+    openUpstream,
+    clusterDomain: domain,
+  });
   const custom = watchCustomConfig(client, resolver, domain);
   const customDueMs = clock.monotonicMs() + customConfigWaitMs;
   const synced = () => cluster.synced() && (custom.hasSynced || clock.monotonicMs() > customDueMs);

@@ -1,5 +1,13 @@
 import { isIP } from 'node:net';
-import { gatewaySharing, hasReason, type Ingress, type IngressBackend, ingressClassOf, type Persisted } from '@flotilla/api';
+import {
+  equalJson,
+  gatewaySharing,
+  hasReason,
+  type Ingress,
+  type IngressBackend,
+  ingressClassOf,
+  type Persisted,
+} from '@flotilla/api';
 import { type Logger, SetMap } from '@flotilla/base';
 import { joinKey, keyOf, type ResourceClient } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
@@ -25,6 +33,8 @@ export interface IngressReporterDeps {
   accessProblemsOf(access: Access): readonly string[];
   /** The published addresses, which all Ingresses share. */
   addresses(): readonly string[];
+  /** The HTTP and HTTPS ports at those addresses, unless they are the standard ones. */
+  ports?(): readonly number[];
   readonly log: Logger;
 }
 
@@ -70,7 +80,7 @@ export class IngressReporter {
   /** Updates the status of the affected Ingresses and emits Events for their problems. Never rejects. */
   async report(configuration: Source): Promise<void> {
     this.#warnOfPlan(configuration);
-    const addresses = this.#deps.addresses().join();
+    const addresses = [this.#deps.addresses(), this.#deps.ports?.()].join();
     const keys = addresses === this.#addresses ? this.#stale : new Set([...this.#stale, ...this.#reported.keys()]);
     this.#addresses = addresses;
     this.#stale = new Set();
@@ -154,12 +164,13 @@ export class IngressReporter {
 
   async #writeAddresses(ingress: Persisted<Ingress>): Promise<void> {
     const { ingresses, log } = this.#deps;
-    const addresses = this.#deps.addresses();
-    const known = ingress.status?.loadBalancer?.ingress?.map(({ ip, hostname }) => ip ?? hostname) ?? [];
-    if (known.join() === addresses.join()) return;
-    const status = {
-      loadBalancer: { ingress: addresses.map((address) => (isIP(address) === 0 ? { hostname: address } : { ip: address })) },
-    };
+    const ports = (this.#deps.ports?.() ?? []).map((port) => ({ port, protocol: 'TCP' as const }));
+    const entries = this.#deps.addresses().map((address) => ({
+      ...(isIP(address) === 0 ? { hostname: address } : { ip: address }),
+      ...(ports.length > 0 && { ports }),
+    }));
+    if (equalJson(ingress.status?.loadBalancer?.ingress ?? [], entries)) return;
+    const status = { loadBalancer: { ingress: entries } };
     try {
       await ingresses.updateStatus({ ...ingress, status });
     } catch (error) {

@@ -260,6 +260,7 @@ export const daemon = defineDaemon<Options>({
       crossingsOf: (backend) => audit.problemsOf(backend),
       trustsNamespaces,
       addresses: shared.addresses,
+      ports: shared.ports,
     });
     const statusReporter = new StatusReporter({
       client,

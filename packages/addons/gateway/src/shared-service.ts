@@ -29,6 +29,10 @@ export class SharedService {
   /** The addresses in the status of Ingresses and Gateways. */
   readonly addresses = (): readonly string[] => (this.isOnNodes ? addressesOf(this.#services.get(key)) : this.#fallback);
 
+  /** The HTTP and HTTPS ports at those addresses; none if they are the standard ones. */
+  readonly ports = (): readonly number[] =>
+    this.hasOnlyNodePorts ? [this.nodePort('http'), this.nodePort('https')].filter((port) => port !== undefined) : [];
+
   /** Whether this port of every node leads to the gateways. */
   servesOnNodes(port: number): boolean {
     const ports = this.#services.get(key)?.spec.ports ?? [];

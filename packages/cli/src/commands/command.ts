@@ -6,9 +6,7 @@ export interface Subcommand {
   readonly description: string;
   /** Arguments as commander writes them: `<name>`, `[names...]`. */
   readonly arguments?: string;
-  /** Takes `--name` to select one of several local clusters. */
-  readonly named?: true;
-  /** Does not take `--state-dir`. */
+  /** Acts on no cluster, so it takes neither `--state-dir` nor `--name`; see `select-cluster.ts`. */
   readonly stateless?: true;
   /** Adds the flags. */
   options?(command: Command): void;

@@ -2,5 +2,5 @@ import type { Command } from 'commander';
 
 /** The flag of every command that calls the API. */
 export function addKubeconfigFlag(command: Command): void {
-  command.option('--kubeconfig <file>', "kubeconfig file (default: the state directory's, then $KUBECONFIG)");
+  command.option('--kubeconfig <file>', 'kubeconfig file, which may be that of any cluster');
 }

@@ -12,7 +12,7 @@ const regenerate = 'UPDATE_GOLDEN=1 scripts/test packages/cli/src/commands/refer
 const introduction = `<!-- Generated from the commands' help. To regenerate: ${regenerate} -->
 # Commands
 
-Commands that work on a cluster take \`--state-dir DIR\`, which defaults to \`$FLOTILLA_STATE_DIR\`, or else to \`.flotilla/\` in a checkout and \`/var/lib/flotilla\` for an
+Commands [select their cluster](local-cluster.md#which-cluster) with \`--name NAME\` or \`--state-dir DIR\`, which defaults to \`$FLOTILLA_STATE_DIR\`, or else to \`.flotilla/\` in a checkout and \`/var/lib/flotilla\` for an
 installed package run as root. For the daemons, see [Flags](flags.md) and \`flotilla DAEMON --help\`.`;
 
 const escaped = (text: string) => text.replace(/[|<*\\]/g, '\\$&');
@@ -31,7 +31,10 @@ function entriesOf(command: Command, path: string): Entry[] {
   const help = command.createHelp();
   const flags = help
     .visibleOptions(command)
-    .filter(({ long }) => long !== '--help' && long !== '--state-dir')
+    .filter(
+      ({ long }) =>
+        long !== '--help' && long !== '--state-dir' && (long !== '--name' || command.getOptionValue('stateDir') === undefined),
+    )
     .map((option) => ({
       name: `\`${option.long}\``,
       row: `| \`${option.flags.replaceAll('|', '\\|')}\` | ${escaped(help.optionDescription(option).replace(' (default: false)', ''))} |`,

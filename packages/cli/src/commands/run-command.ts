@@ -1,15 +1,15 @@
 import { setImmediate } from 'node:timers/promises';
-import { defaultStateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { Command, CommanderError } from 'commander';
-import { namedStateDir, selectingFlag, withSelectedCluster } from '../cluster-name.js';
+import { withSelectedCluster } from '../cluster-name.js';
 import { daemonNames } from '../daemons.js';
 import type { Subcommand, SubcommandOptions } from './command.js';
 import { errorLine } from './error-line.js';
 import { subcommands } from './index.js';
+import { addSelectionFlags, selectCluster } from './select-cluster.js';
 
 const helpGroups: Readonly<Record<string, readonly string[]>> = {
-  'Run a local cluster:': ['up', 'down', 'status', 'doctor', 'env', 'sign-in', 'test-cluster'],
+  'Run a local cluster:': ['up', 'down', 'status', 'doctor', 'clusters', 'env', 'kubeconfig', 'sign-in', 'test-cluster'],
   'Work with objects and images:': ['get', 'apply', 'delete', 'logs', 'why', 'image'],
   'Control processes and inject faults:': ['start', 'stop', 'restart', 'lab'],
   'Run a cluster of machines:': [
@@ -33,7 +33,7 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
     'rejoin',
     'upgrade',
   ],
-  'Used by Docker Compose and systemd:': ['certificates', 'host', 'welcome', 'supervise'],
+  'Used by Docker Compose and systemd:': ['certificates', 'host', 'welcome', 'registry', 'supervise'],
 };
 
 const printingCommands = ['get', 'logs', 'env', 'version', 'completion'];
@@ -99,23 +99,12 @@ function addSubcommand(
   const command = program
     .command(subcommand.arguments === undefined ? subcommand.name : `${subcommand.name} ${subcommand.arguments}`)
     .description(subcommand.description);
-  if (!subcommand.stateless)
-    command.option(
-      '--state-dir <directory>',
-      "the cluster's state directory",
-      process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir,
-    );
-  if (subcommand.named)
-    command.option('--name <name>', 'an additional local cluster, with its own state directory, ports and kubeconfig context');
+  if (!subcommand.stateless) addSelectionFlags(command);
   subcommand.options?.(command);
   command.action(async () => {
-    const name: string | undefined = subcommand.named && command.getOptionValue('name');
-    const stateDir = name === undefined ? undefined : namedStateDir(name);
-    if (stateDir !== undefined && command.getOptionValueSource('stateDir') !== 'cli')
-      command.setOptionValueWithSource('stateDir', stateDir, 'implied');
-    const selection = selectingFlag(command);
-    await run(command.args, { ...command.opts(), selection }).catch((error: unknown) => {
-      if (error instanceof ConfigError) error.message = withSelectedCluster(error.message, selection);
+    const selected = await selectCluster(command);
+    await run(command.args, { ...command.opts(), ...selected }).catch((error: unknown) => {
+      if (error instanceof ConfigError) error.message = withSelectedCluster(error.message, selected['selection']);
       throw error;
     });
   });

@@ -21,6 +21,7 @@ import { ephemeralVolumeController } from './controllers/ephemeral-volume/index.
 import { garbageCollector } from './controllers/garbage-collector/index.js';
 import { horizontalPodAutoscalerController } from './controllers/horizontal-pod-autoscaler/index.js';
 import { jobController } from './controllers/job/index.js';
+import { loadedImagesController } from './controllers/loaded-images/index.js';
 import { localVolumeProvisioner } from './controllers/local-volume-provisioner/index.js';
 import { namespaceController } from './controllers/namespace/index.js';
 import { nodeIpamController } from './controllers/node-ipam/index.js';
@@ -94,6 +95,7 @@ export const controllers: readonly Controller[] = [
   bootstrapSignerController,
   tokenCleanerController,
   acmeController,
+  loadedImagesController,
 ];
 
 /**

@@ -46,6 +46,22 @@ export {
 export { gatewayIdentity } from './conventions/gateway-identity.js';
 export { gatewaySharing, listsNamespace } from './conventions/gateway-sharing.js';
 export {
+  digestNameOf,
+  findLoadedImage,
+  type ImageCatalog,
+  imageCatalogData,
+  imageCatalogKey,
+  imageRepository,
+  kubeletEndpoints,
+  type LoadedImage,
+  loadedImageNames,
+  parseImageCatalog,
+  qualifiedImageName,
+  withLoadedImages,
+  workloadImages,
+  workloadTypes,
+} from './conventions/image-catalog.js';
+export {
   currentProbeResult,
   failingProcesses,
   nodeProbeConditions,
@@ -146,6 +162,7 @@ export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.j
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.js';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.js';
 export { allowsNamespace, gatewayControllerName, ingressClassOf } from './kinds/networking/gateway-selection.js';
+export { ingressUrls } from './kinds/networking/ingress-urls.js';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.js';
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.js';
 export { classAnnotation, storageClassOf } from './kinds/storage/class-name.js';

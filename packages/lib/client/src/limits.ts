@@ -85,3 +85,8 @@ export const checkpointLimits = {
   /** A file that no informer uses is deleted after this long. It must exceed a daemon's shutdown. */
   sweepDelayMs: 30_000,
 } as const;
+
+/** The size of each request of a blob's upload, small enough to finish within the API server's 60 s timeout. */
+export const blobChunkBytes = 2 * 2 ** 20;
+/** Leaves room in the image catalog's ConfigMap, which holds 1 MiB, for what its controller adds. */
+export const imageCatalogBytesMax = 768 * 1024;

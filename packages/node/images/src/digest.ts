@@ -6,6 +6,12 @@ export function digestOf(data: Buffer | string): string {
   return `sha256:${createHash('sha256').update(data).digest('hex')}`;
 }
 
+export async function digestOfStream(source: AsyncIterable<Buffer>): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const chunk of source) hash.update(chunk);
+  return `sha256:${hash.digest('hex')}`;
+}
+
 /**
  * Passes a stream through, and throws at its end if the digest does not match.
  * @param digest `sha256:…`

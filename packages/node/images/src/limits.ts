@@ -67,3 +67,13 @@ export const orphanAgeMsMin = 3_600_000;
 /** How often a node that receives an archive sends a heartbeat, and how long the sender waits for one. */
 export const transferHeartbeatMs = 5_000;
 export const transferSilenceMsMax = 60_000;
+
+/** The size limit of a loaded or pushed layer, and the disk space that its upload must leave free. */
+export const blobBytesMax = 64 * 2 ** 30;
+export const blobDiskReserveBytes = 256 * 2 ** 20;
+
+/** The buffer size for blobs. Node.js' default of 64 KiB takes a thread switch too often for a large layer. */
+export const blobReadBytes = 2 ** 20;
+
+/** The limit on the indexes and manifests of one loaded image, for all its platforms and their attestations. */
+export const imageManifestsMax = 64;

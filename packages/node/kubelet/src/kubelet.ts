@@ -12,6 +12,8 @@ import type { DeviceManager } from './devices/device-manager.js';
 import { pressureRejection } from './eviction/admit.js';
 import type { EvictionManager } from './eviction/eviction-manager.js';
 import { createEvictionManager } from './eviction/make-eviction.js';
+import type { LoadedImages } from './images/loaded-images.js';
+import { openLoadedImages } from './images/open-loaded-images.js';
 import type { KubeletDeps } from './kubelet-deps.js';
 import { lastStatusTimeoutMs, statusRetry, volumeMeasuring } from './limits.js';
 import type { ArchivedLogs } from './logs/ended-logs.js';
@@ -80,6 +82,7 @@ export class Kubelet {
   readonly #backupHolds = new BackupHolds();
   readonly #inputs: StartInputs;
   readonly #apiWait: ApiWait;
+  readonly #loadedImages: LoadedImages | undefined;
   #shutdown: Promise<void> | undefined;
   #evicting: Promise<void> | undefined;
 
@@ -192,6 +195,7 @@ export class Kubelet {
       node: () => this.#node,
       onChange: () => void this.#agent.report(),
     });
+    this.#loadedImages = this.#openLoadedImages(recorder);
     this.#workers = this.#makeWorkers(events);
     this.#sources = new PodSources({
       ...deps,
@@ -226,6 +230,7 @@ export class Kubelet {
       probeResults: this.#probeResults,
       endedLogs: this.#endedLogs,
       backupHolds: this.#backupHolds,
+      loadedImages: this.#loadedImages,
       claims: this.#claims,
       volumeUsage: this.#volumeUsage,
       csi: this.#csi,
@@ -244,6 +249,7 @@ export class Kubelet {
       await this.#agent.start(signal, (node) => this.#seeNode(node));
       if (this.#nodes.isRestored) await this.#nodes.listed(signal);
       void this.#csi.start();
+      void this.#loadedImages?.run(signal);
       await Promise.all([informers, this.#followPodCidr(), this.#managePods()]);
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -383,6 +389,18 @@ export class Kubelet {
     });
   }
 
+  #openLoadedImages(recorder: EventRecorder): LoadedImages | undefined {
+    return openLoadedImages(this.#config.imageDir, this.#deps, {
+      onLoaded: () => {
+        for (const pod of this.#workers.list()) this.#workers.wake(podUid(pod));
+      },
+      onCollected: (name) => {
+        const message = `The loaded image "${name}", which no workload names, was deleted from this node.`;
+        if (this.#node !== undefined) recorder.warning(this.#node, 'LoadedImageDeleted', message);
+      },
+    });
+  }
+
   #openCsi(recorder: EventRecorder): Csi {
     const { client, clock, log } = this.#deps;
     const { nodeName, rootDir } = this.#config;
@@ -420,6 +438,7 @@ export class Kubelet {
       events,
       host: this.#host,
       credentials: this.#deps.credentials,
+      loadedImages: this.#loadedImages,
       claims: this.#claims,
       csi: this.#csi.volumes,
       devices: this.#devices,

@@ -178,3 +178,19 @@ export const significantFraction = 0.1;
 
 /** How long a container's start waits for the API to confirm what the kubelet has cached. Flotilla-specific. */
 export const apiConfirmationMs = 500;
+
+export const imageCatalogLimits = {
+  /** How long a container's start waits for the catalog of loaded images, and how long starts skip it after a failure. */
+  timeoutMs: 5_000,
+  retryMs: 10_000,
+  /** The period of image garbage collection. */
+  syncMs: 300_000,
+  /** A spare copy of an image must leave this share of the disk free: image garbage collection's default low threshold. */
+  freeShareMin: 0.2,
+} as const;
+
+/** How many other nodes are tried for a loaded image, and how slow one may be before the next is tried. */
+export const imagePeerLimits = { peersMax: 50, silenceMs: 30_000, bytesPerMsMin: 50 } as const;
+
+/** How often a response shows that an image is still being verified or unpacked. */
+export const imageHeartbeatMs = 5_000;

@@ -1,6 +1,7 @@
 import { reloadingTls, tlsPolicy } from '@flotilla/process';
 import type { BackupHolds } from './backup/backup-holds.js';
 import type { KubeletConfig } from './config.js';
+import type { LoadedImages } from './images/loaded-images.js';
 import type { KubeletDeps } from './kubelet-deps.js';
 import type { ArchivedLogs } from './logs/ended-logs.js';
 import type { ProbeResults } from './metrics/probe-results.js';
@@ -24,6 +25,7 @@ interface ServeDeps extends KubeletDeps {
   readonly probeResults: ProbeResults;
   readonly endedLogs: ArchivedLogs;
   readonly backupHolds: BackupHolds;
+  readonly loadedImages: LoadedImages | undefined;
   readonly claims: ClaimedVolumes;
   readonly volumeUsage: VolumeUsage;
   readonly csi: Csi;
@@ -53,6 +55,7 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
       systemLogQuery: settings.enableSystemLogQuery,
       debuggingHandlers: settings.enableDebuggingHandlers,
       endedLogs: deps.endedLogs,
+      loadedImages: deps.loadedImages,
       clock,
       configuration: config.effective,
       zPages: deps.zPages,

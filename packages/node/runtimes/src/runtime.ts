@@ -1,4 +1,5 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
+import type { BlobImage } from '@flotilla/images';
 import type { ContainerDevices } from './container-devices.js';
 
 /**
@@ -99,6 +100,8 @@ export interface ContainerRuntime {
    * @returns a report for the user
    */
   readonly loadImages?: ((archive: AsyncIterable<Buffer>, name: string | undefined) => Promise<string>) | undefined;
+  /** Adds an image under qualified names. Undefined if the runtime cannot. */
+  readonly addImage?: ((image: BlobImage, names: readonly string[]) => Promise<void>) | undefined;
   listImages(): Promise<readonly Image[]>;
   /** Removes an image from the node. Idempotent. */
   removeImage(image: ImageSpec): Promise<void>;

@@ -1,18 +1,25 @@
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { ConfigError, ignoreCodes, silentLogger } from '@flotilla/base';
-import { ApiClient, loadKubeconfig } from '@flotilla/client';
+import { ApiClient, type ConnectionConfig, loadKubeconfig } from '@flotilla/client';
 import { flotillaVersion, systemClock, systemRandom } from '@flotilla/process';
+import { valueInKubeconfig } from './pki/kubeconfig.js';
 import { hasAdminKubeconfig, type SavedCluster, StateDir } from './state-dir.js';
 import { apiUrl } from './topology/cluster.js';
+import { adminKubeconfigName } from './topology/credential-names.js';
 
-/** Opens a client for the cluster that the parsed flags `stateDir` and `kubeconfig` select. */
+/** Opens a client for the cluster that the options `stateDir`, `kubeconfig` and `context` select. */
 export async function openCluster(options: Readonly<Record<string, unknown>>): Promise<ApiClient> {
   const state = new StateDir(String(options['stateDir']));
   const saved = options['kubeconfig'] === undefined ? loadIfOurs(state) : undefined;
   const path = resolve(String(options['kubeconfig'] ?? defaultKubeconfig(state, saved)));
   // Only another cluster may be behind a proxy. A state directory's own cluster is on this machine's network.
-  const connection = await loadKubeconfig(path, { usesProxyVariables: !path.startsWith(`${resolve(state.root)}/`) });
+  const usesProxyVariables = !path.startsWith(`${resolve(state.root)}/`);
+  const context = options['context']?.toString();
+  const connection =
+    saved !== undefined && path === state.kubeconfig
+      ? await loadOwn(state, saved)
+      : await loadKubeconfig(path, { usesProxyVariables, ...(context !== undefined && { context }) });
   // On a control plane, add its own API server as a fallback, so that commands work while the control plane endpoint is down.
   const own = saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
   return new ApiClient({
@@ -22,6 +29,17 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
     log: silentLogger,
     userAgent: `flotilla/${flotillaVersion}`,
   });
+}
+
+/** Users export the state directory's kubeconfig, so its current context may be any cluster's. */
+async function loadOwn(state: StateDir, { cluster }: SavedCluster): Promise<ConnectionConfig> {
+  const generated = join(state.pki, adminKubeconfigName(cluster));
+  const contextOf = (path: string) => valueInKubeconfig(readFileSync(path, 'utf8'), 'current-context');
+  if (!existsSync(generated) || contextOf(generated) === contextOf(state.kubeconfig)) return loadKubeconfig(state.kubeconfig);
+  const own = await loadKubeconfig(generated);
+  // Only the namespace is taken from there, so a context that does not load does no harm.
+  const { ca, namespace } = await loadKubeconfig(state.kubeconfig, { anonymous: true }).catch(() => own);
+  return ca === own.ca && namespace !== undefined ? { ...own, namespace } : own;
 }
 
 /** Loads the saved cluster. With `KUBECONFIG` set, an unreadable state directory is ignored. */

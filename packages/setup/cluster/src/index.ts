@@ -23,6 +23,7 @@ export {
 export { openCluster } from './cluster-client.js';
 export { manifestErrors } from './manifests/manifest-errors.js';
 export { manifestBytesMax, manifestPaths, manifestsDirectory } from './manifests/manifest-paths.js';
+export { isFlotillaCa, isSameCa } from './pki/cluster-identity.js';
 export {
   createEncryptionKey,
   type EncryptionKey,
@@ -41,6 +42,8 @@ export {
   userInKubeconfig,
 } from './pki/expiry.js';
 export { kubeconfig, valueInKubeconfig } from './pki/kubeconfig.js';
+export { type ClusterEntry, clusterOfContext, readKubeconfigFile } from './pki/kubeconfig-file.js';
+export { type MergedContext, mergeContext, mergedContexts, removeContext, saveMergedContexts } from './pki/merged-contexts.js';
 export { ensureStateSecrets } from './pki/shared-secrets.js';
 export { writeKeyPair, writePrivate } from './pki/write-private.js';
 export {
@@ -83,7 +86,7 @@ export {
 } from './topology/cluster.js';
 export { cert, key } from './topology/component-names.js';
 export { storeOf, storePeerUrl } from './topology/components.js';
-export { certificateNames, keyFileNames, kubeconfigNames } from './topology/credential-names.js';
+export { adminKubeconfigName, certificateNames, keyFileNames, kubeconfigNames } from './topology/credential-names.js';
 export {
   type ClusterSettings,
   clusterOf,

@@ -188,6 +188,11 @@ export class StateDir {
     return join(this.root, 'resolv.conf');
   }
 
+  /** The file with the address at which pods reach the machine of a local or Compose cluster. */
+  get machineAddress(): string {
+    return join(this.root, 'machine-address');
+  }
+
   /** A marker file that exists once `flotilla up` has finished starting the running cluster. */
   get upFinished(): string {
     return join(this.pids, 'up-finished');

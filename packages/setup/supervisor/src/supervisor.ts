@@ -264,7 +264,8 @@ export class Supervisor {
   }
 
   #manage(spec: ProcessSpec): ManagedProcess {
-    const { state, output, command, hosts, sandboxes, clock, random, log } = this.#options;
+    const { state, output, command, sandboxes, clock, random, log } = this.#options;
+    const hosts = spec.isOutside === true ? undefined : this.#options.hosts;
     const logFile = output === 'files' ? join(state.logs, `${spec.name}.log`) : undefined;
     const files = { logFile, pidFile: join(state.pids, `${spec.name}.pid`) };
     const beforeStart = (isWanted: () => boolean) => this.#replacePredecessor(spec, isWanted);

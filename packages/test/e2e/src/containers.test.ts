@@ -7,6 +7,7 @@ import { eventually, fileRequires, program } from '@flotilla/testing';
 import { TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { proveDenial } from './harness/denial.js';
+import { writeImageArchive } from './harness/image-archive.js';
 import { busyboxLayer } from './harness/public-images.js';
 import { readmeCurl } from './harness/readme.js';
 import { namespaceHosts } from './harness/requirements.js';
@@ -14,6 +15,9 @@ import { namespaceHosts } from './harness/requirements.js';
 // Part of the default run: it must pass without root or subordinate IDs, and with Debian 12's kubectl 1.20.
 const { after, before, test } = fileRequires(namespaceHosts, program('bash', 'busybox', 'curl', 'docker-registry', 'kubectl'));
 
+const registryPort = 15_001;
+
+let layer: string;
 let directory: string;
 let registry: TestRegistry;
 let cluster: TestCluster;
@@ -31,7 +35,7 @@ function serves(url: string, body: string, ...flags: readonly string[]): Promise
 before(async () => {
   directory = await mkdtemp(join(tmpdir(), 'flotilla-containers-'));
   registry = await startRegistry();
-  const layer = await busyboxLayer(directory);
+  layer = await busyboxLayer(directory);
   for (const version of ['1', '2']) {
     await writeFile(join(layer, 'index.html'), `version ${version}`);
     const config = { Cmd: ['sh', '-c', 'trap exit TERM; httpd -f -vv -p 8080 & wait'], Env: ['PATH=/bin'] };
@@ -44,7 +48,7 @@ before(async () => {
     controlPlanes: 1,
     nodes: 2,
     bare: true,
-    upArgs: [`--registries=${registries}`],
+    upArgs: [`--registries=${registries}`, `--registry-port=${registryPort}`],
   });
 });
 after(async () => {
@@ -80,6 +84,33 @@ test('an Ingress serves the new image after a rolling update', async () => {
   await kubectl('set', 'image', 'deployment/web', 'web=web:2');
   await kubectl('rollout', 'status', 'deployment/web');
   await serves(`http://${cluster.nodeAddress(1)}:30081/`, 'version 2', '-H', 'Host: web.localhost');
+  await eventually('the Ingress shows that port', async () => assert.match(await kubectl('get', 'ingress'), / 30081 /));
 });
 
 test('a deny-all NetworkPolicy is enforced from the first packet', () => proveDenial(kubectl));
+
+const runSleeping = (name: string, image: string) =>
+  kubectl('run', name, `--image=${image}`, '--overrides={"spec": {"terminationGracePeriodSeconds": 0}}');
+const sleeping = { Cmd: ['sleep', '999'], Env: ['PATH=/bin'] };
+
+test('a pod runs an image that was pushed to the announced registry', async () => {
+  const host = `localhost:${registryPort}`;
+  assert.match(await kubectl('get', 'configmap', 'local-registry-hosting', '-n', 'kube-public', '-o', 'yaml'), new RegExp(host));
+  await pushImage(`http://127.0.0.1:${registryPort}`, 'pushed:latest', { layers: [layer], config: sleeping });
+  await runSleeping('pushed', `${host}/pushed`);
+  await kubectl('wait', '--for=condition=Ready', 'pod/pushed');
+});
+
+test('a waiting pod starts when its image is loaded, and prune removes the build that it replaced', async () => {
+  const load = async (build: string) => {
+    const archive = await writeImageArchive(layer, { 'localhost/own:1': { ...sleeping, Labels: { build } } });
+    assert.equal((await cluster.flotilla('image load', archive)).stdout, 'Loaded image: localhost/own:1\n');
+  };
+  await runSleeping('own', 'localhost/own:1');
+  await eventually('the pull fails', async () => assert.match(await kubectl('get', 'pod', 'own'), /ImagePull/));
+  await load('1');
+  await kubectl('wait', '--for=condition=Ready', 'pod/own');
+  for (const build of ['2', '3']) await load(build);
+  // The pod runs the first build, and the tag has the third.
+  assert.equal((await cluster.flotilla('image prune')).stdout.match(/^Deleted: /gm)?.length, 1);
+});

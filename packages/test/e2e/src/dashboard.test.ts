@@ -196,6 +196,19 @@ describe('the dashboard in a real browser', () => {
     await cluster.kubectl(['delete', '--namespace=shop', 'service/cart', 'deployment/cart']);
   });
 
+  test("shows the cluster's name, the pods' usage, an Ingress's hosts and a Secret's keys", async () => {
+    await page.getByText('Cluster flotilla').waitFor();
+    await cluster.kubectl(['create', 'secret', 'generic', 'keys', '--from-literal=password=hidden']);
+    await cluster.kubectl(['create', 'ingress', 'hosts', '--rule=shop.localhost/*=shop:80']);
+    await openObject('Secrets', 'keys');
+    await page.getByLabel('Keys').getByText('password').waitFor();
+    await openObject('Ingresses', 'hosts');
+    await page.getByLabel('Hosts').getByRole('link', { name: 'http://shop.localhost:30081/' }).waitFor();
+    await cluster.kubectl(['delete', 'ingress/hosts', 'secret/keys']);
+    await page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: 'Pods', exact: true }).click();
+    await page.getByRole('columnheader', { name: 'Memory' }).waitFor();
+  });
+
   test('scaling a Deployment shows its new pods without a reload', async () => {
     await openObject('Deployments', 'web');
     page.once('dialog', (dialog) => void dialog.accept('2'));

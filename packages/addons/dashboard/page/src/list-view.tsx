@@ -3,6 +3,7 @@ import { ageOf } from './age.js';
 import { selectedTime, TimePicker, withSelectedTime } from './moment.js';
 import { NamespacePicker, selectedNamespace } from './namespace-picker.js';
 import { usePastTable } from './past-table.js';
+import { useUsageColumns } from './pod-usage-columns.js';
 import { problemOf } from './problems.js';
 import { type Resource, titleOf } from './resources.js';
 import { currentUrl, Link, navigate, objectPath, setQuery } from './routing.js';
@@ -34,7 +35,9 @@ export function ListView({ resource }: { readonly resource: Resource }) {
 }
 
 function PresentList({ resource, namespace }: ListProps) {
-  return <List resource={resource} namespace={namespace} table={useLiveTable(resource, namespace)} />;
+  const isOfPods = resource.group === '' && resource.plural === 'pods';
+  const table = useUsageColumns(useLiveTable(resource, namespace), isOfPods, namespace);
+  return <List resource={resource} namespace={namespace} table={table} />;
 }
 
 function PastList({ resource, namespace, atMs }: ListProps & { readonly atMs: number }) {

@@ -1,7 +1,11 @@
+import { useEffect } from 'preact/hooks';
 import { withSelectedTime } from './moment.js';
 import { namespaceQuery } from './namespace-picker.js';
 import { type Resource, resourceOf, resources, titleOf } from './resources.js';
 import { currentUrl, Link, listPath } from './routing.js';
+import { usePoll } from './use-poll.js';
+
+const clusterNameEveryMs = 30_000;
 
 /** The most used kinds. All others are listed below them, by API group. */
 const sections: Readonly<Record<string, readonly (readonly [group: string, plural: string])[]>> = {
@@ -44,6 +48,7 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
       <Link to="/" class="brand">
         Flotilla
       </Link>
+      <ClusterName />
       <Link to="/" current={currentUrl.value.pathname === '/'}>
         Overview
       </Link>
@@ -82,6 +87,15 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
       </details>
     </nav>
   );
+}
+
+/** Also puts the name into the tab's title, so that the tabs of several clusters differ. */
+function ClusterName() {
+  const name = usePoll<{ readonly name: string }>('/cluster', clusterNameEveryMs).value?.name;
+  useEffect(() => {
+    if (name !== undefined) document.title = `${name} · Flotilla`;
+  }, [name]);
+  return <p class="cluster-name quiet">{name !== undefined && `Cluster ${name}`}</p>;
 }
 
 function Kinds({ resources: shown }: { readonly resources: readonly Resource[] }) {

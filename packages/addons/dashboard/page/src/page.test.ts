@@ -23,6 +23,8 @@ const { portsOf, whyNoPodPages } = await import('./pod-ports.js');
 const { apiPath, resources, resourcesOf, titleOf } = await import('./resources.js');
 const { fieldsAt, walk } = await import('./schema.js');
 const { lintYaml } = await import('./yaml-lint.js');
+const { containerSettings } = await import('./content-summary.js');
+const { usageCells } = await import('./pod-usage-columns.js');
 const { axisTop, linePath } = await import('./usage-chart.js');
 
 const columns = (...names: string[]): Column[] => names.map((name) => ({ name, type: 'string', priority: 0 }));
@@ -336,4 +338,27 @@ test('a comparison reports created, deleted and changed objects, and ignores sta
     compare(resource, before, after).map(({ kind, before: old, after: now }) => `${kind} ${(now ?? old)?.metadata.name}`),
     ['gone old', 'changed other', 'new fresh'],
   );
+});
+
+test("a pod's row has the sum of its containers' usage", () => {
+  const containers = [{ usage: { cpu: '1500000n', memory: '1024Ki' } }, { usage: { cpu: '1', memory: '1Gi' } }];
+  assert.deepEqual(usageCells({ metadata: { name: 'a' }, containers }), ['1002m', '1025Mi']);
+});
+
+test("a container's summary names the sources of its variables and mounts", () => {
+  const container = {
+    name: 'c',
+    env: [
+      { name: 'MODE', value: 'dev' },
+      { name: 'PASSWORD', valueFrom: { secretKeyRef: { name: 'db', key: 'password' } } },
+    ],
+    volumeMounts: [{ name: 'v', mountPath: '/data', readOnly: true }],
+    resources: { limits: { memory: '1Gi' } },
+  };
+  assert.deepEqual(containerSettings(container, [{ name: 'v', persistentVolumeClaim: { claimName: 'files' } }]), {
+    Variables: ['MODE=dev', 'PASSWORD from Secret db, key password'],
+    Mounts: ['/data from claim files (read-only)'],
+    Requests: [],
+    Limits: ['memory=1Gi'],
+  });
 });

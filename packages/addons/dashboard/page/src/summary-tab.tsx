@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { ageOf } from './age.js';
 import { api, type KubeObject } from './api.js';
+import { ContentSummary } from './content-summary.js';
 import { timeOf } from './journey.js';
 import { EventList } from './overview.js';
 import { Ports } from './pod-ports.js';
@@ -32,6 +33,7 @@ export function SummaryTab({ resource, object }: SummaryProps) {
           <Containers pod={object} />
         </>
       )}
+      <ContentSummary resource={resource} object={object} />
       {resource.plural === 'nodes' && <NodeUsage name={name} />}
       {['pods', 'services'].includes(resource.plural) && <Ports resource={resource} object={object} />}
       <Conditions object={object} />

@@ -1,4 +1,4 @@
-import { type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
+import { type Ingress, ingressUrls, type Persisted, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, refInSameNamespace } from '../finding.js';
 import { count, flag, kubectl, listText, patchCommand } from '../text.js';
 import { namesOf, type View } from '../view.js';
@@ -30,9 +30,21 @@ export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysi
   );
   const findings = [...wrongClass(view, ingress), ...backends, ...certificates];
   return {
-    summary: `Ingress ${name} has ${count(services.length, 'backend')}.${hostUsers(view, ingress)}`,
+    summary: `Ingress ${name} has ${count(services.length, 'backend')}.${whereServed(ingress)}${hostUsers(view, ingress)}`,
     findings: findings.length > 0 ? findings : gatewayRejection(view, ingress),
   };
+}
+
+/** A sentence after a space; '' while the Ingress has no address. */
+function whereServed(ingress: Ingress): string {
+  const urls = ingressUrls(ingress);
+  const { ip, hostname } = ingress.status?.loadBalancer?.ingress?.[0] ?? {};
+  if (urls.length === 0) return '';
+  // Clients resolve *.localhost to 127.0.0.1 themselves.
+  const isResolved = urls.every(
+    (url) => url.includes(`//${ip ?? hostname}`) || (ip === '127.0.0.1' && /[/.]localhost[:/]/.test(url)),
+  );
+  return ` It is at ${listText(urls)}${isResolved ? '' : `, where the name must resolve to ${ip ?? hostname}`}.`;
 }
 
 function wrongClass(view: View, ingress: Persisted<Ingress>): readonly Finding[] {

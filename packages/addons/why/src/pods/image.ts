@@ -3,6 +3,7 @@ import { type Finding, finding } from '../finding.js';
 import { flag, kubectl, kubectlOn } from '../text.js';
 import { eventsOf, type View } from '../view.js';
 import { workloadCommand, workloadOf, workloadScope } from '../workloads.js';
+import { imageCopies } from './image-copies.js';
 
 export const imageReasons: readonly string[] = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
 
@@ -32,6 +33,15 @@ export function imageProblem(
     const fix = 'Use the form registry/name:tag, with the name in lower case.';
     return finding(pod, { ...common, evidence, reason, cause: `"${image}" is not a valid image name`, fix, command: setImage });
   }
+  const copies = imageCopies(view, pod, image);
+  const { similar } = copies;
+  const ofCopies =
+    similar === undefined
+      ? copies.fix !== undefined && { fix: copies.fix, command: 'flotilla image load IMAGE' }
+      : {
+          fix: `If you mean ${similar}, use that name. ${loadAdvice}`,
+          command: workload.kind === 'Job' ? undefined : kubectlOn(workload, 'set image', `${name}=${similar}`),
+        };
   if (reason === 'ErrImageNeverPull') {
     const cause = `Image "${image}" is not on node ${pod.spec.nodeName}, and imagePullPolicy is Never`;
     return finding(pod, {
@@ -40,6 +50,8 @@ export function imageProblem(
       cause,
       fix: 'Allow pulling the image, or load it on all nodes from a file that "docker save" wrote.',
       command: 'flotilla image load FILE',
+      evidence: [...common.evidence, ...copies.evidence],
+      ...ofCopies,
     });
   }
   // Fall back to the pod's events, because during ImagePullBackOff some kubelets omit the pull error from the container status.
@@ -74,12 +86,18 @@ export function imageProblem(
     ...common,
     reason: 'ImagePullFailed',
     cause: `Image "${image}" cannot be pulled: ${detail}`,
-    evidence: [...common.evidence, ...absent.map((one) => `The imagePullSecret "${one.name}" does not exist.`)],
+    evidence: [
+      ...common.evidence,
+      ...absent.map((one) => `The imagePullSecret "${one.name}" does not exist.`),
+      ...copies.evidence,
+    ],
     ...(/unauthorized|denied|\b40[13]\b|credentials/i.test(error)
       ? {
           fix: `Check the image name. ${loadAdvice} If the image is private, create a pull secret and list it in imagePullSecrets.`,
           command: kubectl(namespace, 'create', 'secret', 'docker-registry', absent[0]?.name ?? 'NAME', ...credentials),
         }
       : { fix: `Check the image name and tag, and that the node can reach the registry. ${loadAdvice}`, command: setImage }),
+    // Another tag of a private image is no reason to doubt the name.
+    ...((similar === undefined || (pod.spec.imagePullSecrets ?? []).length === 0) && ofCopies),
   });
 }

@@ -35,7 +35,6 @@ async function readUrls({ webhookFile, heartbeatFile }: Flags): Promise<Record<'
 
 const set: Subcommand = {
   name: 'set',
-  named: true,
   description: 'Send a test message to a webhook, and from then on what "flotilla why" finds; replaces all earlier settings',
   options(command) {
     addPkiFlag(command);
@@ -70,7 +69,6 @@ const set: Subcommand = {
 
 const unset: Subcommand = {
   name: 'unset',
-  named: true,
   description: 'Stop alerts and the heartbeat, and delete their URLs',
   options: addPkiFlag,
   async run(_, flags: Flags) {

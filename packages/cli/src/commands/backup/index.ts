@@ -31,7 +31,6 @@ const partialExitCode = 3;
 
 const create: Subcommand = {
   name: 'create',
-  named: true,
   arguments: '[file]',
   description: 'Save the store, the keys and all local volumes to a file, "-" or a repository; pods that use them pause briefly',
   options(command) {
@@ -104,7 +103,6 @@ const verify: Subcommand = {
 
 const restore: Subcommand = {
   name: 'restore',
-  named: true,
   arguments: '[backup]',
   description:
     'Prepare a new cluster from a backup, for "up" or "init" to start; or restore one namespace into a running cluster',

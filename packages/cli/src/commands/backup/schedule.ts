@@ -7,7 +7,6 @@ import { exitOnSignals } from './signals.js';
 
 export const schedule: Subcommand = {
   name: 'schedule',
-  named: true,
   description: 'Have this control plane save backups to a repository, starting now; the others take over while it is lost',
   options(command) {
     addPkiFlag(command);
@@ -31,7 +30,6 @@ export const schedule: Subcommand = {
 
 export const unschedule: Subcommand = {
   name: 'unschedule',
-  named: true,
   description: "Stop this control plane's scheduled backups, and keep the existing ones",
   options(command) {
     addPkiFlag(command);

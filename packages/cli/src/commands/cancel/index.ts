@@ -10,7 +10,6 @@ const print = (line: string) => console.log(line);
 
 export const cancel: Subcommand = {
   name: 'cancel',
-  named: true,
   description: 'Call off the unfinished operations: undo them, or say why they can only go forward',
   options: (command) => void addFilenameFlag(command),
   async run(_, { stateDir, filename }) {

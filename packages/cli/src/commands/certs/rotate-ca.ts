@@ -8,7 +8,6 @@ import { runOverSsh } from '../run-over-ssh.js';
 
 export const rotateCaCommand: Subcommand = {
   name: 'rotate-ca',
-  named: true,
   description: "Replace the cluster's CAs and service account key; the previous ones stay trusted until --finish",
   options(command) {
     command

@@ -21,7 +21,6 @@ import type { Subcommand } from '../command.js';
 
 export const doctor: Subcommand = {
   name: 'doctor',
-  named: true,
   description: 'Check that this machine can run a cluster and print a fix for each failed check; exits 1 if any fails',
   options(command) {
     command.addOption(new Option('-o, --output <format>', 'output format').choices(['json']));

@@ -8,7 +8,6 @@ export const forceHelp = 'skip preStop hooks and grace periods: containers get S
 
 export const down: Subcommand = {
   name: 'down',
-  named: true,
   description: 'Stop everything that "up" started, or all of this machine until "flotilla start" or the next boot',
   options: (command) =>
     void command

@@ -4,7 +4,6 @@ import type { Subcommand } from '../command.js';
 
 export const env: Subcommand = {
   name: 'env',
-  named: true,
   description: 'Print shell exports for flotilla, kubectl and etcdctl: eval "$(flotilla env)"',
   async run(_, options) {
     const state = new StateDir(String(options['stateDir']));

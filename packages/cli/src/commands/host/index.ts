@@ -72,9 +72,9 @@ function jsonLogger(name: string): Promise<Logger> {
 }
 
 function processesOf(cluster: Cluster, name: string, state: StateDir, runtime: Plan['runtime']): readonly ProcessSpec[] {
-  const { pki, data, controlSocket, resolvConf } = state;
+  const { pki, data, controlSocket, resolvConf, machineAddress } = state;
   const isNode = cluster.nodes.some((node) => node.name === name);
-  const composePaths = cluster.compose && (isNode ? { resolvConf } : { controlSocket });
+  const composePaths = cluster.compose && (isNode ? { resolvConf, machineAddress } : { controlSocket });
   // A PKI directory of an earlier release has no encryption configuration, and may be read-only.
   const isUsable = (arg: string) =>
     !arg.startsWith('--encryption-provider-config') || existsSync(join(pki, keyFileNames.encryptionConfig));

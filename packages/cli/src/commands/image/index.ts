@@ -1,9 +1,26 @@
 import { isatty } from 'node:tty';
 import { ConfigError } from '@flotilla/base';
+import { StateDir } from '@flotilla/cluster';
 import { needsUserNamespace, rerunInUserNamespace } from '@flotilla/supervisor';
 import type { Command } from 'commander';
 import type { Subcommand, SubcommandGroup, SubcommandOptions } from '../command.js';
+import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import { type ImageAction, runImageAction } from './run-image-action.js';
+
+/** Runs an action on this machine's image store. */
+function runHere(action: ImageAction, positional: readonly string[], options: SubcommandOptions): Promise<number> {
+  if (!needsUserNamespace()) return runImageAction(action, positional, options);
+  // Root of the user namespace has another default state directory.
+  const hasFlag = action === 'load' || action === 'remove';
+  return rerunInUserNamespace(`--state-dir=${options['stateDir']}`, ...(hasFlag ? ['--local'] : []));
+}
+
+function isLocal(options: SubcommandOptions): boolean {
+  const isChosen = options['local'] === true || options['imageDir'] !== undefined;
+  if (isChosen && (options['kubeconfig'] ?? options['allNodes']) !== undefined)
+    throw new ConfigError(`--${options['allNodes'] ? 'all-nodes' : 'kubeconfig'} cannot be combined with --local or --image-dir`);
+  return isChosen;
+}
 
 function imageCommand(
   action: ImageAction,
@@ -11,7 +28,7 @@ function imageCommand(
 ): Subcommand {
   return {
     name: action,
-    run: (positional, options) => (needsUserNamespace() ? rerunInUserNamespace() : runImageAction(action, positional, options)),
+    run: (positional, options) => runHere(action, positional, options),
     ...subcommand,
     options(command) {
       command.option(
@@ -28,16 +45,30 @@ async function load([file = '']: readonly string[], options: SubcommandOptions):
     throw new ConfigError(
       'standard input is a terminal; pipe an archive into this command, and pass -T to "docker compose exec"',
     );
-  const isLocal = options['local'] === true || options['imageDir'] !== undefined;
-  if (isLocal && options['kubeconfig'] !== undefined)
-    throw new ConfigError('--kubeconfig cannot be combined with --local or --image-dir');
-  const exitCode = isLocal ? undefined : await (await import('./load-on-nodes.js')).loadOnNodes(file, options);
-  return exitCode ?? (needsUserNamespace() ? rerunInUserNamespace('--local') : runImageAction('load', [file], options));
+  // `--name` named the image in earlier releases, and still does unless there is such a cluster.
+  const formerTag = options['unselectedName']?.toString();
+  const tag = options['tag']?.toString() ?? formerTag;
+  const source = { argument: file, tag, mayBeCluster: formerTag !== undefined && !/[:/.]/.test(formerTag) };
+  const exitCode = isLocal(options) ? undefined : await (await import('./load-on-nodes.js')).loadOnNodes(source, options);
+  return exitCode ?? runHere('load', [file], { ...options, tag });
+}
+
+async function remove(names: readonly string[], options: SubcommandOptions): Promise<number> {
+  if (isLocal(options)) return runHere('remove', names, options);
+  const state = new StateDir(String(options['stateDir']));
+  const nodes = () => import('./remove-on-nodes.js');
+  if (options['allNodes'] === true || options['kubeconfig'] !== undefined) return (await nodes()).removeOnNodes(names, options);
+  if (state.loadSupervisor() !== undefined && (await (await nodes()).isAnyLoaded(names, options))) {
+    // The nodes of a local cluster share this machine's store.
+    if (state.load()?.kind === 'local') return (await nodes()).removeOnNodes(names, options);
+    console.error('Warning: a loaded image comes back when a pod needs it; to remove it from the cluster, pass --all-nodes');
+  }
+  return runHere('remove', names, options);
 }
 
 export const image: SubcommandGroup = {
   name: 'image',
-  description: 'Load container images on all nodes, and manage those of this machine',
+  description: 'Load container images into the cluster, and manage those of this machine',
   subcommands: [
     imageCommand('list', {
       description: 'List images',
@@ -46,13 +77,14 @@ export const image: SubcommandGroup = {
     }),
     imageCommand('load', {
       description:
-        'Load on all nodes the images of a file that "docker save", "podman save" or skopeo wrote, or of an OCI layout; - reads standard input',
-      arguments: '<file>',
-      options: (command: Command) =>
-        void command
-          .option('--name <name>', 'name for an image that has none in the file')
-          .option('--kubeconfig <file>', "kubeconfig file (default: the state directory's)")
-          .option('--local', "load only into this machine's image store, without the API"),
+        'Load into the cluster an image of Docker or Podman, a file that "docker save" or skopeo wrote, or an OCI layout; - reads standard input',
+      arguments: '<image>',
+      options(command: Command) {
+        addKubeconfigFlag(command);
+        command
+          .option('--tag <name>', 'name for an image that has none in the file')
+          .option('--local', "load only into this machine's image store, without the API");
+      },
       run: load,
     }),
     imageCommand('pull', {
@@ -66,6 +98,22 @@ export const image: SubcommandGroup = {
     imageCommand('remove', {
       description: 'Remove tags; an image is deleted with its last tag',
       arguments: '<names...>',
+      options(command: Command) {
+        addKubeconfigFlag(command);
+        command
+          .option('--all-nodes', 'remove it from the cluster, which is the default for a local one')
+          .option('--local', "remove it only from this machine's image store, without the API");
+      },
+      run: remove,
     }),
+    {
+      name: 'prune',
+      description: 'Remove from all nodes the replaced images that no workload uses',
+      options(command: Command) {
+        addKubeconfigFlag(command);
+        command.option('--all', 'also remove the loaded and pushed images that no workload names', false);
+      },
+      run: async (_, options) => (await import('./remove-on-nodes.js')).pruneOnNodes(options),
+    },
   ],
 };

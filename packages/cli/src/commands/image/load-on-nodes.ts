@@ -1,17 +1,17 @@
 import { ConfigError, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { isMachine, openCluster, StateDir } from '@flotilla/cluster';
-import { openArchive } from '@flotilla/images';
 import { withProgress } from '@flotilla/process';
 import type { SubcommandOptions } from '../command.js';
-import { planUploads, type UploadPlan, upload } from './node-uploads.js';
+import { planUploads, type UploadPlan } from './node-uploads.js';
+import { type ArchiveSource, sendArchive } from './send-archive.js';
 
 /**
  * Loads an archive on all nodes through the API. Without `--kubeconfig`, a machine whose own nodes
  * cannot be reached that way uses its image store directly, as before a cluster starts.
  * @returns the exit code, or undefined if the caller must load the archive on this machine
  */
-export async function loadOnNodes(file: string, options: SubcommandOptions): Promise<number | undefined> {
+export async function loadOnNodes(source: ArchiveSource, options: SubcommandOptions): Promise<number | undefined> {
   let ownNodes: readonly string[] = [];
   if (options['kubeconfig'] === undefined) {
     const state = new StateDir(String(options['stateDir']));
@@ -35,7 +35,7 @@ export async function loadOnNodes(file: string, options: SubcommandOptions): Pro
       const problem = plan.problems.find(({ node }) => ownNodes.includes(node));
       return warnLocal(problem === undefined ? 'its node is not registered' : `${problem.node}: ${problem.message}`);
     }
-    return await uploadAndReport(client, plan, file, options['name']?.toString());
+    return await uploadAndReport(client, plan, source);
   } finally {
     await client?.close();
   }
@@ -45,18 +45,13 @@ function warnLocal(reason: string): undefined {
   console.error(`Warning: loading only into this machine's image store: ${reason}`);
 }
 
-async function uploadAndReport(
-  client: ApiClient,
-  { stores, problems }: UploadPlan,
-  file: string,
-  name: string | undefined,
-): Promise<number> {
+async function uploadAndReport(client: ApiClient, plan: UploadPlan, source: ArchiveSource): Promise<number> {
+  const { stores, problems } = plan;
   for (const { node, message, isSkipped } of problems)
     console.error(`${isSkipped ? 'Warning: skipped' : 'Error:'} ${node}: ${message}`);
   if (stores.length === 0)
     throw new ConfigError(problems.length === 0 ? 'the cluster has no nodes' : 'no node can load the image');
-  const archive = file === '-' ? process.stdin : openArchive(file);
-  const results = await withProgress(() => 'Loading the image', upload(client, stores, archive, name));
+  const results = await withProgress(() => 'Loading the image', sendArchive(client, plan, source));
   for (const result of results) if ('error' in result) console.error(`Error: ${result.nodes.join(', ')}: ${result.error}`);
   const loaded = results.filter((result) => 'output' in result);
   for (const output of new Set(loaded.map((result) => result.output))) process.stdout.write(output);

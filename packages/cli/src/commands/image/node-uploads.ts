@@ -14,7 +14,11 @@ export interface UploadPlan {
   /** The names of the nodes that use each image store. */
   readonly stores: readonly (readonly string[])[];
   readonly problems: readonly NodeProblem[];
+  /** The nodes that follow the cluster's image catalog. */
+  readonly withCatalog: ReadonlySet<string>;
 }
+
+export type StoreResult = LoadResult & { readonly nodes: readonly string[] };
 
 /**
  * The request timeout for a node that is not Ready. It is still tried, because it may be waiting for its
@@ -31,27 +35,39 @@ export async function planUploads(client: ApiClient): Promise<UploadPlan> {
   const { items } = await client.resource(resourceTypes.nodes).list();
   const stores = new Map<string, string[]>();
   const problems: NodeProblem[] = [];
+  const withCatalog = new Set<string>();
   for (const found of await Promise.all(items.map((node) => findStore(client, node)))) {
     if ('message' in found) problems.push(found);
     else stores.set(found.id, [...(stores.get(found.id) ?? []), found.node]);
+    if ('hasCatalog' in found && found.hasCatalog) withCatalog.add(found.node);
   }
-  return { stores: [...stores.values()], problems };
+  return { stores: [...stores.values()], problems, withCatalog };
 }
 
-async function findStore(client: ApiClient, { metadata, status }: Node): Promise<NodeProblem | { node: string; id: string }> {
+interface NodeStore {
+  readonly node: string;
+  readonly id: string;
+  readonly hasCatalog: boolean;
+}
+
+async function findStore(client: ApiClient, { metadata, status }: Node): Promise<NodeProblem | NodeStore> {
   const node = metadata.name ?? '';
   const isReady = status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
   try {
     const signal = isReady ? undefined : AbortSignal.timeout(unreadyTimeoutMs);
-    const { id = node } = await client.request<{ id?: string }>({ method: 'GET', path: storePath(node), signal });
-    return { node, id };
+    const { id = node, hasCatalog = false } = await client.request<Partial<NodeStore>>({
+      method: 'GET',
+      path: storePath(node),
+      signal,
+    });
+    return { node, id, hasCatalog };
   } catch (error) {
     const code = error instanceof StatusError ? error.code : undefined;
     const skip = (message: string) => ({ node, message, isSkipped: true });
     if (code === 404) return skip('its kubelet cannot load images; upgrade it, or load the image on that machine');
     if (code === 405) return skip('its kubelet has enableDebuggingHandlers off; use --local on that machine');
     if (code === 501) return skip(errorMessage(error));
-    if (!isReady && code !== 403) return skip('it is not ready; load the image again when it is back');
+    if (!isReady && code !== 403) return skip('it is not ready; it gets the image from another node when it is back');
     return { node, message: errorMessage(error), isSkipped: false };
   }
 }
@@ -65,7 +81,7 @@ export async function upload(
   stores: UploadPlan['stores'],
   archive: AsyncIterable<Buffer>,
   name: string | undefined,
-): Promise<readonly (LoadResult & { readonly nodes: readonly string[] })[]> {
+): Promise<readonly StoreResult[]> {
   const senders: ArchiveSender[] = [];
   const connect = async (nodes: readonly string[]) => {
     try {

@@ -62,7 +62,7 @@ async function run(
     case 'list':
       return list(await store.list(), options);
     case 'load':
-      return load(store, first, options['name'] as string | undefined); // The cast is safe, because --name takes a string.
+      return load(store, first, options['tag']?.toString());
     case 'pull':
       return pull(store, first, options['creds'] as string | undefined);
     case 'remove':
@@ -113,7 +113,8 @@ function humanSize(bytes: number): string {
 
 async function load(store: Store, file: string, name: string | undefined): Promise<number> {
   const { describeLoaded } = await import('@flotilla/images');
-  const source = file === '-' ? process.stdin : file;
+  const { findEngineImage } = await import('./engine-image.js');
+  const source = file === '-' ? process.stdin : (findEngineImage(file)?.archive ?? file);
   const output =
     'layersDir' in store
       ? describeLoaded(await store.load(source, name === undefined ? {} : { name }))

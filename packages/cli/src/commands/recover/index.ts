@@ -5,7 +5,6 @@ import { confirm } from '../confirm.js';
 
 export const recover: Subcommand = {
   name: 'recover',
-  named: true,
   description: "Recover from a lost quorum: start a new store from this host's data, after showing what may be lost",
   options: (command) =>
     void command

@@ -4,7 +4,6 @@ import type { Subcommand } from '../command.js';
 
 export const rejoin: Subcommand = {
   name: 'rejoin',
-  named: true,
   arguments: '[member]',
   description: "Give a store member that has stopped the other members' data, and keep its own beside it",
   async run([member], options) {

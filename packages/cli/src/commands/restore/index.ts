@@ -19,7 +19,6 @@ const nextSteps: Readonly<Record<SavedCluster['kind'], string>> = {
 
 export const restore: Subcommand = {
   name: 'restore',
-  named: true,
   arguments: '<snapshot>',
   description: 'Restore the store from a snapshot, and keep its current data beside it',
   options: (command) =>

@@ -7,7 +7,6 @@ import { runOverSsh } from '../run-over-ssh.js';
 
 const status: Subcommand = {
   name: 'status',
-  named: true,
   description: 'Count the stored Secrets by the key that encrypts them',
   async run(_, options) {
     const names = (await storedSecrets(new StateDir(String(options['stateDir'])))).map(({ keyName }) => keyName);
@@ -23,7 +22,6 @@ const status: Subcommand = {
 function encrypting(name: 'enable' | 'rotate-keys', description: string): Subcommand {
   return {
     name,
-    named: true,
     description,
     options: addOperationFlags,
     async run(_, options) {
@@ -39,7 +37,6 @@ function encrypting(name: 'enable' | 'rotate-keys', description: string): Subcom
 
 const importKeys: Subcommand = {
   name: 'import',
-  named: true,
   arguments: '<file>',
   description: "Add the keys of another cluster's pki/encryption-config.yaml, to restore its snapshots",
   options: addDryRunFlag,

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { createAdminToken, createSignInLink } from '@flotilla/client/sign-in-link';
 import { openCluster, StateDir } from '@flotilla/cluster';
 import { withSelectedCluster } from '../../cluster-name.js';
+import { clusterOf, knownCluster, readContexts } from '../../known-clusters.js';
 import type { Subcommand, SubcommandOptions } from '../command.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 
@@ -9,7 +10,6 @@ const defaultUrl = process.env['FLOTILLA_DASHBOARD_URL'] ?? 'http://127.0.0.1:84
 
 export const signIn: Subcommand = {
   name: 'sign-in',
-  named: true,
   description: 'Print a link that signs one browser in to the dashboard, once, as the administrator',
   options(command) {
     addKubeconfigFlag(command);
@@ -28,6 +28,8 @@ export const signIn: Subcommand = {
           options['selection'],
         ),
       );
+    if (options['kubeconfig'] !== undefined && options['url'] === undefined && !isOwnCluster(state, options))
+      console.error("Warning: the address of this cluster's dashboard is not known; if the link fails, pass --url");
     const url = String(options['url'] ?? (dashboard === undefined ? defaultUrl : `http://${dashboard.address}`));
     const client = await openCluster(options);
     try {
@@ -43,4 +45,11 @@ async function printToken(options: SubcommandOptions): Promise<number> {
   const client = await openCluster(options);
   console.log(await createAdminToken(client).finally(() => client.close()));
   return 0;
+}
+
+function isOwnCluster(state: StateDir, { kubeconfig, context }: SubcommandOptions): boolean {
+  const { all, current } = readContexts(String(kubeconfig));
+  const selected = all.find(({ name }) => name === context) ?? current;
+  const own = knownCluster(state.root);
+  return own !== undefined && selected !== undefined && clusterOf(selected, [own]) !== undefined;
 }

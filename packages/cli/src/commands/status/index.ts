@@ -16,7 +16,6 @@ const diagnosisMs = 10_000;
 
 export const status: Subcommand = {
   name: 'status',
-  named: true,
   description:
     'Show every process of the cluster with its role, health, memory and restarts, the last and the next backup, and any degraded modes',
   options: (command) => void command.option('-o, --output <format>', 'output format: json'),

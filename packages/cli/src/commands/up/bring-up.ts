@@ -57,10 +57,10 @@ export async function waitForNodes(context: WaitContext, client: ApiClient, clus
   progress.step(`${plural(cluster.nodes.length, 'node')} Ready`);
 }
 
-/** Waits until the dashboard responds, so that the printed link works. */
-export async function waitForDashboard(context: WaitContext): Promise<void> {
-  await until('the dashboard', context, async () =>
-    (await context.control.processesOf('dashboard'))?.find(({ healthy }) => healthy),
+/** Waits until a component responds, so that its printed address works. */
+export async function waitForComponent(context: WaitContext, component: string): Promise<void> {
+  await until(`the ${component}`, context, async () =>
+    (await context.control.processesOf(component))?.find(({ healthy }) => healthy),
   );
 }
 

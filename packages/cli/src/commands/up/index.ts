@@ -1,5 +1,5 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
-import { applyAddons, isMachine, openCluster, type SavedCluster, StateDir } from '@flotilla/cluster';
+import { applyAddons, flagOf, isMachine, openCluster, type SavedCluster, StateDir } from '@flotilla/cluster';
 import { stopCluster } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
 import {
@@ -12,7 +12,8 @@ import {
 } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import type { Subcommand } from '../command.js';
-import { bringUp, waitForDashboard, waitForNodes } from './bring-up.js';
+import { announceRegistry } from '../registry/announcement.js';
+import { bringUp, waitForComponent, waitForNodes } from './bring-up.js';
 import { runExample } from './example.js';
 import { servesExample } from './example-once.js';
 import { addUpOptions, readUpOptions, type UpOptions } from './options.js';
@@ -31,7 +32,6 @@ const interruptedExitCode = 130;
 
 export const up: Subcommand = {
   name: 'up',
-  named: true,
   description: 'Start a highly available cluster on this machine and run an example on it',
   options: addUpOptions,
   async run(_, given) {
@@ -190,11 +190,15 @@ async function finishSetup(
       progress.step(`${removedNodes.join(', ')} removed`);
     }
     await retryTransientErrors('the add-ons to be applied', context, () => applyAddons(client, cluster, state.pki));
+    // A registry that was killed, or that of a restored backup, has left its announcement.
+    if (!specs.some(({ component }) => component === 'registry'))
+      await retryTransientErrors('the API', context, () => announceRegistry(client, undefined));
     await waitForNodes(context, client, cluster, progress);
     const bare = options.bare ?? !(await until('the API', context, () => servesExample(client)));
     if (record !== undefined && record.bare === undefined) state.save({ ...saved, up: { bare, extraArgs: record.extraArgs } });
     if (!bare) await runExample(context, client, cluster, progress, options.wantsExample === true);
-    if (specs.some(({ component }) => component === 'dashboard')) await waitForDashboard(context);
+    for (const { component } of specs)
+      if (['dashboard', 'registry'].includes(component)) await waitForComponent(context, component);
   } finally {
     await client.close();
   }
@@ -207,7 +211,11 @@ async function printSummary(state: StateDir, { cluster, specs }: SavedCluster): 
   const [link, hasExample] = await Promise.all([signInLink(client, specs), servesExample(client).catch(() => false)]).finally(
     () => client.close(),
   );
-  console.log(`\n${summary(state, cluster, link, !hasExample)}`);
+  const registry = flagOf(
+    specs.find(({ component }) => component === 'registry'),
+    'port',
+  );
+  console.log(`\n${summary(state, cluster, link, !hasExample, process.stdout.isTTY, registry)}`);
   await printWarnings(state, console.log);
   const advice = logoutWarning();
   if (advice !== undefined) console.log(`\n${advice}`);

@@ -37,6 +37,8 @@ export interface UpOptions {
   readonly statsPort: number;
   /** Undefined if the dashboard is disabled. */
   readonly dashboardPort: number | undefined;
+  /** Undefined if the cluster has no registry. */
+  readonly registryPort?: number | undefined;
   /** Undefined keeps the cluster's previous setting. */
   readonly disabledAddons: readonly AddonName[] | undefined;
   readonly extraArgs: ExtraArgs;
@@ -68,6 +70,9 @@ export function addUpOptions(command: Command): void {
     .option('--dashboard-port <port>', 'port of the dashboard on 127.0.0.1 (default: 76 after --stats-port, so 8480)')
     .option('--dashboard', 'run the dashboard in a cluster that was created with --no-dashboard')
     .option('--no-dashboard', 'do not run the dashboard')
+    .option('--registry', 'run a registry on 127.0.0.1, to which you and root can push images for the cluster')
+    .option('--no-registry', 'run no registry, as after --registry')
+    .option('--registry-port <port>', 'port of the registry; implies --registry (default: 5001, or a later port with --name)')
     .option(
       '--hosts <kind>',
       'namespaces: each host has its own network namespace, and pods run images; loopback: hosts are addresses, and pods are plain processes',
@@ -162,6 +167,7 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
     apiPort: size.apiPort,
     statsPort: count('statsPort', 1, 65_535),
     dashboardPort: readDashboardPort(given, count),
+    registryPort: readRegistryPort(given, count, defaults.registryPort),
     // The cast is safe, because --disable is parsed as a list.
     disabledAddons: parseDisabledAddons(given['disable'] as readonly string[] | undefined),
     extraArgs: readExtraArgs(
@@ -198,6 +204,16 @@ function readDashboardPort(
   if (given['dashboardPort'] !== undefined) return count('dashboardPort', 1, 65_535);
   const next = count('statsPort', 1, 65_535) + dashboardPortOffset;
   return next > 65_535 ? undefined : next;
+}
+
+function readRegistryPort(
+  given: SubcommandOptions,
+  count: (name: string, min: number, max: number) => number,
+  byDefault: number,
+): number | undefined {
+  if (given['registryPort'] === undefined) return given['registry'] === true ? byDefault : undefined;
+  if (given['registry'] === false) throw new ConfigError('--registry-port cannot be combined with --no-registry');
+  return count('registryPort', 1, 65_535);
 }
 
 /** Determines the `--hosts` mode. A CIDR flag in 127.0.0.0/8 implies `loopback`. */

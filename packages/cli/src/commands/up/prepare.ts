@@ -23,6 +23,8 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
   const renamed = before !== undefined && before.cluster.instance?.name !== cluster.instance?.name;
   if (before !== undefined) refuseOtherTopology(options, before.cluster, cluster, renamed);
+  if (options.registryPort !== undefined && cluster.bridge === undefined)
+    throw new ConfigError('--registry: the pods of loopback hosts run no images; "flotilla doctor" says what this machine lacks');
   for (const warning of options.ignoredFlags[cluster.bridge === undefined ? 'loopback' : 'namespaces'])
     console.error(`Warning: ${warning}`);
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');

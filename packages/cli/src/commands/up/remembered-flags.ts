@@ -24,13 +24,15 @@ export function withRememberedFlags(given: SubcommandOptions, saved: SavedCluste
   // A renamed cluster gets new ports and published addresses.
   const renamed = given['name'] !== undefined && given['name'] !== cluster.instance?.name;
   const otherHosts = given['hosts'] === (cluster.bridge === undefined ? 'namespaces' : 'loopback');
-  const { dashboard, ...ports } = portFlags(saved);
+  const { dashboard, registryPort, ...ports } = portFlags(saved);
+  const keepsRegistry = registryPort !== undefined && given['registry'] !== false;
   const remembered = {
     nodes: cluster.nodes.length,
     controlPlanes: cluster.controlPlanes.length,
     ...(!otherHosts && rangeFlags(cluster, renamed)),
     ...(!renamed && ports),
     ...(given['dashboardPort'] === undefined && { dashboard }),
+    ...(keepsRegistry && (renamed ? { registry: true } : { registryPort })),
     etcdServers: externalStore?.endpoints.join(),
     etcdCafile: externalStore?.caFile,
     etcdCertfile: externalStore?.certFile,
@@ -69,6 +71,7 @@ function portFlags({ cluster, specs }: SavedCluster): SubcommandOptions {
   return {
     apiPort: portOf(cluster.adminUrl) ?? cluster.apiPort,
     statsPort,
+    registryPort: portOf(find('registry')?.address),
     dashboardPort: isDefault ? undefined : dashboardPort,
     dashboard: dashboardPort !== undefined || isFirstRelease(specs),
   };

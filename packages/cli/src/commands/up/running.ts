@@ -23,6 +23,7 @@ export function unappliedFlagsWarning(wanted: UpOptions, running: UpOptions): st
     '--api-port': options.apiPort,
     '--stats-port': options.statsPort,
     'the dashboard flags': options.dashboardPort,
+    'the registry flags': options.registryPort,
     '--component-arg or --registries': options.extraArgs,
     '--tracing-endpoint': options.loopbackCluster.tracingEndpoint,
     'the etcd flags': options.loopbackCluster.externalStore,

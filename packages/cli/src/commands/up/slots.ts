@@ -1,8 +1,7 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
-import { defaultStateDir, type Instance, StateDir, tryListen } from '@flotilla/cluster';
+import { type Instance, StateDir, tryListen } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { namedStateDirs } from '../../known-clusters.js';
 
 /**
  * The maximum number of named clusters. It keeps their loopback ranges below 127.96.0.0/16, the default
@@ -15,6 +14,7 @@ export const dashboardPortOffset = 76;
 export interface SlotDefaults {
   readonly apiPort: number;
   readonly statsPort: number;
+  readonly registryPort: number;
   /** The first two octets of loopback ranges: `127.10`. */
   readonly nodes: string;
   readonly controlPlanes: string;
@@ -30,6 +30,7 @@ export function slotDefaults(slot: number): SlotDefaults {
   return {
     apiPort: 6_443 + slot,
     statsPort: 8_404 + slot,
+    registryPort: 5_001 + slot,
     nodes: `127.${octet}`,
     controlPlanes: `127.${octet + 1}`,
     services: `127.${slot === 0 ? 96 : octet + 2}`,
@@ -51,10 +52,7 @@ export async function chooseInstance(name: string | undefined, saved: Instance |
 }
 
 function reservedSlots(): readonly number[] {
-  const parent = dirname(defaultStateDir);
-  return (existsSync(parent) ? readdirSync(parent) : [])
-    .filter((name) => name.startsWith(`${basename(defaultStateDir)}-`))
-    .flatMap((name) => slotOf(new StateDir(join(parent, name))) ?? []);
+  return namedStateDirs().flatMap((root) => slotOf(new StateDir(root)) ?? []);
 }
 
 function slotOf(state: StateDir): number | undefined {

@@ -8,6 +8,7 @@ export function summary(
   link: string | undefined,
   bare: boolean,
   isTerminal = process.stdout.isTTY,
+  registryPort?: string,
 ): string {
   const cli = shellQuote(cliCommandName(process.cwd()));
   const isSelected = state.root === new StateDir(process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir).root;
@@ -19,6 +20,7 @@ export function summary(
     ...(link === undefined ? [] : linkLabels.map((label) => `${label.padEnd(9)} ${link}`)),
     `API       ${adminUrl(cluster)}`,
     `kubectl   export KUBECONFIG=${shellQuote(state.kubeconfig)}`,
+    ...(registryPort === undefined ? [] : [`Registry  localhost:${registryPort}`]),
     `Nodes     ${cluster.nodes.map((node) => `${node.name} (${outsideAddress(node)})`).join(', ')}`,
     '',
     'Try next',

@@ -11,7 +11,6 @@ import { remainingAccess } from './remaining-access.js';
 
 const create: Subcommand = {
   name: 'create',
-  named: true,
   arguments: '<user>',
   description: 'Create a user or change its role, and print a kubeconfig for it',
   options(command) {
@@ -72,7 +71,6 @@ const create: Subcommand = {
 
 const list: Subcommand = {
   name: 'list',
-  named: true,
   description: 'List the users, with their roles and when their last kubeconfig expires',
   options: addKubeconfigFlag,
   async run(_, options) {
@@ -90,7 +88,6 @@ const list: Subcommand = {
 
 const revoke: Subcommand = {
   name: 'revoke',
-  named: true,
   arguments: '<user>',
   description: 'Delete a user, so that its kubeconfigs fail and its sessions end, and list the access that may remain',
   options(command) {

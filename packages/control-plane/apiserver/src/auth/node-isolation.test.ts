@@ -81,6 +81,16 @@ test("a node may not read another node's VolumeAttachment", async () => {
   assert.equal(await codeOf(attachments), 403);
 });
 
+test('a node may read the catalog of loaded images, but neither write it nor reach other kubelets through the API', async () => {
+  const configMaps = '/api/v1/namespaces/kube-system/configmaps';
+  const catalog = { metadata: { name: 'flotilla-images' } };
+  assert.equal(await codeOf(configMaps, 'POST', catalog), 403);
+  await create(configMaps, 'flotilla-images');
+  assert.equal(await codeOf(`${configMaps}/flotilla-images`), 200);
+  assert.equal(await codeOf(`${configMaps}/flotilla-images`, 'PUT', catalog), 403);
+  assert.equal(await codeOf('/api/v1/nodes/node-2/proxy/imageStore'), 403);
+});
+
 test('a node cannot fake a spec.nodeName field selector with an escaped comma', async () => {
   const selector = encodeURIComponent('metadata.name!=x\\,spec.nodeName=node-1');
   assert.equal(await codeOf(`/api/v1/pods?fieldSelector=${selector}`), 403);

@@ -13,7 +13,7 @@ import { readBounded } from '../read-bounded.js';
 import { parseReference } from '../reference.js';
 
 /** An entry of the `manifest.json` that `docker save` writes. Paths are relative to the archive. */
-interface SavedImage {
+export interface SavedImage {
   readonly Config: string;
   readonly RepoTags?: readonly string[] | null;
   readonly Layers: readonly string[];
@@ -31,10 +31,24 @@ const nameAnnotations = ['io.containerd.image.name', 'org.opencontainers.image.r
  */
 export async function readImages(folder: string, unpacker: BlobUnpacker): Promise<NewImage[]> {
   const readDocument = documentReader(folder);
+  const images: NewImage[] = [];
+  // One at a time, so that a large archive does not have all its manifests and configurations open at once.
+  for (const entry of await readContents(folder, readDocument))
+    images.push(
+      await ('Config' in entry
+        ? readSaved(folder, entry, readDocument, unpacker)
+        : readLayout(folder, entry, readDocument, unpacker)),
+    );
+  return images;
+}
+
+/** Reads the list of a directory's images. */
+export async function readContents(folder: string, readDocument: ReadDocument): Promise<readonly (SavedImage | Descriptor)[]> {
   if (existsSync(join(folder, 'manifest.json'))) {
-    // The cast is safe, because the fields are checked where they are used.
-    const images = JSON.parse(String(await readDocument('manifest.json'))) as SavedImage[];
-    return inOrder(images, (image) => readSaved(folder, image, readDocument, unpacker));
+    const images: unknown = JSON.parse(String(await readDocument('manifest.json')));
+    // The other fields are checked where they are used.
+    if (Array.isArray(images) && images.every((image) => typeof image?.Config === 'string')) return images;
+    throw new ImageError('InvalidArgument', 'manifest.json is not a list of images, as "docker save" writes it');
   }
   if (!existsSync(join(folder, 'index.json')))
     throw new ImageError(
@@ -43,17 +57,7 @@ export async function readImages(folder: string, unpacker: BlobUnpacker): Promis
     );
   const list = parseManifest(await readDocument('index.json'));
   if (!('manifests' in list)) throw new ImageError('InvalidArgument', 'index.json is not an OCI image index');
-  return inOrder(list.manifests, (entry) => readLayout(folder, entry, readDocument, unpacker));
-}
-
-/**
- * Reads the images one at a time, so that a large archive does not have all its manifests and configurations
- * open at once.
- */
-async function inOrder<T>(entries: readonly T[], read: (entry: T) => Promise<NewImage>): Promise<NewImage[]> {
-  const images: NewImage[] = [];
-  for (const entry of entries) images.push(await read(entry));
-  return images;
+  return list.manifests;
 }
 
 type ReadDocument = (path: string) => Promise<Buffer>;
@@ -62,7 +66,7 @@ type ReadDocument = (path: string) => Promise<Buffer>;
  * Returns a function that reads an archive's manifests and image configurations, and limits both their
  * individual and their total size.
  */
-function documentReader(folder: string): ReadDocument {
+export function documentReader(folder: string): ReadDocument {
   let totalBytes = 0;
   return async (path) => {
     const bytes = await readBounded(createReadStream(await inside(folder, path)), documentBytesMax, path);
@@ -115,7 +119,7 @@ async function readLayout(
   };
 }
 
-function namesOf({ digest, annotations = {} }: Descriptor): string[] {
+export function namesOf({ digest, annotations = {} }: Descriptor): string[] {
   const name = nameAnnotations.map((key) => annotations[key]).find((value) => value !== undefined && /[:/]/.test(value));
   if (name === undefined) return [];
   const reference = parseReference(name);
@@ -123,7 +127,7 @@ function namesOf({ digest, annotations = {} }: Descriptor): string[] {
 }
 
 /** Resolves a path to a regular file in the archive. Symlinks must not escape the archive. */
-async function inside(folder: string, path: string): Promise<string> {
+export async function inside(folder: string, path: string): Promise<string> {
   const root = await realpath(folder);
   const found = await realpath(resolve(root, path)).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG'));
   if (found === undefined) throw new ImageError('DataLoss', `"${path}" is missing`);

@@ -14,8 +14,12 @@ export async function* decompress(source: AsyncIterable<Buffer>): AsyncIterable<
     else head = head.length === 0 ? next.value : Buffer.concat([head, next.value]);
   }
   const whole = resume(head, chunks);
-  if (head[0] === 0x1f && head[1] === 0x8b) yield* gunzip(whole);
+  if (isGzip(head)) yield* gunzip(whole);
   else yield* isZstd(head) ? decompressZstd(whole) : whole;
+}
+
+export function isGzip(head: Buffer): boolean {
+  return head[0] === 0x1f && head[1] === 0x8b;
 }
 
 async function* gunzip(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {

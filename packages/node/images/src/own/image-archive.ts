@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { relative } from 'node:path';
+import { type BlobImage, manifestMediaType } from '../blobs/blob-image.js';
 import { digestOf } from '../digest.js';
 import { type TarEntry, tarEnd, tarHeaders, tarPadding, writeTar } from '../layers/tar-writer.js';
 import { hostPlatform } from '../platform.js';
@@ -31,15 +32,26 @@ export async function* imageArchive({ name, files, config }: LocalImage): AsyncG
       layers: [{ mediaType: mediaTypes.layer, ...layer }],
     }),
   );
-  const annotations = { 'io.containerd.image.name': parseReference(name).name };
-  const described = { mediaType: mediaTypes.manifest, digest: digestOf(manifest), size: manifest.length, annotations };
-  yield tarHeaders(blob(layer.digest), layer.size);
-  yield* layerOf(files);
-  yield tarPadding(layer.size);
+  const layers = [{ ...layer, diffId: layer.digest, open: () => layerOf(files) }];
+  yield* blobImageArchive({ id: digestOf(configuration), manifest, configuration, layers }, [parseReference(name).name]);
+}
+
+/** Streams an image as an OCI layout tar archive. */
+export async function* blobImageArchive(
+  { manifest, configuration, layers }: BlobImage,
+  names: readonly string[],
+): AsyncGenerator<Buffer, void, undefined> {
+  for (const { digest, size, open } of new Map(layers.map((layer) => [layer.digest, layer])).values()) {
+    yield tarHeaders(blob(digest), size);
+    yield* open();
+    yield tarPadding(size);
+  }
+  const described = { mediaType: manifestMediaType(manifest), digest: digestOf(manifest), size: manifest.length };
+  const manifests = names.map((name) => ({ ...described, annotations: { 'io.containerd.image.name': name } }));
   yield writeTar([
     { ...blob(digestOf(configuration)), data: configuration },
     { ...blob(digestOf(manifest)), data: manifest },
-    { name: 'index.json', type: '0', mode: 0o644, data: JSON.stringify({ schemaVersion: 2, manifests: [described] }) },
+    { name: 'index.json', type: '0', mode: 0o644, data: JSON.stringify({ schemaVersion: 2, manifests }) },
     { name: 'oci-layout', type: '0', mode: 0o644, data: '{"imageLayoutVersion":"1.0.0"}' },
   ]);
 }

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import type { Clock, Logger, Random } from '@flotilla/base';
+import type { BlobImage } from '../blobs/blob-image.js';
 import type { Credentials } from '../credentials/credentials.js';
 import { readImages } from '../files/read-images.js';
 import type { CollectionPlan, CollectionPolicy } from '../garbage-collection/plan-collection.js';
@@ -130,6 +131,13 @@ export class ImageStore {
   /** Unpacks the layers that are missing, then tags the image, moving its names from other images if necessary. */
   add(image: NewImage, signal?: AbortSignal): Promise<StoredImage> {
     return this.#index.add(image, signal);
+  }
+
+  /** Like `add`, for an image that was loaded into the cluster. */
+  async addLoaded({ configuration, layers }: BlobImage, names: readonly string[]): Promise<StoredImage> {
+    await this.#index.layers.sweep();
+    const unpacked = layers.map(({ diffId, open }) => this.#unpacker.layer(diffId, open));
+    return this.#index.add({ names, configuration, layers: unpacked });
   }
 
   /**

@@ -8,6 +8,7 @@ import { podUid } from '../pod-model/pod-state.js';
 import { type CachedRead, uncachedRead } from '../pod-model/recall.js';
 import { RestartBackoff } from '../pod-model/restart-backoff.js';
 import { StartError } from '../pod-model/start-error.js';
+import type { LoadedImages } from './loaded-images.js';
 import type { PulledImage, PullLogin, PullVerifier } from './pull-verifier.js';
 
 export interface ImagePullerOptions {
@@ -16,6 +17,8 @@ export interface ImagePullerOptions {
   readonly events: EventSink;
   /** Checks that a pod may use an image that is already on the node. Undefined for a runtime without real images. */
   readonly verifier: PullVerifier | undefined;
+  /** Undefined if the runtime cannot take loaded images. */
+  readonly loaded?: Pick<LoadedImages, 'provide'> | undefined;
   readonly recall?: CachedRead;
   /** The maximum number of concurrent pulls; 0 for no limit. */
   readonly pullsMax: number;
@@ -55,6 +58,8 @@ export class ImagePuller {
       found ??= this.#options.logins(pod, spec.image);
       return found;
     };
+    if (await this.#provideLoaded(pod, request))
+      return events.record(pod, 'Normal', 'Pulled', `Container image "${spec.image}" is from the cluster's registry`, container);
     const { present, isUsable } = await this.#inspect(pod, request, logins);
     if (isUsable) {
       const message = `Container image "${spec.image}" already present on machine and can be accessed by the pod`;
@@ -72,6 +77,21 @@ export class ImagePuller {
   forget(uid: string): void {
     this.#backoff.forget(uid);
     for (const key of this.#failures.keys()) if (key.startsWith(uid)) this.#failures.delete(key);
+  }
+
+  /**
+   * Gets the image if it belongs to the cluster. A loaded one then passes the checks of any image that is present.
+   * @returns true if it is from the cluster's registry, which any pod may pull from
+   */
+  async #provideLoaded(pod: Pod, { spec, container }: ImageRequest): Promise<boolean> {
+    const { loaded, events } = this.#options;
+    try {
+      return (await loaded?.provide(spec.image)) === true;
+    } catch (error) {
+      const message = `Failed to get the loaded image "${spec.image}": ${errorMessage(error)}`;
+      events.record(pod, 'Warning', 'LoadedImageUnavailable', message, container);
+      return false;
+    }
   }
 
   /** @throws StartError if the name is invalid or the image cannot be inspected */

@@ -10,6 +10,7 @@ import { rejectUnlessUpgraded } from '../configuration/strict-validation.js';
 import type { NodeCredentials } from '../credentials/node-credentials.js';
 import type { DeviceManager } from '../devices/device-manager.js';
 import { ImagePuller } from '../images/image-puller.js';
+import type { LoadedImages } from '../images/loaded-images.js';
 import { pullCredentials } from '../images/pull-credentials.js';
 import { PullVerifier } from '../images/pull-verifier.js';
 import { crashLoopBackoff } from '../limits.js';
@@ -39,6 +40,7 @@ export interface PodStarterParts {
   readonly log: Logger;
   readonly events: EventSink;
   readonly credentials: NodeCredentials | undefined;
+  readonly loadedImages: LoadedImages | undefined;
   readonly claims: ClaimedVolumes;
   readonly csi: Csi['volumes'];
   readonly devices: DeviceManager;
@@ -64,6 +66,7 @@ export function createPodStarter({
   log,
   events,
   credentials,
+  loadedImages,
   claims,
   csi,
   devices,
@@ -105,6 +108,7 @@ export function createPodStarter({
     clock,
     events,
     verifier: runtime.ownRoot ? new PullVerifier({ settings, records, runtime, nodeName, clock, log }) : undefined,
+    loaded: loadedImages,
     recall: inputs.duringOutage,
     pullsMax: settings.serializeImagePulls ? 1 : settings.maxParallelImagePulls,
     async logins(pod, image) {

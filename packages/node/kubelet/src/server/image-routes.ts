@@ -6,13 +6,16 @@ import { upgradeOf } from '@flotilla/http/server';
 import { archiveProtocol, receiveArchive } from '@flotilla/images';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { FastifyInstance } from 'fastify';
+import type { LoadedImages } from '../images/loaded-images.js';
 import { HttpError } from './http-error.js';
+import { addLoadedImageRoutes } from './loaded-image-routes.js';
 
 /**
  * Registers the routes of `flotilla image load`. The upload is a POST, so that it requires `create`
  * on `nodes/proxy`; a WebSocket would require only `get`.
  */
-export function addImageRoutes(app: FastifyInstance, runtime: ContainerRuntime, clock: Clock): void {
+export function addImageRoutes(app: FastifyInstance, runtime: ContainerRuntime, clock: Clock, loaded?: LoadedImages): void {
+  if (loaded !== undefined) addLoadedImageRoutes(app, loaded, clock);
   const loader = () => {
     if (runtime.loadImages === undefined)
       throw new HttpError(
@@ -23,7 +26,7 @@ export function addImageRoutes(app: FastifyInstance, runtime: ContainerRuntime, 
   };
   app.get('/imageStore', async () => {
     loader();
-    return { id: await storeId(await runtime.imageFolder()) };
+    return { id: await storeId(await runtime.imageFolder()), hasCatalog: (await loaded?.canReadCatalog()) === true };
   });
   app.post<{ Querystring: { name?: string } }>('/imageStore', { config: { upgrades: true } }, async (request, reply) => {
     const load = loader();
@@ -35,6 +38,7 @@ export function addImageRoutes(app: FastifyInstance, runtime: ContainerRuntime, 
     socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${archiveProtocol}\r\n\r\n`);
     if (head.length > 0) socket.unshift(head);
     await receiveArchive(socket, clock, (archive) => load(archive, request.query.name));
+    loaded?.announce();
   });
 }
 

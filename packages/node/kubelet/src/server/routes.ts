@@ -4,6 +4,7 @@ import { HealthMetrics, type Metrics, metricsText, type ZPages } from '@flotilla
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { VolumeBackupDeps } from '../backup/node-volumes.js';
+import type { LoadedImages } from '../images/loaded-images.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
 import type { Readiness } from '../node/node-object.js';
 import type { VolumeStats } from '../volumes/csi/volume-stats.js';
@@ -38,6 +39,7 @@ export interface RouteDeps {
   /** The effective `KubeletConfiguration`. */
   readonly configuration: Readonly<Record<string, unknown>>;
   readonly zPages?: ZPages | undefined;
+  readonly loadedImages?: LoadedImages | undefined;
   readonly backups?: VolumeBackupDeps;
   readiness(): Readiness;
   /** Every pod of this node with its newest status. */
@@ -97,5 +99,5 @@ export function addRoutes(app: FastifyInstance, deps: RouteDeps): void {
   addArchivedLogRoute(app, deps.endedLogs);
   addSystemLogRoutes(app, deps.systemLogDir, deps.systemLogQuery);
   addStreamRoutes(app, deps);
-  addImageRoutes(app, deps.runtime, deps.clock);
+  addImageRoutes(app, deps.runtime, deps.clock, deps.loadedImages);
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { errorMessage, ignoreCodes, ipFamilies, ofFamily, type Subnet } from '@flotilla/base';
 import {
+  type BlobImage,
   type CollectionPolicy,
   describeLoaded,
   diskPressurePolicy,
@@ -280,6 +281,10 @@ export class BuiltinRuntime extends LocalRuntime {
 
   async loadImages(archive: AsyncIterable<Buffer>, name: string | undefined): Promise<string> {
     return describeLoaded(await this.#images.load(archive, name === undefined ? {} : { name }));
+  }
+
+  async addImage(image: BlobImage, names: readonly string[]): Promise<void> {
+    await this.#images.addLoaded(image, names);
   }
 
   async listImages(): Promise<readonly Image[]> {

@@ -294,6 +294,10 @@ export class CriRuntime implements ContainerRuntime {
     return this.name === 'containerd' ? (archive, name) => loadArchive(this.#client.endpoint, archive, name) : undefined;
   }
 
+  get addImage(): ContainerRuntime['addImage'] {
+    return this.name === 'containerd' ? (image, names) => this.#images.add(image, names) : undefined;
+  }
+
   listImages(): Promise<readonly Image[]> {
     return this.#images.list();
   }

@@ -1,11 +1,11 @@
 import { type Clock, errorMessage, sleep } from '@flotilla/base';
-import { findBuiltinImage, type LocalImage } from '@flotilla/images';
+import { type BlobImage, blobImageArchive, findBuiltinImage, type LocalImage } from '@flotilla/images';
 import { imagePullTimeoutMs } from '../limits.js';
 import { checkNonRoot } from '../non-root.js';
 import { type ContainerConfig, type Image, type ImageSpec, type RegistryCredentials, RuntimeError } from '../runtime.js';
 import type { ImageUser } from './container-config.js';
 import type { CriClient } from './cri-client.js';
-import { importImage } from './import-image.js';
+import { importImage, loadArchive } from './import-image.js';
 import { imageService } from './protocol/image-service.js';
 
 /** How many times to poll for an imported image to appear in the runtime. */
@@ -53,8 +53,20 @@ export class Images {
   /** @throws Error if the import fails; only containerd supports it */
   async import(image: LocalImage): Promise<void> {
     await importImage(this.#client.endpoint, image);
-    for (let tries = 0; (await this.status({ image: image.name })) === undefined; tries++) {
-      if (tries === noticeTries) throw new Error(`${image.name} was imported, but the runtime does not list it`);
+    await this.#untilListed(image.name);
+  }
+
+  /** Like `import`, for an image that was loaded into the cluster. */
+  async add(image: BlobImage, names: readonly string[]): Promise<void> {
+    await loadArchive(this.#client.endpoint, blobImageArchive(image, names), undefined);
+    for (const name of names) await this.#untilListed(name, image.id);
+  }
+
+  async #untilListed(image: string, id?: string): Promise<void> {
+    for (let tries = 0; ; tries++) {
+      const found = await this.status({ image });
+      if (found !== undefined && (id ?? found.id) === found.id) return;
+      if (tries === noticeTries) throw new Error(`${image} was imported, but the runtime does not list it`);
       await sleep(this.#clock, 50);
     }
   }

@@ -1,7 +1,7 @@
 import type { BackupVolume } from '@flotilla/api';
 
 /** The version of the backup archive format, which this package's README describes. */
-export const formatVersion = 2;
+export const formatVersion = 3;
 export const blockBytes = 512;
 
 export const sections = {
@@ -12,6 +12,7 @@ export const sections = {
   notes: 'notes.json',
   index: 'index.json',
   volume: (position: number) => `volume-${position}.tar`,
+  blob: (position: number) => `image-blob-${position}`,
 } as const;
 
 export interface SavedVolume extends BackupVolume {
@@ -35,6 +36,12 @@ export interface Manifest {
   readonly namespaces: readonly string[];
   readonly nodes: readonly SavedNode[];
   readonly volumes: readonly SavedVolume[];
+  /** The digests of the loaded images' blobs. Absent before format 3. */
+  readonly blobs?: readonly string[];
+}
+
+export function blobSections({ blobs = [] }: Manifest): readonly string[] {
+  return blobs.map((_, position) => sections.blob(position));
 }
 
 /** Something that a backup lacks. */

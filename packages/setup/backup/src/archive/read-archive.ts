@@ -8,6 +8,7 @@ import type { Sink } from './archive-writer.js';
 import {
   type BackupOmission,
   type BackupOutline,
+  blobSections,
   blockBytes,
   type Contents,
   endOfArchive,
@@ -64,7 +65,8 @@ async function afterManifest<T>(
 async function readRest(reader: ByteReader, { manifest, notes, summary }: Start, extraction?: Extraction): Promise<Contents> {
   const selected = extraction?.select(manifest) ?? [];
   const index: Index = { [sections.manifest]: summary };
-  for (const section of [sections.keys, sections.store, sections.objects, ...manifest.volumes.map((one) => one.section)]) {
+  const volumes = manifest.volumes.map((one) => one.section);
+  for (const section of [sections.keys, sections.store, sections.objects, ...volumes, ...blobSections(manifest)]) {
     index[section] =
       extraction !== undefined && selected.includes(section)
         ? await extractSection(reader, section, extraction.directory)
@@ -92,12 +94,12 @@ function parseManifest(text: string): BackupOutline {
   }
   const { warnings = [], ...manifest } = parsed;
   const { version, namespaces, nodes, volumes } = manifest;
-  if (version !== 1 && version !== formatVersion)
+  if (!(Number.isInteger(version) && version >= 1 && version <= formatVersion))
     throw new ConfigError(
       `the backup has format ${version}, but this release reads formats 1 to ${formatVersion}; use the release that created it`,
     );
   // Accept only the expected section names, because they become file names on extraction.
-  const hasLists = [namespaces, nodes, volumes, warnings].every(Array.isArray);
+  const hasLists = [namespaces, nodes, volumes, warnings, manifest.blobs ?? []].every(Array.isArray);
   if (!hasLists || volumes.some((volume, position) => volume?.section !== sections.volume(position)))
     throw damaged('its manifest is invalid');
   return { manifest, notes: warnings.map((message): BackupOmission => ({ kind: 'warning', message })) };

@@ -13,6 +13,7 @@ import { jsonLine } from '../archive/json-lines.js';
 import { setupName } from '../archive/setup.js';
 import type { Destination, Output } from '../locations/files.js';
 import { type Reporter, reportBytes, sizeText } from '../reporter.js';
+import { downloadImages, planImages } from './download-images.js';
 import { downloadVolumes } from './download-volumes.js';
 import { exportObjects } from './export-objects.js';
 import { planVolumes } from './plan-volumes.js';
@@ -38,7 +39,7 @@ export async function createBackup(
       notes.push(one);
       reporter.warn(one.message);
     };
-    const { manifest, setup, groups, revision, store, objects } = await readCluster(plane, clusterId, note, reporter);
+    const { manifest, setup, groups, revision, store, objects, blobs } = await readCluster(plane, clusterId, note, reporter);
     const archive = new ArchiveWriter(sink);
     await archive.addJson(sections.manifest, manifest);
     await archive.addJson(sections.keys, { ...keys, [setupName]: JSON.stringify(setup) });
@@ -47,6 +48,7 @@ export async function createBackup(
     reporter.step(`Copied the keys, and the store at revision ${revision} (${sizeText(bytes)})`);
     const download = { client: plane.client, archive, activity: () => archive.bytes + (activity?.() ?? 0), reporter, signal };
     for (const group of groups) for (const one of await downloadVolumes(group, download)) note(one);
+    for (const one of await downloadImages(blobs, download)) note(one);
     await archive.addJson(sections.notes, notes);
     return { ...outlineOf(manifest, notes), ...(await archive.finish()) };
   };
@@ -73,8 +75,11 @@ async function readCluster(plane: ControlPlane, clusterId: string, note: AddNote
   const objects = await readAhead(reportBytes(exportObjects(client, note), 'Reading objects', reporter));
   const { groups, notes } = await planVolumes(client, nodes, volumes, claims);
   for (const one of notes) note(one);
+  const blobs = await planImages(client, nodes, note);
   const manifest: Manifest = {
-    version: formatVersion,
+    // Without images, the previous release can read it.
+    version: blobs.length === 0 ? 2 : formatVersion,
+    ...(blobs.length > 0 && { blobs: blobs.map(({ digest }) => digest) }),
     createdAt,
     clusterId,
     serviceCidr: saved.cluster.serviceCidr,
@@ -83,7 +88,7 @@ async function readCluster(plane: ControlPlane, clusterId: string, note: AddNote
     nodes: nodes.map((node) => ({ name: node.metadata.name, taints: taintsOf(node) })),
     volumes: groups.flatMap((group) => group.volumes),
   };
-  return { manifest, setup, groups, revision, store, objects };
+  return { manifest, setup, groups, revision, store, objects, blobs };
 }
 
 async function* exportStore(registry: Registry, revision: number, note: AddNote): AsyncGenerator<Buffer> {

@@ -107,7 +107,7 @@ async function* dataUntil(reader: ByteReader, lastType: number, notes: VolumeNot
   }
 }
 
-async function* untilSilent(body: RawResponse['body'], clock: Clock): AsyncGenerator<Buffer> {
+export async function* untilSilent(body: RawResponse['body'], clock: Clock): AsyncGenerator<Buffer> {
   const watch = () => clock.after(nodeSilenceMs, () => body.destroy(new Error('the node stopped responding')));
   let cancel = watch();
   try {

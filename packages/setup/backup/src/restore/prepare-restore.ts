@@ -6,7 +6,7 @@ import { systemClock } from '@flotilla/process';
 import { encryptionConfigOf } from '../access/control-plane.js';
 import { encryptionConfigName, type Keys, writeKeys } from '../access/keys.js';
 import type { SavedEntry } from '../access/registry.js';
-import { type Contents, sections } from '../archive/format.js';
+import { blobSections, type Contents, sections } from '../archive/format.js';
 import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
 import { type Setup, setupName } from '../archive/setup.js';
@@ -66,7 +66,7 @@ export async function prepareRestore(
       directory,
       select(manifest) {
         parseNodeMap(nodePairs, manifest);
-        return [sections.keys, sections.store, ...manifest.volumes.map(({ section }) => section)];
+        return [sections.keys, sections.store, ...manifest.volumes.map(({ section }) => section), ...blobSections(manifest)];
       },
     });
     const keys: Keys = JSON.parse(readFileSync(join(directory, sections.keys), 'utf8'));

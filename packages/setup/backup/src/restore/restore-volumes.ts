@@ -10,13 +10,15 @@ import { nodePollMs, uploadRetryMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import { assignNodes, errorsOfVolume, type NodeMap, pendingVolume, placedVolume, withChanges } from './placement.js';
 import { loadPlan, type RestorePlan, savePlan } from './prepare-restore.js';
+import { restoreImages } from './restore-images.js';
 import { uploadVolume } from './upload-volume.js';
 
-/** Copies the volumes of a prepared backup to nodes as they join, and then deletes the backup. */
+/** Copies the volumes and images of a prepared backup to nodes as they join, and then deletes the backup. */
 export async function restoreVolumes(plane: ControlPlane, reporter: Reporter): Promise<void> {
   const plan = loadPlan(plane.state);
   // Only the first control plane uploads the volumes, because with Docker Compose every control plane has the backup.
-  if (plan !== undefined && plane.host === plane.saved.cluster.controlPlanes[0]?.name) await deliverAll(plane, plan, reporter);
+  if (plan !== undefined && plane.host === plane.saved.cluster.controlPlanes[0]?.name)
+    await Promise.all([deliverAll(plane, plan, reporter), restoreImages(plane, plan, reporter)]);
   rmSync(backupFiles(plane.state).restore, { recursive: true, force: true });
 }
 

@@ -1,21 +1,39 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
 import type { StateDir } from '../state-dir.js';
 import type { Cluster } from '../topology/cluster.js';
-import { kubeconfigNames } from '../topology/credential-names.js';
+import { adminKubeconfigName } from '../topology/credential-names.js';
 import { ensureClusterPki } from './cluster-pki.js';
+import { valueInKubeconfig } from './kubeconfig.js';
+import { editKubeconfigFile, readKubeconfigFile, withEntries, withoutContext } from './kubeconfig-file.js';
+import { refreshMergedContexts } from './merged-contexts.js';
 import { ensureStateSecrets } from './shared-secrets.js';
-import { writePrivate } from './write-private.js';
 
 /**
- * Runs `ensureClusterPki` in a state directory, and writes the administrator's kubeconfig there.
+ * Runs `ensureClusterPki` in a state directory, and updates the administrator's entries in its kubeconfig and in those that
+ * they were merged into.
  */
 export async function ensureStatePki(state: StateDir, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   ensureStateSecrets(state);
+  const source = join(state.pki, adminKubeconfigName(cluster));
+  const formerContext = existsSync(source) ? valueInKubeconfig(readFileSync(source, 'utf8'), 'current-context') : '';
   const written = await ensureClusterPki(state.pki, cluster, nowMs, all);
-  const kubeconfig = cluster.adminUrl === undefined ? kubeconfigNames.admin : kubeconfigNames.adminExternal;
-  writePrivate(state.kubeconfig, readFileSync(join(state.pki, kubeconfig), 'utf8'));
+  const own = readKubeconfigFile(source);
+  const isRenamed = formerContext !== '' && formerContext !== own['current-context'];
+  setAsideIfDamaged(state.kubeconfig);
+  await editKubeconfigFile(state.kubeconfig, (file) => withEntries(isRenamed ? withoutContext(file, formerContext) : file, own));
+  await refreshMergedContexts(state, source);
   return written;
+}
+
+function setAsideIfDamaged(path: string): void {
+  try {
+    readKubeconfigFile(path);
+  } catch (error) {
+    renameSync(path, `${path}.damaged`);
+    process.stderr.write(`Warning: ${errorMessage(error)}; moved it to ${path}.damaged\n`);
+  }
 }
 
 export { ensureClusterPki, ensureStoreHostPki } from './cluster-pki.js';

@@ -4,7 +4,7 @@ import { anyNodeAddress, type Host, loadbalancerHost, nodeAddresses } from './cl
 import { cert, key, numberedName, storeMetricsPort } from './component-names.js';
 import { certificateNames, kubeconfigNames } from './credential-names.js';
 import { componentPorts } from './ports.js';
-import { type Plan, type ProcessSpec, stages } from './process-spec.js';
+import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
 
 /** The ports on which the add-on manager probes the add-ons. */
 export const addonPorts = { dnsHealth: 9_153, gatewayHealth: 10_252, metrics: 4_443 } as const;
@@ -21,6 +21,7 @@ export function dns({ cluster, paths }: Plan, host: Host, index?: number): Proce
     ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
     // Under Compose, that file names the cluster's DNS servers.
     ...(paths.resolvConf === undefined || cluster.compose !== undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
+    ...(paths.machineAddress === undefined ? [] : [`--machine-address-file=${paths.machineAddress}`]),
   ];
   const health = { url: `http://${host.address}:${healthPort}`, path: '/health' };
   return { name: numberedName('dns', index), component: 'dns', host: host.name, args, address, health, stage: stages.helpers };
@@ -97,6 +98,7 @@ export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): 
     `--kubeconfig=${join(paths.pki, kubeconfigNames.dashboard)}`,
     `--bind-address=${host}`,
     `--port=${port}`,
+    `--cluster-name=${cluster.instance?.name ?? cluster.compose?.project ?? cluster.name}`,
     ...(members.length === 0 ? [] : [`--store-metrics-urls=${urls.join(',')}`]),
   ];
   if (paths.controlSocket !== undefined) args.push(`--supervisor-socket=${paths.controlSocket}`);
@@ -149,4 +151,19 @@ export function serviceForwarder({ cluster, paths, statsAddress, dashboardAddres
   const address = `${cluster.apiHost}:${port}`;
   const health = { url: `http://${address}`, path: '/healthz' };
   return { name, component: name, host: loadbalancerHost, args, address, health, stage: stages.views, opensDoors: true };
+}
+
+/** A local cluster's registry. It listens on this machine's loopback itself, so that it can tell which user connects. */
+export function registry({ pki }: Pick<StatePaths, 'pki'>, port: number): ProcessSpec {
+  const address = `127.0.0.1:${port}`;
+  return {
+    name: 'registry',
+    component: 'registry',
+    host: loadbalancerHost,
+    args: [`--kubeconfig=${join(pki, kubeconfigNames.adminExternal)}`, `--port=${port}`],
+    address,
+    health: { url: `http://${address}`, path: '/readyz' },
+    stage: stages.views,
+    isOutside: true,
+  };
 }

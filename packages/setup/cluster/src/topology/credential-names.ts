@@ -51,3 +51,8 @@ export const keyFileNames = {
   /** The certificate that a CA got from its predecessor. */
   crossCertificate: (ca: string) => `${ca}-cross.pem`,
 } as const;
+
+/** The administrator's kubeconfig for programs on this machine. */
+export function adminKubeconfigName({ adminUrl }: { readonly adminUrl?: string }): string {
+  return adminUrl === undefined ? kubeconfigNames.admin : kubeconfigNames.adminExternal;
+}

@@ -7,6 +7,8 @@ export interface ForwardedPorts {
   readonly stats: number;
   /** The dashboard's port; undefined if the dashboard is disabled. */
   readonly dashboard?: number | undefined;
+  /** The registry's port; undefined if there is none. */
+  readonly registry?: number | undefined;
 }
 
 export interface ForwardedAddresses {

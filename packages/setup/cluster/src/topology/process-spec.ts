@@ -36,6 +36,8 @@ export interface ProcessSpec {
   readonly placement?: { readonly service: string; readonly isDefault: boolean };
   /** For a kubelet, its root directory. Cluster shutdown uses it to stop the pods after the kubelet has stopped. */
   readonly podsRootDir?: string;
+  /** True if the process runs in this machine's own network, although the cluster's hosts have theirs. */
+  readonly isOutside?: boolean;
   /** Whether the process asks its supervisor to publish ports on this machine's network. */
   readonly opensDoors?: boolean;
 }
@@ -48,6 +50,8 @@ export interface StatePaths {
   readonly wayOut?: string;
   /** The replacement for `/etc/resolv.conf` on hosts with their own network namespace. */
   readonly resolvConf?: string;
+  /** The file with the address of `host.flotilla.internal`. */
+  readonly machineAddress?: string;
   /** The supervisor's Unix socket, where the whole cluster has one supervisor. */
   readonly controlSocket?: string;
   readonly tracing?: Tracing | undefined;

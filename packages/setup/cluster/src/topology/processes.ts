@@ -1,4 +1,13 @@
-import { dashboard, dns, gateway, metrics, portForwarder, serviceForwarder, withPlacement } from './addon-components.js';
+import {
+  dashboard,
+  dns,
+  gateway,
+  metrics,
+  portForwarder,
+  registry,
+  serviceForwarder,
+  withPlacement,
+} from './addon-components.js';
 import { type AddonName, hasAddon } from './addon-names.js';
 import { withCheckpoints } from './checkpoints.js';
 import type { Cluster, Host } from './cluster.js';
@@ -70,7 +79,8 @@ export function namespaceProcesses(
     ...forwardedAddresses(cluster, [portForwarder(plan, []), ...planned], ports).doors,
     ...formerDnsAddresses(cluster),
   ];
-  return withExtraArgs(forwardedAddresses(cluster, [portForwarder(plan, always), ...planned], ports).specs, extraArgs);
+  const { specs } = forwardedAddresses(cluster, [portForwarder(plan, always), ...planned], ports);
+  return withExtraArgs([...specs, ...(ports.registry === undefined ? [] : [registry(paths, ports.registry)])], extraArgs);
 }
 
 /** Port forwards from the addresses that earlier releases printed for DNS, which they ran on control planes. */

@@ -80,7 +80,8 @@ export class ComposeHost {
     mkdirSync(dirname(healthFile), { recursive: true });
     const others = addonHosts(cluster, 'dns').filter((host) => host !== this.#host && host.spare !== true);
     const nameServers = [this.#host, ...others.slice(0, 1)].map(({ address }) => address);
-    if (cluster.nodes.includes(this.#host)) prepareNode({ state, isNew, nameServers, warn: print });
+    const gateway = this.#host.address.replace(/\d+$/, '1');
+    if (cluster.nodes.includes(this.#host)) prepareNode({ state, isNew, nameServers, gateway, warn: print });
   }
 
   /**

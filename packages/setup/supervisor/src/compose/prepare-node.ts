@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { lookup } from 'node:dns/promises';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
@@ -15,15 +16,24 @@ export interface NodePreparation {
   /** True at the node's first start. */
   readonly isNew: boolean;
   readonly nameServers: readonly string[];
+  /** The gateway of the hosts' network, which is the machine if Docker runs on it. */
+  readonly gateway: string;
   readonly warn: (message: string) => void;
 }
 
 /** Prepares a Docker container to run pods. A step that fails disables only its own feature. */
-export function prepareNode({ state, isNew, nameServers, warn }: NodePreparation): void {
+export function prepareNode({ state, isNew, nameServers, gateway, warn }: NodePreparation): void {
   const optIn = join(state.root, enforceLimitsFile);
   const steps = {
     'write the resolver settings for pods': () =>
       writeFileSync(state.resolvConf, podResolvConf(readFileSync('/etc/resolv.conf', 'utf8'), nameServers)),
+    'write the address of host.flotilla.internal': () => {
+      writeFileSync(state.machineAddress, gateway);
+      // Where the engine runs in a virtual machine, it has this name for the real one. Elsewhere the lookup fails.
+      lookup('host.docker.internal', { family: 4 })
+        .then(({ address }) => writeFileSync(state.machineAddress, address))
+        .catch(() => {});
+    },
     'make the network sysctls writable, which hostPorts need': openNetworkSysctls,
     'delegate the cgroup, which CPU and memory limits need': () => {
       if (isNew) writeFileSync(optIn, '');

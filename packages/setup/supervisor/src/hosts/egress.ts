@@ -4,7 +4,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
 import { identify, type ProcessIdentity } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { writeFileAtomic } from '@flotilla/system';
+import { primaryAddress, readNetworkInfo, writeFileAtomic } from '@flotilla/system';
 import { writePidFile } from '../processes/pid-file.js';
 import { asRoot, installCommand } from '../system/install-command.js';
 import type { Problem } from '../system/problem.js';
@@ -19,6 +19,7 @@ const program = 'slirp4netns';
 /** The DNS forwarder of slirp4netns, which uses this machine's resolver settings. */
 const nameServer = '10.0.2.3';
 const resolvConfPollMs = 2_000;
+const machineAddressPollMs = 10_000;
 
 /**
  * Writes the hosts' `resolv.conf` with the machine's search domains and options, and again when those change, as they do on
@@ -39,6 +40,27 @@ export function followResolvConf(path: string, log: Logger, source = '/etc/resol
   };
   update();
   const timer = setInterval(update, resolvConfPollMs).unref();
+  return () => clearInterval(timer);
+}
+
+/**
+ * Writes the address at which pods reach this machine, and again when it changes. They cannot reach its loopback.
+ * @returns a function that stops it
+ */
+export function followMachineAddress(path: string, log: Logger): () => void {
+  let written: string | undefined;
+  const update = () => {
+    try {
+      const address = primaryAddress(readNetworkInfo()) ?? '';
+      if (address === written) return;
+      written = address;
+      writeFileAtomic(path, address, { mode: 0o644, durable: false });
+    } catch (err) {
+      log.warn({ err, path }, 'failed to update the address of host.flotilla.internal');
+    }
+  };
+  update();
+  const timer = setInterval(update, machineAddressPollMs).unref();
   return () => clearInterval(timer);
 }
 

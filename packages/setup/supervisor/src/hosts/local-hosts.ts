@@ -8,7 +8,7 @@ import { serveConnect } from '@flotilla/images';
 import { slowLinkQdisc } from '../processes/fault-injection.js';
 import type { HostAccess } from '../processes/managed-process.js';
 import { relayToCollector } from './collector-relay.js';
-import { followResolvConf, InternetEgress } from './egress.js';
+import { followMachineAddress, followResolvConf, InternetEgress } from './egress.js';
 import { EtcdRelay } from './etcd-relay.js';
 import { type HostNetworks, hostNetworks } from './host-networks.js';
 import { Namespaces } from './namespaces.js';
@@ -56,7 +56,7 @@ export class NamespaceHosts implements HostAccess {
     rmSync(state.wayOut, { force: true }); // a killed supervisor may have left the egress proxy's socket file
     const networks = hostNetworks(allHosts(cluster), bridge.address, isDualStack(cluster));
     const internet = new InternetEgress(join(state.pids, 'internet.pid'), log);
-    const egressRelays: (() => unknown)[] = [await serveConnect(state.wayOut)];
+    const egressRelays: (() => unknown)[] = [await serveConnect(state.wayOut), followMachineAddress(state.machineAddress, log)];
     if (InternetEgress.available) egressRelays.push(followResolvConf(state.resolvConf, log));
     else writeFileSync(state.resolvConf, '');
     const { tracingEndpoint } = cluster;

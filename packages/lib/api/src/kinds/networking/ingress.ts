@@ -5,6 +5,7 @@ import { warnOfIps } from '../../warnings/address-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { classAnnotation } from './gateway-selection.js';
+import { ingressPorts } from './ingress-urls.js';
 import { validateClassOnce, validateIngress, validateIngressStatus } from './ingress-validation.js';
 
 const hostsMax = 3;
@@ -20,7 +21,7 @@ export const ingresses = define<Ingress>({
     textColumn('Class', 'Which controller serves it.', ({ spec }) => spec.ingressClassName ?? '<none>'),
     textColumn('Hosts', 'The hosts that it serves.', hostsText),
     textColumn('Address', 'The load balancer addresses.', ({ status }) => addressesOf(status?.loadBalancer?.ingress).join(',')),
-    textColumn('Ports', 'The ports that it serves.', ({ spec }) => ((spec.tls ?? []).length > 0 ? '80, 443' : '80')),
+    textColumn('Ports', 'The ports that it serves.', portsText),
     ageColumn,
   ],
 
@@ -33,6 +34,11 @@ export const ingresses = define<Ingress>({
   statusWarnings: ({ status }) => warnOfIps(status?.loadBalancer?.ingress, 'status.loadBalancer.ingress'),
   validateStatusUpdate: validateIngressStatus,
 });
+
+function portsText(ingress: Ingress): string {
+  const { http, https } = ingressPorts(ingress);
+  return (ingress.spec.tls ?? []).length > 0 ? `${http}, ${https}` : String(http);
+}
 
 /** Formats the first three hosts. As in Kubernetes, "N more" also counts rules without a host. */
 function hostsText({ spec: { rules = [] } }: Ingress): string {

@@ -17,6 +17,7 @@ const subresources: readonly (readonly [RegExp, string, orProxy: boolean])[] = [
   [/^\/logs(?:\/|$)/, 'log', false],
   [/^\/checkpoint(?:\/|$)/, 'checkpoint', false],
   [/^\/healthz(?:\/|$)/, 'healthz', true],
+  [/^\/imageStore\/blobs\//, 'images', true],
   [/^\/configz$/, 'configz', true],
   [/^\/flagz$/, 'configz', false],
   [/^\/statusz$/, 'statusz', false],

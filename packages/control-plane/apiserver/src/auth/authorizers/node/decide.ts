@@ -1,4 +1,4 @@
-import { parseFieldSelector, SelectorError } from '@flotilla/api';
+import { imageCatalogKey, parseFieldSelector, SelectorError } from '@flotilla/api';
 import type { Attributes } from '../authorizer.js';
 import type { NodeGraph } from './node-graph.js';
 import type { PodReferencedResource } from './references.js';
@@ -17,7 +17,7 @@ export function decideNodeAccess(node: string, attributes: Attributes, graph: No
 
 const deciders: ReadonlyMap<string, Decide> = new Map<string, Decide>([
   ['/secrets', readNamespaced('secrets')],
-  ['/configmaps', readNamespaced('configmaps')],
+  ['/configmaps', decideConfigMap],
   ['/persistentvolumeclaims', decideClaim],
   ['/persistentvolumes', decideVolume],
   ['/serviceaccounts', decideServiceAccount],
@@ -42,6 +42,13 @@ function readNamespaced(kind: PodReferencedResource): Decide {
     if (namespace === '') return refuse('can only read namespaced object of this type');
     return related(node, graph.needs(node, kind, namespace, name), name);
   };
+}
+
+const readConfigMap = readNamespaced('configmaps');
+
+function decideConfigMap(node: string, attributes: Attributes, graph: NodeGraph): NodeDecision {
+  const isImageCatalog = attributes.namespace === imageCatalogKey.namespace && attributes.name === imageCatalogKey.name;
+  return isImageCatalog && notGet(attributes) === undefined ? 'allow' : readConfigMap(node, attributes, graph);
 }
 
 function getOnly(kind: PodReferencedResource): Decide {
@@ -82,6 +89,8 @@ function decideServiceAccount(node: string, attributes: Attributes, graph: NodeG
 function decideNode(node: string, { verb, name, subresource }: Attributes): NodeDecision {
   const writes = verb === 'update' || verb === 'patch';
   if (subresource === 'status') return writes ? 'allow' : refuse('');
+  // Only kubelets check this subresource, before they send another node a part of a loaded image.
+  if (subresource === 'images' && verb === 'get') return 'allow';
   if (subresource !== '') return refuse('');
   if (writes || verb === 'create') return 'allow';
   if (verb !== 'get' && verb !== 'list' && verb !== 'watch') return refuse('');

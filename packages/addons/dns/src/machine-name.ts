@@ -1,0 +1,42 @@
+import { readFileSync } from 'node:fs';
+import { type Clock, ignoreCodes } from '@flotilla/base';
+import { addressOf } from './cluster/addresses.js';
+import { addressType } from './cluster/record-set.js';
+import type { ResolverOptions } from './server/resolver.js';
+import { failure, success } from './wire/answer.js';
+import { classInternet, rcode } from './wire/message.js';
+import { lowerCase, parseName } from './wire/name.js';
+
+type Zone = ResolverOptions['zone'];
+
+const machineName = parseName('host.flotilla.internal');
+/** Short, because a laptop's address changes with its network. */
+const ttlSeconds = 5;
+
+/** Adds `host.flotilla.internal` to a zone. A file has the address, and is empty while the machine has none. */
+export function withMachineName(zone: Zone, addressFile: string | undefined, clock: Clock): Zone {
+  if (addressFile === undefined) return zone;
+  let read = { atMs: Number.NEGATIVE_INFINITY, text: '' };
+  const current = () => {
+    if (clock.monotonicMs() - read.atMs >= 1_000) read = { atMs: clock.monotonicMs(), text: readText(addressFile).trim() };
+    return addressOf(read.text);
+  };
+  return {
+    answer(question) {
+      const inZone = zone.answer(question);
+      if (inZone !== undefined || lowerCase(question.name) !== machineName) return inZone;
+      const data = current();
+      if (data === undefined) return failure(rcode.nameError);
+      const { name, type } = question;
+      return success(addressType(data) === type ? [{ name, type, class: classInternet, ttl: ttlSeconds, data }] : []);
+    },
+  };
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    return ignoreCodes('ENOENT', 'EACCES')(error) ?? '';
+  }
+}

@@ -1,0 +1,33 @@
+import { imageRepository, type Persisted, type Pod, qualifiedImageName, resourceTypes } from '@flotilla/api';
+import { listText } from '../text.js';
+import { lastWarning, type View } from '../view.js';
+
+/** What the nodes have of an image that a pod lacks. A Node lists only its largest images, so their absence proves nothing. */
+export interface ImageCopies {
+  readonly evidence: readonly string[];
+  /** Replaces the advice about a pull. */
+  readonly fix?: string;
+  /** An image on the nodes that the pod may mean. */
+  readonly similar?: string;
+}
+
+export function imageCopies(view: View, pod: Persisted<Pod>, image: string): ImageCopies {
+  const wanted = qualifiedImageName(image);
+  const unavailable = lastWarning(view, pod, /^LoadedImageUnavailable$/)?.message;
+  if (unavailable?.includes(`"${image}"`))
+    return { evidence: [unavailable], fix: 'Start a node that has the image, or load or push it again.' };
+  const copies = (view.list(resourceTypes.nodes) ?? []).flatMap(({ metadata, status }) =>
+    (status?.images ?? []).flatMap(({ names = [] }) =>
+      names.map((name) => ({ node: metadata.name, name: qualifiedImageName(name) })),
+    ),
+  );
+  const holders = [...new Set(copies.filter(({ name }) => name === wanted).map(({ node }) => node))];
+  if (holders.includes(pod.spec.nodeName ?? '')) return { evidence: [] };
+  if (holders.length > 0) return { evidence: [`The image is on ${listText(holders)}, but does not belong to the cluster.`] };
+  const baseName = (name: string) => imageRepository(name).replace(/.*\//, '');
+  const names = copies.map(({ name }) => name).filter((name) => !name.includes('@') && baseName(name) === baseName(wanted));
+  // The same tag under another registry is likelier than another tag: Podman names its builds localhost/NAME.
+  const hasTag = (name: string) => Number(name.endsWith(wanted.slice(imageRepository(wanted).length)));
+  const alike = [...new Set(names)].sort((a, b) => hasTag(b) - hasTag(a));
+  return alike[0] === undefined ? { evidence: [] } : { evidence: [`The nodes have ${listText(alike)}.`], similar: alike[0] };
+}

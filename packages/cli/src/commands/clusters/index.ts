@@ -1,0 +1,51 @@
+import { homedir } from 'node:os';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { isFlotillaCa } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { followKubeconfig } from '../../follow-kubeconfig.js';
+import { clusterOf, knownClusters, readContexts } from '../../known-clusters.js';
+import { renderColumns } from '../columns.js';
+import type { Subcommand } from '../command.js';
+
+export const clusters: Subcommand = {
+  name: 'clusters',
+  description: 'List the clusters of this machine and of your kubeconfigs; * marks the one that commands act on',
+  options: (command) => void command.option('-o, --output <format>', 'output format: json'),
+  async run(_, { stateDir: given, selection, output }) {
+    if (output !== undefined && output !== 'json') throw new ConfigError(`unknown output format "${output}"; use json`);
+    const paths = process.env['KUBECONFIG'] ?? '';
+    const followed = selection === '' ? followKubeconfig(paths, String(given), 'api') : {};
+    const selected = followed.stateDir ?? (followed.kubeconfig === undefined ? resolve(String(given)) : undefined);
+    const contexts = readContexts([paths, join(homedir(), '.kube/config')].join(delimiter)).all;
+    const known = knownClusters([String(given), ...contexts.map(({ path }) => dirname(path))]);
+    const others = contexts.filter((context) => isFlotillaCa(context.ca) && clusterOf(context, known) === undefined);
+    const items = [
+      ...known.map(({ state, saved, server }) => ({
+        isSelected: state.root === selected,
+        name: saved.cluster.instance?.name ?? '',
+        status: state.loadSupervisor() === undefined ? 'stopped' : 'running',
+        server,
+        location: state.root,
+      })),
+      ...[...new Map(others.map((context) => [`${context.path} ${context.name}`, context])).values()].map(
+        ({ name, path, server }) => ({
+          isSelected: selected === undefined && followed.kubeconfig === path && followed.context === name,
+          name: '',
+          status: 'unknown',
+          server,
+          location: `the context ${name} in ${path}`,
+        }),
+      ),
+    ];
+    const rows = items.map(({ isSelected, name, status, server, location }) => ({
+      CURRENT: isSelected ? '*' : '',
+      NAME: name || '<none>',
+      STATUS: status,
+      API: server,
+      LOCATION: location,
+    }));
+    if (output === 'json') console.log(JSON.stringify({ clusters: items }, null, 2));
+    else console.log(rows.length === 0 ? 'No clusters; create one with "flotilla up".' : renderColumns(rows));
+    return 0;
+  },
+};

@@ -1,0 +1,99 @@
+import { type LoadedImage, loadedImageNames, type Pod, qualifiedImageName, workloadImages, workloadTypes } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import {
+  type ApiClient,
+  type ImageRemoval,
+  NodeImageStore,
+  type RemovedImages,
+  readImageCatalog,
+  updateImageCatalog,
+} from '@flotilla/client';
+import { openCluster } from '@flotilla/cluster';
+import { withClient } from '@flotilla/machine';
+import type { SubcommandOptions } from '../command.js';
+import { planUploads } from './node-uploads.js';
+
+/** Removes the images that a tag has moved away from and that no workload uses; with `--all`, also the unused loaded ones. */
+export function pruneOnNodes(options: SubcommandOptions): Promise<number> {
+  return withClient(openCluster(options), async (client) => {
+    const used = await usedImages(client);
+    const isPruned = (image: LoadedImage) =>
+      (options['all'] === true || image.name.includes('@')) && !loadedImageNames(image).some((name) => used.has(name));
+    const dropped = await dropFromCatalog(client, isPruned);
+    const remove = dropped.map(({ name }) => name).filter((name) => !name.includes('@'));
+    return (await removeEverywhere(client, { remove, pruneExcept: [...used] })).exitCode;
+  });
+}
+
+/** Removes images from the catalog and from all nodes. */
+export function removeOnNodes(names: readonly string[], options: SubcommandOptions): Promise<number> {
+  return withClient(openCluster(options), async (client) => {
+    let failed = 0;
+    for (const name of names) {
+      const dropped = await dropFromCatalog(client, (image) => isSelected(image, name));
+      const { exitCode, isFound } = await removeEverywhere(client, { remove: [name] });
+      if (!isFound && dropped.length === 0) console.error(`Error: no such image ${name}`);
+      else if (exitCode === 0) continue;
+      failed = 1;
+    }
+    return failed;
+  });
+}
+
+/** Whether the cluster has a loaded image of one of these names. False if that cannot be read. */
+export function isAnyLoaded(names: readonly string[], options: SubcommandOptions): Promise<boolean> {
+  const timeoutMs = 5_000;
+  return withClient(openCluster(options), (client) => readImageCatalog(client, AbortSignal.timeout(timeoutMs))).then(
+    ({ images }) => images.some((image) => names.some((name) => isSelected(image, name))),
+    () => false,
+  );
+}
+
+/** @param text a reference, or the start of an image ID, which is the digest of one of its blobs */
+function isSelected(image: LoadedImage, text: string): boolean {
+  const digits = /^(?:sha256:)?([0-9a-f]{12,64})$/.exec(text)?.[1];
+  if (digits === undefined) return loadedImageNames(image).includes(qualifiedImageName(text));
+  return Object.keys(image.blobs).some((digest) => digest.startsWith(`sha256:${digits}`));
+}
+
+async function dropFromCatalog(client: ApiClient, isDropped: (image: LoadedImage) => boolean): Promise<readonly LoadedImage[]> {
+  const before = await updateImageCatalog(client, (catalog) => ({
+    ...catalog,
+    images: catalog.images.filter((image) => !isDropped(image)),
+  }));
+  return before.images.filter(isDropped);
+}
+
+/** The references that workloads name, and the images that their containers run. */
+async function usedImages(client: ApiClient): Promise<ReadonlySet<string>> {
+  const lists = await Promise.all(workloadTypes.map((type) => client.resource(type).list()));
+  const running = ({ status }: Pick<Pod, 'status'>) =>
+    [status?.containerStatuses, status?.initContainerStatuses, status?.ephemeralContainerStatuses].flatMap((statuses = []) =>
+      statuses.map(({ imageID }) => imageID),
+    );
+  // The cast is safe, because other kinds lack these fields.
+  return new Set(lists.flatMap(({ items }) => items.flatMap((item) => [...workloadImages(item), ...running(item as Pod)])));
+}
+
+async function removeEverywhere(client: ApiClient, removal: ImageRemoval): Promise<{ exitCode: number; isFound: boolean }> {
+  const { stores, problems, withCatalog } = await planUploads(client);
+  const failures = problems.map(
+    ({ node, isSkipped, message }) => `${node}: ${isSkipped ? 'it is down, or cannot remove images' : message}`,
+  );
+  const removed: RemovedImages[] = [];
+  for (const [node = ''] of stores) {
+    try {
+      if (withCatalog.has(node)) removed.push(await new NodeImageStore(client, node).remove(removal));
+      else failures.push(`${node}: its kubelet is too old; run "flotilla image remove" on that machine`);
+    } catch (error) {
+      failures.push(`${node}: ${errorMessage(error)}`);
+    }
+  }
+  const lines = new Set([
+    ...removed.flatMap(({ untagged }) => untagged.map((name) => `Untagged: ${name}`)),
+    ...removed.flatMap(({ deleted }) => deleted.map((id) => `Deleted: ${id}`)),
+  ]);
+  for (const line of lines) console.log(line);
+  for (const failure of failures) console.error(`Error: ${failure}`);
+  return { exitCode: failures.length === 0 ? 0 : 1, isFound: lines.size > 0 };
+}

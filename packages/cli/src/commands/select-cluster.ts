@@ -1,0 +1,85 @@
+import { existsSync } from 'node:fs';
+import { defaultStateDir, StateDir, shellQuote } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import type { Command } from 'commander';
+import { isClusterName, namedStateDir } from '../cluster-name.js';
+import type { ClusterUse, Followed } from '../follow-kubeconfig.js';
+import type { SubcommandOptions } from './command.js';
+
+/** These set up or run a host, so there is no cluster to select: they take only `--state-dir`. */
+const ofHost = ['init', 'join', 'init-store', 'create cluster', 'certificates', 'host', 'welcome', 'supervise', 'backup task'];
+/** These create a cluster or print how to select one, so `KUBECONFIG` does not apply, and the cluster need not exist. */
+const creating = ['up', 'env', 'doctor'];
+/** These never take their cluster from `KUBECONFIG`. */
+const destructive = ['down', 'stop', 'reset', 'retire', 'restore', 'recover', 'backup restore'];
+
+function pathOf(command: Command): string {
+  return command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
+}
+
+export function addSelectionFlags(command: Command): void {
+  command.option(
+    '--state-dir <directory>',
+    "the cluster's state directory",
+    process.env['FLOTILLA_STATE_DIR'] ?? defaultStateDir,
+  );
+  if (!ofHost.includes(pathOf(command)))
+    command.option('--name <name>', 'the local cluster of that name; see "flotilla clusters"');
+}
+
+/**
+ * Selects a command's cluster: by its flags, else by `KUBECONFIG`, else by `FLOTILLA_STATE_DIR`.
+ * @returns the options to override, and `selection` for `withSelectedCluster`
+ * @throws ConfigError
+ */
+export async function selectCluster(command: Command): Promise<SubcommandOptions> {
+  const path = pathOf(command);
+  const options: SubcommandOptions = command.opts();
+  if (options['stateDir'] === undefined) return {};
+  const isDirGiven = command.getOptionValueSource('stateDir') === 'cli';
+  const givenName = options['name']?.toString();
+  const isImageName = path === 'image load' && givenName !== undefined && options['tag'] === undefined && !hasCluster(givenName);
+  const name = isImageName ? undefined : givenName;
+  const dirOfName = name === undefined ? undefined : namedStateDir(name);
+  const stateDir = isDirGiven || dirOfName === undefined ? String(options['stateDir']) : dirOfName;
+  if (name !== undefined) checkName(name, new StateDir(stateDir), path);
+
+  const isChosen = isDirGiven || name !== undefined;
+  const { notice, ...followed } = await follow(command, stateDir, isChosen);
+  if (notice !== undefined) console.error(notice);
+  const flagDir = isDirGiven ? stateDir : followed.stateDir === stateDir ? undefined : followed.stateDir;
+  const selection = flagDir === undefined ? (name === undefined ? '' : ` --name ${name}`) : ` --state-dir ${shellQuote(flagDir)}`;
+  return { stateDir, ...followed, selection, ...(isImageName && { unselectedName: givenName }) };
+}
+
+function hasCluster(name: string): boolean {
+  return isClusterName(name) && existsSync(namedStateDir(name));
+}
+
+function checkName(name: string, state: StateDir, path: string): void {
+  if (creating.includes(path) && path !== 'env') return;
+  if (!existsSync(state.root) && !destructive.includes(path) && path !== 'status')
+    throw new ConfigError(`--name: there is no cluster "${name}"; "flotilla clusters" lists them`);
+  if (state.root === namedStateDir(name)) return;
+  const saved = state.load();
+  if (saved !== undefined && saved.cluster.instance?.name !== name)
+    throw new ConfigError(`--name: the cluster in ${state.root} is not named "${name}"; omit --name or --state-dir`);
+}
+
+async function follow(command: Command, stateDir: string, isChosen: boolean): Promise<Followed> {
+  const path = pathOf(command);
+  const { kubeconfig, local, imageDir }: SubcommandOptions = command.opts();
+  const paths = process.env['KUBECONFIG'];
+  if ([...ofHost, ...creating, 'clusters'].includes(path) || imageDir !== undefined) return {};
+  // Imported lazily, because most runs read no kubeconfig here.
+  const load = () => import('../follow-kubeconfig.js');
+  if (kubeconfig !== undefined) return (await load()).followKubeconfigFlag(String(kubeconfig), stateDir, isChosen);
+  if (!paths) return {};
+  const usesApi = local !== true && command.options.some(({ long }) => long === '--kubeconfig');
+  if (isChosen) {
+    const isMissing = usesApi && !existsSync(stateDir);
+    return isMissing ? { notice: `Warning: there is no cluster in ${stateDir}; using KUBECONFIG` } : {};
+  }
+  const use: ClusterUse = destructive.includes(path) ? 'destructive' : usesApi ? 'api' : 'state';
+  return (await load()).followKubeconfig(paths, stateDir, use);
+}

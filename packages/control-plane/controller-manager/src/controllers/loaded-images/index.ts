@@ -1,0 +1,58 @@
+import {
+  equalJson,
+  imageCatalogData,
+  imageCatalogKey,
+  type KubernetesObject,
+  kubeletEndpoints,
+  loadedImageNames,
+  type Node,
+  parseImageCatalog,
+  resourceTypes,
+  workloadImages,
+  workloadTypes,
+} from '@flotilla/api';
+import { keyOf } from '@flotilla/client';
+import { changed, done } from '@flotilla/controller-kit';
+import type { Controller } from '../../controller.js';
+import { unlessNotFound } from '../../shared/not-found.js';
+
+const name = 'loaded-images-controller';
+const byImage = `${name}/image`;
+
+/** Writes into the image catalog what a kubelet may not read itself: which images no workload names, and where the other kubelets are. */
+export const loadedImagesController: Controller = {
+  name,
+  start(context) {
+    const { informers, newController } = context.forController?.('root-ca-certificate-publisher-controller') ?? context;
+    const selection = { namespace: imageCatalogKey.namespace, fieldSelector: `metadata.name=${imageCatalogKey.name}` };
+    const catalogs = informers.informer(resourceTypes.configMaps, selection);
+    const nodes = informers.informer(resourceTypes.nodes);
+    const workloads = workloadTypes.map((type) => informers.informer(type));
+    const catalogKeys = () => catalogs.list().map(keyOf);
+
+    const reconcile = async (key: string, signal: AbortSignal) => {
+      const configMap = catalogs.get(key);
+      if (configMap === undefined) return done;
+      // Indexed only now, so that a cluster without loaded images does not pay for it.
+      for (const informer of workloads) informer.addIndex(byImage, workloadImages);
+      const isNamed = (image: string) => workloads.some((informer) => informer.byIndex(byImage, image).length > 0);
+      const catalog = parseImageCatalog(configMap.data);
+      const unused = catalog.images.filter((image) => !loadedImageNames(image).some(isNamed)).map((image) => image.name);
+      const wanted = { ...catalog, unused, peers: kubeletEndpoints(nodes.list()) };
+      if (!equalJson(wanted, catalog))
+        await unlessNotFound(catalogs.resource.update({ ...configMap, data: imageCatalogData(wanted) }, { signal }));
+      return done;
+    };
+
+    const imagesChanged = changed((object: KubernetesObject) => catalogs.size > 0 && workloadImages(object).join());
+    const builder = newController(name)
+      .for(catalogs)
+      .watches(
+        nodes,
+        catalogKeys,
+        changed((node: Node) => kubeletEndpoints([node]).join()),
+      );
+    for (const informer of workloads) builder.watches(informer, catalogKeys, imagesChanged);
+    return builder.complete(reconcile);
+  },
+};

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { kinds, withLoadedImages } from '@flotilla/api';
+import { readImageCatalog, updateImageCatalog } from '@flotilla/client';
+import { eventually } from '@flotilla/testing';
+import { startControllers } from '../../testing/running-controllers.js';
+import { loadedImagesController } from './index.js';
+
+test('the catalog follows which images workloads name, and which kubelets are ready', async (t) => {
+  const { cluster, client, stop } = await startControllers([loadedImagesController]);
+  t.after(stop);
+  const digest = `sha256:${'0'.repeat(64)}`;
+  const [job, other] = ['docker.io/library/job:1', 'docker.io/library/other:1'];
+  const images = [job, other].map((name) => ({ name, digest, blobs: { [digest]: 1 }, loadedAt: '' }));
+  await updateImageCatalog(client, (catalog) => withLoadedImages(catalog, images));
+  const expect = (field: 'unused' | 'peers', wanted: readonly string[]) =>
+    eventually(`${field} is ${wanted}`, async () => assert.deepEqual((await readImageCatalog(client))[field], wanted));
+  await expect('unused', [job, other]);
+
+  const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'job:1' }] } };
+  const spec = { schedule: '@yearly', jobTemplate: { spec: { template } } };
+  cluster.storage.create(kinds.cronJobs, 'default', { metadata: { name: 'yearly' }, spec });
+  await expect('unused', [other]);
+  await client.resource(kinds.cronJobs).delete('yearly', { namespace: 'default' });
+  await expect('unused', [job, other]);
+
+  const node = cluster.storage.create(kinds.nodes, '', { metadata: { name: 'n' } });
+  const status = {
+    conditions: [{ type: 'Ready', status: 'True' }],
+    addresses: [{ type: 'InternalIP', address: '192.0.2.1' }],
+    daemonEndpoints: { kubeletEndpoint: { Port: 10_250 } },
+  };
+  cluster.storage.update(kinds.nodes, '', 'n', { ...node, status }, true);
+  await expect('peers', ['192.0.2.1:10250']);
+});

@@ -1,0 +1,140 @@
+/**
+ * The image catalog lists the images that were loaded or pushed into a cluster. Only administrators write it, and it names
+ * all content by digest, so a node can take an image from another without trusting it.
+ */
+import { joinHostPort, parseAddress } from '@flotilla/base';
+import type { Node, PodSpec } from '../generated/types.js';
+import type { ResourceType } from '../kinds/resource-types.js';
+import { resourceTypes } from '../kinds/resource-types.js';
+import { isReady } from '../object-state.js';
+import type { KubernetesObject } from '../objects.js';
+
+/** The ConfigMap that holds the catalog. */
+export const imageCatalogKey = { namespace: 'kube-system', name: 'flotilla-images' } as const;
+
+/** How many unused images of one repository stay in the catalog. Tilt and CI jobs add a tag for each build. */
+const unusedPerRepositoryMax = 20;
+const digestPattern = /^sha256:[0-9a-f]{64}$/;
+
+export interface LoadedImage {
+  /** A fully qualified reference. An image whose tag has moved to another is named by its digest. */
+  readonly name: string;
+  /** The digest of its manifest or index. */
+  readonly digest: string;
+  /** The size of each manifest, configuration and layer, by digest. */
+  readonly blobs: Readonly<Record<string, number>>;
+  /** Distinguishes the loads of one name. */
+  readonly loadedAt: string;
+  /** True if it came through the cluster's registry, so that the catalog stands in for a pull. */
+  readonly isPushed?: boolean;
+}
+
+export interface ImageCatalog {
+  /** Oldest first. */
+  readonly images: readonly LoadedImage[];
+  /** The names of the images that no workload names. Any other image counts as used. */
+  readonly unused: readonly string[];
+  /** The `host:port` of each ready node's kubelet. */
+  readonly peers: readonly string[];
+}
+
+/** Reads the ConfigMap's data. Invalid entries are skipped. */
+export function parseImageCatalog(data: Readonly<Record<string, string>> = {}): ImageCatalog {
+  const lines = (key: string) => (data[key] ?? '').split('\n').filter((line) => line !== '');
+  return { images: lines('images').flatMap(parseImage), unused: lines('unused'), peers: lines('peers') };
+}
+
+function parseImage(line: string): readonly LoadedImage[] {
+  try {
+    const image: LoadedImage = JSON.parse(line);
+    const hasValidBlobs = Object.entries(image.blobs).every(([one, size]) => digestPattern.test(one) && Number.isInteger(size));
+    return typeof image.name === 'string' && Object.hasOwn(image.blobs, image.digest) && hasValidBlobs ? [image] : [];
+  } catch {
+    return [];
+  }
+}
+
+export function imageCatalogData({ images, unused, peers }: ImageCatalog): Record<string, string> {
+  return { images: images.map((image) => JSON.stringify(image)).join('\n'), unused: unused.join('\n'), peers: peers.join('\n') };
+}
+
+export function imageRepository(name: string): string {
+  return name.replace(/@.*$/, '').replace(/:[^/]*$/, '');
+}
+
+/** The reference that names an image by its digest. */
+export function digestNameOf({ name, digest }: LoadedImage): string {
+  return `${imageRepository(name)}@${digest}`;
+}
+
+/** Completes a reference as a runtime does: `nginx` is `docker.io/library/nginx:latest`, and a digest overrides a tag. */
+export function qualifiedImageName(text: string): string {
+  const repository = imageRepository(text).replace(/^(index\.)?docker\.io\//, '');
+  const version = /@.*$/.exec(text)?.[0] ?? /:[^/]*$/.exec(text)?.[0] ?? ':latest';
+  if (!repository.includes('/')) return `docker.io/library/${repository}${version}`;
+  return `${/^([^/]*[.:A-Z][^/]*|localhost)\//.test(repository) ? '' : 'docker.io/'}${repository}${version}`;
+}
+
+/** All qualified references to an image. The cluster's registry has two host names. */
+export function loadedImageNames(image: LoadedImage): readonly string[] {
+  const names = [image.name, digestNameOf(image)];
+  return image.isPushed === true ? [...names, ...names.map((name) => name.replace(/^localhost:/, '127.0.0.1:'))] : names;
+}
+
+export function findLoadedImage({ images }: ImageCatalog, qualifiedName: string): LoadedImage | undefined {
+  return images.findLast((image) => loadedImageNames(image).includes(qualifiedName));
+}
+
+/** Adds images. One whose tag moves stays under its digest, and the oldest unused ones of their repositories are dropped. */
+export function withLoadedImages(catalog: ImageCatalog, added: readonly LoadedImage[]): ImageCatalog {
+  let { images } = catalog;
+  for (const image of added) {
+    const replaced = images.find(({ name }) => name === image.name);
+    images = [...images.filter(({ name }) => name !== image.name && name !== digestNameOf(image)), image];
+    if (replaced !== undefined && !images.some((other) => digestNameOf(other) === digestNameOf(replaced)))
+      images = [...images.slice(0, -1), { ...replaced, name: digestNameOf(replaced) }, image];
+  }
+  const unused = new Set(catalog.unused);
+  const dropped = [...new Set(added.map(({ name }) => imageRepository(name)))].flatMap((repository) =>
+    images
+      .filter((image) => imageRepository(image.name) === repository && unused.has(image.name) && !added.includes(image))
+      .slice(0, -unusedPerRepositoryMax),
+  );
+  return { ...catalog, images: images.filter((image) => !dropped.includes(image)) };
+}
+
+/** The built-in kinds that name images. */
+export const workloadTypes = [
+  resourceTypes.pods,
+  resourceTypes.deployments,
+  resourceTypes.replicaSets,
+  resourceTypes.replicationControllers,
+  resourceTypes.statefulSets,
+  resourceTypes.daemonSets,
+  resourceTypes.jobs,
+  resourceTypes.cronJobs,
+] as unknown as readonly ResourceType<KubernetesObject>[]; // widens each to the generic type
+
+interface NestedSpec extends Partial<PodSpec> {
+  readonly template?: { readonly spec?: NestedSpec };
+  readonly jobTemplate?: { readonly spec?: NestedSpec };
+}
+
+/** The qualified images of the containers and volumes of an object of `workloadTypes`. */
+export function workloadImages(object: KubernetesObject): readonly string[] {
+  const { spec: outer } = object as { readonly spec?: NestedSpec }; // Each of those kinds has this shape.
+  const spec = (outer?.jobTemplate?.spec ?? outer)?.template?.spec ?? outer;
+  const containers = [spec?.containers, spec?.initContainers, spec?.ephemeralContainers].flatMap((list) => list ?? []);
+  const names = [...containers.map(({ image }) => image), ...(spec?.volumes ?? []).map(({ image }) => image?.reference)];
+  return names.flatMap((name) => (name ? qualifiedImageName(name) : []));
+}
+
+/** The catalog's `peers`. */
+export function kubeletEndpoints(nodes: readonly Node[]): readonly string[] {
+  const endpoints = nodes.filter(isReady).flatMap(({ status }) => {
+    const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
+    const port = status?.daemonEndpoints?.kubeletEndpoint?.Port;
+    return port && parseAddress(address) !== undefined ? joinHostPort(address, port) : [];
+  });
+  return endpoints.sort();
+}

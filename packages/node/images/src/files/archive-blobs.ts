@@ -1,0 +1,86 @@
+import { createReadStream, existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { type BlobSource, listImageBlobs, readDocumentBlob } from '../blobs/blob-image.js';
+import { digestOf, digestOfStream } from '../digest.js';
+import { isGzip } from '../layers/decompress.js';
+import { isZstd } from '../layers/zstd.js';
+import { blobReadBytes } from '../limits.js';
+import { type Descriptor, pairLayers, parseConfiguration } from '../manifest.js';
+import { parseReference } from '../reference.js';
+import { documentReader, inside, namesOf, readContents, type SavedImage } from './read-images.js';
+
+export interface ArchivedImage {
+  /** Qualified references; none if the archive does not name it. */
+  readonly names: readonly string[];
+  /** The digest of its manifest or index. */
+  readonly digest: string;
+  /** The size of each of its blobs, by digest. */
+  readonly blobs: Readonly<Record<string, number>>;
+}
+
+/** An unpacked `docker save` archive or an OCI layout, as blobs. It reads no layer that it need not hash. */
+export class ArchiveBlobs implements BlobSource {
+  readonly #folder: string;
+  readonly #readDocument: ReturnType<typeof documentReader>;
+  /** The content or the path of each blob that is not in the place that its digest implies. */
+  readonly #known = new Map<string, Buffer | string>();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#readDocument = documentReader(folder);
+  }
+
+  /** @throws ImageError if the directory is neither, or is incomplete */
+  async images(): Promise<readonly ArchivedImage[]> {
+    const images: ArchivedImage[] = [];
+    for (const entry of await readContents(this.#folder, this.#readDocument)) {
+      const isSaved = 'Config' in entry;
+      const manifest = isSaved ? await this.#manifestOf(entry) : await readDocumentBlob(this, entry.digest);
+      const names = isSaved ? (entry.RepoTags ?? []).map((name) => parseReference(name).name) : namesOf(entry).slice(0, 1);
+      images.push({ names, digest: digestOf(manifest), blobs: await listImageBlobs(this, manifest, true) });
+    }
+    return images;
+  }
+
+  async sizeOf(digest: string): Promise<number | undefined> {
+    const known = this.#known.get(digest);
+    if (known instanceof Buffer) return known.length;
+    if (known === undefined && !existsSync(join(this.#folder, layoutPath(digest)))) return undefined;
+    return (await stat(await inside(this.#folder, String(known ?? layoutPath(digest))))).size;
+  }
+
+  async *read(digest: string): AsyncGenerator<Buffer> {
+    const known = this.#known.get(digest) ?? layoutPath(digest);
+    if (typeof known !== 'string') yield known;
+    else yield* createReadStream(await inside(this.#folder, known), { highWaterMark: blobReadBytes });
+  }
+
+  /** Creates the manifest that `docker save` omits. */
+  async #manifestOf({ Config, Layers }: SavedImage): Promise<Buffer> {
+    const configuration = await this.#readDocument(Config);
+    const layers: Descriptor[] = [];
+    for (const [name, diffId] of pairLayers(Layers ?? [], parseConfiguration(configuration))) {
+      const path = await inside(this.#folder, name);
+      const head = await buffer(createReadStream(path, { end: 3 }));
+      const suffix = isGzip(head) ? '+gzip' : isZstd(head) ? '+zstd' : '';
+      const digest = suffix === '' ? diffId : await digestOfStream(createReadStream(path));
+      this.#known.set(digest, name);
+      layers.push({ mediaType: `application/vnd.oci.image.layer.v1.tar${suffix}`, digest, size: (await stat(path)).size });
+    }
+    const config = {
+      mediaType: 'application/vnd.oci.image.config.v1+json',
+      digest: digestOf(configuration),
+      size: configuration.length,
+    };
+    const mediaType = 'application/vnd.oci.image.manifest.v1+json';
+    const manifest = Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType, config, layers }));
+    this.#known.set(config.digest, configuration).set(digestOf(manifest), manifest);
+    return manifest;
+  }
+}
+
+function layoutPath(digest: string): string {
+  return join('blobs', digest.replace(':', '/'));
+}

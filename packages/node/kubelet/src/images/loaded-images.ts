@@ -1,0 +1,193 @@
+import { digestNameOf, findLoadedImage, hasReason, type ImageCatalog, type LoadedImage, qualifiedImageName } from '@flotilla/api';
+import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
+import type { ImageRemoval, RemovedImages } from '@flotilla/client';
+import { type BlobStore, type LoadRecords, openBlobImage, type PullRecords } from '@flotilla/images';
+import type { ContainerRuntime, Image } from '@flotilla/runtimes';
+import { KeyedLock } from '../keyed-lock.js';
+import { imageCatalogLimits } from '../limits.js';
+import type { FetchBlobs } from './peer-blobs.js';
+
+export interface LoadedImagesOptions {
+  readonly runtime: Pick<ContainerRuntime, 'imageStatus' | 'listImages' | 'removeImage' | 'addImage'>;
+  readonly blobs: BlobStore;
+  readonly records: LoadRecords;
+  readonly pulls: Pick<PullRecords, 'forget'>;
+  readonly fetchBlobs: FetchBlobs;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readCatalog(signal?: AbortSignal): Promise<ImageCatalog>;
+  /** Called after a load, so that waiting pods start. */
+  onLoaded(): void;
+  /** Called when this node's copy of an image that no workload names is gone. */
+  onCollected(name: string): void;
+}
+
+/**
+ * Keeps this node's part of the images that belong to the cluster. Each load is applied to a name once, so a later pull
+ * or a load into only this machine wins, as it does for any other name.
+ */
+export class LoadedImages {
+  readonly blobs: BlobStore;
+  readonly #options: LoadedImagesOptions;
+  readonly #lock = new KeyedLock();
+  /** After a failure, containers start without the catalog until this time on the monotonic clock. */
+  #retryAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: LoadedImagesOptions) {
+    this.#options = options;
+    this.blobs = options.blobs;
+  }
+
+  /**
+   * Gives the runtime the current image of a reference, if the catalog has one. It grants no pod access to it.
+   * @returns true if the image is from the cluster's registry, so that this was its pull
+   * @throws Error if the image cannot be obtained
+   */
+  async provide(reference: string): Promise<boolean> {
+    const name = qualifiedImageName(reference);
+    const record = await this.#options.records.find(name);
+    // The caller reports an invalid name and a failing runtime.
+    const present = await this.#find(reference).catch(() => null);
+    if (present === null) return false;
+    const isPresent = present !== undefined;
+    // `sync` finds the rare other image that a load has replaced while this node was down.
+    if (isPresent && record === undefined && !/^(localhost|127\.0\.0\.1):/.test(name)) return false;
+    const catalog = await this.#tryCatalog();
+    if (catalog === undefined) return isPresent && record?.isPushed === true;
+    const image = findLoadedImage(catalog, name);
+    if (image !== undefined) await this.#apply(name, image, catalog);
+    return image?.isPushed === true;
+  }
+
+  /** False if the API server is of an older release, or has no Node authorizer. */
+  canReadCatalog(): Promise<boolean> {
+    return this.#options.readCatalog().then(
+      () => true,
+      (error: unknown) => !hasReason(error, 'Forbidden'),
+    );
+  }
+
+  async #tryCatalog(): Promise<ImageCatalog | undefined> {
+    const { clock, log, readCatalog } = this.#options;
+    if (clock.monotonicMs() < this.#retryAtMs) return undefined;
+    try {
+      return await readCatalog(AbortSignal.timeout(imageCatalogLimits.timeoutMs));
+    } catch (error) {
+      log.info({ error: errorMessage(error) }, 'failed to read the catalog of loaded images');
+      this.#retryAtMs = clock.monotonicMs() + imageCatalogLimits.retryMs;
+      return undefined;
+    }
+  }
+
+  /** Gets images that were just added to the catalog. A pushed one may be any artifact, so only a pod unpacks it. */
+  async load(names: readonly string[]): Promise<void> {
+    const catalog = await this.#options.readCatalog();
+    this.#retryAtMs = Number.NEGATIVE_INFINITY;
+    try {
+      for (const name of names) {
+        const image = findLoadedImage(catalog, name);
+        if (image === undefined) throw new Error(`${name} is not in the catalog of loaded images; load it again`);
+        await (image.isPushed === true ? this.#fetch(image, catalog) : this.#apply(name, image, catalog));
+      }
+    } finally {
+      this.announce();
+    }
+  }
+
+  /** Starts the pods that wait for an image. */
+  announce(): void {
+    this.#options.onLoaded();
+  }
+
+  async remove({ remove, pruneExcept }: ImageRemoval): Promise<RemovedImages> {
+    const { runtime, records, readCatalog } = this.#options;
+    const catalog = await readCatalog();
+    const before = await runtime.listImages();
+    const kept = new Set(pruneExcept);
+    const isStale = (name: string) => pruneExcept !== undefined && !kept.has(name) && !findLoadedImage(catalog, name);
+    const dropped = (await records.all()).filter(({ name, isPushed }) => isPushed && isStale(name) && !name.includes('@'));
+    const untagged = before.filter(
+      ({ id, ref, names }) =>
+        id !== undefined && isStale(id) && isStale(ref) && names.every((one) => one.includes('@') && isStale(one)),
+    );
+    for (const image of [...remove, ...dropped.map(({ name }) => name), ...untagged.flatMap(({ id }) => id ?? [])])
+      await runtime.removeImage({ image, command: [] });
+    await this.#collect(catalog, 0);
+    const after = await runtime.listImages();
+    const gone = (of: (image: Image) => readonly string[]) =>
+      before.flatMap(of).filter((one) => !after.flatMap(of).includes(one));
+    return { untagged: gone(({ names }) => names), deleted: gone(({ id, ref }) => [id ?? ref]) };
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#options;
+    while (!signal.aborted) {
+      await this.sync().catch((err: unknown) => signal.aborted || log.warn({ err }, 'failed to update the loaded images'));
+      await sleepUnlessAborted(clock, imageCatalogLimits.syncMs, signal);
+    }
+  }
+
+  /** Catches up on missed loads, and copies the images that workloads name, so that they outlive the nodes that first had them. */
+  async sync(): Promise<void> {
+    const catalog = await this.#tryCatalog();
+    if (catalog === undefined) return;
+    await this.#collect(catalog);
+    for (const image of catalog.images) {
+      try {
+        if (image.isPushed !== true && (await this.#find(image.name)) !== undefined)
+          await this.#apply(image.name, image, catalog);
+        if (!catalog.unused.includes(image.name) && (await this.#hasRoomFor(image))) await this.#fetch(image, catalog);
+      } catch (error) {
+        this.#options.log.warn({ image: image.name, error: errorMessage(error) }, 'failed to copy a loaded image');
+      }
+    }
+  }
+
+  /** The blobs of an image that no workload names last as long as the runtime's garbage collection keeps the image. */
+  async #collect(catalog: ImageCatalog, ageMsMin?: number): Promise<void> {
+    const { records, onCollected } = this.#options;
+    const kept = new Set<string>();
+    for (const image of catalog.images) {
+      const isKept =
+        image.isPushed === true || !catalog.unused.includes(image.name) || (await this.#find(digestNameOf(image))) !== undefined;
+      if (isKept) for (const digest of Object.keys(image.blobs)) kept.add(digest);
+    }
+    for (const { name } of await records.all()) {
+      if ((await this.#find(name)) !== undefined) continue;
+      await records.remove(name);
+      const image = findLoadedImage(catalog, name);
+      if (image !== undefined && !kept.has(image.digest)) onCollected(name);
+    }
+    await this.blobs.keepOnly(kept, ageMsMin);
+  }
+
+  #apply(name: string, image: LoadedImage, catalog: ImageCatalog): Promise<void> {
+    const { runtime, records } = this.#options;
+    const { loadedAt, isPushed = false } = image;
+    return this.#lock.run(name, async () => {
+      if ((await records.find(name))?.loadedAt === loadedAt && (await this.#find(name)) !== undefined) return;
+      await this.#fetch(image, catalog);
+      const names = new Set([name, digestNameOf({ ...image, name })]);
+      const opened = await openBlobImage(this.blobs, image.digest);
+      await runtime.addImage?.(opened, [...names]);
+      // An administrator has loaded it, so it counts as preloaded even if a pod had pulled the same image before.
+      if (!isPushed) await this.#options.pulls.forget(opened.id);
+      await records.write({ name, loadedAt, isPushed });
+    });
+  }
+
+  #fetch(image: LoadedImage, { peers }: ImageCatalog): Promise<void> {
+    return this.#lock.run(image.digest, () => this.#options.fetchBlobs(image, peers));
+  }
+
+  /** A spare copy must not cause disk pressure. */
+  async #hasRoomFor({ blobs }: LoadedImage): Promise<boolean> {
+    const { availableBytes, capacityBytes } = await this.blobs.disk();
+    const sizeBytes = Object.values(blobs).reduce((sum, size) => sum + size, 0);
+    return availableBytes - sizeBytes > capacityBytes * imageCatalogLimits.freeShareMin;
+  }
+
+  #find(image: string): Promise<Image | undefined> {
+    return this.#options.runtime.imageStatus({ image, command: [] });
+  }
+}

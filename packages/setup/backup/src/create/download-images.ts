@@ -1,0 +1,90 @@
+import { isReady, type Node } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import { type ApiClient, NodeImageStore, readImageCatalog } from '@flotilla/client';
+import type { ArchiveWriter } from '../archive/archive-writer.js';
+import { type BackupOmission, sections } from '../archive/format.js';
+import { nodeSilenceMs } from '../limits.js';
+import { printable, type Reporter, reportBytes, sizeText } from '../reporter.js';
+import { untilSilent } from './download-volumes.js';
+
+export interface PlannedBlob {
+  readonly digest: string;
+  readonly size: number;
+  /** One of the images that have it. */
+  readonly image: string;
+  /** The nodes that have it. */
+  readonly stores: readonly NodeImageStore[];
+}
+
+interface Download {
+  readonly client: Pick<ApiClient, 'clock'>;
+  readonly archive: Pick<ArchiveWriter, 'add'>;
+  readonly reporter: Reporter;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Finds the blobs of the loaded images that workloads name. */
+export async function planImages(
+  client: ApiClient,
+  nodes: readonly Node[],
+  note: (one: BackupOmission) => void,
+): Promise<readonly PlannedBlob[]> {
+  const catalog = await readImageCatalog(client);
+  const images = catalog.images.filter(({ name }) => !catalog.unused.includes(name));
+  if (images.length === 0) return [];
+  const digests = [...new Set(images.flatMap(({ blobs }) => Object.keys(blobs)))];
+  const holders = await Promise.all(
+    nodes.filter(isReady).map(async ({ metadata }) => {
+      const store = new NodeImageStore(client, metadata.name ?? '');
+      // A node that fails counts as one without images.
+      return { store, sizes: await store.sizes(digests, AbortSignal.timeout(nodeSilenceMs)).catch(() => undefined) };
+    }),
+  );
+  const planned = new Map<string, PlannedBlob>();
+  for (const { name: image, blobs } of images) {
+    const found = Object.entries(blobs).map(([digest, size]) => {
+      return { digest, size, image, stores: holders.filter(({ sizes }) => sizes?.[digest] === size).map(({ store }) => store) };
+    });
+    if (found.every(({ stores }) => stores.length > 0)) for (const blob of found) planned.set(blob.digest, blob);
+    else note(lacking(image, 'no ready node has it'));
+  }
+  return [...planned.values()];
+}
+
+/**
+ * Streams blobs into the archive. If a node fails, the next one continues. A section whose checksum is not its blob's digest
+ * is not restored.
+ * @throws only if the destination fails, or the signal aborts
+ */
+export async function downloadImages(blobs: readonly PlannedBlob[], download: Download): Promise<readonly BackupOmission[]> {
+  const { client, archive, reporter, signal } = download;
+  const notes = new Map<string, BackupOmission>();
+  for (const [position, { digest, size, image, stores }] of blobs.entries()) {
+    let failure = 'a node sent other content';
+    async function* content(): AsyncGenerator<Buffer> {
+      let start = 0;
+      for (const store of stores) {
+        try {
+          for await (const chunk of untilSilent(await store.read(digest, { start }), client.clock)) {
+            signal?.throwIfAborted();
+            start += chunk.length;
+            if (start > size) return;
+            yield chunk;
+          }
+          if (start === size) return;
+        } catch (error) {
+          signal?.throwIfAborted();
+          failure = `the copy from ${store.node} failed: ${errorMessage(error)}`;
+        }
+      }
+    }
+    const { sha256 } = await archive.add(sections.blob(position), reportBytes(content(), `Copying image ${image}`, reporter));
+    if (`sha256:${sha256}` !== digest) notes.set(image, lacking(image, failure));
+  }
+  if (blobs.length > 0) reporter.step(`Copied the loaded images (${sizeText(blobs.reduce((sum, { size }) => sum + size, 0))})`);
+  return [...notes.values()];
+}
+
+function lacking(image: string, reason: string): BackupOmission {
+  return { kind: 'error', message: printable(`the loaded image ${image} is left out: ${reason}; load it again`) };
+}

@@ -1,0 +1,128 @@
+/** Kubeconfigs that other tools write too. Flotilla changes only its own entries in them. */
+import { chownSync, closeSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { isRecord } from '@flotilla/api';
+import { ConfigError, errorMessage, ignoreCodes } from '@flotilla/base';
+import { writeFileAtomic } from '@flotilla/system';
+import { parseConfig, stringifyYaml } from '@flotilla/yaml';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export interface KubeconfigFile extends Fields {
+  readonly clusters: readonly { readonly name: string; readonly cluster?: Fields }[];
+  readonly users: readonly { readonly name: string; readonly user?: Fields }[];
+  readonly contexts: readonly { readonly name: string; readonly context?: Fields }[];
+  readonly 'current-context'?: string;
+}
+
+/** kubectl holds its lock for one write. An older one was left by a killed process. */
+const lockWaitMs = 3_000;
+const lockPollMs = 50;
+
+/**
+ * @returns an empty kubeconfig if the file is missing or empty
+ * @throws ConfigError
+ */
+export function readKubeconfigFile(path: string): KubeconfigFile {
+  try {
+    const file = (existsSync(path) ? parseConfig(readFileSync(path), { allowsDuplicates: true }) : undefined) ?? {};
+    if (!isRecord(file)) throw new Error('it is not a mapping');
+    const [clusters, users, contexts] = ['clusters', 'users', 'contexts'].map((field) => {
+      const entries = file[field] ?? [];
+      if (Array.isArray(entries) && entries.every(isRecord)) return entries;
+      throw new Error(`"${field}" is not a list of entries`);
+    });
+    // The cast is safe, because the entries' fields are only compared.
+    return { apiVersion: 'v1', kind: 'Config', ...file, clusters, users, contexts } as unknown as KubeconfigFile;
+  } catch (error) {
+    throw new ConfigError(`cannot read the kubeconfig ${path}: ${errorMessage(error)}`);
+  }
+}
+
+/** Changes a kubeconfig under kubectl's lock. A symlink, the mode and the owner stay, and an unchanged file is not written. */
+export async function editKubeconfigFile(path: string, change: (file: KubeconfigFile) => KubeconfigFile): Promise<void> {
+  const before = readKubeconfigFile(path);
+  if (isDeepStrictEqual(change(before), before)) return;
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  const unlock = await lock(`${path}.lock`);
+  try {
+    const target = existsSync(path) ? realpathSync(path) : path;
+    const existing = statSync(target, { throwIfNoEntry: false });
+    const { uid, gid } = existing ?? statSync(dirname(target));
+    const text = stringifyYaml(change(readKubeconfigFile(target)), { sortKeys: false });
+    writeFileAtomic(target, text, { mode: (existing?.mode ?? 0o600) & 0o777 });
+    // Under sudo, and in Docker Compose, root writes a user's file.
+    if (process.getuid?.() === 0 && uid !== 0) chownSync(target, uid, gid);
+  } finally {
+    unlock();
+  }
+}
+
+async function lock(path: string): Promise<() => void> {
+  for (let waitedMs = 0; waitedMs < lockWaitMs; waitedMs += lockPollMs) {
+    try {
+      closeSync(openSync(path, 'wx', 0o600));
+      return () => rmSync(path, { force: true });
+    } catch (error) {
+      ignoreCodes('EEXIST')(error);
+      await setTimeout(lockPollMs);
+    }
+  }
+  return () => {};
+}
+
+/** Adds or replaces the entries of `own`. A context keeps its other fields, such as its namespace. */
+export function withEntries(file: KubeconfigFile, own: KubeconfigFile): KubeconfigFile {
+  const merge = <T extends { readonly name: string }>(
+    all: readonly T[],
+    added: readonly T[],
+    combine = (_: T, one: T) => one,
+  ) => [
+    ...all.map((entry) => added.filter(({ name }) => name === entry.name).reduce(combine, entry)),
+    ...added.filter((one) => !all.some(({ name }) => name === one.name)),
+  ];
+  return {
+    ...file,
+    clusters: merge(file.clusters, own.clusters),
+    users: merge(file.users, own.users),
+    contexts: merge(file.contexts, own.contexts, (old, one) => ({ ...one, context: { ...old.context, ...one.context } })),
+    'current-context': file['current-context'] || (own['current-context'] ?? ''),
+  };
+}
+
+/** Removes a context, and its cluster and user unless another context has them. */
+export function withoutContext(file: KubeconfigFile, name: string): KubeconfigFile {
+  const removed = file.contexts.find((entry) => entry.name === name)?.context;
+  const contexts = file.contexts.filter((entry) => entry.name !== name);
+  const stays = (field: 'cluster' | 'user') => (entry: { readonly name: string }) =>
+    entry.name !== removed?.[field] || contexts.some(({ context }) => context?.[field] === entry.name);
+  return {
+    ...file,
+    clusters: file.clusters.filter(stays('cluster')),
+    users: file.users.filter(stays('user')),
+    contexts,
+    ...(file['current-context'] === name && { 'current-context': '' }),
+  };
+}
+
+export interface ClusterEntry {
+  readonly server: string;
+  /** PEM, or empty. */
+  readonly ca: string;
+}
+
+/** @param path of the file, to which the path of a CA is relative */
+export function clusterEntry(file: KubeconfigFile, name: unknown, path: string): ClusterEntry | undefined {
+  const cluster = file.clusters.find((entry) => entry.name === name)?.cluster;
+  if (cluster === undefined || cluster === null) return undefined;
+  const caFile = resolve(dirname(path), String(cluster['certificate-authority'] ?? ''));
+  const data = Buffer.from(String(cluster['certificate-authority-data'] ?? ''), 'base64').toString();
+  const isFile = data === '' && statSync(caFile, { throwIfNoEntry: false })?.isFile() === true;
+  return { server: String(cluster['server'] ?? ''), ca: isFile ? readFileSync(caFile, 'utf8') : data };
+}
+
+export function clusterOfContext(file: KubeconfigFile, name: unknown, path: string): ClusterEntry | undefined {
+  return clusterEntry(file, file.contexts.find((entry) => entry.name === name)?.context?.['cluster'], path);
+}
