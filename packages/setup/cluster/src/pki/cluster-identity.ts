@@ -3,7 +3,7 @@ import { certificatesIn } from '@flotilla/process';
 
 /** Whether a CA bundle is that of a Flotilla cluster which created its own CA. */
 export function isFlotillaCa(bundle: string): boolean {
-  return validIn(bundle).some(({ subject }) => /^CN=flotilla-ca(@|$)/m.test(subject));
+  return validIn(bundle).some(({ subject }) => /^CN=flotilla-(test-)?ca(@|$)/m.test(subject));
 }
 
 /** Whether two CA bundles belong to one cluster. A renewal keeps the key, and a rotation trusts both for a time. */
