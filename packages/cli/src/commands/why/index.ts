@@ -9,7 +9,6 @@ import { renderColumns } from '../columns.js';
 import type { Subcommand } from '../command.js';
 import { hostWarnings } from '../host-warnings.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
-import { checkingOwnMember } from '../own-member.js';
 
 interface Flags {
   readonly namespace?: string;
@@ -45,8 +44,7 @@ export const why: Subcommand = {
     let client: ApiClient | undefined;
     try {
       client = await openCluster(options);
-      const diagnosis = reportOn(client, second === undefined ? first : `${first}/${second}`, flags);
-      const report = await (isWholeCluster && flags.kubeconfig === undefined ? checkingOwnMember(state, diagnosis) : diagnosis);
+      const report = await reportOn(client, second === undefined ? first : `${first}/${second}`, flags);
       warnings.push(...(report.warnings ?? []));
       const text = renderReport(report).flatMap((piece) => (typeof piece === 'string' ? [piece] : ['', renderColumns(piece)]));
       console.log(

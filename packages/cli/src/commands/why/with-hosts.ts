@@ -4,6 +4,7 @@ import type { ApiClient } from '@flotilla/client';
 import { allHosts, hasAdminKubeconfig, type StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
 import { type HostProblems, type Report, withHostProblems } from '@flotilla/why';
+import { checkingOwnMember } from '../own-member.js';
 
 /** How long the API may take to respond while a supervisor knows of a fault, which may be that of the API. */
 const apiTimeoutMs = 5_000;
@@ -12,12 +13,15 @@ const apiTimeoutMs = 5_000;
 export async function reportWithHosts(client: ApiClient, state: StateDir, diagnose: () => Promise<Report>): Promise<Report> {
   // Ignore a failure: the user may have a kubeconfig, but no access to the state directory.
   const hosts = await hostProblems(state).catch(() => []);
-  if (hosts.length === 0) return diagnose();
-  try {
+  if (hosts.length === 0) return checkingOwnMember(state, diagnose());
+  const ifResponding = async () => {
     await client.requestText({ method: 'GET', path: '/version', signal: AbortSignal.timeout(apiTimeoutMs) }).catch((error) => {
       if (!(error instanceof StatusError)) throw error;
     });
-    return withHostProblems(await diagnose(), hosts);
+    return diagnose();
+  };
+  try {
+    return withHostProblems(await checkingOwnMember(state, ifResponding()), hosts);
   } catch (error) {
     const skipped = [`the cluster's objects, because the API does not respond: ${errorMessage(error)}`];
     return withHostProblems({ summary: '', findings: [], skipped }, hosts);
