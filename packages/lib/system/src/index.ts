@@ -47,10 +47,11 @@ export { parseCertificate } from './parse-certificate.js';
 export { type PodPath, readPodMtu } from './pod-mtu.js';
 export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } from './port-publishing-protocol.js';
 export {
-  hasBuiltInNetwork,
+  forwardingLoopText,
   markBuiltInNetwork,
   type NodeProbeResult,
   ProbeResultFile,
+  readBuiltInNetwork,
   readProbeResults,
 } from './probe-results.js';
 export { relayDatagrams } from './relay-datagrams.js';

@@ -1,8 +1,9 @@
 // The directory through which a node's supervisor and proxy pass the results of their probes to its kubelet.
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock, Logger } from '@flotilla/base';
 import { writeFileAtomic } from './atomic-write.js';
+import type { PodPath } from './pod-mtu.js';
 
 /** A Node condition without its timestamps. */
 export interface NodeProbeResult {
@@ -11,6 +12,9 @@ export interface NodeProbeResult {
   readonly reason: string;
   readonly message: string;
 }
+
+/** The Extended DNS Error with which cluster DNS tells the probe that an upstream resolver forwards back to it. */
+export const forwardingLoopText = 'forwarding loop';
 
 const writers = ['supervisor', 'proxy'] as const;
 /** A writer touches its file this often, and a file that has missed two turns is stale. */
@@ -71,14 +75,21 @@ export function readProbeResults(directory: string, nowMs: number): readonly Nod
   });
 }
 
-/** Records whether pods use Flotilla's own network. With a network add-on, the proxy may take no address of the pod CIDR. */
-export function markBuiltInNetwork(directory: string, isBuiltIn: boolean): void {
-  if (isBuiltIn === hasBuiltInNetwork(directory)) return;
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
-  if (isBuiltIn) writeFileSync(join(directory, builtInNetworkFile), '');
-  else rmSync(join(directory, builtInNetworkFile), { force: true });
+/**
+ * Records the path of pods that use Flotilla's own network.
+ * @param path undefined with a network add-on, where the proxy may take no address of the pod CIDR
+ */
+export function markBuiltInNetwork(directory: string, path: PodPath | undefined): void {
+  if (JSON.stringify(path) === JSON.stringify(readBuiltInNetwork(directory))) return;
+  const file = join(directory, builtInNetworkFile);
+  if (path === undefined) rmSync(file, { force: true });
+  else writeFileAtomic(file, JSON.stringify(path), { durable: false, directoryMode: 0o700 });
 }
 
-export function hasBuiltInNetwork(directory: string): boolean {
-  return existsSync(join(directory, builtInNetworkFile));
+export function readBuiltInNetwork(directory: string): PodPath | undefined {
+  try {
+    return JSON.parse(readFileSync(join(directory, builtInNetworkFile), 'utf8'));
+  } catch {
+    return undefined; // The file is missing, or a power cut has truncated it and the kubelet writes it again.
+  }
 }

@@ -358,8 +358,9 @@ export class Kubelet {
   async #seeNode({ metadata, spec }: Node): Promise<void> {
     if (metadata.name !== this.#config.nodeName) return;
     await this.#range.use(usablePodCidrs(spec, this.#runtime.name));
-    const { probeResultsDir } = this.#config;
-    if (probeResultsDir !== undefined) void allowNetworkProbes(probeResultsDir, this.#runtime, this.#deps.log);
+    const { probeResultsDir, nodeIp, podMtuOverhead: overheadBytes } = this.#config;
+    if (probeResultsDir !== undefined)
+      void allowNetworkProbes(probeResultsDir, this.#runtime, { nodeIp, overheadBytes }, this.#deps.log);
   }
 
   #makeAgent(): NodeAgent {

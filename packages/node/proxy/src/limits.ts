@@ -78,6 +78,9 @@ export const probeTimes = { periodMs: 10_000, retryMs: 2_500, failedRounds: 6 } 
 /** Cluster DNS takes up to 5 s to give up on its upstream resolvers. `offlineMs` applies while they have never responded. */
 export const upstreamProbeTimes = { periodMs: 10_000, retryMs: 5_500, offlineMs: 30_000, failures: 3 } as const;
 
+/** How long the probes rely on the pods' MTU that they have read, which takes a process. */
+export const probeMtuAgeMsMax = 30_000;
+
 export const wireguardTimes = {
   /** How often handshakes are read, and peers probed. It is also each candidate endpoint's turn: two handshake attempts. */
   pollMs: 10_000,

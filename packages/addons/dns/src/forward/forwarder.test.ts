@@ -126,6 +126,11 @@ test('skips an upstream server for as long as it causes a forwarding loop', asyn
   forwarder.servers = [back.address, upstreams[0]!.address];
   await eventually('it is noticed', () => forwarder.servers.length === 1);
   assert.deepEqual(forwarder.servers, [upstreams[0]?.address]);
+  forwarder.servers = [back.address];
+  await eventually('it is noticed again', () => forwarder.servers.length === 0);
+  assert.equal((await forwarder.ask(asked)).errorText, 'forwarding loop');
+  forwarder.servers = [back.address, upstreams[0]!.address];
+  await eventually('the other server remains', () => forwarder.servers.length === 1);
   isLooping = false;
   clock.advance(upstreamCooldownMs);
   assert.deepEqual(await ask(asked), found);

@@ -1,4 +1,5 @@
 import { type Clock, errorMessage, type Logger, type Random, randomInt } from '@flotilla/base';
+import { forwardingLoopText } from '@flotilla/system';
 import {
   upstreamAttemptTimeoutMs,
   upstreamCooldownMs,
@@ -133,7 +134,8 @@ export class Forwarder {
         log.debug({ server: serverAddressText(upstream.address), reason: errorMessage(error) }, 'upstream server failed');
       }
     }
-    return failure(rcode.serverFailure);
+    const isLooping = this.#upstreams.some((upstream) => upstream.isLooping);
+    return { ...failure(rcode.serverFailure), ...(isLooping && { errorText: forwardingLoopText }) };
   }
 
   async #exchange(upstream: Upstream, query: Query, timeoutMs: number): Promise<Message> {

@@ -105,7 +105,10 @@ function responseTo(request: Message, { udpSize, dnssecOk }: Query, answer: Answ
     answers: answer.answers,
     authorities: answer.authorities,
     additionals: answer.additionals,
-    edns: udpSize === undefined ? undefined : { udpSize, version: 0, dnssecOk, extendedRcode: answer.rcode >>> 4 },
+    edns:
+      udpSize === undefined
+        ? undefined
+        : { udpSize, version: 0, dnssecOk, extendedRcode: answer.rcode >>> 4, errorText: answer.errorText },
   };
 }
 

@@ -10,6 +10,8 @@ export interface Answer {
   readonly authenticData?: boolean;
   /** The upstream server's TC bit: its response was truncated. */
   readonly truncated?: boolean;
+  /** See `Edns`. */
+  readonly errorText?: string;
 }
 
 export function failure(code: number): Answer {

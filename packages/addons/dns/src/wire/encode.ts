@@ -5,9 +5,14 @@ import { layouts, type RdataField } from './record-data.js';
 export const messageBytesMax = 65_535;
 /** The size of an OPT record without options. */
 const optBytes = 11;
+const extendedErrorOption = 15;
 /** The size of the largest record: name, fixed fields and RDATA. */
 const recordBytesMax = nameBytesMax + 10 + 65_535;
 const pointerOffsetMax = 0x3fff;
+
+function optionBytes({ errorText }: Pick<Edns, 'errorText'>): number {
+  return errorText === undefined ? 0 : 6 + errorText.length;
+}
 
 /** Encodes messages, reusing one buffer. */
 export class Encoder {
@@ -26,7 +31,7 @@ export class Encoder {
     this.#nameOffsets.clear();
     this.#offset = headerBytes;
     for (const question of message.questions) this.#question(question);
-    const room = sizeMax - (message.edns === undefined ? 0 : optBytes);
+    const room = sizeMax - (message.edns === undefined ? 0 : optBytes + optionBytes(message.edns));
     let full = false;
     const write = (records: readonly ResourceRecord[]): number => {
       const written = full ? 0 : this.#records(records, room);
@@ -93,11 +98,14 @@ export class Encoder {
     }
   }
 
-  #opt({ udpSize, version, dnssecOk, extendedRcode }: Edns): void {
+  #opt({ udpSize, version, dnssecOk, extendedRcode, errorText }: Edns): void {
     this.#question({ name: rootName, type: recordType.opt, class: udpSize });
     this.#uint16((extendedRcode << 8) | version);
     this.#uint16(dnssecOk ? 0x8000 : 0);
-    this.#uint16(0);
+    this.#uint16(optionBytes({ errorText }));
+    if (errorText === undefined) return;
+    for (const value of [extendedErrorOption, 2 + errorText.length, 0]) this.#uint16(value);
+    this.#offset += this.#bytes.write(errorText, this.#offset, 'ascii');
   }
 
   /** Writes a name, compressing a previously written suffix into a pointer. */

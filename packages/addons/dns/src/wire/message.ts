@@ -65,6 +65,8 @@ export interface Edns {
   readonly dnssecOk: boolean;
   /** The upper eight bits of the response code. */
   readonly extendedRcode: number;
+  /** A short ASCII text that is sent as an Extended DNS Error (RFC 8914) with the code Other. It is never decoded. */
+  readonly errorText?: string | undefined;
 }
 
 export interface Message {

@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import type { Node } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { hasBuiltInNetwork, ProbeResultFile, readProbeResults } from '@flotilla/system';
+import { ProbeResultFile, readBuiltInNetwork, readProbeResults } from '@flotilla/system';
 import { nodeEvents } from './node-events.js';
 import { allowNetworkProbes, probeResultConditions } from './node-probes.js';
 
@@ -36,9 +36,10 @@ test('a node without probes gets no conditions for them', () => assert.deepEqual
 
 test('the pod network is not probed once a network add-on has taken over', async (t) => {
   const directory = scratch(t);
+  const path = { nodeIp: '10.0.0.1', overheadBytes: 50 };
   for (const isBuiltIn of [true, false]) {
-    await allowNetworkProbes(directory, { usesBuiltInNetwork: async () => isBuiltIn } as ContainerRuntime, silentLogger);
-    assert.equal(hasBuiltInNetwork(directory), isBuiltIn);
+    await allowNetworkProbes(directory, { usesBuiltInNetwork: async () => isBuiltIn } as ContainerRuntime, path, silentLogger);
+    assert.deepEqual(readBuiltInNetwork(directory), isBuiltIn ? path : undefined);
   }
 });
 

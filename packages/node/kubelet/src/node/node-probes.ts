@@ -2,7 +2,7 @@ import { mkdirSync, watch } from 'node:fs';
 import { type NodeStatus, nodeProbeConditions } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { markBuiltInNetwork, type NodeProbeResult } from '@flotilla/system';
+import { markBuiltInNetwork, type NodeProbeResult, type PodPath } from '@flotilla/system';
 
 /** The conditions for the node's probes. One that the Node has, but for which there is no result now, becomes Unknown. */
 export function probeResultConditions(results: readonly NodeProbeResult[], old: NodeStatus | undefined): NodeProbeResult[] {
@@ -25,9 +25,14 @@ export function watchProbeResults(directory: string, onChange: () => void, log: 
 }
 
 /** Lets the proxy probe the pod network, unless that belongs to a network add-on. Never rejects. */
-export async function allowNetworkProbes(directory: string, runtime: ContainerRuntime, log: Logger): Promise<void> {
+export async function allowNetworkProbes(
+  directory: string,
+  runtime: ContainerRuntime,
+  path: PodPath,
+  log: Logger,
+): Promise<void> {
   try {
-    markBuiltInNetwork(directory, (await runtime.usesBuiltInNetwork?.()) === true);
+    markBuiltInNetwork(directory, (await runtime.usesBuiltInNetwork?.()) === true ? path : undefined);
   } catch (err) {
     log.debug({ err }, 'failed to record the kind of pod network; retrying at the next update of the Node');
   }

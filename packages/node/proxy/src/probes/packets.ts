@@ -32,10 +32,13 @@ export function repliedSize(packet: Buffer, token: Buffer): ProbeSize | undefine
   return packet[1] === 1 ? 'full' : 'small';
 }
 
+/** An OPT record for 512 bytes, without which a response has no Extended DNS Error. */
+const edns = [0, 0, 41, 2, 0, 0, 0, 0, 0, 0, 0];
+
 /** A recursive DNS query. */
 export function dnsQuery(id: number, name: string, type: 'A' | 'PTR'): Buffer {
   const labels = name.split('.').flatMap((label) => [label.length, ...Buffer.from(label)]);
-  return Buffer.from([id >> 8, id & 0xff, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...labels, 0, 0, type === 'A' ? 1 : 12, 0, 1]);
+  return Buffer.from([id >> 8, id & 0xff, 1, 0, 0, 1, 0, 0, 0, 0, 0, 1, ...labels, 0, 0, type === 'A' ? 1 : 12, 0, 1, ...edns]);
 }
 
 /** @returns undefined unless the packet is the response to that query */

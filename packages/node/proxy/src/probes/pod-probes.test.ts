@@ -174,22 +174,30 @@ test('a node is no peer if it is down, runs an older release, or has no working 
   assert.deepEqual(choosePeers(nodes, 'n0'), [node(6)]);
 });
 
-function startUpstreamProbe(t: TestContext, rcode: number | undefined) {
+function startUpstreamProbe(t: TestContext, rcode: number | undefined, errorText = '') {
   const clock = new ManualClock();
   const stop = new AbortController();
   t.after(() => stop.abort());
-  const state = { rcode, status: '', pass: (seconds: number) => pass(clock, seconds) };
+  const state = { rcode, status: '', restart() {}, pass: (seconds: number) => pass(clock, seconds) };
   const socket = Object.assign(new EventEmitter(), {
     send(query: Buffer, _: number, address: string) {
       const { rcode: code } = state;
       if (code !== undefined)
-        clock.after(code === 2 ? 4_000 : 0, () => socket.emit('message', query.fill(code, 3, 4), { address }));
+        clock.after(code === 2 ? 4_000 : 0, () =>
+          socket.emit('message', Buffer.concat([query.fill(code, 3, 4), Buffer.from(errorText)]), { address }),
+        );
     },
   });
   const report = (results: readonly NodeProbeResult[]) => {
     state.status = results[0]?.status ?? '';
   };
-  void probeUpstreams({ clock, socket, server: () => ({ address: ipOf('192.0.2.1'), port: 53 }), report }, stop.signal);
+  const onServerChange = (changed: () => void) => {
+    state.restart = changed;
+  };
+  void probeUpstreams(
+    { clock, socket, server: () => ({ address: ipOf('192.0.2.1'), port: 53 }), onServerChange, report },
+    stop.signal,
+  );
   return state;
 }
 
@@ -212,4 +220,13 @@ test('a host without internet access has no problem, and a silent DNS server giv
   probe.rcode = undefined;
   await probe.pass(130);
   assert.equal(probe.status, '');
+});
+
+test('a forwarding loop is a problem at its first response, which a restart of the server does not delay', async (t) => {
+  const probe = startUpstreamProbe(t, undefined, 'forwarding loop');
+  await probe.pass(1);
+  probe.rcode = 2;
+  probe.restart();
+  await probe.pass(6);
+  assert.equal(probe.status, 'True');
 });

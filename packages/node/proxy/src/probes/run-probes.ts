@@ -1,9 +1,10 @@
 import { createSocket } from 'node:dgram';
 import type { EndpointSlice, Node, Service } from '@flotilla/api';
 import { type Clock, type Ip, isInCidr, isIpv4, type Logger, parseIp, parsePort, type Subnet } from '@flotilla/base';
-import type { Informer } from '@flotilla/client';
-import { hasBuiltInNetwork, ipv6Problem, type NodeProbeResult, ProbeResultFile, readWireguardMtu } from '@flotilla/system';
+import { type Informer, keyOf } from '@flotilla/client';
+import { ipv6Problem, type NodeProbeResult, ProbeResultFile, readBuiltInNetwork, readPodMtu } from '@flotilla/system';
 import type { RunCommand } from '../command.js';
+import { probeMtuAgeMsMax } from '../limits.js';
 import { probeAddresses } from './peers.js';
 import { PodProbes } from './pod-probes.js';
 import { openProbePod } from './probe-pod.js';
@@ -36,14 +37,22 @@ export async function runProbes(directory: string, deps: ProbesDeps, signal: Abo
   const dnsServers = () =>
     Object.keys(services.get(dnsKey)?.spec.selector ?? {}).length > 0 ? [] : (slices.get(dnsKey)?.endpoints ?? []);
   const isUsable = (ip: Ip) => clusterCidrs.some((cidr) => isInCidr(ip, cidr)) && (isIpv4(ip) || ipv6Problem() === undefined);
+  let known = { key: '', mtu: 0, untilMs: 0 };
+  const source = async () => {
+    const path = readBuiltInNetwork(directory);
+    if (path === undefined) return { addresses: [], mtu: 0 };
+    const addresses = probeAddresses(nodes.get(nodeName)).filter(isUsable);
+    const hasIpv6 = !addresses.every(isIpv4);
+    const key = JSON.stringify([path, hasIpv6]);
+    if (key !== known.key || clock.monotonicMs() >= known.untilMs)
+      known = { key, mtu: await readPodMtu(path, hasIpv6), untilMs: clock.monotonicMs() + probeMtuAgeMsMax };
+    return { addresses, mtu: known.mtu };
+  };
   const pod = new PodProbes({
     nodeName,
     clock,
     nodes: () => nodes.list(),
-    source: async () => ({
-      addresses: hasBuiltInNetwork(directory) ? probeAddresses(nodes.get(nodeName)).filter(isUsable) : [],
-      mtu: (await readWireguardMtu()) ?? 1_500,
-    }),
+    source,
     service: () =>
       dnsServers().some(({ conditions }) => conditions?.ready !== false) ? ipv4(services.get(dnsKey)?.spec.clusterIP) : undefined,
     open: (addresses, mtu) => openProbePod(addresses, mtu, run),
@@ -58,7 +67,10 @@ export async function runProbes(directory: string, deps: ProbesDeps, signal: Abo
   };
   // Withdraw the results first, so that other nodes stop expecting replies.
   signal.addEventListener('abort', () => file.remove());
-  const loops = [pod.run(signal), probeUpstreams({ clock, socket, server, report: reporter('upstream') }, signal)];
+  const onServerChange = (changed: () => void) =>
+    slices.addHandler({ updated: (_before, slice) => keyOf(slice) === dnsKey && changed() });
+  const upstream = { clock, socket, server, onServerChange, report: reporter('upstream') };
+  const loops = [pod.run(signal), probeUpstreams(upstream, signal)];
   // Services must outlive a fault of the probes, whose results then become stale.
   await Promise.all(loops.map((loop) => loop.catch((err: unknown) => log.error({ err }, 'a probe failed; restart the proxy'))));
   socket.close();

@@ -1,6 +1,6 @@
 import { probeConditions } from '@flotilla/api';
 import { type Clock, type Ip, Wakeup } from '@flotilla/base';
-import type { NodeProbeResult } from '@flotilla/system';
+import { forwardingLoopText, type NodeProbeResult } from '@flotilla/system';
 import { upstreamProbeTimes as times } from '../limits.js';
 import { dnsQuery, isServerFailure } from './packets.js';
 import type { ProbeSocket } from './probe-pod.js';
@@ -10,6 +10,8 @@ export interface UpstreamProbeDeps {
   readonly socket: ProbeSocket;
   /** This node's DNS server, if it has one. */
   server(): { readonly address: Ip; readonly port: number } | undefined;
+  /** Subscribes to changes of the DNS servers, such as a restart, which are probed at once. */
+  onServerChange(changed: () => void): void;
   report(results: readonly NodeProbeResult[]): void;
 }
 
@@ -17,19 +19,25 @@ export interface UpstreamProbeDeps {
 const names = [...'abcdefghijklm'].map((letter) => `${letter}.root-servers.net`);
 
 /** Resolves outside names through this node's DNS server. Any response but SERVFAIL has come from an upstream resolver. */
-export async function probeUpstreams({ clock, socket, server, report }: UpstreamProbeDeps, signal: AbortSignal): Promise<void> {
+export async function probeUpstreams(deps: UpstreamProbeDeps, signal: AbortSignal): Promise<void> {
+  const { clock, socket, server, report } = deps;
   const idle = new Wakeup();
   let id = 0;
   let hasWorked = false;
   let failures = 0;
   let unanswered = 0;
+  let isDue = false;
+  deps.onServerChange(() => {
+    isDue = true;
+    idle.wake();
+  });
   socket.on('message', (packet, { address }) => {
     const hasFailed = address === server()?.address ? isServerFailure(packet, id) : undefined;
     if (hasFailed === undefined) return;
     unanswered = 0;
     hasWorked ||= !hasFailed;
     failures = hasFailed ? failures + 1 : 0;
-    report(resultOf(hasWorked, failures));
+    report(hasFailed && packet.includes(forwardingLoopText) ? [loopResult] : resultOf(hasWorked, failures));
     if (hasFailed) idle.wake();
   });
   while (!signal.aborted) {
@@ -38,9 +46,10 @@ export async function probeUpstreams({ clock, socket, server, report }: Upstream
     if (to === undefined || unanswered++ >= times.failures) report([]);
     id = (id + 1) % 0x1_0000;
     if (to !== undefined) socket.send(dnsQuery(id, names[id % names.length] ?? '', 'A'), to.port, to.address);
+    isDue = false;
     const startMs = clock.monotonicMs();
     const leftMs = () => startMs + periodOf(hasWorked, failures) - clock.monotonicMs();
-    while (leftMs() > 0 && !signal.aborted) await idle.pause(clock, leftMs(), signal);
+    while (leftMs() > 0 && !isDue && !signal.aborted) await idle.pause(clock, leftMs(), signal);
   }
 }
 
@@ -49,14 +58,20 @@ function periodOf(hasWorked: boolean, failures: number): number {
   return hasWorked || failures < times.failures ? times.retryMs : times.offlineMs;
 }
 
+const loopResult: NodeProbeResult = {
+  type: probeConditions.upstreamDns,
+  status: 'True',
+  reason: 'ForwardingLoop',
+  message: 'Names outside the cluster do not resolve, because an upstream resolver forwards them back to cluster DNS in a loop.',
+};
+
 function resultOf(hasWorked: boolean, failures: number): readonly NodeProbeResult[] {
   const type = probeConditions.upstreamDns;
   if (failures < times.failures) {
     const message = 'The upstream resolvers respond to cluster DNS.';
     return hasWorked ? [{ type, status: 'False', reason: 'ResolversRespond', message }] : [];
   }
-  const causes =
-    'Likely causes: the resolvers in /etc/resolv.conf are down or blocked, or forward back to cluster DNS in a loop.';
+  const causes = 'Likely causes: the resolvers in /etc/resolv.conf are down or blocked.';
   if (hasWorked)
     return [{ type, status: 'True', reason: 'ResolversFail', message: `Names outside the cluster do not resolve. ${causes}` }];
   const message = `No name outside the cluster has resolved yet, which is expected without internet access. ${causes}`;
