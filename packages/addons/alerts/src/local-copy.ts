@@ -5,7 +5,7 @@ import type { SettingsData } from './settings.js';
 import { parseRecord, type SharedRecord } from './shared-record.js';
 
 /** What a control plane needs to send without the API, also after a reboot. */
-export interface Saved {
+interface Saved {
   readonly settings: SettingsData;
   readonly record: SharedRecord;
   /** Set while the record has progress that the others lack: the ledger's time at which it last agreed with theirs. */

@@ -1,7 +1,7 @@
 import { ConfigError } from '@flotilla/base';
 
 export const formats = ['slack', 'ntfy', 'alertmanager'] as const;
-export type Format = (typeof formats)[number];
+type Format = (typeof formats)[number];
 
 /** The settings as the Secret has them, decoded. */
 export type SettingsData = Readonly<Record<string, string | undefined>>;

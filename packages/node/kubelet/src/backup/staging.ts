@@ -10,7 +10,7 @@ import { awaitWrites } from './quiesce.js';
 import { requireRoom } from './room.js';
 import { precopy, StagedVolume } from './staged-volume.js';
 
-export interface Stage {
+interface Stage {
   readonly volume: BackupVolume;
   readonly copy: StagedVolume;
 }
