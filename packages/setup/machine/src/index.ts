@@ -61,7 +61,6 @@ export {
   givenCidrs,
   readSettings,
   type SettingsFlags,
-  standardCidrs,
 } from './joining/cluster-settings.js';
 export { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from './joining/config-file.js';
 export { readTokens } from './joining/configured-tokens.js';
@@ -107,6 +106,7 @@ export { changeAddresses, runOnControlPlane } from './remote/change-machines.js'
 export { createCluster } from './remote/create-cluster.js';
 export { readClusterFile, withRemoteCluster } from './remote/run-on-machines.js';
 export { sampleConfig } from './remote/sample-config.js';
+export { standardCidrs } from './standard-cidrs.js';
 export { unfinishedOperations } from './steps/journal.js';
 export { runWithoutJournal, type Step } from './steps/operation.js';
 export { refuseRetired } from './steps/preconditions.js';

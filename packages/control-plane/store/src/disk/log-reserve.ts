@@ -4,12 +4,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { logReserve, reserveFileBytes } from '../limits.js';
-import type { WriteAheadLog } from '../wal/write-ahead-log.js';
 
 export interface LogReserveOptions {
   /** The WAL's directory. */
   readonly dir: string;
-  readonly wal: Pick<WriteAheadLog, 'currentName' | 'segmentBytes'>;
+  readonly wal: { readonly currentName: string; segmentBytes: number };
   readonly bytes: number;
   readonly log: Logger;
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { systemClock } from '@flotilla/process';
+import { ManualClock } from '@flotilla/base';
 import { digestOf } from '../digest.js';
 import { BlobStore } from './blob-store.js';
 
@@ -15,7 +15,7 @@ const stream = (text: string) => Readable.from([Buffer.from(text)]);
 function open(t: TestContext) {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-blobs-'));
   t.after(() => rmSync(dir, { recursive: true }));
-  return { dir, blobs: new BlobStore(dir, systemClock) };
+  return { dir, blobs: new BlobStore(dir, new ManualClock(Date.now())) };
 }
 
 test('an upload continues only where it ended', async (t) => {

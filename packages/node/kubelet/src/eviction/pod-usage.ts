@@ -3,7 +3,7 @@ import { type Clock, sleep } from '@flotilla/base';
 import type { ContainerRuntime, ContainerStats, DiskUsage } from '@flotilla/runtimes';
 import type { StarvedResource } from '../configuration/eviction-thresholds.js';
 import { layerStatsWait } from '../limits.js';
-import { directoryBytes, directoryInodes, noDiskUsage, writableLayerUsage } from './disk-usage.js';
+import { directoryBytes, directoryInodes, noDiskUsage, writableLayerUsage } from '../volumes/disk-usage.js';
 import { type DiskContents, wholeDisk } from './node-signals.js';
 import type { PodUsage } from './rank.js';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { directoryBytes, writableLayerUsage } from './disk-usage.js';
+import { directoryBytes, writableLayerUsage } from '../volumes/disk-usage.js';
 import { type ExceededLimit, exceededStorageLimit, hasStorageLimit } from './storage-limits.js';
 
 export interface StorageUsageDeps {

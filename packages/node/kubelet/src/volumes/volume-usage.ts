@@ -3,10 +3,9 @@ import { dirname, join } from 'node:path';
 import { type Persisted, type PersistentVolumeClaim, quantityValue } from '@flotilla/api';
 import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { writeFileAtomic } from '@flotilla/system';
-import { directoryBytes, directoryInodes } from '../eviction/disk-usage.js';
 import { volumeMeasuring } from '../limits.js';
-import type { Machine } from '../node/machine.js';
 import type { ClaimedVolumes } from './claims.js';
+import { directoryBytes, directoryInodes } from './disk-usage.js';
 
 /** A volume of the class `standard`. It is a directory on the node's disk, so nothing enforces its size. */
 export interface MeasuredVolume {
@@ -27,7 +26,10 @@ interface ClaimSize {
   readonly size: string;
 }
 
-type Disk = Pick<Machine, 'diskAvailableBytes' | 'inodesFree'>;
+interface Disk {
+  readonly diskAvailableBytes: number;
+  readonly inodesFree: number;
+}
 
 interface VolumeUsageOptions {
   readonly rootDir: string;

@@ -10,13 +10,12 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError, kubernetesRelease } from '@flotilla/process';
 import { stringifyYaml } from '@flotilla/yaml';
+import { type Cidrs, standardCidrs } from '../standard-cidrs.js';
 import { argsAt, type KubeadmConfig, listAt, parseConfig, textAt } from './config-file.js';
 import { readStoreSettings } from './external-store.js';
 
 /** Maps kubeadm's names of the components that take `extraArgs` to Flotilla's. */
 const components = { apiServer: 'apiserver', controllerManager: 'controller-manager', scheduler: 'scheduler' } as const;
-export type Cidrs = Pick<ClusterSettings, 'podSubnet' | 'serviceSubnet'>;
-export const standardCidrs: Cidrs = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' };
 
 /** Settings from the command line, which override the configuration file. */
 export interface SettingsFlags {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Machine, machineProcesses } from '@flotilla/cluster';
 import { networkSettingsText, parseNetworkSettings } from '@flotilla/system';
-import { standardCidrs } from './cluster-settings.js';
+import { standardCidrs } from '../standard-cidrs.js';
 import { initialNetwork, readNetworkFlags } from './network-settings.js';
 
 const upgraded: Machine = {

@@ -14,7 +14,8 @@ import {
 } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
 import { ipv6Problem } from '@flotilla/system';
-import { type Cidrs, checkSubnets } from '../joining/cluster-settings.js';
+import { checkSubnets } from '../joining/cluster-settings.js';
+import type { Cidrs } from '../standard-cidrs.js';
 import type { Operation } from '../steps/operation.js';
 import { observeRollout, publisher, rollout } from './rollout.js';
 
