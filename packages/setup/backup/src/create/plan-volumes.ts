@@ -96,7 +96,7 @@ function nodeOf(volume: Volume, nodes: readonly Persisted<Node>[]): string | Bac
   const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   const matching = nodes.filter((node) => terms.some((term) => matchesTerm(term, node)));
   const state = matching[0] === undefined ? 'no longer exists' : `${matching[0].metadata.name} is not ready`;
-  const why = `its node ${state}; bring the node back, or delete the claim and the PersistentVolume ${reference.name}`;
+  const why = `its node ${state}; bring the node back, or run "flotilla why" for how to restore the volume on another`;
   return matching.find(isReady)?.metadata.name ?? missingVolume(reference, why);
 }
 
