@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createServer as createTlsServer } from 'node:tls';
 import { pushImage, startRegistry, type TestRegistry } from '@flotilla/images/testing';
-import { eventually, feature, fileRequires, program, requires, systemChanges } from '@flotilla/testing';
+import { eventually, feature, fileRequires, program, releaseRun, requires, systemChanges } from '@flotilla/testing';
 import { clientAddresses } from './harness/cluster-kinds.js';
 import { output } from './harness/command.js';
 import { type ComposeProject, useComposeProject } from './harness/compose-project.js';
@@ -130,30 +130,38 @@ spec:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }`;
 
-test('PostgreSQL runs as a non-root user with an exec probe, and keeps its rows through down and up', async () => {
-  const archive = await buildPostgresImage(join(project.directory, 'postgres'));
-  await project.shell('docker compose exec -T control-plane-1 flotilla image load - <"$1"', archive);
-  project.write('db.yaml', database);
-  await kubectl('apply', '-f', 'db.yaml');
-  await kubectl('rollout', 'status', 'statefulset/db', '--timeout=120s');
-  const psql = (sql: string) => kubectl('exec', 'db-0', '--', 'psql', '-qAt', '-c', sql);
-  await psql('create table t as select generate_series(1, 100) as id');
-  await compose('down');
-  await compose('up', '-d', '--wait');
-  await eventually('the rows are back', async () => assert.equal(await psql('select count(*) from t'), '100\n'), 90_000);
-});
+test(
+  'PostgreSQL runs as a non-root user with an exec probe, and keeps its rows through down and up',
+  requires(releaseRun),
+  async () => {
+    const archive = await buildPostgresImage(join(project.directory, 'postgres'));
+    await project.shell('docker compose exec -T control-plane-1 flotilla image load - <"$1"', archive);
+    project.write('db.yaml', database);
+    await kubectl('apply', '-f', 'db.yaml');
+    await kubectl('rollout', 'status', 'statefulset/db', '--timeout=120s');
+    const psql = (sql: string) => kubectl('exec', 'db-0', '--', 'psql', '-qAt', '-c', sql);
+    await psql('create table t as select generate_series(1, 100) as id');
+    await compose('down');
+    await compose('up', '-d', '--wait');
+    await eventually('the rows are back', async () => assert.equal(await psql('select count(*) from t'), '100\n'), 90_000);
+  },
+);
 
-test('a node of an earlier release enforces limits on cgroup v1 once its owner opts in', requires(cgroupV1), async () => {
-  const status = () => project.shell('docker compose exec -T node-1 flotilla status 2>&1');
-  await project.shell('docker compose exec -T node-1 rm /var/lib/flotilla/enforce-limits; docker compose restart node-1');
-  const fix = await eventually(
-    'status names the fix',
-    async () => /docker compose .* touch [^#]*/.exec(await status())![0],
-    90_000,
-  );
-  await project.shell(fix.replace(' exec ', ' exec -T '));
-  await eventually('the warning is gone', async () => assert.doesNotMatch(await status(), /limits/), 90_000);
-});
+test(
+  'a node of an earlier release enforces limits on cgroup v1 once its owner opts in',
+  requires(releaseRun, cgroupV1),
+  async () => {
+    const status = () => project.shell('docker compose exec -T node-1 flotilla status 2>&1');
+    await project.shell('docker compose exec -T node-1 rm /var/lib/flotilla/enforce-limits; docker compose restart node-1');
+    const fix = await eventually(
+      'status names the fix',
+      async () => /docker compose .* touch [^#]*/.exec(await status())![0],
+      90_000,
+    );
+    await project.shell(fix.replace(' exec ', ' exec -T '));
+    await eventually('the warning is gone', async () => assert.doesNotMatch(await status(), /limits/), 90_000);
+  },
+);
 
 for (const [setting, message] of [
   ['HIGH_AVAILABILITY=1', /cannot change the number of control planes.*Set HIGH_AVAILABILITY=0/],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { eventually, fileRequires, longRun } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, requires } from '@flotilla/testing';
 import type { TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
@@ -20,7 +20,8 @@ before(async () => {
 });
 after(() => cluster?.wipe());
 
-for (const [i, binary] of kubectlBinaries().entries()) describe(`kubectl ${binary.version}`, () => verbs(binary, `verbs-${i}`));
+for (const [i, binary] of kubectlBinaries().entries())
+  describe(`kubectl ${binary.version}`, requires(...binary.tier), () => verbs(binary, `verbs-${i}`));
 
 /**
  * Commands that mainly exercise the API server. `kubectl.test.ts` covers those that need running

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program, requires } from '@flotilla/testing';
 import type { TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
@@ -17,7 +17,8 @@ before(async () => {
 });
 after(() => cluster?.wipe());
 
-for (const [i, binary] of kubectlBinaries().entries()) describe(`kubectl ${binary.version}`, () => extended(binary, i));
+for (const [i, binary] of kubectlBinaries().entries())
+  describe(`kubectl ${binary.version}`, requires(...binary.tier), () => extended(binary, i));
 
 /** The lifecycles of a CRD and of CertificateSigningRequests. */
 function extended({ path }: KubectlBinary, number: number): void {

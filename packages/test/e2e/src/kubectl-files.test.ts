@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program, requires } from '@flotilla/testing';
 import { checkout, type TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
@@ -16,7 +16,8 @@ before(async () => {
 });
 after(() => cluster?.wipe());
 
-for (const [i, binary] of kubectlBinaries().entries()) describe(`kubectl ${binary.version}`, () => verbs(binary, `files-${i}`));
+for (const [i, binary] of kubectlBinaries().entries())
+  describe(`kubectl ${binary.version}`, requires(...binary.tier), () => verbs(binary, `files-${i}`));
 
 /** Commands that work on files, labels and the kubeconfig. */
 function verbs({ path, version }: KubectlBinary, namespace: string): void {

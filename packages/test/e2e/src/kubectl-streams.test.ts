@@ -4,7 +4,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program, requires } from '@flotilla/testing';
 import type { TestCluster } from './harness/cluster.js';
 import { type CommandOptions, run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
@@ -55,7 +55,7 @@ after(async () => {
   await cluster?.wipe();
 });
 
-for (const binary of kubectlBinaries()) describe(`kubectl ${binary.version}`, () => streams(binary));
+for (const binary of kubectlBinaries()) describe(`kubectl ${binary.version}`, requires(...binary.tier), () => streams(binary));
 
 function streams({ path, version }: KubectlBinary): void {
   const command = (args: readonly string[], options: CommandOptions = {}) =>

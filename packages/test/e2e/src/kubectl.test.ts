@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { kubernetesRelease } from '@flotilla/process';
-import { eventually, fileRequires, longRun } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, requires } from '@flotilla/testing';
 import { checkout, type TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
 import { type KubectlBinary, kubectlBinaries } from './harness/kubectl.js';
@@ -15,7 +15,7 @@ const { after, before, describe, test } = fileRequires(longRun, sharedCluster, r
 
 const hello = join(checkout, 'packages/examples/hello.yaml');
 
-for (const binary of kubectlBinaries()) describe(`kubectl ${binary.version}`, () => verbs(binary));
+for (const binary of kubectlBinaries()) describe(`kubectl ${binary.version}`, requires(...binary.tier), () => verbs(binary));
 
 function verbs({ path }: KubectlBinary): void {
   let cluster: TestCluster;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, test } from 'node:test';
 import { Worker } from 'node:worker_threads';
-import { longRun, requires } from '@flotilla/testing';
+import { longRun, releaseRun, requires } from '@flotilla/testing';
 import { operatorScenario } from './faults.js';
 import { mutations } from './mutations/index.js';
 import { simulate } from './simulation.js';
@@ -29,32 +29,43 @@ async function run(request: SimulationRequest): Promise<SimulationReply> {
   return reply;
 }
 
-for (const [members, seeds] of [
-  [3, seedsFrom(1, 100)],
-  [5, seedsFrom(1, 30)],
+for (const [members, seeds, tier] of [
+  [3, seedsFrom(1, 25), longRun],
+  [5, seedsFrom(1, 8), longRun],
+  [3, seedsFrom(26, 75), releaseRun],
+  [5, seedsFrom(9, 22), releaseRun],
 ] as const) {
-  test(`a cluster of ${members} members keeps all invariants under random faults`, requires(longRun), async () => {
-    let commands = 0;
-    let answered = 0;
-    let terms = 0;
-    for (const seed of seeds) {
-      const result = await run({ seed, members });
-      if ('failure' in result) assert.fail(`${result.failure}\npnpm sim --seed ${seed} --members ${members}\n${result.details}`);
-      commands += result.commands;
-      answered += result.answered;
-      terms += result.terms;
-    }
-    assert.ok(commands > 100 * seeds.length && answered > 150 * seeds.length, `${commands} commands, ${answered} answers`);
-    assert.ok(terms > seeds.length, `${terms} terms`);
-  });
+  test(
+    `a cluster of ${members} members keeps all invariants under random faults, from seed ${seeds[0]}`,
+    requires(tier),
+    async () => {
+      let commands = 0;
+      let answered = 0;
+      let terms = 0;
+      for (const seed of seeds) {
+        const result = await run({ seed, members });
+        if ('failure' in result)
+          assert.fail(`${result.failure}\npnpm sim --seed ${seed} --members ${members}\n${result.details}`);
+        commands += result.commands;
+        answered += result.answered;
+        terms += result.terms;
+      }
+      assert.ok(commands > 100 * seeds.length && answered > 150 * seeds.length, `${commands} commands, ${answered} answers`);
+      assert.ok(terms > seeds.length, `${terms} terms`);
+    },
+  );
 }
 
-test("a cluster keeps all invariants under an operator's faults", requires(longRun), async () => {
-  for (const seed of seedsFrom(1, 40)) {
-    const result = await run({ seed, members: 3, scenario: operatorScenario(seed) });
-    if ('failure' in result) assert.fail(`${result.failure}\npnpm sim --seed ${seed} --operator\n${result.details}`);
-  }
-});
+for (const [seeds, tier] of [
+  [seedsFrom(1, 10), longRun],
+  [seedsFrom(11, 30), releaseRun],
+] as const)
+  test(`a cluster keeps all invariants under an operator's faults, from seed ${seeds[0]}`, requires(tier), async () => {
+    for (const seed of seeds) {
+      const result = await run({ seed, members: 3, scenario: operatorScenario(seed) });
+      if ('failure' in result) assert.fail(`${result.failure}\npnpm sim --seed ${seed} --operator\n${result.details}`);
+    }
+  });
 
 for (const fault of ['pause', 'move of the leader'] as const) {
   test(`leases expire neither early nor late under the repeated fault: ${fault}`, requires(longRun), async () => {

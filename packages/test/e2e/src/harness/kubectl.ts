@@ -1,13 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { findProgram } from '@flotilla/testing';
+import { findProgram, releaseRun } from '@flotilla/testing';
 
 /** One kubectl binary of this machine. */
 export interface KubectlBinary {
   readonly path: string;
   /** The kubectl's major and minor version, such as `1.27`. */
   readonly version: string;
+  readonly tier: readonly (typeof releaseRun)[];
 }
 
 let minor: number | undefined;
@@ -38,5 +39,6 @@ export function kubectlBinaries(): readonly KubectlBinary[] {
     path: first,
     version: `1.${kubectlMinor()}`,
   };
-  return [...versioned.slice(0, 1).filter(({ path }) => path !== newest.path), newest];
+  const oldest = versioned.slice(0, 1).filter(({ path }) => path !== newest.path);
+  return [...oldest.map((one) => ({ ...one, tier: [releaseRun] })), { ...newest, tier: [] }];
 }
