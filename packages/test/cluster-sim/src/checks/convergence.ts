@@ -41,7 +41,7 @@ function* ofPod(pod: Persisted<Pod>, machines: readonly Machine[]): Generator<st
     const status = pod.status?.containerStatuses?.find((one) => one.name === containerName);
     const container = state?.containers.get(status?.containerID?.split('://')[1] ?? '');
     if (container?.state !== 'CONTAINER_RUNNING') yield `pod ${name} reports a container that is not running`;
-    else if (container.image !== image) yield `pod ${name} runs ${container.image} instead of ${image}`;
+    else if (container.image !== `docker.io/library/${image}`) yield `pod ${name} runs ${container.image} instead of ${image}`;
     else if (unhealthy?.has(container.id)) yield `pod ${name} keeps a container that fails its liveness probe`;
   }
 }
