@@ -75,8 +75,11 @@ export const reserveFileBytes = 16_777_216;
  * each. This is less than `reserveFileBytes`, because the WAL uses part of the freed reserve first.
  */
 export const reopenBytesMin = 10_485_760;
-/** The largest share of a disk that the WAL's reserve takes, and the part of it that is left when NOSPACE is raised. */
-export const logReserve = { diskFraction: 1 / 16, keptFraction: 1 / 8 } as const;
+/**
+ * The largest share of a disk that the WAL's reserve takes, and the part of it that is left when NOSPACE is raised. While it is
+ * in use, it is checked after every `checkBytes`, so that the alarm still fits.
+ */
+export const logReserve = { diskFraction: 1 / 16, keptFraction: 1 / 8, checkBytes: 65_536 } as const;
 /** Pause between attempts to write to a full disk. */
 export const diskFullRetryMs = 1_000;
 /** A synced write that takes longer is logged as slow (etcd's threshold). */

@@ -3,7 +3,14 @@ import { rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
 import type { Alarms } from '../alarms.js';
-import { alarmRetryMs, databaseBytesPeriodMs, freeAgainFactor, spaceCheckBytesMin, spaceCheckFraction } from '../limits.js';
+import {
+  alarmRetryMs,
+  databaseBytesPeriodMs,
+  freeAgainFactor,
+  logReserve,
+  spaceCheckBytesMin,
+  spaceCheckFraction,
+} from '../limits.js';
 import type { LogReserve } from './log-reserve.js';
 
 export interface SpaceWatchOptions {
@@ -129,6 +136,7 @@ export class SpaceWatch {
     const wasLow = this.#low;
     this.#low = free < freeBytesMin * (wasLow ? freeAgainFactor : 1);
     this.#hasReserve = (await this.#options.logReserve?.keep(free, this.#low)) === true;
+    if (this.#low && this.#hasReserve) this.#checkAtBytes = written + logReserve.checkBytes;
     if (this.#low && !wasLow && this.#hasReserve)
       log.error({ dataDir, free }, 'the disk is nearly full: writes continue until the reserve is used up; free disk space');
     const isNeeded = this.#low && !(await this.#stepAside()) && !this.#hasReserve;
