@@ -40,6 +40,15 @@ export class DockerEngine {
     const plugins = join(this.env.DOCKER_CONFIG, 'cli-plugins');
     mkdirSync(plugins, { recursive: true });
     for (const plugin of ['docker-compose', 'docker-buildx']) symlinkSync(findProgram(plugin)!, join(plugins, plugin));
+    this.#raiseCpuShares();
+  }
+
+  /** On cgroup v1, all containers together would otherwise get as much CPU time as one process of another test. */
+  #raiseCpuShares(): void {
+    if (!existsSync('/sys/fs/cgroup/cpu/cpu.shares')) return;
+    const directory = join('/sys/fs/cgroup/cpu', this.#cgroupParent, this.#cgroup);
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, 'cpu.shares'), '3072');
   }
 
   /**
