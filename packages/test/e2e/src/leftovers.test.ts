@@ -11,7 +11,7 @@ const { after, before, test } = fileRequires(longRun, privileged, namespaceHosts
  * counted exactly; `scripts/test release` runs more to find rare races.
  */
 const rounds = requires(releaseRun).skip ? 2 : 5;
-const podsPerRound = 100;
+const podsPerRound = requires(releaseRun).skip ? 30 : 100;
 let cluster: TestCluster;
 
 before(
@@ -22,7 +22,7 @@ before(
 );
 after(() => cluster?.wipe());
 
-test('hundreds of deleted pods leave no process, mount, Linux namespace, network link or file behind', {
+test('deleted pods leave no process, mount, Linux namespace, network link or file behind', {
   timeout: 600_000,
 }, async () => {
   const kubectl = (...args: string[]) => cluster.kubectl(args, { timeoutMs: 130_000 });
