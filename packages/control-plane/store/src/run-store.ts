@@ -113,6 +113,7 @@ function watchSpace(
     logBytesWritten: () => member.logBytesWritten,
   });
   member.onDiskFull = () => void space.full();
+  member.disk.hasLogReserve = () => space.hasLogReserve;
   member.onLogWritten = () => space.written();
   return space;
 }

@@ -35,6 +35,11 @@ export class DiskWriter {
   onWrite: (seconds: number) => void = () => {};
   /** Receives the duration of each state write. */
   onFlush: (seconds: number) => void = () => {};
+  /**
+   * Whether the WAL has room of its own. The state then waits in memory, and leaves the reserve file alone: if another program
+   * took its space while the database reopens, no entry could be applied.
+   */
+  hasLogReserve: () => boolean = () => false;
 
   constructor(options: DiskWriterOptions) {
     this.#options = options;
@@ -105,7 +110,7 @@ export class DiskWriter {
       log.error({}, 'the disk is full; free disk space');
       onFull();
     }
-    if (kind !== 'state' || attempt > 1) {
+    if (kind !== 'state' || (attempt > 1 && !this.hasLogReserve())) {
       if (await reserve.release()) return;
     }
     if (kind !== 'asked') await this.#pause();

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { stat } from 'node:fs/promises';
+import { stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
@@ -8,7 +8,7 @@ import { logReserve, reserveFileBytes } from '../limits.js';
 export interface LogReserveOptions {
   /** The WAL's directory. */
   readonly dir: string;
-  readonly wal: { readonly currentName: string; segmentBytes: number };
+  readonly wal: { readonly currentName: string; mayStartSegment: (() => Promise<boolean>) | undefined };
   readonly bytes: number;
   readonly log: Logger;
 }
@@ -20,21 +20,19 @@ export interface LogReserveOptions {
  */
 export class LogReserve {
   readonly #options: LogReserveOptions;
-  readonly #segmentBytes: number;
   /** The segment for which allocating had no effect, as on ZFS. It is not tried again for that one. */
   #failedPath: string | undefined;
 
   constructor(options: LogReserveOptions) {
     this.#options = options;
-    this.#segmentBytes = options.wal.segmentBytes;
+    options.wal.mayStartSegment = () => this.#mayStartSegment();
   }
 
   /**
    * Refills the reserve as far as there is room.
-   * @param isLow whether the disk is nearly full. The log then stays in its segment, because a new one has no reserve.
    * @returns whether more of it is left than the NOSPACE alarm and the remedies for it need
    */
-  async keep(freeBytes: number, isLow: boolean): Promise<boolean> {
+  async keep(freeBytes: number): Promise<boolean> {
     const { dir, wal, bytes } = this.#options;
     const path = join(dir, wal.currentName);
     const leastBytes = bytes * logReserve.keptFraction;
@@ -44,8 +42,14 @@ export class LogReserve {
     if (allocates) await this.#allocate(path, before.size + before.spareBytes + addedBytes);
     const { spareBytes } = await extentOf(path);
     if (allocates && spareBytes === 0) this.#failed(path);
-    wal.segmentBytes = isLow && spareBytes > 0 ? Number.POSITIVE_INFINITY : this.#segmentBytes;
     return spareBytes > leastBytes;
+  }
+
+  /** A new segment has no reserve, so the log stays in its own unless the disk has room for another one now. */
+  async #mayStartSegment(): Promise<boolean> {
+    const { dir, wal, bytes } = this.#options;
+    const { bavail, bsize } = await statfs(dir);
+    return bavail * bsize >= bytes || (await extentOf(join(dir, wal.currentName))).spareBytes === 0;
   }
 
   /** Node.js has no fallocate(2). With `--keep-size`, the call changes neither the file's size nor its contents. */

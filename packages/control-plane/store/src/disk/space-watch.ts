@@ -55,6 +55,8 @@ export class SpaceWatch {
   /** True while this member's disk is nearly full and the other members have a quorum without it. */
   #aside = false;
   #hasReserve = false;
+  /** `#hasReserve` at the last check that has ended. */
+  #hadReserve = false;
   /**
    * True if the NOSPACE alarm is no longer needed but not yet disarmed, for example because a member that has
    * just started has no leader yet.
@@ -73,6 +75,11 @@ export class SpaceWatch {
     return !this.#low;
   }
 
+  /** Whether the log's reserve lasts, or has just run out and NOSPACE is being raised. */
+  get hasLogReserve(): boolean {
+    return this.#hasReserve || this.#hadReserve;
+  }
+
   /** Call after each WAL write. Checks free disk space if enough bytes were written since the last check. */
   written(): void {
     if (!this.#checking && this.#options.logBytesWritten() >= this.#checkAtBytes) this.#checkSpace();
@@ -84,6 +91,7 @@ export class SpaceWatch {
    */
   async full(): Promise<void> {
     this.#low = true;
+    if (this.#hasReserve) this.#checkAtBytes = 0;
     if (!this.#options.alarms.isUp('no-space') && !(await this.#stepAside()) && !this.#hasReserve) await this.#raise();
   }
 
@@ -123,6 +131,7 @@ export class SpaceWatch {
       .catch((error: unknown) => log.warn({ err: error }, 'failed to measure the database size'))
       .finally(() => {
         this.#checking = false;
+        this.#hadReserve = this.#hasReserve;
         const nextMs = this.#ending ? alarmRetryMs : databaseBytesPeriodMs;
         if (!this.#stopped) this.#cancel = clock.after(nextMs, () => this.#checkSpace());
       });
@@ -135,7 +144,7 @@ export class SpaceWatch {
     this.#checkAtBytes = written + Math.max((free - freeBytesMin) * spaceCheckFraction, spaceCheckBytesMin);
     const wasLow = this.#low;
     this.#low = free < freeBytesMin * (wasLow ? freeAgainFactor : 1);
-    this.#hasReserve = (await this.#options.logReserve?.keep(free, this.#low)) === true;
+    this.#hasReserve = (await this.#options.logReserve?.keep(free)) === true;
     if (this.#low && this.#hasReserve) this.#checkAtBytes = written + logReserve.checkBytes;
     if (this.#low && !wasLow && this.#hasReserve)
       log.error({ dataDir, free }, 'the disk is nearly full: writes continue until the reserve is used up; free disk space');

@@ -54,6 +54,8 @@ export class WriteAheadLog {
   #turn: Promise<void> = Promise.resolve();
   /** A new segment is started once the current one exceeds this size. */
   segmentBytes: number = logBytesCeiling / segmentsInLog;
+  /** While this is false, the current segment grows beyond `segmentBytes`. */
+  mayStartSegment: (() => Promise<boolean>) | undefined;
   /** Bytes of batches written since the log was opened, for metrics. */
   writtenBytes = 0;
 
@@ -131,7 +133,8 @@ export class WriteAheadLog {
   }
 
   async #append(batch: Batch): Promise<void> {
-    if (this.#file.size > this.segmentBytes) await this.#nextSegment({ reset: false }, undefined);
+    if (this.#file.size > this.segmentBytes && (this.mayStartSegment === undefined || (await this.mayStartSegment())))
+      await this.#nextSegment({ reset: false }, undefined);
     const segment = this.#current;
     const sizeBefore = this.#file.size;
     const start = this.#start;
