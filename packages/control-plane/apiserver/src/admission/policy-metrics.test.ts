@@ -15,7 +15,7 @@ test('counts the failed checks of a policy for each action, and the errors that 
   const binding = { metadata: { name: 'b' }, spec: { policyName: 'p', validationActions: ['Warn', 'Audit'] } };
   const reads: Loose = {
     catalogue: { definitions: [] },
-    cached: ({ plural }: Loose) => ({ list: () => [plural.endsWith('bindings') ? binding : policy] }),
+    cached: ({ plural }: Loose) => ({ get: () => undefined, list: () => [plural.endsWith('bindings') ? binding : policy] }),
   };
   const target = { definition: kinds.nodes, subresource: '', namespace: '', name: 'a' };
   const request: Loose = {
