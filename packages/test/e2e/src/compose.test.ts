@@ -195,7 +195,7 @@ describe('docker compose up', () => {
     }
   });
 
-  test('the example and the Ingress survive a killed control plane and node, which come back', async () => {
+  test('the example and the Ingress survive a killed control plane and node, which come back', requires(releaseRun), async () => {
     const hosts = ['control-plane-1', 'node-1'];
     await compose('kill', ...hosts);
     await Promise.all([example, ingress].map(eventuallyResponds));

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startRegistry, type TestRegistry } from '@flotilla/images/testing';
-import { eventually, fileRequires, privileged, program, releaseRun, requires, systemChanges } from '@flotilla/testing';
+import { eventually, fileRequires, privileged, program, releaseRun, systemChanges } from '@flotilla/testing';
 import { checkout, TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { OrdinaryUser } from './harness/ordinary-user.js';
@@ -12,6 +12,7 @@ import { pushPublicImages } from './harness/public-images.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(
+  releaseRun,
   systemChanges,
   privileged,
   namespaceHosts,
@@ -39,8 +40,8 @@ after(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-for (const [who, ...tier] of [['a non-root user'], ['root', releaseRun]] as const) {
-  describe(`container images on a cluster run by ${who}`, requires(...tier), () => {
+for (const who of ['a non-root user', 'root'] as const) {
+  describe(`container images on a cluster run by ${who}`, () => {
     let user: OrdinaryUser | undefined;
     let cluster: TestCluster;
     const kubectl = (...args: string[]) => cluster.kubectl(args);

@@ -9,7 +9,7 @@ import { Fleet, systemdHosts } from './fleet.js';
 import { bridge, type SystemdHost } from './host.js';
 import { createSite, placedOn, type Site } from './site.js';
 
-const { after, before, describe, test } = fileRequires(longRun, ...systemdHosts);
+const { after, before, describe, test } = fileRequires(longRun, releaseRun, ...systemdHosts);
 
 const joinCommand = 'flotilla token create --print-join-command';
 /** A second installation, which leaves the running one in place. */
@@ -25,9 +25,9 @@ describe('machines with systemd', () => {
   });
   after(() => fleet?.end());
 
-  for (const [release, ...tier] of [['e8d1eb9a'], ['4241dfd', releaseRun], ['916e5b5', releaseRun]] as const) {
+  for (const release of ['e8d1eb9a', '4241dfd', '916e5b5']) {
     const name = `upgrading three control planes and a node without a virtual IP from commit ${release}`;
-    describe(name, requires(...tier, releaseInHistory(release)), () => upgradedCluster(release));
+    describe(name, requires(releaseInHistory(release)), () => upgradedCluster(release));
   }
 
   function upgradedCluster(release: string): void {
