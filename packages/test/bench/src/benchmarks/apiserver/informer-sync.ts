@@ -11,7 +11,10 @@ const tailBytes = 1_024;
 /** The flow control window of Go's HTTP/2 client, for a stream. */
 const windowBytes = 4 * 1_024 * 1_024;
 
-/** Starts informers of the benchmark's pods as client-go does, with streamed lists. @returns milliseconds until all have synced */
+/**
+ * Starts informers of the benchmark's pods as client-go does, with streamed lists.
+ * @returns milliseconds until all have synced
+ */
 export async function informerSyncMs(server: LoadTarget, encoding: Encoding, informers: number): Promise<number> {
   const sessions = Array.from({ length: informers }, () =>
     connect(server.url, { ca: server.target.ca, settings: { initialWindowSize: windowBytes } }),
