@@ -8,7 +8,7 @@ import { AcknowledgedWriter } from './harness/acknowledged-writer.js';
 import { type ProcessStatus, TestCluster } from './harness/cluster.js';
 import { output } from './harness/command.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
-import { WhyRule } from './harness/why-rule.js';
+import { checksEachRepair, WhyRule } from './harness/why-rule.js';
 
 const { after, afterEach, before, beforeEach, describe, test } = fileRequires(
   longRun,
@@ -62,7 +62,7 @@ describe('fault tolerance under continuous writes', () => {
     await eventually('writes flow again', () => assert.ok(writer.countSince(performance.now() - 200) > 0));
     await writer.stop();
     assert.deepEqual(await writer.lost(), [], `nothing of ${writer.acknowledged.length} acknowledged writes is lost`);
-    await why.namesNone(t.name);
+    if (checksEachRepair) await why.namesNone(t.name);
   });
 
   const kill = ({ pid }: ProcessStatus, signal: NodeJS.Signals = 'SIGKILL') => process.kill(pid, signal);

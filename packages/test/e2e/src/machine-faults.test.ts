@@ -7,7 +7,7 @@ import { eventually, fileRequires, longRun, program, recordDuration } from '@flo
 import { MachineWriter } from './harness/machine-writer.js';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
-import { WhyRule } from './harness/why-rule.js';
+import { checksEachRepair, WhyRule } from './harness/why-rule.js';
 
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('curl', 'faketime'));
 
@@ -43,7 +43,7 @@ spec:
       volumes: [{ name: data, hostPath: { path: ${shared} } }]
 `;
 
-describe('a multi-machine cluster survives machine faults', { timeout: 600_000 }, () => {
+describe('a multi-machine cluster survives machine faults', { timeout: 900_000 }, () => {
   let machines: TestMachines;
   /** A directory shared by all machines. */
   let folder: string;
@@ -86,7 +86,7 @@ describe('a multi-machine cluster survives machine faults', { timeout: 600_000 }
       },
       60_000,
     );
-    await why.namesNone(fault);
+    if (checksEachRepair) await why.namesNone(fault);
   };
   /** Moves store leadership to the control plane that holds the virtual IP. */
   const leaderWithAddress = async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { eventually, recordDuration } from '@flotilla/testing';
+import { eventually, recordDuration, releaseRun, requires } from '@flotilla/testing';
 import type { CommandResult } from './command.js';
 
 /** The rule: a fault that lasts is named within `namedMs`, and nothing is within `clearedMs` of its repair. */
@@ -7,6 +7,9 @@ const limits = { namedMs: 30_000, clearedMs: 60_000 } as const;
 /** Only catches a violation that lasts. `pnpm bench limits` and `pnpm soak` check the times. */
 const hangMs = 150_000;
 const pollMs = 3_000;
+
+/** Waiting for findings to clear after each of many faults takes minutes, so `scripts/test all` leaves it out. */
+export const checksEachRepair: boolean = !requires(releaseRun).skip;
 
 export interface WhyFinding {
   readonly reason: string;
