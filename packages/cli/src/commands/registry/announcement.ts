@@ -1,4 +1,4 @@
-import { hasReason, resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 
 /** The ConfigMap in which tools such as Tilt and Skaffold look for a cluster's registry (KEP-1755). */
@@ -12,9 +12,7 @@ const managedBy = 'app.kubernetes.io/managed-by';
 export async function announceRegistry(client: ApiClient, host: string | undefined, signal?: AbortSignal): Promise<boolean> {
   const configMaps = client.resource(resourceTypes.configMaps);
   const options = { namespace: key.namespace, signal };
-  const current = await configMaps.get(key.name, options).catch((error: unknown) => {
-    if (!hasReason(error, 'NotFound')) throw error;
-  });
+  const current = await configMaps.get(key.name, options).catch(ignoreNotFound);
   if (current !== undefined && current.metadata.labels?.[managedBy] !== 'flotilla') return false;
   const data = { 'localRegistryHosting.v1': `host: "${host}"\n` };
   const metadata = { ...key, labels: { [managedBy]: 'flotilla' } };

@@ -3,6 +3,7 @@ import {
   draNames,
   equalJson,
   hasReason,
+  ignoreNotFound,
   type Persisted,
   type Pod,
   type ResourceClaim,
@@ -84,7 +85,10 @@ export class ClaimWriter {
   async release(seen: Claim, pod: Persisted<Pod>, isDisposable: boolean, signal: AbortSignal): Promise<Claim | undefined> {
     const { name, namespace, uid } = seen.metadata;
     // Read the pod too, because a binding that seemed to fail may have succeeded.
-    const live = await orUndefined(this.#client.resource(resourceTypes.pods).get(pod.metadata.name, { namespace, signal }));
+    const live = await this.#client
+      .resource(resourceTypes.pods)
+      .get(pod.metadata.name, { namespace, signal })
+      .catch(ignoreNotFound);
     let claim = await this.#reread(seen, signal);
     if (live?.spec.nodeName || claim === undefined || !equalJson(claim.status?.allocation, seen.status?.allocation)) return claim;
     const reservedFor = (claim.status?.reservedFor ?? []).filter((consumer) => consumer.uid !== pod.metadata.uid);
@@ -102,15 +106,11 @@ export class ClaimWriter {
   }
 
   async #reread({ metadata: { name, namespace, uid } }: Claim, signal: AbortSignal): Promise<Claim | undefined> {
-    const claim = await orUndefined(this.#claims.get(name, { namespace, signal }));
+    const claim = await this.#claims.get(name, { namespace, signal }).catch(ignoreNotFound);
     return claim?.metadata.uid === uid ? claim : undefined;
   }
 }
 
 function consumerOf({ metadata: { name, uid } }: Persisted<Pod>) {
   return { resource: 'pods', name, uid };
-}
-
-function orUndefined<T>(read: Promise<T>): Promise<T | undefined> {
-  return read.catch((error: unknown) => (hasReason(error, 'NotFound') ? undefined : Promise.reject(error)));
 }
