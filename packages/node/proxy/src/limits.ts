@@ -76,7 +76,7 @@ export const probeLink = 'pod-probe';
 /** A round with a missing reply is repeated after `retryMs`. A fault is reported after 15 s of those, so within 25 s of its start. */
 export const probeTimes = { periodMs: 10_000, retryMs: 2_500, failedRounds: 6 } as const;
 /** Cluster DNS takes up to 5 s to give up on its upstream resolvers. `offlineMs` applies while they have never responded. */
-export const upstreamProbeTimes = { periodMs: 10_000, retryMs: 5_500, offlineMs: 30_000, failures: 3 } as const;
+export const upstreamProbeTimes = { periodMs: 10_000, confirmMs: 1_000, retryMs: 5_500, offlineMs: 30_000, failures: 3 } as const;
 
 /** How long the probes rely on the pods' MTU that they have read, which takes a process. */
 export const probeMtuAgeMsMax = 30_000;

@@ -41,8 +41,8 @@ export function dnsQuery(id: number, name: string, type: 'A' | 'PTR'): Buffer {
   return Buffer.from([id >> 8, id & 0xff, 1, 0, 0, 1, 0, 0, 0, 0, 0, 1, ...labels, 0, 0, type === 'A' ? 1 : 12, 0, 1, ...edns]);
 }
 
-/** @returns undefined unless the packet is the response to that query */
-export function isServerFailure(packet: Buffer, id: number): boolean | undefined {
-  if (packet.length < 12 || packet.readUInt16BE(0) !== id) return undefined;
+/** @returns undefined unless the packet is the response to one of those queries */
+export function isServerFailure(packet: Buffer, ids: readonly number[]): boolean | undefined {
+  if (packet.length < 12 || !ids.includes(packet.readUInt16BE(0))) return undefined;
   return (packet.readUInt8(3) & 0x0f) === 2;
 }

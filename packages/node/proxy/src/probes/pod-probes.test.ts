@@ -213,6 +213,28 @@ test('upstream resolvers that stop responding are a problem until they respond a
   assert.equal(probe.status, 'False');
 });
 
+test('resolvers that time out are a problem 7 s after the first query, which a restart of the server sends', async (t) => {
+  const probe = startUpstreamProbe(t, 0);
+  await probe.pass(1);
+  probe.rcode = 2;
+  probe.restart();
+  await probe.pass(7);
+  assert.equal(probe.status, 'True');
+});
+
+test('one failed query is no problem', async (t) => {
+  const probe = startUpstreamProbe(t, 0);
+  await probe.pass(1);
+  probe.rcode = 2;
+  probe.restart();
+  await probe.pass(0.5);
+  probe.rcode = 0;
+  for (let second = 0; second < 20; second++) {
+    await probe.pass(1);
+    assert.equal(probe.status, 'False');
+  }
+});
+
 test('a host without internet access has no problem, and a silent DNS server gives no result', async (t) => {
   const probe = startUpstreamProbe(t, 2);
   await probe.pass(60);

@@ -23,16 +23,18 @@ export async function probeUpstreams(deps: UpstreamProbeDeps, signal: AbortSigna
   const { clock, socket, server, report } = deps;
   const idle = new Wakeup();
   let id = 0;
+  let recentIds: readonly number[] = [];
   let hasWorked = false;
   let failures = 0;
   let unanswered = 0;
   let isDue = false;
   deps.onServerChange(() => {
     isDue = true;
+    unanswered = 0;
     idle.wake();
   });
   socket.on('message', (packet, { address }) => {
-    const hasFailed = address === server()?.address ? isServerFailure(packet, id) : undefined;
+    const hasFailed = address === server()?.address ? isServerFailure(packet, recentIds) : undefined;
     if (hasFailed === undefined) return;
     unanswered = 0;
     hasWorked ||= !hasFailed;
@@ -45,10 +47,13 @@ export async function probeUpstreams(deps: UpstreamProbeDeps, signal: AbortSigna
     // A DNS server that does not respond is a problem of its own, and says nothing about its upstream resolvers.
     if (to === undefined || unanswered++ >= times.failures) report([]);
     id = (id + 1) % 0x1_0000;
+    recentIds = [id, ...recentIds].slice(0, times.failures);
     if (to !== undefined) socket.send(dnsQuery(id, names[id % names.length] ?? '', 'A'), to.port, to.address);
     isDue = false;
     const startMs = clock.monotonicMs();
-    const leftMs = () => startMs + periodOf(hasWorked, failures) - clock.monotonicMs();
+    // The queries that confirm a failure overlap, because each takes seconds to fail.
+    const isInDoubt = () => to !== undefined && unanswered + failures > 0 && unanswered + failures < times.failures;
+    const leftMs = () => startMs + (isInDoubt() ? times.confirmMs : periodOf(hasWorked, failures)) - clock.monotonicMs();
     while (leftMs() > 0 && !isDue && !signal.aborted) await idle.pause(clock, leftMs(), signal);
   }
 }
