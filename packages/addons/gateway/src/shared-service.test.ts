@@ -5,9 +5,10 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { type Ingress, kinds } from '@flotilla/api';
-import { nodeLoadBalancer } from '@flotilla/client';
+import { type Ingress, kinds, type Service } from '@flotilla/api';
+import { type Informer, nodeLoadBalancer } from '@flotilla/client';
 import { eventually } from '@flotilla/testing';
+import { SharedService } from './shared-service.js';
 import { TestGateway } from './testing/test-gateway.js';
 
 const node = '127.6.0.1';
@@ -104,4 +105,14 @@ test("a dual-stack backend is reached only in its Service's primary family", asy
     await gateway.ingress(name, name);
     await eventually(name, async () => (await gateway.get(name, '/')).code === code);
   }
+});
+
+test("Ingresses show the address that a pool gives the gateway's Service, and the nodes' until then", () => {
+  const addresses = (ingress: readonly object[]) => {
+    const service = { spec: { type: 'LoadBalancer' }, status: { loadBalancer: { ingress } } };
+    const services = { get: () => service, addHandler() {} } as unknown as Informer<Service>;
+    return new SharedService(services, ['10.0.0.11'], () => {}).addresses();
+  };
+  assert.deepEqual(addresses([]), ['10.0.0.11']);
+  assert.deepEqual(addresses([{ ip: '10.0.0.200' }]), ['10.0.0.200']);
 });

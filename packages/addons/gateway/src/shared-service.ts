@@ -9,7 +9,7 @@ export class SharedService {
   readonly #services: Informer<Service>;
   readonly #fallback: readonly string[];
 
-  /** @param fallback the addresses to publish unless the node load balancer serves the Service */
+  /** @param fallback the addresses to publish unless a load balancer serves the Service */
   constructor(services: Informer<Service>, fallback: readonly string[], changed: () => void) {
     this.#services = services;
     this.#fallback = fallback;
@@ -27,7 +27,10 @@ export class SharedService {
   }
 
   /** The addresses in the status of Ingresses and Gateways. */
-  readonly addresses = (): readonly string[] => (this.isOnNodes ? addressesOf(this.#services.get(key)) : this.#fallback);
+  readonly addresses = (): readonly string[] => {
+    const assigned = addressesOf(this.#services.get(key));
+    return this.isOnNodes || assigned.length > 0 ? assigned : this.#fallback;
+  };
 
   /** The HTTP and HTTPS ports at those addresses; none if they are the standard ones. */
   readonly ports = (): readonly number[] =>

@@ -139,3 +139,16 @@ test('applying the add-ons again keeps the hostname claims that the gateways rec
   await applyAddons(client, cluster, pki);
   assert.deepEqual((await configMaps.get('flotilla-gateway-claims', { namespace: 'kube-system' })).data, { a: 'b' });
 });
+
+test("applying the add-ons again keeps the gateway's LoadBalancer only in a cluster with an address pool", async (t) => {
+  const { client, pki } = await start(t);
+  const services = client.resource(resourceTypes.services);
+  const typeAfterApplying = async (hasCloudController: boolean) => {
+    await applyAddons(client, { ...cluster, hasCloudController }, pki);
+    return (await services.get('gateway', { namespace: 'kube-system' })).spec.type;
+  };
+  assert.equal(await typeAfterApplying(true), 'NodePort');
+  await services.patch('gateway', { spec: { type: 'LoadBalancer' } }, { namespace: 'kube-system' });
+  assert.equal(await typeAfterApplying(true), 'LoadBalancer');
+  assert.equal(await typeAfterApplying(false), 'NodePort');
+});

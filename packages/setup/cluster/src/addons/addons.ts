@@ -50,9 +50,15 @@ export async function applyAddons(
     }
     for (const object of (await notTakenOver(client, objects)).filter(isSelected)) {
       if (object.kind === 'EndpointSlice') await updatePorts(client, object as EndpointSlice);
-      else await createOrReplace(client, object);
+      else if (!(await hasPoolAddress(client, cluster, object))) await createOrReplace(client, object);
     }
   }
+}
+
+/** Whether the owner has made an add-on's Service a LoadBalancer of the pool. Replacing it would take the sites off that address. */
+async function hasPoolAddress(client: ApiClient, cluster: Cluster, object: KubernetesObject): Promise<boolean> {
+  if (cluster.hasCloudController !== true || object.kind !== 'Service') return false;
+  return (await find(client, object as Service))?.spec.type === 'LoadBalancer';
 }
 
 /** `applyAddons` for a host whose API server is still starting: retries until it succeeds. */
