@@ -1,7 +1,7 @@
 # A highly available cluster with one container per host: three control planes, a load balancer and three nodes.
 # `docker compose up` starts it and prints how to use it. The settings are described in packages/docs/compose.md.
 x-flotilla: &flotilla # Each project builds its own, so that a build in one checkout does not replace the cluster of another.
-  image: flotilla:0.5.0-${COMPOSE_PROJECT_NAME}
+  image: flotilla:0.6.0-${COMPOSE_PROJECT_NAME}
   # Built once, by the certificates service.
   pull_policy: never
   # Reaps pods that outlive the kubelet that started them.

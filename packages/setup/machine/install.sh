@@ -7,7 +7,7 @@ set -eu
 checksums=''
 url=''
 
-usage='Usage: install.sh [OPTION...] [init|join FLAG...]
+usage='Usage: install.sh [OPTION...] [init|join FLAG... | upgrade plan]
   --archive FILE    the archive (default: the one beside this script, or a download)
   --sha256 DIGEST   its checksum (default: the one in this script)
   --url URL         the directory to download the archive from
@@ -114,6 +114,8 @@ install() (
   obtain_archive
   target=$versions/$(echo "$sha256" | cut -c1-16)
   [ -d "$target" ] || unpack
+  # Only the new release knows its own notes.
+  if [ "${1:-} ${2:-}" = 'upgrade plan' ]; then "$target/bin/flotilla" "$@" 9>&-; return; fi
   previous=$(readlink -e "$prefix/bin/flotilla" || readlink -e "$(command -v flotilla)" || true)
   if [ "$previous" = "$target/bin/flotilla" ]; then say 'flotilla is already installed'; return; fi
   state=${FLOTILLA_STATE_DIR:-/var/lib/flotilla}/cluster.json

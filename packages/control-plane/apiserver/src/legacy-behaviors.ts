@@ -166,7 +166,7 @@ const singleFamilySourceRanges: LegacyBehavior = {
 
 /**
  * All lenient behaviors that an upgraded cluster can keep. When you make a default stricter, add the old
- * behavior here and to "Stricter defaults" in docs/upgrade.md.
+ * behavior here, to the release's page in docs/releases, and to its index in machine/src/upgrade/releases.ts.
  */
 export const legacyBehaviors: readonly LegacyBehavior[] = [
   execWithGet,

@@ -113,5 +113,6 @@ export { refuseRetired } from './steps/preconditions.js';
 export { leftOutMember } from './store-repair/left-out-member.js';
 export { recoverStore } from './store-repair/recover.js';
 export { rejoinStore } from './store-repair/rejoin.js';
+export { clusterNotes } from './upgrade/cluster-notes.js';
 export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './upgrade/machine-versions.js';
 export { createUserSteps, listUsers, revokeUserSteps } from './users/users.js';

@@ -1,6 +1,7 @@
 import { isMachine, placeOf, refuseDowngrade, type SavedCluster, StateDir } from '@flotilla/cluster';
 import {
   addIgnorePreflightFlag,
+  clusterNotes,
   kubeadmManifestChecks,
   machineVersions,
   outageWarning,
@@ -18,13 +19,21 @@ import type { Subcommand, SubcommandGroup } from '../command.js';
 
 const plan: Subcommand = {
   name: 'plan',
-  description: 'Show the version of every machine, in the order in which to upgrade them',
+  description:
+    'Show the version of every machine, in the order in which to upgrade them, and the release notes that concern this cluster',
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
     console.log(`Installed here   ${flotillaVersion}, built ${buildInfo.buildDate || 'from a checkout'}\n`);
     const machines =
       saved.machine === undefined
-        ? [{ name: saved.storeHost?.host.name ?? '', role: 'store host', version: saved.version ?? unnumberedVersion, note: '' }]
+        ? [
+            {
+              name: saved.storeHost?.host.name ?? '',
+              role: 'store host' as const,
+              version: saved.version ?? unnumberedVersion,
+              note: '',
+            },
+          ]
         : await machineVersions(state, saved.machine);
     const rows = machines.map(({ name, role, version = '-', note }) => ({
       NAME: name,
@@ -33,8 +42,11 @@ const plan: Subcommand = {
       NOTE: note,
     }));
     console.log(renderColumns(rows));
-    if (saved.machine === undefined || (!saved.machine.controlPlane && saved.machine.settings.storeHosts !== undefined))
-      console.log('Run this command on a control plane to see every machine.');
+    const notes = saved.machine === undefined ? [] : await clusterNotes(state, saved, saved.machine, machines);
+    if (notes.length > 0) console.log(['\nRead these parts of the release notes:', ...notes].join('\n'));
+    if (saved.machine?.controlPlane !== true)
+      console.log("\nRun this command on a control plane to see every machine, and the cluster's release notes.");
+    else if (notes.length === 0) console.log('\nNo release note or legacy switch concerns this cluster.');
     console.log(
       '\nUpgrade store hosts, then control planes, then nodes, one at a time: run "flotilla upgrade apply", with --archive or after installing the npm package.',
     );

@@ -146,6 +146,16 @@ test('upgrades keep two versions, and a repeated one restarts nothing', async (t
   assert.equal(readdirSync(join(root, 'usr/lib/flotilla')).filter((name) => name !== '.lock').length, 2);
 });
 
+test('install.sh upgrade plan runs the new release, and keeps the installed one', async (t) => {
+  const { release, install, installed, write, read } = setUp(t);
+  write('cluster.json', machineState);
+  for (const version of ['v1', 'v2']) release(version);
+  await install('v1');
+  await install('v2', 'upgrade plan');
+  assert.equal(read('log'), 'v2 version\nv2 upgrade plan\n');
+  assert.equal(await installed(), 'v1');
+});
+
 test('a release is not built if one of its binaries needs a newer glibc than the manual says', requires(newerGlibc), (t) => {
   const { root, release, write } = setUp(t);
   assert.match(
