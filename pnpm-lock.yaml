@@ -545,6 +545,9 @@ importers:
       '@flotilla/system':
         specifier: workspace:*
         version: link:../../lib/system
+      '@flotilla/yaml':
+        specifier: workspace:*
+        version: link:../../lib/yaml
       fastify:
         specifier: 5.12.8
         version: 5.12.8
@@ -1273,6 +1276,9 @@ importers:
       '@flotilla/system':
         specifier: workspace:*
         version: link:../../lib/system
+      '@flotilla/yaml':
+        specifier: workspace:*
+        version: link:../../lib/yaml
       age-encryption:
         specifier: 0.3.1
         version: 0.3.1

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { parseConfig, plainValue, YamlError } from '@flotilla/yaml';
+import { decodeText, isDamagedOutsideComments, parseConfig, plainValue } from '@flotilla/yaml';
 
 /**
  * One object of a configuration file, read field by field. `end` rejects fields that were never
@@ -126,11 +126,12 @@ export function readConfigDocument(path: string, kind: string, apiVersions: read
  * @throws ConfigError if the file is unreadable, malformed or not a mapping
  */
 export function readConfigMapping(path: string, wanted = 'a mapping'): ConfigNode {
+  const bytes = readConfigBytes(path);
   let value: unknown;
   try {
-    value = parseConfig(readConfigBytes(path), { isStringField: () => true });
+    value = parseConfig(bytes, { isStringField: () => true });
   } catch (error) {
-    throw error instanceof YamlError ? new ConfigError(`${path}: ${error.message}`) : error;
+    throw new ConfigError(`${path}: ${errorMessage(error)}`);
   }
   if (!isRecord(value)) throw new ConfigError(`${path}: want ${wanted}`);
   return new ConfigNode(value, `${path}:`);
@@ -142,6 +143,17 @@ export function readConfigMapping(path: string, wanted = 'a mapping'): ConfigNod
  */
 export function readConfigText(path: string): string {
   return readConfigBytes(path).toString('utf8');
+}
+
+/**
+ * Reads a file of lines, in which `#` starts a comment.
+ * @param report receives the problem of a file in an encoding other than UTF-8 or UTF-16
+ */
+export function readConfigLines(path: string, report: (problem: string) => void): string {
+  return decodeText(readConfigBytes(path), {
+    isDamaged: isDamagedOutsideComments,
+    report: (problem) => report(`${path}: ${problem}`),
+  });
 }
 
 function readConfigBytes(path: string): Buffer {

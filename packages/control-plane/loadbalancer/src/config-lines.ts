@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 
 /** A line of haproxy.cfg or keepalived.conf that is not empty. */
 export interface Line {
@@ -18,7 +19,9 @@ export type Warn = (message: string) => void;
  */
 export function readText(flag: string, path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    // keepalived also starts a comment with "!", and a PEM file may have any text around its blocks.
+    const isDamaged = (text: string) => !text.includes('-----BEGIN ') && isDamagedOutsideComments(text.replaceAll('!', '#'));
+    return decodeText(readFileSync(path), { isDamaged });
   } catch (error) {
     throw new ConfigError(`${flag}: ${errorMessage(error)}`);
   }

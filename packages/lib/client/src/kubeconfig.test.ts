@@ -112,3 +112,7 @@ test('reloads credentials, keeps the server override, and keeps the old credenti
   await ask();
   assert.deepEqual(seen, ['Bearer secret', 'Bearer secret', 'Bearer secret', 'Bearer renewed', 'Bearer renewed']);
 });
+
+test('loadKubeconfig names Windows-1252, also in JSON', async () => {
+  await assert.rejects(loadKubeconfig(await written(Buffer.from('{"current-context": "zoë"}', 'latin1'))), /Windows-1252/);
+});

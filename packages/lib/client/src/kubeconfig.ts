@@ -94,9 +94,9 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
 /** Tries JSON first, which avoids loading the YAML parser. */
 async function parseYaml(bytes: Buffer): Promise<unknown> {
   try {
-    return JSON.parse(bytes.toString('utf8'));
+    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   } catch {
-    // The kubeconfig is not JSON. Fall back to the YAML parser, which reports any syntax error.
+    // The kubeconfig is not JSON in UTF-8. Fall back to the YAML parser, which reports any error.
     const { parseConfig } = await import('@flotilla/yaml');
     return parseConfig(bytes, { allowsDuplicates: true });
   }

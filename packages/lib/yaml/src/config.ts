@@ -1,8 +1,9 @@
+import { decodeYaml } from './decode-yaml.js';
 import { parseDocuments } from './parse.js';
 import { isStringInYaml12 } from './scalars.js';
 import type { ReadOptions } from './values.js';
 import { YamlError } from './yaml-error.js';
-import { decodeText, type Source } from './yaml-text.js';
+import type { Source } from './yaml-text.js';
 
 export interface ConfigOptions {
   /** Whether the field at this path holds a string. The default knows Kubernetes' formats. */
@@ -32,22 +33,22 @@ function isKnownStringField(path: readonly string[]): boolean {
  * YAML 1.1 reads as a boolean or a number, such as `no`, stays a string. Kubernetes rejects such a file, but
  * existing Flotilla configuration files may contain such words.
  * @returns the documents that are not empty
- * @throws YamlError
+ * @throws YamlError, or an Error for bytes in another encoding
  */
 export function parseConfigDocuments(source: Source, options: ConfigOptions = {}): readonly unknown[] {
   const { isStringField = isKnownStringField, allowsDuplicates = false } = options;
   const keepsText = (path: readonly string[], text: string) =>
     (isStringInYaml12(text) || /^0\d/.test(text)) && isStringField(path);
-  return contentsOf(decodeText(source), { keepsText, textKeys: true }, allowsDuplicates);
+  return contentsOf(decodeYaml(source), { keepsText, textKeys: true }, allowsDuplicates);
 }
 
 /**
  * Like `parseConfigDocuments`, for a file of one document.
  * @returns null for an empty file
- * @throws YamlError
+ * @throws YamlError, or an Error for bytes in another encoding
  */
 export function parseConfig(source: Source, options: ConfigOptions = {}): unknown {
-  const text = decodeText(source);
+  const text = decodeYaml(source);
   const [value = null, ...others] = parseConfigDocuments(text, options);
   if (others.length > 0) throw new YamlError('the file has multiple documents; keep one', text, text.lastIndexOf('\n---') + 1);
   return value;
@@ -57,11 +58,11 @@ export function parseConfig(source: Source, options: ConfigOptions = {}): unknow
  * Parses a file in which every scalar but null is a string, so that the password 012345 is not
  * changed. Merge keys follow the YAML specification.
  * @returns the documents that are not empty
- * @throws YamlError
+ * @throws YamlError, or an Error for bytes in another encoding
  */
 export function parseTextDocuments(source: Source): readonly unknown[] {
   const options = { keepsText: () => true, textKeys: true, ownKeysWin: true, rejectsTags: true };
-  return contentsOf(decodeText(source), options, false);
+  return contentsOf(decodeYaml(source), options, false);
 }
 
 function contentsOf(text: string, options: ReadOptions, allowsDuplicates: boolean): readonly unknown[] {

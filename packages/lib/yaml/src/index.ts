@@ -1,4 +1,5 @@
 export { type ConfigOptions, parseConfig, parseConfigDocuments, parseTextDocuments } from './config.js';
+export { decodeYaml } from './decode-yaml.js';
 export { parseManifestDocuments } from './manifests.js';
 export { parseYaml } from './parse.js';
 export { isStringInYaml12, plainValue } from './scalars.js';
@@ -6,4 +7,4 @@ export { stringifyYaml } from './stringify.js';
 export { parseTrees, type YamlNode } from './tree.js';
 export { type DuplicateKey, isMergeKey, type ReadOptions, scalarValue, type YamlDocument } from './values.js';
 export { YamlError } from './yaml-error.js';
-export { decodeText } from './yaml-text.js';
+export { decodeText, isDamagedOutsideComments } from './yaml-text.js';

@@ -1,16 +1,17 @@
+import { decodeYaml } from './decode-yaml.js';
 import { depthMax } from './limits.js';
 import { parseDocuments, withLineFeeds } from './parse.js';
 import type { ReadOptions, YamlDocument } from './values.js';
 import { YamlError } from './yaml-error.js';
-import { decodeText, type Source } from './yaml-text.js';
+import type { Source } from './yaml-text.js';
 
 /**
  * Parses a file as `kubectl apply -f` does: YAML documents between `---` lines, or JSON objects one
  * after another. Empty documents are skipped.
- * @throws YamlError
+ * @throws YamlError, or an Error for bytes in another encoding
  */
 export function parseManifestDocuments(source: Source, options: ReadOptions = {}): readonly YamlDocument[] {
-  const text = decodeText(source);
+  const text = decodeYaml(source);
   const json = leadingJson(text);
   const rest = text.slice(json.end);
   if (json.objects.length > 1 && rest.trim() !== '') {

@@ -1,6 +1,7 @@
+import { decodeYaml } from './decode-yaml.js';
 import { parseTrees } from './tree.js';
 import { type ReadOptions, ValueReader, type YamlDocument } from './values.js';
-import { decodeText, type Source } from './yaml-text.js';
+import type { Source } from './yaml-text.js';
 
 /**
  * Parses every document of a YAML stream, including the empty ones.
@@ -19,10 +20,10 @@ export function withLineFeeds(text: string): string {
 /**
  * Parses the first document, as the API server reads a request body.
  * @returns `hasMore` if further documents have content, which Kubernetes ignores
- * @throws YamlError
+ * @throws YamlError, or an Error for bytes in another encoding
  */
 export function parseYaml(source: Source): YamlDocument & { readonly hasMore: boolean } {
-  const text = withLineFeeds(decodeText(source));
+  const text = withLineFeeds(decodeYaml(source));
   const [first = { value: null, duplicates: [] }, ...others] = parseDocuments(text, { addsFinalBreak: false });
   return { ...first, hasMore: others.some(({ value }) => value !== null) };
 }

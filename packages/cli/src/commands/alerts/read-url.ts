@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline/promises';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { ConfigError } from '@flotilla/process';
+import { decodeText } from '@flotilla/yaml';
 
 /**
  * Reads a secret URL from a file, standard input or a variable. No flag takes it, because every user of the machine
@@ -10,11 +11,14 @@ import { ConfigError } from '@flotilla/process';
  */
 export async function readUrl(name: 'webhook' | 'heartbeat', file: string | undefined): Promise<string | undefined> {
   if (file === undefined) return process.env[`FLOTILLA_ALERT_${name.toUpperCase()}`]?.trim() || undefined;
-  const reading = file === '-' ? text(process.stdin) : readFile(file, 'utf8');
+  const reading = file === '-' ? buffer(process.stdin) : readFile(file);
   const content = await reading.catch((error: NodeJS.ErrnoException) => {
     throw new ConfigError(`cannot read --${name}-file (${error.code}); it takes a file that contains the URL, or "-"`);
   });
-  return content.trim();
+  const report = (problem: string) => {
+    throw new ConfigError(`--${name}-file: ${problem}`);
+  };
+  return decodeText(content, { report }).trim();
 }
 
 /** @returns undefined for an empty line */

@@ -2,7 +2,7 @@ import { type Definition, kinds } from '@flotilla/api';
 import { type Clock, defined, type Logger } from '@flotilla/base';
 import { ConfigError, type Metrics, type ReloadingFile, reloadingCaBundle } from '@flotilla/process';
 import { Counter } from 'prom-client';
-import { readConfigText } from '../config-document.js';
+import { readConfigLines } from '../config-document.js';
 import { type ReportMistake, rejectMistake } from '../config-mistakes.js';
 import { reviewTimeoutMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
@@ -69,7 +69,7 @@ interface Tools {
  */
 export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const { tokenAuthFile, authenticationConfig, anonymousAuth } = flags;
-  const { reportMistake = rejectMistake } = tools;
+  const { reportMistake = rejectMistake, reportNonportable = rejectMistake } = tools;
   const readConfig = (path: string) => {
     const read = readAuthenticationConfig(path, reportMistake);
     checkIssuers(read.jwt, flags.serviceAccountIssuer, reportMistake);
@@ -82,7 +82,7 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
     );
   }
   const fixed = tokenAuthFile
-    ? [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile, tools.log, tools.reportNonportable)]
+    ? [staticTokenAuthenticator(readConfigLines(tokenAuthFile, reportNonportable), tokenAuthFile, tools.log, reportNonportable)]
     : [];
   const issuers = oidcFlags(flags);
   checkIssuers(issuers, flags.serviceAccountIssuer, reportMistake);

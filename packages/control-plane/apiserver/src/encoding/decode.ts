@@ -123,7 +123,7 @@ function mediaTypeOf(exchange: Exchange): string {
 }
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
-const notUtf8 = 'the body is not valid UTF-8';
+const notUtf8 = 'the body is not valid UTF-8, but perhaps Windows-1252; send it as UTF-8';
 
 function parse(bytes: Buffer, type: string, wanted: string): Body {
   if (type === yamlType) return readYaml(bytes, wanted);
@@ -194,9 +194,9 @@ function countMembers(value: unknown): number {
 function readYaml(bytes: Buffer, wanted: string): Body {
   let document: ReturnType<typeof parseYaml>;
   try {
-    document = parseYaml(decodeText(bytes, { fatal: true }));
+    document = parseYaml(decodeText(bytes));
   } catch (error) {
-    throw unrecognized(bytes, wanted, error instanceof TypeError ? notUtf8 : errorMessage(error));
+    throw unrecognized(bytes, wanted, errorMessage(error));
   }
   const { value, duplicates, hasMore } = document;
   checkObjects(countObjects(value));

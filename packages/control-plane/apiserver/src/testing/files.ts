@@ -5,7 +5,7 @@ import { join } from 'node:path';
 let folder: string | undefined;
 
 /** Writes a temporary file for a flag that takes a path. It is removed when the process exits. */
-export function testFile(name: string, text: string): string {
+export function testFile(name: string, text: string | Uint8Array): string {
   if (folder === undefined) {
     const made = mkdtempSync(join(tmpdir(), 'flotilla-apiserver-'));
     process.once('exit', () => rmSync(made, { recursive: true, force: true }));

@@ -2,7 +2,7 @@ import { type FSWatcher, readdirSync, readFileSync, statSync, watch } from 'node
 import { dirname, join } from 'node:path';
 import { type Pod, timeText } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
-import { decodeText } from '@flotilla/yaml';
+import { decodeYaml } from '@flotilla/yaml';
 import { manifestSettleMs } from '../limits.js';
 import { podKey } from '../pod-model/pod-state.js';
 import { readManifest } from './manifest.js';
@@ -107,8 +107,15 @@ export class ManifestDirectory {
     const before = this.#known.get(file);
     let text = '';
     try {
-      text = decodeText(readFileSync(file));
-      return [[file, before?.text === text ? before : { text, pod: this.#parse(file, text) }]];
+      let problem: string | undefined;
+      text = decodeYaml(readFileSync(file), { report: (found) => (problem = found) });
+      if (before?.text === text) return [[file, before]];
+      if (problem !== undefined) {
+        // An upgraded node would otherwise stop a pod that it was running.
+        if (this.#options.isStrict === true) throw new Error(problem);
+        this.#options.log.warn({ file, problem }, 'replacing invalid characters in a static pod manifest');
+      }
+      return [[file, { text, pod: this.#parse(file, text) }]];
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException; // The cast is safe: `code` is optional, and node:fs errors have it.
       if (code === 'ENOENT' || code === 'EISDIR') return [];

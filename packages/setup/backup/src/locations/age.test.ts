@@ -40,6 +40,13 @@ test('an encrypted file opens only with its key, and only if it is whole', async
   assert.deepEqual(await read(content, {}), content);
 });
 
+test('an identity file may be UTF-16, as PowerShell saves it', async (t) => {
+  const { path, identity, identityFile, destination } = await setUp(t);
+  await destination().save(writing(content), '');
+  writeFileSync(identityFile, `\ufeff# a comment\r\n${identity}\r\n`, 'utf16le');
+  assert.deepEqual(await buffer(decrypted(streamOf(readFileSync(path)), { identityFile })), content);
+});
+
 test('rejects invalid keys without quoting them', async (t) => {
   const { identity, recipient, identityFile } = await setUp(t);
   assert.throws(

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { ByteReader } from '@flotilla/system';
+import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 import { Decrypter, Encrypter } from 'age-encryption';
 import type { Sink } from '../archive/archive-writer.js';
 import { readPassword } from './repository-settings.js';
@@ -93,7 +94,11 @@ function decrypterFor({ passwordFile, identityFile }: FileKeys): Decrypter | und
   if (passwordFile === undefined && identityFile === undefined) return undefined;
   const decrypter = new Decrypter();
   if (passwordFile !== undefined) decrypter.addPassphrase(readPassword(passwordFile));
-  const lines = identityFile === undefined ? [] : readFileSync(identityFile, 'utf8').split('\n');
+  const report = (problem: string) => {
+    throw new ConfigError(`${identityFile}: ${problem}`);
+  };
+  const options = { isDamaged: isDamagedOutsideComments, report };
+  const lines = identityFile === undefined ? [] : decodeText(readFileSync(identityFile), options).split('\n');
   try {
     for (const line of lines.map((one) => one.trim())) if (line !== '' && !line.startsWith('#')) decrypter.addIdentity(line);
   } catch {

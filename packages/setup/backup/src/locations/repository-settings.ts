@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ConfigError } from '@flotilla/base';
@@ -29,8 +30,14 @@ export function repositorySettings(
   return { RESTIC_REPOSITORY: location, RESTIC_PASSWORD: password, ...Object.fromEntries(forS3) };
 }
 
-export function readPassword(file: string): string {
-  const password = readFileSync(file, 'utf8').trim();
+/** A file that is not UTF-8 only gets a warning, because existing backups are encrypted with the password that it yields. */
+export function readPassword(file: string, warn = (line: string): unknown => process.stderr.write(`${line}\n`)): string {
+  const bytes = readFileSync(file);
+  if (!isUtf8(bytes))
+    warn(
+      `Warning: ${file} is not valid UTF-8, but perhaps Windows-1252 or UTF-16, so the password is not the one that an editor shows. Keep this file for existing backups, and save a copy as UTF-8 for new ones`,
+    );
+  const password = bytes.toString().trim();
   if (password === '') throw new ConfigError(`${file} is empty; --password-file must contain a password`);
   return password;
 }

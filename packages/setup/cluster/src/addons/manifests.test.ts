@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
 import { checkAppliedName, typeOf } from './manifests.js';
-import { parseManifests } from './read-manifests.js';
+import { parseManifests, readManifests } from './read-manifests.js';
 
 const map = 'apiVersion: v1\nkind: ConfigMap\n';
 
@@ -78,4 +81,16 @@ test('reads YAML 1.1 as kubectl does, and warns of a duplicate key', () => {
     [{ apiVersion: 'apps/v1', kind: 'B', mode: 256, flag: false, url: 'http://a/b', metadata: {} }],
   );
   assert.deepEqual(warnings, ['f: line 1: key "kind" already set in map; the last value is used']);
+});
+
+test('a manifest keeps its accents as Windows saves it, or is rejected with the cause', (t) => {
+  const path = join(mkdtempSync(join(tmpdir(), 'flotilla-manifest-')), 'site.yaml');
+  t.after(() => rmSync(join(path, '..'), { recursive: true }));
+  const text = `${map}metadata: {annotations: {owner: Zoë}}\n`.replaceAll('\n', '\r\n');
+  const ownerIn = (bytes: Buffer) => {
+    writeFileSync(path, bytes);
+    return readManifests(path)[0]?.metadata.annotations?.['owner'];
+  };
+  for (const encoding of ['utf8', 'utf16le'] as const) assert.equal(ownerIn(Buffer.from(`\ufeff${text}`, encoding)), 'Zoë');
+  assert.throws(() => ownerIn(Buffer.from(text, 'latin1')), /site\.yaml: line 3 is not valid UTF-8, but perhaps Windows-1252/);
 });

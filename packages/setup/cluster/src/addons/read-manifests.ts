@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isRecord, type KubernetesObject } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { decodeText, parseManifestDocuments, type YamlDocument } from '@flotilla/yaml';
+import { decodeYaml, parseManifestDocuments, type YamlDocument } from '@flotilla/yaml';
 import { jsonCommentProblem } from './json-comment.js';
 
 /**
@@ -12,10 +12,12 @@ import { jsonCommentProblem } from './json-comment.js';
 export function readManifests(path: string, warn?: (warning: string) => void): KubernetesObject[] {
   let text: string;
   try {
-    text = decodeText(readFileSync(path === '-' ? 0 : path));
+    text = decodeYaml(readFileSync(path === '-' ? 0 : path));
   } catch (error) {
     const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-    throw new ConfigError(isMissing ? `the path "${path}" does not exist` : `error reading ${path}: ${errorMessage(error)}`);
+    throw new ConfigError(
+      isMissing ? `the path "${path}" does not exist` : `error reading ${path === '-' ? 'STDIN' : path}: ${errorMessage(error)}`,
+    );
   }
   return parseManifests(text, path === '-' ? 'STDIN' : path, warn);
 }
@@ -33,7 +35,6 @@ export function parseManifests(text: string, path: string, warn?: (warning: stri
   } catch (error) {
     throw new ConfigError(`error parsing ${path}: error converting YAML to JSON: ${errorMessage(error)}`);
   }
-  if (text.includes('\ufffd')) warn?.(`${path}: bytes that are not UTF-8 are read as U+FFFD; save the file as UTF-8`);
   return documents.flatMap(({ value, duplicates }) => {
     for (const { message, isMerged } of duplicates) if (!isMerged) warn?.(`${path}: ${message}; the last value is used`);
     return flatten(value, path);

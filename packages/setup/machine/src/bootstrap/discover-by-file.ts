@@ -3,7 +3,7 @@ import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { loadKubeconfig } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
-import { decodeText, parseConfig } from '@flotilla/yaml';
+import { decodeYaml, parseConfig } from '@flotilla/yaml';
 import { type ClusterInfo, parseClusterInfo } from '../joining/cluster-info.js';
 
 /**
@@ -13,7 +13,7 @@ import { type ClusterInfo, parseClusterInfo } from '../joining/cluster-info.js';
 export async function discoverByFile(path: string): Promise<{ readonly info: ClusterInfo; readonly token: string | undefined }> {
   try {
     if (/^https?:\/\//.test(path)) throw new Error('URLs are not supported; download the file and name its path');
-    const kubeconfig = decodeText(readFileSync(path));
+    const kubeconfig = decodeYaml(readFileSync(path));
     // A kubeconfig copied from the cluster-info ConfigMap has no context, so that case is parsed separately.
     const config = parseConfig(kubeconfig, { allowsDuplicates: true });
     if (!isRecord(config) || !config['current-context'])

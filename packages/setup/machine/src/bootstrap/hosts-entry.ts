@@ -19,11 +19,12 @@ export function moveHostsEntry(from: string, to: string): void {
 }
 
 function editEntry(edit: (line: string) => readonly string[]): void {
-  const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  // Latin-1 preserves the bytes of the other lines, whatever their encoding.
+  const text = existsSync(file) ? readFileSync(file, 'latin1') : '';
   const kept = text.split('\n').flatMap((line) => (line.endsWith(marker) ? edit(line) : line));
   if (kept.join('\n') === text) return;
   // Overwrite /etc/hosts in place, then truncate it. That needs no free space, so a full disk cannot leave the file empty.
-  const bytes = Buffer.from(kept.join('\n'));
+  const bytes = Buffer.from(kept.join('\n'), 'latin1');
   writeFileSync(file, bytes, { flag: 'r+' });
   truncateSync(file, bytes.length);
 }

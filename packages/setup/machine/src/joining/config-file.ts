@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
-import { decodeText, parseConfigDocuments } from '@flotilla/yaml';
+import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
 import { type ConfigPart, checkFields } from './config-fields.js';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -32,7 +32,7 @@ const parts: Readonly<Record<string, ConfigPart>> = {
 export function readConfigFile(path: string): KubeadmConfig {
   let text: string;
   try {
-    text = decodeText(readFileSync(path));
+    text = decodeYaml(readFileSync(path));
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import { shellQuote } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { decodeText } from '@flotilla/yaml';
+import { decodeYaml } from '@flotilla/yaml';
 import type { Print } from '../steps/operation.js';
 import { type ClusterFile, parseClusterFile, type RemoteHost } from './cluster-file.js';
 import { flotilla, RemoteMachines } from './remote-machines.js';
@@ -19,7 +19,7 @@ export interface RemoteCluster {
 export function readClusterFile(path: string): ClusterFile {
   let text: string;
   try {
-    text = decodeText(readFileSync(path));
+    text = decodeYaml(readFileSync(path));
   } catch (error) {
     throw new ConfigError(`--filename: ${errorMessage(error)}`);
   }

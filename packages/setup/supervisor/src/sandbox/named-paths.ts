@@ -79,14 +79,14 @@ function pathsIn(key: string, value: string, bases: readonly string[]): readonly
 /** A file that cannot be parsed names nothing; the daemon reports its error. */
 async function readDocuments(path: string): Promise<unknown> {
   if (!statOf(path)?.isFile()) return undefined;
-  const text = readFileSync(path, 'utf8');
+  const bytes = readFileSync(path);
   try {
-    return JSON.parse(text);
+    return JSON.parse(bytes.toString());
   } catch {
     // Imported lazily, because the parser is large and most machines have only JSON.
     const { parseConfigDocuments } = await import('@flotilla/yaml');
     try {
-      return parseConfigDocuments(text, { allowsDuplicates: true });
+      return parseConfigDocuments(bytes, { allowsDuplicates: true });
     } catch {
       return undefined;
     }

@@ -1,0 +1,25 @@
+import { parseTrees, type YamlNode } from './tree.js';
+import { YamlError } from './yaml-error.js';
+import { type DecodeOptions, decodeText, type Source } from './yaml-text.js';
+
+/**
+ * `decodeText` for YAML or JSON. It accepts another encoding in comments, where it changes no value.
+ * @throws Error naming the first line in another encoding
+ */
+export function decodeYaml(source: Source, options: Pick<DecodeOptions, 'report'> = {}): string {
+  return decodeText(source, { ...options, isDamaged });
+}
+
+function isDamaged(text: string): boolean {
+  try {
+    return parseTrees(text).some(hasReplacement);
+  } catch (error) {
+    if (error instanceof YamlError) return true;
+    throw error;
+  }
+}
+
+function hasReplacement(node: YamlNode): boolean {
+  if (node.kind === 'scalar') return node.text.includes('\ufffd');
+  return (node.kind === 'sequence' ? node.items : node.entries.flat()).some(hasReplacement);
+}
