@@ -699,33 +699,21 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../lib/base
-      '@flotilla/cloud-controller-manager':
-        specifier: workspace:*
-        version: link:../control-plane/cloud-controller-manager
       '@flotilla/cloud-provider':
         specifier: workspace:*
         version: link:../lib/cloud-provider
       '@flotilla/controller-manager':
         specifier: workspace:*
         version: link:../control-plane/controller-manager
-      '@flotilla/kubelet':
-        specifier: workspace:*
-        version: link:../node/kubelet
       '@flotilla/process':
         specifier: workspace:*
         version: link:../lib/process
-      '@flotilla/proxy':
-        specifier: workspace:*
-        version: link:../node/proxy
       '@flotilla/scheduler':
         specifier: workspace:*
         version: link:../control-plane/scheduler
       '@flotilla/scheduling':
         specifier: workspace:*
         version: link:../control-plane/scheduling
-      '@flotilla/store':
-        specifier: workspace:*
-        version: link:../control-plane/store
       '@flotilla/testing':
         specifier: workspace:*
         version: link:../test/testing

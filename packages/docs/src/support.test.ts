@@ -10,19 +10,11 @@ import {
   unsupportedPluginNames,
 } from '@flotilla/apiserver/internal/admission/plugins/plugins.js';
 import { reviews } from '@flotilla/apiserver/internal/auth/reviews/reviews.js';
-import { daemon as apiserver } from '@flotilla/apiserver/main';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
-import { daemon as cloudControllerManager } from '@flotilla/cloud-controller-manager/main';
 import { cloudControllers } from '@flotilla/cloud-provider';
 import { absentByReason, controllers } from '@flotilla/controller-manager/controllers';
-import { daemon as controllerManager } from '@flotilla/controller-manager/main';
-import { daemon as kubelet } from '@flotilla/kubelet/main';
-import { type Daemon, daemonCommand, kubernetesRelease } from '@flotilla/process';
-import { daemon as proxy } from '@flotilla/proxy/main';
-import { daemon as scheduler } from '@flotilla/scheduler/main';
 import { supportedPluginArgs } from '@flotilla/scheduler/plugin-args';
 import { defaultProfile, type ProfileDeps } from '@flotilla/scheduling';
-import { daemon as store } from '@flotilla/store/main';
 
 const page = new URL('../support.md', import.meta.url);
 const regenerate = 'UPDATE_GOLDEN=1 scripts/test packages/docs';
@@ -60,15 +52,19 @@ function admission(): string {
 }
 
 function controllerTable(): string {
-  const rows = [
-    ...controllers.map(({ name, alias, offByDefault }) => [
-      code([name]),
-      code(alias ? [alias] : []),
-      `controller-manager${offByDefault ? ', off by default' : ''}`,
-    ]),
-    ...cloudControllers.map(({ names: [name, alias] }) => [code([name]), code([alias]), 'cloud-controller-manager']),
-  ];
-  return table(['Name', 'Alias', 'Runs in'], rows.sort());
+  const named = (all: readonly { readonly name: string; readonly alias?: string | undefined }[]) =>
+    all
+      .map(({ name, alias }) => `${code([name])}${alias ? ` (${code([alias])})` : ''}`)
+      .sort()
+      .join(', ');
+  return table(
+    ['Runs in', 'Names (aliases)'],
+    [
+      ['The controller manager', named(controllers.filter(({ offByDefault }) => !offByDefault))],
+      ['The controller manager, on request', named(controllers.filter(({ offByDefault }) => offByDefault))],
+      ['The cloud-controller-manager', named(cloudControllers.map(({ names: [name, alias] }) => ({ name, alias })))],
+    ],
+  );
 }
 
 function schedulerPlugins(): string {
@@ -94,28 +90,11 @@ function schedulerPlugins(): string {
   return table(['Plugin', 'Extension points', 'Weight', 'Arguments in `pluginConfig`'], rows);
 }
 
-/**
- * Renders the table of a daemon's ignored and rejected flags. As in `addFlagTable`, a flag that the daemon
- * declares counts as implemented; otherwise the first rule that names it applies.
- */
-function flags(daemon: Daemon): string {
-  const outcomes = new Map(daemonCommand({ ...daemon, flagTable: [] }).options.map((option) => [option.name(), 'implemented']));
-  for (const { outcome, flags: names } of daemon.flagTable ?? [])
-    for (const name of names.keys()) if (!outcomes.has(name)) outcomes.set(name, outcome);
-  const named = (wanted: string) =>
-    code([...outcomes].flatMap(([name, outcome]) => (outcome === wanted ? [`--${name}`] : [])).sort());
-  const rows = [
-    ['Ignored, with a warning', named('ignored')],
-    ['Rejected', named('rejected')],
-  ];
-  return `### flotilla ${daemon.name}\n\n${table(['Outcome', 'Flags'], rows)}`;
-}
-
 function supportPage(): string {
   return `<!-- Generated from the code's own lists. To regenerate: ${regenerate} -->
-# Supported APIs, controllers, plugins and flags
+# Supported APIs, controllers and plugins
 
-See also the [differences from Kubernetes](differences.md).
+See also the [differences from Kubernetes](differences.md). \`flotilla DAEMON --help\` lists the implemented, ignored and rejected [flags](flags.md).
 
 ## API resources
 
@@ -147,13 +126,6 @@ ${table(
 The default profile has all of them, in this order. Other plugins and arguments are rejected.
 
 ${schedulerPlugins()}
-
-## Unsupported flags
-
-These flags of Kubernetes ${kubernetesRelease.series} and etcd are [ignored or rejected](flags.md). \`flotilla DAEMON --help\` lists the implemented flags, and gives for each flag below
-the reason and the values that are accepted because they describe what the daemon does anyway.
-
-${[store, apiserver, controllerManager, cloudControllerManager, scheduler, kubelet, proxy].map(flags).join('\n\n')}
 `;
 }
 
