@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { type Clock, ignoreCodes } from '@flotilla/base';
+import type { Clock } from '@flotilla/base';
+import { readUnlessMissing } from '@flotilla/system';
 import { addressOf } from './cluster/addresses.js';
 import { addressType } from './cluster/record-set.js';
 import type { ResolverOptions } from './server/resolver.js';
@@ -18,7 +18,8 @@ export function withMachineName(zone: Zone, addressFile: string | undefined, clo
   if (addressFile === undefined) return zone;
   let read = { atMs: Number.NEGATIVE_INFINITY, text: '' };
   const current = () => {
-    if (clock.monotonicMs() - read.atMs >= 1_000) read = { atMs: clock.monotonicMs(), text: readText(addressFile).trim() };
+    if (clock.monotonicMs() - read.atMs >= 1_000)
+      read = { atMs: clock.monotonicMs(), text: readUnlessMissing(addressFile, 'EACCES').trim() };
     return addressOf(read.text);
   };
   return {
@@ -31,12 +32,4 @@ export function withMachineName(zone: Zone, addressFile: string | undefined, clo
       return success(addressType(data) === type ? [{ name, type, class: classInternet, ttl: ttlSeconds, data }] : []);
     },
   };
-}
-
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    return ignoreCodes('ENOENT', 'EACCES')(error) ?? '';
-  }
 }

@@ -1,18 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import { type Ip, ignoreCodes, ipOf } from '@flotilla/base';
+import { type Ip, ipOf } from '@flotilla/base';
+import { readUnlessMissing } from './read-file.js';
 
 /** From linux/if_addr.h: temporary, failed as a duplicate, deprecated or tentative. */
 const unstableFlags = 0x01 | 0x08 | 0x20 | 0x40;
-
-function readUnlessMissing(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    ignoreCodes('ENOENT')(error);
-    return '';
-  }
-}
 
 /** @returns why new interfaces of this host, such as those of pods, cannot have IPv6 addresses; undefined if they can */
 export function ipv6Problem(): string | undefined {

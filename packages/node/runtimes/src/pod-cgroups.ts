@@ -1,6 +1,7 @@
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
+import { readIfPossible } from '@flotilla/system';
 import { type AllPodsLimits, type PodResources, type PodSandboxConfig, RuntimeError } from './runtime.js';
 
 /** The cgroup that holds all pods of a node: Kubernetes' `kubepods`. */
@@ -117,11 +118,7 @@ export function enableControllers(dir: string): void {
 
 /** @returns the empty string if the cgroup or the controller is missing */
 export function readCgroupFile(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return readIfPossible(path) ?? '';
 }
 
 function cgroupFiles(version: 1 | 2, resources: Partial<PodResources>): Readonly<Record<string, string | number>> {

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
 import { reloadingFile } from '@flotilla/process';
+import { readIfPossible } from '@flotilla/system';
 import { nameServersOf, type ServerAddress, serverAddressText } from './server-address.js';
 
 const filePollMs = 3_000;
@@ -42,19 +42,11 @@ export function syncUpstreams(
 function pollFile(path: string, changed: (text: string) => void): () => void {
   let known: string | undefined;
   const poll = () => {
-    const text = readOptional(path) ?? known ?? '';
+    const text = readIfPossible(path) ?? known ?? ''; // Whatever the error, the cluster's own names must resolve.
     if (text !== known) changed(text);
     known = text;
   };
   poll();
   const timer = setInterval(poll, filePollMs).unref();
   return () => clearInterval(timer);
-}
-
-function readOptional(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return undefined; // Whatever the cause, the cluster's own names must resolve.
-  }
 }

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, networkInterfaces, release, totalmem } from 'node:os';
+import { readIfPossible } from '@flotilla/system';
 import { swapCapacityBytes } from '../pod-model/swap.js';
 import { readHugePages } from './huge-pages.js';
 
@@ -91,9 +91,5 @@ export function addLocalRoute(cidr: string): void {
 }
 
 function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return ''; // some files are missing on some hosts, or readable only by root
-  }
+  return readIfPossible(path) ?? ''; // some files are missing on some hosts, or readable only by root
 }

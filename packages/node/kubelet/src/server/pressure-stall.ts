@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ignoreCodes } from '@flotilla/base';
+import { readUnlessMissing } from '@flotilla/system';
 
 export const stallResources = ['cpu', 'memory', 'io'] as const;
 
@@ -66,9 +65,5 @@ function parseStall(text: string): Stall | undefined {
  * process or cgroup is gone.
  */
 function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    return ignoreCodes('ENOENT', 'ENOTSUP', 'ESRCH', 'ENODEV', 'EACCES', 'EPERM')(error) ?? '';
-  }
+  return readUnlessMissing(path, 'ENOTSUP', 'ESRCH', 'ENODEV', 'EACCES', 'EPERM');
 }

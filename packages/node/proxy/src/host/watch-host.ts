@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
-import { routeProtocol, vxlan, watchMonitor, wireguard } from '@flotilla/system';
+import { readIfPossible, routeProtocol, vxlan, watchMonitor, wireguard } from '@flotilla/system';
 import { hostSettleMs, sysctlPollMs } from '../limits.js';
 
 /** The kernel settings that the proxy sets, below `/proc/sys/net`. */
@@ -49,7 +48,8 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     settle,
     log,
   );
-  const readSysctls = () => sysctls.map((name) => readOptional(`/proc/sys/net/${name}`)).join();
+  // Such a file is missing without its kernel module, and may be unreadable in a user namespace.
+  const readSysctls = () => sysctls.map((name) => readIfPossible(`/proc/sys/net/${name}`)).join();
   let known = readSysctls();
   let hadChanged = false;
   const poll = (): void => {
@@ -59,7 +59,7 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     // The listener may restore a value that is changed again before the next poll, so it is called until two polls agree.
     if (known !== before || hadChanged) listeners.onSysctl();
     hadChanged = known !== before;
-    if (readOptional('/proc/net/ip_tables_names').includes('filter')) listeners.onLegacyPoll();
+    if (readIfPossible('/proc/net/ip_tables_names')?.includes('filter')) listeners.onLegacyPoll();
   };
   let cancelPoll: Cancel = clock.after(sysctlPollMs, poll);
   return () => {
@@ -67,13 +67,4 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     cancelPoll();
     cancelSettling?.();
   };
-}
-
-/** Such a file is missing without its kernel module, and may be unreadable in a user namespace. */
-function readOptional(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

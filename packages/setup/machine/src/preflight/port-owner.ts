@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
+import { readIfPossible } from '@flotilla/system';
 
 const listening = '0A';
 
@@ -36,10 +37,6 @@ function holdsAny(folder: string, sockets: readonly string[]): boolean {
 }
 
 function read(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    // Ignore read errors, because the owner of a port is only a hint in an error message.
-    return '';
-  }
+  // Ignore read errors, because the owner of a port is only a hint in an error message.
+  return readIfPossible(path) ?? '';
 }

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
 import { identify, type ProcessIdentity } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { primaryAddress, readNetworkInfo, writeFileAtomic } from '@flotilla/system';
+import { primaryAddress, readIfPossible, readNetworkInfo, writeFileAtomic } from '@flotilla/system';
 import { writePidFile } from '../processes/pid-file.js';
 import { asRoot, installCommand } from '../system/install-command.js';
 import type { Problem } from '../system/problem.js';
@@ -29,7 +29,8 @@ const machineAddressPollMs = 10_000;
 export function followResolvConf(path: string, log: Logger, source = '/etc/resolv.conf'): () => void {
   let written: string | undefined;
   const update = () => {
-    const settings = readOrEmpty(source).match(/^(?:search|domain|options)[ \t].*/gm) ?? [];
+    // The machine's own resolver also uses its defaults if it cannot read the file.
+    const settings = readIfPossible(source)?.match(/^(?:search|domain|options)[ \t].*/gm) ?? [];
     const text = [`nameserver ${nameServer}`, ...settings, ''].join('\n');
     try {
       if (text !== written) writeFileAtomic(path, text, { mode: 0o644 });
@@ -62,14 +63,6 @@ export function followMachineAddress(path: string, log: Logger): () => void {
   update();
   const timer = setInterval(update, machineAddressPollMs).unref();
   return () => clearInterval(timer);
-}
-
-function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return ''; // The machine's own resolver also uses its defaults if it cannot read the file.
-  }
 }
 
 function argsFor(pid: number): readonly string[] {

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Clock, ConfigError, ignoreCodes, sleep } from '@flotilla/base';
+import { type Clock, ConfigError, sleep } from '@flotilla/base';
 import { checkoutRoot, isAlive, type ProcessIdentity, parseIdentity, signalProcess } from '@flotilla/cluster';
+import { readUnlessMissing } from '@flotilla/system';
 import { isRoot, unshareFlags } from '../system/unshare-flags.js';
 import type { HostNetworks } from './host-networks.js';
 
@@ -24,7 +25,7 @@ export class Namespaces {
 
   /** The namespaces' init process, with its PID as seen from outside; undefined if not running. */
   get holder(): ProcessIdentity | undefined {
-    const identity = parseIdentity(readText(join(this.#folder, 'init')));
+    const identity = parseIdentity(readUnlessMissing(join(this.#folder, 'init'), 'ENOTDIR'));
     return identity !== undefined && isAlive(identity) ? identity : undefined;
   }
 
@@ -92,13 +93,5 @@ export class Namespaces {
     const deadlineMs = clock.monotonicMs() + exitTimeoutMs;
     while (holder !== undefined && isAlive(holder) && clock.monotonicMs() < deadlineMs) await sleep(clock, pollMs);
     rmSync(this.#folder, { recursive: true, force: true });
-  }
-}
-
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    return ignoreCodes('ENOENT', 'ENOTDIR')(error) ?? '';
   }
 }
