@@ -1356,6 +1356,9 @@ importers:
       commander:
         specifier: 14.0.3
         version: 14.0.3
+      jose:
+        specifier: 6.2.17
+        version: 6.2.17
       undici:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)

@@ -4,6 +4,7 @@ import { ManualClock, seededRandom } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { openLocal, prefixEnd } from '@flotilla/store-client';
 import { until } from '@flotilla/testing';
+import { decodeProtectedHeader } from 'jose';
 import type { KeyUpdate } from './install-keys.js';
 import { KeyReceiver, pingHost, sendKeys } from './key-channel.js';
 
@@ -19,7 +20,17 @@ function channel(t: TestContext) {
       sendKeys(store, host, update),
       until(() => receiver.respond(store, host.address)).then(() => until(() => receiver.respond(store, host.address))),
     ]);
-  return { store, transfer, messages: async () => (await store.range({ key, rangeEnd: prefixEnd(key) })).kvs };
+  const messages = async () => (await store.range({ key, rangeEnd: prefixEnd(key) })).kvs;
+  /** Writes a request as it is, and returns the receiver's response. */
+  const exchange = async (receiver: KeyReceiver, request: object) => {
+    await store.put({
+      key: Buffer.from(`flotilla-keys/requests/${host.address}/1`),
+      value: Buffer.from(JSON.stringify(request)),
+    });
+    await receiver.respond(store, host.address);
+    return JSON.parse(Buffer.from((await messages())[0]?.value ?? []).toString());
+  };
+  return { store, transfer, messages, exchange };
 }
 
 test('keys reach another host encrypted, leave nothing in the store, and are not applied again from a snapshot', async (t) => {
@@ -33,10 +44,48 @@ test('keys reach another host encrypted, leave nothing in the store, and are not
   await transfer(receiver);
   assert.deepEqual(await messages(), []);
   const { key, value } = snapshot[0] ?? assert.fail('no request');
-  assert.ok(!Buffer.from(JSON.parse(Buffer.from(value).toString()).sealed, 'base64').includes('the-private-key'));
+  const { jwe }: { readonly jwe: string } = JSON.parse(Buffer.from(value).toString());
+  const { alg, enc } = decodeProtectedHeader(jwe);
+  assert.deepEqual({ alg, enc }, { alg: 'ECDH-ES', enc: 'A256GCM' });
+  for (const part of jwe.split('.')) assert.ok(!Buffer.from(part, 'base64url').includes('the-private-key'));
   await store.put({ key, value });
   assert.equal(await receiver.respond(store, host.address), true);
   assert.deepEqual(installed, [update]);
+});
+
+test('an update from a snapshot is not applied during a later transfer', async (t) => {
+  const { transfer, messages, exchange } = channel(t);
+  const requests: object[] = [];
+  const receiver = new KeyReceiver(async () => {
+    requests.push(JSON.parse(Buffer.from((await messages())[0]?.value ?? []).toString()));
+  });
+  await transfer(receiver);
+  await exchange(receiver, { type: 'open', version: 2 });
+  const { error } = await exchange(receiver, requests[0] ?? assert.fail('no request'));
+  assert.match(error, /decryption operation failed; run the command again/);
+  assert.equal(requests.length, 1);
+});
+
+test('a host refuses each request of release 0.5, and names the fix', async (t) => {
+  const { exchange } = channel(t);
+  const receiver = new KeyReceiver(() => assert.fail('installed'));
+  for (const type of ['ping', 'open', 'install'])
+    assert.match((await exchange(receiver, { type })).error, /another format; run "flotilla upgrade apply"/, type);
+});
+
+test('the sender stops at the first response of release 0.5, and names the fix', async (t) => {
+  const { store, messages } = channel(t);
+  const respond = async () => {
+    await until(async () => (await messages()).length > 0);
+    const { key, lease } = (await messages())[0] ?? assert.fail('no request');
+    await store.put({
+      key: Buffer.from(Buffer.from(key).toString().replace('requests', 'responses')),
+      value: Buffer.from('{}'),
+      lease,
+    });
+  };
+  for (const send of [() => pingHost(store, host), () => sendKeys(store, host, update)])
+    await assert.rejects(Promise.all([send(), respond()]), /cp2 \(192\.0\.2\.2\) runs a release .* run "flotilla upgrade apply"/);
 });
 
 test('the sender reports the error of a host', async (t) => {

@@ -1,47 +1,51 @@
-import { createECDH, type ECDH, hkdfSync, randomBytes, randomUUID } from 'node:crypto';
-import { type Clock, errorMessage } from '@flotilla/base';
+import { randomUUID } from 'node:crypto';
+import { type Clock, defined, errorMessage } from '@flotilla/base';
 import type { Host } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
-import { decrypt, encrypt } from '../joining/certificate-key.js';
+import type { CryptoKey, JWK } from 'jose';
 import { certificateWaitMs, controlPlaneWaitMs } from '../limits.js';
 import { waitFor } from '../wait-for.js';
 import type { KeyUpdate } from './install-keys.js';
 
 /**
- * Control planes and store hosts exchange these through the store, which only they can reach. An update is encrypted with
- * a key that both ends agree on for it alone, so a snapshot can neither reveal it nor apply it again.
+ * Control planes and store hosts exchange these through the store, whose mutual TLS authenticates both ends. An update is a JWE
+ * (RFC 7516) for a key pair that the receiver creates for it alone, so a snapshot can neither reveal it nor apply it again.
  */
-type KeyRequest =
-  | { readonly type: 'ping' | 'open' }
-  | { readonly type: 'install'; readonly publicKey: string; readonly sealed: string };
+type KeyRequest = { readonly type: 'ping' | 'open' } | { readonly type: 'install'; readonly jwe: string };
 
 interface KeyResponse {
-  readonly publicKey?: string;
+  /** The response to `open`. */
+  readonly jwk?: JWK;
   readonly error?: string;
 }
 
-const curve = 'prime256v1';
+/** Every message has it. Release 0.5 sends none, and encrypts in a format of its own. */
+const version = 2;
+type Versioned<Message> = Message & { readonly version?: number };
+
+const algorithms = { alg: 'ECDH-ES', enc: 'A256GCM' } as const;
 /** The messages of a command that was killed are deleted after this time. */
 const messageTtlSeconds = 600;
 
+const otherRelease =
+  'runs a release that transfers keys in another format; run "flotilla upgrade apply" on every control plane and store host, and then this command again';
+
 const requestPrefix = (address: string) => `flotilla-keys/requests/${address}/`;
 const responseKey = (requestKey: Uint8Array) => Buffer.from(Buffer.from(requestKey).toString().replace('requests', 'responses'));
-const agreedKey = (own: ECDH, peer: string) =>
-  Buffer.from(hkdfSync('sha256', own.computeSecret(peer, 'base64'), '', 'flotilla key update', 32));
 
-/** @throws ConfigError if the host's supervisor does not respond */
+/** @throws ConfigError if the host's supervisor does not respond, or runs a release with another format */
 export async function pingHost(store: KeyValueStore, host: Host, clock?: Clock): Promise<void> {
   await call(store, host, { type: 'ping' }, clock);
 }
 
 /** @throws ConfigError unless the host has applied the update */
 export async function sendKeys(store: KeyValueStore, host: Host, update: KeyUpdate): Promise<void> {
-  const { publicKey: peer = '' } = await call(store, host, { type: 'open' });
-  const own = createECDH(curve);
-  const publicKey = own.generateKeys('base64');
-  const sealed = encrypt(JSON.stringify(update), agreedKey(own, peer), randomBytes(12)).toString('base64');
-  await call(store, host, { type: 'install', publicKey, sealed });
+  const { CompactEncrypt, importJWK } = await import('jose');
+  const { jwk } = await call(store, host, { type: 'open' });
+  const publicKey = await importJWK(defined(jwk, 'a host responds to "open" with its public key'), algorithms.alg);
+  const jwe = await new CompactEncrypt(Buffer.from(JSON.stringify(update))).setProtectedHeader(algorithms).encrypt(publicKey);
+  await call(store, host, { type: 'install', jwe });
 }
 
 async function call(
@@ -53,14 +57,15 @@ async function call(
   const key = Buffer.from(requestPrefix(address) + randomUUID());
   const { id: lease } = await store.leaseGrant(messageTtlSeconds);
   try {
-    await store.put({ key, value: Buffer.from(JSON.stringify(request)), lease });
+    await store.put({ key, value: Buffer.from(JSON.stringify({ ...request, version })), lease });
     const { value } = await waitFor(
       `${name} (${address}); every control plane and store host must be running this release`,
       request.type === 'install' ? controlPlaneWaitMs : certificateWaitMs,
       async () => (await store.range({ key: responseKey(key) })).kvs[0],
       clock,
     );
-    const response: KeyResponse = JSON.parse(Buffer.from(value).toString());
+    const response: Versioned<KeyResponse> = JSON.parse(Buffer.from(value).toString());
+    if (response.version !== version) throw new ConfigError(`${name} (${address}) ${otherRelease}`);
     if (response.error !== undefined) throw new ConfigError(`${name} failed to install the keys: ${response.error}`);
     return response;
   } finally {
@@ -71,7 +76,8 @@ async function call(
 /** The receiving end, in a host's supervisor. */
 export class KeyReceiver {
   readonly #install: (update: KeyUpdate) => Promise<void>;
-  #exchange: ECDH | undefined;
+  /** Decrypts one update, and exists only in memory. */
+  #privateKey: CryptoKey | undefined;
 
   constructor(install: (update: KeyUpdate) => Promise<void>) {
     this.#install = install;
@@ -85,7 +91,7 @@ export class KeyReceiver {
       const response = await this.#handle(Buffer.from(value).toString()).catch((error: unknown) => ({
         error: errorMessage(error),
       }));
-      const put = { key: responseKey(key), value: Buffer.from(JSON.stringify(response)), lease };
+      const put = { key: responseKey(key), value: Buffer.from(JSON.stringify({ ...response, version })), lease };
       await store.txn(
         {
           compare: [{ key, result: 'equal', target: { modRevision } }],
@@ -99,16 +105,29 @@ export class KeyReceiver {
   }
 
   async #handle(text: string): Promise<KeyResponse> {
-    const request: KeyRequest = JSON.parse(text);
-    if (request.type === 'open') {
-      this.#exchange = createECDH(curve);
-      return { publicKey: this.#exchange.generateKeys('base64') };
-    }
-    if (request.type !== 'install') return {};
-    const exchange = this.#exchange;
-    this.#exchange = undefined;
-    if (exchange === undefined) throw new Error('the transfer was interrupted; run the command again');
-    await this.#install(JSON.parse(decrypt(Buffer.from(request.sealed, 'base64'), agreedKey(exchange, request.publicKey))));
+    const request: Versioned<KeyRequest> = JSON.parse(text);
+    if (request.version !== version) throw new Error(`it ${otherRelease}`);
+    if (request.type === 'open') return { jwk: await this.#open() };
+    if (request.type === 'install') await this.#install(await this.#decrypt(request.jwe));
     return {};
+  }
+
+  async #open(): Promise<JWK> {
+    const { exportJWK, generateKeyPair } = await import('jose'); // imported lazily, because most supervisors never receive keys
+    const { privateKey, publicKey } = await generateKeyPair(algorithms.alg, { crv: 'P-256' });
+    this.#privateKey = privateKey;
+    return exportJWK(publicKey);
+  }
+
+  async #decrypt(jwe: string): Promise<KeyUpdate> {
+    const privateKey = this.#privateKey;
+    this.#privateKey = undefined;
+    if (privateKey === undefined) throw new Error('the transfer was interrupted; run the command again');
+    const { compactDecrypt } = await import('jose');
+    const allowed = { keyManagementAlgorithms: [algorithms.alg], contentEncryptionAlgorithms: [algorithms.enc] };
+    const { plaintext } = await compactDecrypt(jwe, privateKey, allowed).catch((error: unknown) => {
+      throw new Error(`${errorMessage(error)}; run the command again`);
+    });
+    return JSON.parse(Buffer.from(plaintext).toString());
   }
 }
