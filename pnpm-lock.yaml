@@ -1387,9 +1387,6 @@ importers:
       '@flotilla/process':
         specifier: workspace:*
         version: link:../../lib/process
-      '@flotilla/supervisor':
-        specifier: workspace:*
-        version: link:../supervisor
       commander:
         specifier: 14.0.3
         version: 14.0.3

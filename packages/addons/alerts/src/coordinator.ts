@@ -1,7 +1,6 @@
 import { hasReason } from '@flotilla/api';
-import { type Clock, errorMessage } from '@flotilla/base';
+import { type Clock, errorMessage, within } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { within } from './deadline.js';
 import { merge } from './ledger.js';
 import { apiTimeoutMs, detachAfterMs, handover, hostEntryMs, leaseMs } from './limits.js';
 import type { LocalCopy } from './local-copy.js';

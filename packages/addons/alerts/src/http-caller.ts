@@ -1,9 +1,8 @@
 import { unescape as percentDecode } from 'node:querystring';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { type Clock, networkErrorText, urlHost } from '@flotilla/base';
+import { type Clock, networkErrorText, urlHost, within } from '@flotilla/base';
 import { HttpClient, proxyFromEnvironment } from '@flotilla/http/dial';
 import { trustedCas } from '@flotilla/system';
-import { within } from './deadline.js';
 import { httpTimeoutMs, retryAfterMsMax, textBytesMax } from './limits.js';
 import { plainLine } from './plain-text.js';
 

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { backoffMs, ConfigError, errorMessage, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
+import { backoffMs, ConfigError, errorMessage, type Logger, type Random, sleepUnlessAborted, within } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { Report, Warning } from '@flotilla/why';
 import { Coordinator, type CoordinatorDeps, type Role } from './coordinator.js';
-import { within } from './deadline.js';
 import type { HttpCaller } from './http-caller.js';
 import { forNewReceiver, isChanging, markDelivered, observe } from './ledger.js';
 import * as limits from './limits.js';

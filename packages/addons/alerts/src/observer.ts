@@ -1,6 +1,5 @@
-import { type Clock, errorMessage } from '@flotilla/base';
+import { type Clock, errorMessage, within } from '@flotilla/base';
 import type { Report } from '@flotilla/why';
-import { within } from './deadline.js';
 import { diagnosisTimeoutMs, diagnosisWaitMs, quietInterval, roundMs } from './limits.js';
 import { type Observation, observationOf, outage } from './problems.js';
 

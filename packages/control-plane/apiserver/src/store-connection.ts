@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger, NotYet, waitFor, withDeadline } from '@flotilla/base';
 import { ConfigError, type DaemonContext, reloadingTls } from '@flotilla/process';
 import { type KeyValueStore, openDetected } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
@@ -51,32 +51,16 @@ export async function waitForStore(
   endpoints: readonly string[],
   { clock, log, signal }: { readonly clock: Clock; readonly log: Logger; readonly signal: AbortSignal },
 ): Promise<void> {
+  const probe = (limited: AbortSignal) => store.range({ key: Buffer.from('/registry/health'), countOnly: true }, limited);
   const startMs = clock.monotonicMs();
-  for (;;) {
-    try {
-      await answers(store, clock, signal);
-      return;
-    } catch (error) {
-      if (signal.aborted) throw signal.reason;
+  const attempt = () =>
+    withDeadline(clock, storeProbeTimeoutMs, signal, probe, 'timed out').catch((error: unknown) => {
+      signal.throwIfAborted();
       const reason = errorMessage(error);
-      if (clock.monotonicMs() - startMs > storeConnectTimeoutMs) {
+      if (clock.monotonicMs() - startMs > storeConnectTimeoutMs)
         throw new ConfigError(`the store at ${endpoints.join(', ')} (--etcd-servers) cannot be reached: ${reason}`);
-      }
       log.warn({ endpoints, reason }, 'the store cannot be reached yet');
-    }
-    await sleep(clock, storeRetryMs, signal);
-  }
-}
-
-async function answers(store: KeyValueStore, clock: Clock, signal: AbortSignal): Promise<void> {
-  const abort = new AbortController();
-  const stop = () => abort.abort(signal.reason);
-  signal.addEventListener('abort', stop);
-  const cancel = clock.after(storeProbeTimeoutMs, () => abort.abort(new Error('timed out')));
-  try {
-    await store.range({ key: Buffer.from('/registry/health'), countOnly: true }, abort.signal);
-  } finally {
-    cancel();
-    signal.removeEventListener('abort', stop);
-  }
+      return new NotYet();
+    });
+  await waitFor('the store', attempt, { clock, signal, delayMs: storeRetryMs });
 }

@@ -12,6 +12,7 @@ export {
 export { ClockSteps, onClockStep } from './clock-steps.js';
 export { compareText } from './compare-text.js';
 export { ConfigError } from './config-error.js';
+export { DeadlineError, ProgressDeadline, withDeadline, within } from './deadline.js';
 export { errorMessage } from './error-message.js';
 export { escapeHtml } from './escape-html.js';
 export { parseDurationNanos, parseGoDuration } from './go-duration.js';
@@ -84,4 +85,5 @@ export { SetMap } from './set-map.js';
 export { shellQuote, shellWords } from './shell-quote.js';
 export { unlessAborted } from './unless-aborted.js';
 export { verifiedSubject } from './verified-subject.js';
+export { NotYet, waitFor } from './wait-for.js';
 export { Wakeup } from './wakeup.js';

@@ -1,4 +1,10 @@
 export { hardEffects, matchesRequiredNodes, matchesTerm, podIsTerminal, tolerates, untoleratedTaint } from '@flotilla/api';
+export {
+  /** @deprecated Import it from `@flotilla/base`. */
+  DeadlineError,
+  /** @deprecated Import it from `@flotilla/base`. */
+  withDeadline,
+} from '@flotilla/base';
 export { type ConditionLike, microTimestamp, timestamp, withCondition, withoutZeroes } from './condition.js';
 export { type ControllerOptions, done, isNamespaceTerminating, type ReconcileResult, runController } from './controller.js';
 export {
@@ -9,7 +15,6 @@ export {
   type Runnable,
 } from './controller-builder.js';
 export { attachedVolumeName, attachmentName, type CsiVolume } from './csi-names.js';
-export { DeadlineError, withDeadline } from './deadline.js';
 export { disruptionTarget } from './disruption-target.js';
 export { type EventHandler, type MapFunction, ownerKeyOf, ownKey, type SelectorOf } from './event-handlers.js';
 export { eventName } from './event-name.js';

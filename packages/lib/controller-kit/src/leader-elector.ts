@@ -1,7 +1,6 @@
 import { equalJson, hasReason, type Lease, type Persisted } from '@flotilla/api';
-import { type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
+import { type Clock, type Logger, type Random, sleepUnlessAborted, withDeadline } from '@flotilla/base';
 import { microTimestamp } from './condition.js';
-import { withDeadline } from './deadline.js';
 import type { EventRecorder } from './event-recorder.js';
 import type { LeaseLock } from './lease-lock.js';
 

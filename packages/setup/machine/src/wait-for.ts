@@ -1,9 +1,10 @@
-import { AssertionError, type Clock, errorMessage, sleep } from '@flotilla/base';
+import { AssertionError, type Clock, NotYet, ProgressDeadline, waitFor as waitWithPolicy } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import { pollDelayMs, waitMsMax } from '@flotilla/operations';
 import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
-import { ProgressDeadline } from '@flotilla/supervisor';
 import { controlPlaneWaitMs } from './limits.js';
+
+const fatalErrors = [ConfigError, TypeError, ReferenceError, RangeError, AssertionError];
 
 /** Reports a milestone to `waitFor`. A new milestone counts as progress and extends the timeout. */
 export type ReportMilestone = (milestone: string) => void;
@@ -14,31 +15,19 @@ export type ReportMilestone = (milestone: string) => void;
  * @param attempt returns undefined for "not yet". A ConfigError or a bug ends the wait; any other error is quoted if it times out.
  * @throws ConfigError
  */
-export async function waitFor<T>(
+export function waitFor<T>(
   what: string,
   withinMs: number,
   attempt: (reached: ReportMilestone) => Promise<T | undefined>,
   clock: Clock = systemClock,
 ): Promise<T> {
   const deadline = new ProgressDeadline(clock, withinMs, waitMsMax);
-  const reached: ReportMilestone = (milestone) => deadline.reached(milestone);
-  const printProgress = progressPrinter(clock);
-  let why = '';
-  for (;;) {
-    const attemptStartMs = clock.monotonicMs();
-    let current = '';
-    try {
-      const result = await attempt(reached);
-      if (result !== undefined) return result;
-    } catch (error) {
-      if ([ConfigError, TypeError, ReferenceError, RangeError, AssertionError].some((kind) => error instanceof kind)) throw error;
-      why = `: ${errorMessage(error)}`;
-      current = why;
-    }
-    if (deadline.hasExpired) throw new ConfigError(`timed out waiting for ${what}${why}`);
-    printProgress(`Waiting for ${what}${current}`);
-    await sleep(clock, pollDelayMs(clock.monotonicMs() - attemptStartMs));
-  }
+  const poll = async () => {
+    const result = await attempt((milestone) => deadline.reached(milestone));
+    return result === undefined ? new NotYet() : result;
+  };
+  const isRetried = (error: unknown) => !fatalErrors.some((kind) => error instanceof kind);
+  return waitWithPolicy(what, poll, { clock, deadline, isRetried, delayMs: pollDelayMs, progress: progressPrinter(clock) });
 }
 
 /**
@@ -46,13 +35,12 @@ export async function waitFor<T>(
  * @param what completes "waiting for the API server to …"
  * @throws ConfigError if that lasts; any other error of the step
  */
-export async function retryWhileBusy<T>(what: string, step: () => Promise<T>, clock: Clock = systemClock): Promise<T> {
-  const attempt = async () => {
-    const [outcome] = await Promise.allSettled([step()]);
-    if (outcome.status === 'rejected' && isTransientError(outcome.reason)) throw outcome.reason;
-    return outcome;
-  };
-  const outcome = await waitFor(`the API server to ${what}`, controlPlaneWaitMs, attempt, clock);
-  if (outcome.status === 'rejected') throw outcome.reason;
-  return outcome.value;
+export function retryWhileBusy<T>(what: string, step: () => Promise<T>, clock: Clock = systemClock): Promise<T> {
+  return waitWithPolicy(`the API server to ${what}`, step, {
+    clock,
+    deadline: new ProgressDeadline(clock, controlPlaneWaitMs, waitMsMax),
+    isRetried: isTransientError,
+    delayMs: pollDelayMs,
+    progress: progressPrinter(clock),
+  });
 }

@@ -1,7 +1,6 @@
 import { hasReason, type UnfinishedOperation } from '@flotilla/api';
-import { type Clock, ConfigError, errorMessage, sleep, unlessAborted } from '@flotilla/base';
+import { type Clock, ConfigError, errorMessage, NotYet, ProgressDeadline, unlessAborted, waitFor } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
-import { ProgressDeadline } from '@flotilla/supervisor';
 import { pollDelayMs, stepWaitMs, waitMsMax } from './limits.js';
 
 /** Something is still under way. A reason that is new counts as progress. */
@@ -187,19 +186,17 @@ async function drive(
 /** Repeats an attempt while it returns a Wait, or fails because the API is busy or an object has changed. */
 async function poll({ clock, signal, progress }: Context, withinMs: number, attempt: () => Promise<Wait | undefined>) {
   const deadline = new ProgressDeadline(clock, withinMs, waitMsMax);
-  for (;;) {
+  const check = async () => {
     signal.throwIfAborted();
-    const startMs = clock.monotonicMs();
     const outcome = await attempt().catch((error: unknown) => {
       if (signal.aborted || !(isTransientError(error) || hasReason(error, 'Conflict', 'AlreadyExists'))) throw error;
       return wait(`the cluster: ${errorMessage(error)}`);
     });
-    if (outcome === undefined) return;
+    if (outcome === undefined) return undefined;
     deadline.reached(outcome.reason);
-    if (deadline.hasExpired) throw new ConfigError(`timed out waiting for ${outcome.reason}`);
-    progress(`Waiting for ${outcome.reason}`);
-    await sleep(clock, pollDelayMs(clock.monotonicMs() - startMs), signal);
-  }
+    return new NotYet(outcome.reason);
+  };
+  await waitFor('the cluster', check, { clock, signal, deadline, delayMs: pollDelayMs, progress });
 }
 
 function accepted(plan: Plan): Exclude<Plan, Refusal> {

@@ -1,3 +1,7 @@
+export {
+  /** @deprecated Import it from `@flotilla/base`. */
+  ProgressDeadline,
+} from '@flotilla/base';
 export { runRenewal } from './certificate-renewal.js';
 export type { CheckContext, ProxyReport } from './checks/check.js';
 export { firewallPreflight } from './checks/firewall/index.js';
@@ -9,7 +13,7 @@ export { ComposeHost } from './compose/compose-host.js';
 export { ControlClient } from './control/control-client.js';
 export { lastLogLine, lastProblem } from './control/last-log-line.js';
 export { spawnSupervisor } from './control/spawn-supervisor.js';
-export { ProgressDeadline, processCause, processMilestones } from './control/startup.js';
+export { processCause, processMilestones } from './control/startup.js';
 export { stopProcesses } from './control/stop-processes.js';
 export { printWarnings, warningLines, warningText } from './control/warnings.js';
 export { Namespaces } from './hosts/namespaces.js';

@@ -6,7 +6,7 @@ import { isRecord, jsonText, type KubernetesObject, resourceTypes } from '@floti
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { checkAppliedName, parseManifests, readManifests, resourceMapper } from '@flotilla/cluster';
 import type { Manifest } from './types.js';
-import { type Admin, waitFor } from './wait-for.js';
+import { type Admin, waitUntil } from './wait-for.js';
 
 export interface LoadedObject {
   readonly object: KubernetesObject;
@@ -81,7 +81,7 @@ export async function applyObjects(admin: Admin, objects: readonly LoadedObject[
       await resource.patch(name, { ...object, metadata }, { type: 'apply', namespace, fieldManager: 'flotilla', force: true });
       if (object.kind === 'Namespace' && type.group === '') await untilNamespaceIsUsable(admin, name);
       if (object.kind === 'CustomResourceDefinition')
-        await waitFor(admin, 'it is established', async () => isEstablished(await resource.get(name)));
+        await waitUntil(admin, 'it is established', async () => isEstablished(await resource.get(name)));
     } catch (cause) {
       throw new ConfigError(`failed to apply ${object.kind} "${name}" from ${source}: ${errorMessage(cause)}`);
     }
@@ -91,7 +91,7 @@ export async function applyObjects(admin: Admin, objects: readonly LoadedObject[
 /** Waits for a namespace's default ServiceAccount, without which pods are rejected. */
 export function untilNamespaceIsUsable(admin: Admin, namespace: string): Promise<void> {
   const accounts = admin.client.resource(resourceTypes.serviceAccounts);
-  return waitFor(admin, `namespace ${namespace} has its default ServiceAccount`, async () => {
+  return waitUntil(admin, `namespace ${namespace} has its default ServiceAccount`, async () => {
     const { items } = await accounts.list({ namespace, fieldSelector: 'metadata.name=default' });
     return items.length > 0;
   });

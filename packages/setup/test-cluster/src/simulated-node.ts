@@ -4,7 +4,7 @@ import { type ApiAccess, runKubelet } from './assembly.js';
 import { Component, type Reporter } from './component.js';
 import type { PodFates } from './pod-fates.js';
 import { SimulatedRuntime } from './simulated-runtime.js';
-import { type Admin, waitFor } from './wait-for.js';
+import { type Admin, waitUntil } from './wait-for.js';
 
 const failedAnnotation = 'flotilla.local/failed';
 const unreachableTaint = 'node.kubernetes.io/unreachable';
@@ -51,7 +51,7 @@ export class SimulatedNode {
       await this.#kubelet.stop();
       this.#isFailed = true;
       await this.#annotate('true'); // updating the Node triggers a check by the node lifecycle controller
-      await waitFor(admin, `node ${this.name} is unreachable`, async () => {
+      await waitUntil(admin, `node ${this.name} is unreachable`, async () => {
         if (!hasTaint(await this.#read(), unreachableTaint)) return false;
         const { items } = await admin.client.resource(resourceTypes.pods).list({ fieldSelector: `spec.nodeName=${this.name}` });
         return !items.some(isReady);
@@ -72,7 +72,7 @@ export class SimulatedNode {
 
   /** Resolves once the node's health no longer keeps pods from being scheduled on it. */
   untilReady(): Promise<void> {
-    return waitFor(this.#options.admin, `node ${this.name} is Ready`, async () => {
+    return waitUntil(this.#options.admin, `node ${this.name} is Ready`, async () => {
       const node = await this.#read();
       return node !== undefined && isReady(node) && !hasTaint(node, notReadyTaint) && !hasTaint(node, unreachableTaint);
     });

@@ -1,4 +1,4 @@
-import { sleep } from '@flotilla/base';
+import { NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 
 const pollMs = 25;
@@ -14,16 +14,14 @@ export interface Admin {
  * Polls until a condition holds.
  * @param what the condition, for the error "timed out waiting until …"
  */
-export async function waitFor({ client, signal }: Admin, what: string, isDone: () => Promise<boolean>): Promise<void> {
+export function waitUntil({ client, signal }: Admin, what: string, isDone: () => Promise<boolean>): Promise<void> {
   const { clock } = client;
-  const deadlineMs = clock.monotonicMs() + timeoutMs;
-  for (;;) {
-    const askedAtMs = clock.monotonicMs();
-    if (await isDone()) return;
-    const nowMs = clock.monotonicMs();
-    if (nowMs > deadlineMs)
-      throw new Error(`timed out waiting until ${what}; set the option "log" to see the components' warnings`);
+  return waitFor(what, async () => ((await isDone()) ? undefined : new NotYet()), {
+    clock,
+    signal,
+    deadline: new ProgressDeadline(clock, timeoutMs, timeoutMs),
     // Sleep at least as long as the last check took, so that on a busy machine polling does not starve the awaited work.
-    await sleep(clock, Math.max(pollMs, nowMs - askedAtMs), signal);
-  }
+    delayMs: (attemptMs) => Math.max(pollMs, attemptMs),
+    timeoutError: () => new Error(`timed out waiting until ${what}; set the option "log" to see the components' warnings`),
+  });
 }

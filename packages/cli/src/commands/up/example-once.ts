@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { type ConfigMap, resourceTypes } from '@flotilla/api';
+import { ProgressDeadline } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { applyObject, checkoutRoot, readManifests } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { ProgressDeadline } from '@flotilla/supervisor';
 
 export const exampleManifest = join(checkoutRoot, 'packages', 'examples', 'hello.yaml');
 /** `nodePort` of the Service in the manifest. */

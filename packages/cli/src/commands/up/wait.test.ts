@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ConfigError, ManualClock } from '@flotilla/base';
+import { ConfigError, ManualClock, ProgressDeadline } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
-import { ControlClient, ProgressDeadline } from '@flotilla/supervisor';
+import { ControlClient } from '@flotilla/supervisor';
 import { startupDeadline, until } from './wait.js';
 
 test('a wait fails immediately if the supervisor has exited, quoting its latest log line', async (t) => {

@@ -1,8 +1,8 @@
-import { errorMessage, sleep } from '@flotilla/base';
+import { errorMessage, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import { openCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
-import { type ControlClient, lastLogLine, ProgressDeadline, processCause, processMilestones } from '@flotilla/supervisor';
+import { type ControlClient, lastLogLine, processCause, processMilestones } from '@flotilla/supervisor';
 
 /** A poll may probe several processes through the supervisor and the port forwarder, which takes CPU time from their start. */
 const pollMs = 300;
@@ -40,41 +40,45 @@ export function startupDeadline(timeoutMs: number | undefined): ProgressDeadline
  * @param what names the thing waited for in the error
  * @throws ConfigError at the deadline, or sooner if a process keeps crashing or the supervisor has exited; it quotes that process's log
  */
-export async function until<T>(what: string, context: WaitContext, attempt: () => Promise<T | undefined>): Promise<T> {
-  let why = '';
-  const startMs = systemClock.monotonicMs();
-  let checkedMs = startMs;
-  const printProgress = progressPrinter(systemClock);
-  context.deadline.reached(what);
-  for (;;) {
-    try {
-      const answer = await attempt();
-      if (answer !== undefined) return answer;
-    } catch (error) {
-      why = error instanceof Error ? `: ${error.message}` : '';
-    }
-    if (systemClock.monotonicMs() - checkedMs >= failureCheckMs) {
-      await checkProgress(context);
-      checkedMs = systemClock.monotonicMs();
-    }
-    if (context.deadline.hasExpired) throw new ConfigError(await explain(`timed out waiting for ${what}${why}`, context));
-    if (systemClock.monotonicMs() - startMs > quietMs) printProgress(`Waiting for ${what}${why}`);
-    await sleep(systemClock, pollMs, context.signal);
-  }
+export function until<T>(what: string, context: WaitContext, attempt: () => Promise<T | undefined>): Promise<T> {
+  const poll = async () => {
+    const result = await attempt();
+    return result === undefined ? new NotYet() : result;
+  };
+  return waitDuringStartup(what, context, poll, () => true);
 }
 
 /**
  * Runs an idempotent step, and repeats it while the API is unreachable or overloaded.
  * @throws as `until`; any other error of the step
  */
-export async function retryTransientErrors<T>(what: string, context: WaitContext, step: () => Promise<T>): Promise<T> {
-  const outcome = await until(what, context, async () => {
-    const [settled] = await Promise.allSettled([step()]);
-    if (settled.status === 'rejected' && isTransientError(settled.reason)) throw settled.reason;
-    return settled;
+export function retryTransientErrors<T>(what: string, context: WaitContext, step: () => Promise<T>): Promise<T> {
+  return waitDuringStartup(what, context, step, isTransientError);
+}
+
+function waitDuringStartup<T>(
+  what: string,
+  context: WaitContext,
+  attempt: () => Promise<T | NotYet>,
+  isRetried: (error: unknown) => boolean,
+): Promise<T> {
+  const { deadline, signal } = context;
+  let checkedMs = systemClock.monotonicMs();
+  deadline.reached(what);
+  return waitFor(what, attempt, {
+    clock: systemClock,
+    signal,
+    deadline,
+    delayMs: pollMs,
+    isRetried,
+    async afterAttempt() {
+      if (systemClock.monotonicMs() - checkedMs < failureCheckMs) return;
+      await checkProgress(context);
+      checkedMs = systemClock.monotonicMs();
+    },
+    progress: progressPrinter(systemClock, quietMs),
+    timeoutError: async (subject) => new ConfigError(await explain(`timed out waiting for ${subject}`, context)),
   });
-  if (outcome.status === 'rejected') throw outcome.reason;
-  return outcome.value;
 }
 
 async function checkProgress(context: WaitContext): Promise<void> {

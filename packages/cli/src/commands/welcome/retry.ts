@@ -1,7 +1,6 @@
 import { cpus, loadavg } from 'node:os';
-import { type Clock, errorMessage, sleep } from '@flotilla/base';
-import { ConfigError, progressPrinter } from '@flotilla/process';
-import type { ProgressDeadline } from '@flotilla/supervisor';
+import { type Clock, errorMessage, NotYet, type ProgressDeadline, waitFor } from '@flotilla/base';
+import { progressPrinter } from '@flotilla/process';
 
 const pollMs = 500;
 /** After this long, a step prints what it is waiting for. */
@@ -20,23 +19,16 @@ export interface RetryContext {
  * machine is overloaded. This container cannot see their processes work, so overload itself extends the deadline.
  * @throws ConfigError at the deadline
  */
-export async function retry<T>(what: string, waiting: RetryContext, attempt: () => Promise<T>): Promise<T> {
+export function retry<T>(what: string, waiting: RetryContext, attempt: () => Promise<T>): Promise<T> {
   const { clock, deadline, observe, isOverloaded = () => (loadavg()[0] ?? 0) > 2 * cpus().length } = waiting;
-  const startMs = clock.monotonicMs();
-  const printProgress = progressPrinter(clock);
+  const notYet = async (error: unknown) => {
+    // A failure to observe is no progress. If the wait times out, the attempt's error is the cause.
+    for (const milestone of (await observe?.().catch(() => [])) ?? []) deadline.reached(milestone);
+    const overloaded = isOverloaded();
+    if (overloaded) deadline.reached(`overloaded at ${Math.floor(clock.monotonicMs() / 10_000)}`);
+    return new NotYet(`${what}${overloaded ? ' on an overloaded machine' : ''}: ${errorMessage(error)}`);
+  };
   deadline.reached(what);
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      // A failure to observe is no progress. If the wait times out, the attempt's error is the cause.
-      for (const milestone of (await observe?.().catch(() => [])) ?? []) deadline.reached(milestone);
-      const overloaded = isOverloaded();
-      if (overloaded) deadline.reached(`overloaded at ${Math.floor(clock.monotonicMs() / 10_000)}`);
-      const state = `${what}${overloaded ? ' on an overloaded machine' : ''}: ${errorMessage(error)}`;
-      if (deadline.hasExpired) throw new ConfigError(`timed out waiting for ${state}`);
-      if (clock.monotonicMs() - startMs > quietMs) printProgress(`Waiting for ${state}`);
-    }
-    await sleep(clock, pollMs);
-  }
+  const progress = progressPrinter(clock, quietMs);
+  return waitFor(what, () => Promise.resolve().then(attempt).catch(notYet), { clock, deadline, delayMs: pollMs, progress });
 }

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Clock } from '@flotilla/base';
+import { type Clock, ProgressDeadline } from '@flotilla/base';
 import type { Cluster } from '@flotilla/cluster';
-import { ProgressDeadline } from '@flotilla/supervisor';
 import { type RetryContext, retry } from './retry.js';
 import { summary } from './summary.js';
 

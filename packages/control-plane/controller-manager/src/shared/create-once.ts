@@ -1,7 +1,7 @@
 import { hasReason, type KubernetesObject, type Persisted } from '@flotilla/api';
-import { backoffMs, sleep } from '@flotilla/base';
+import { backoffMs, DeadlineError, sleep, withDeadline } from '@flotilla/base';
 import { ConnectionError, type ResourceClient } from '@flotilla/client';
-import { controllerOf, DeadlineError, withDeadline } from '@flotilla/controller-kit';
+import { controllerOf } from '@flotilla/controller-kit';
 
 const retry = { baseMs: 100, maxMs: 2_000 };
 /**

@@ -1,4 +1,4 @@
-import type { Clock } from '@flotilla/base';
+import { type Clock, within } from '@flotilla/base';
 import type { ConfState, SnapshotMeta } from '@flotilla/raft';
 import { verifyChecksum } from '../database/checked-value.js';
 import type { Change, Database, DatabaseSnapshot } from '../database/database.js';
@@ -95,14 +95,6 @@ function stagedChanges(chunk: Uint8Array, generation: number): Change[] {
   return changes;
 }
 
-async function withinStall<T>(progress: Promise<T>, clock: Clock): Promise<T> {
-  let cancel = () => {};
-  const stalled = new Promise<never>((_resolve, reject) => {
-    cancel = clock.after(snapshotStallMs, () => reject(new Error('the snapshot stream stalled')));
-  });
-  try {
-    return await Promise.race([progress, stalled]);
-  } finally {
-    cancel();
-  }
+function withinStall<T>(progress: Promise<T>, clock: Clock): Promise<T> {
+  return within(clock, snapshotStallMs, () => progress, 'the snapshot stream stalled');
 }

@@ -11,11 +11,12 @@ const pollMs = 250;
 
 /**
  * Progress is printed as whole lines without control characters, so it reads the same on a terminal and in a log.
+ * @param quietMs how long to print nothing
  * @returns a function that prints its text with the elapsed time, at most once per interval
  */
-export function progressPrinter(clock: Clock): (text: string) => void {
+export function progressPrinter(clock: Clock, quietMs = firstAfterMs): (text: string) => void {
   const startMs = clock.monotonicMs();
-  let nextMs = startMs + firstAfterMs;
+  let nextMs = startMs + quietMs;
   return (text) => {
     const nowMs = clock.monotonicMs();
     if (nowMs < nextMs) return;

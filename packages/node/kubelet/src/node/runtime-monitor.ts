@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, errorMessage, type Logger, sleep, unlessAborted } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, type Logger, unlessAborted, waitFor } from '@flotilla/base';
 import { type ContainerRuntime, RuntimeError, type RuntimeStatus } from '@flotilla/runtimes';
 import { runtimeCheckMs, runtimeSilenceMaxMs } from '../limits.js';
 import type { Readiness } from './node-object.js';
@@ -108,15 +108,9 @@ export class RuntimeMonitor {
   }
 
   /** Runs `work`, retrying for as long as it fails with a RuntimeError. */
-  async retryOnRuntimeError(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
-    for (;;) {
-      try {
-        return await work();
-      } catch (error) {
-        if (!(error instanceof RuntimeError)) throw error;
-        await sleep(this.#options.clock, runtimeCheckMs, signal);
-      }
-    }
+  retryOnRuntimeError(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    const isRetried = (error: unknown) => error instanceof RuntimeError;
+    return waitFor('the runtime', work, { clock: this.#options.clock, signal, delayMs: runtimeCheckMs, isRetried });
   }
 
   async #ask(): Promise<void> {

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@flotilla/base';
+import { type Clock, retry } from '@flotilla/base';
 import { stopRetryDelaysMs } from '../limits.js';
 import { RuntimeError } from '../runtime.js';
 
@@ -7,14 +7,6 @@ import { RuntimeError } from '../runtime.js';
  * stop with `ttrpc: closed`. Both calls are idempotent, and only recent releases of containerd retry them on their own.
  */
 export async function retryStop(clock: Clock, stop: () => Promise<unknown>): Promise<void> {
-  for (const delayMs of stopRetryDelaysMs) {
-    try {
-      await stop();
-      return;
-    } catch (error) {
-      if (!(error instanceof RuntimeError && error.message.includes('ttrpc: closed'))) throw error;
-    }
-    await sleep(clock, delayMs);
-  }
-  await stop();
+  const isClosed = (error: unknown) => error instanceof RuntimeError && error.message.includes('ttrpc: closed');
+  await retry(stop, (error, failures) => (isClosed(error) ? stopRetryDelaysMs[failures - 1] : undefined), clock);
 }

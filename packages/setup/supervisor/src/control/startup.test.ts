@@ -3,24 +3,9 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ManualClock } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
 import type { ProcessStatus } from '../supervisor.js';
-import { ProgressDeadline, processCause } from './startup.js';
-
-test('progress extends a deadline up to its maximum, but not a fixed deadline', () => {
-  const clock = new ManualClock();
-  const deadlines = [new ProgressDeadline(clock, 100, 1_000), new ProgressDeadline(clock, 100, 100)];
-  const expiredAfter = (steps: number) => {
-    for (let step = 0; step < steps; step++) {
-      clock.advance(90);
-      for (const deadline of deadlines) deadline.reached(String(clock.monotonicMs()));
-    }
-    return deadlines.map(({ hasExpired }) => hasExpired);
-  };
-  assert.deepEqual(expiredAfter(11), [false, true]);
-  assert.deepEqual(expiredAfter(1), [true, true]);
-});
+import { processCause } from './startup.js';
 
 test('processCause quotes the last logged problem of a restarting process, or else of the first unhealthy one', () => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-startup-')));

@@ -1,6 +1,5 @@
 // Helpers with which `up`, `init` and `join` wait for processes to start.
 import { readFileSync } from 'node:fs';
-import type { Clock } from '@flotilla/base';
 import { cpuSeconds, type StateDir } from '@flotilla/cluster';
 import type { ProcessStatus } from '../supervisor.js';
 import { lastProblem } from './last-log-line.js';
@@ -10,37 +9,6 @@ import { lastProblem } from './last-log-line.js';
  * than mere retrying uses.
  */
 const workingSeconds = 5;
-
-/** A deadline that moves whenever there is progress. */
-export class ProgressDeadline {
-  readonly #clock: Clock;
-  readonly #withinMs: number;
-  readonly #latestMs: number;
-  readonly #milestones = new Set<string>();
-  #atMs: number;
-
-  /**
-   * @param withinMs how long to wait without progress
-   * @param maxMs how long to wait at most; the same value gives a fixed deadline
-   */
-  constructor(clock: Clock, withinMs: number, maxMs: number) {
-    this.#clock = clock;
-    this.#withinMs = withinMs;
-    this.#latestMs = clock.monotonicMs() + maxMs;
-    this.#atMs = clock.monotonicMs() + withinMs;
-  }
-
-  get hasExpired(): boolean {
-    return this.#clock.monotonicMs() > this.#atMs;
-  }
-
-  /** Records a startup milestone. A new one counts as progress and extends the deadline. */
-  reached(milestone: string): void {
-    if (this.#milestones.has(milestone)) return;
-    this.#milestones.add(milestone);
-    this.#atMs = Math.min(this.#clock.monotonicMs() + this.#withinMs, this.#latestMs);
-  }
-}
 
 /**
  * Returns one string per process that changes as its startup progresses. Until a process is healthy, the only
