@@ -48,6 +48,7 @@ const directoryLayers = {
     ['discovery', 'flow-control', 'listener', 'metrics', 'registry'],
     ['component-statuses', 'subresources', 'watch'],
     ['serving'],
+    ['wiring'],
   ],
 
   backup: [['access', 'archive'], ['locations'], ['schedule-state'], ['create', 'restore'], ['schedule']],

@@ -1,0 +1,128 @@
+import { setMaxListeners } from 'node:events';
+import { defined, type Logger } from '@flotilla/base';
+import { ConfigError, reloadingTls, warnIgnored } from '@flotilla/process';
+import type { AdmissionPlugin } from '../admission/admission.js';
+import { unusedAdmissionConfig } from '../admission/admission-config.js';
+import { type AdmissionMetrics, admissionMetrics } from '../admission/admission-metrics.js';
+import { admissionPlugins, type PluginOptions } from '../admission/plugins/plugins.js';
+import { Aggregation } from '../aggregation/aggregation.js';
+import { reloadingAuthorization } from '../auth/reloading-authorization.js';
+import { advertisedAddress } from '../bootstrap/advertised-address.js';
+import { expiredRevision } from '../bootstrap/compaction.js';
+import { liveApiServers } from '../bootstrap/master-leases.js';
+import { type Catalogue, LiveCatalogue } from '../catalogue/catalogue.js';
+import { componentStatuses } from '../component-statuses/component-statuses.js';
+import { componentProbes } from '../component-statuses/probes.js';
+import { type ApiServerFlags, nodePortRange, parseWatchCacheSizes } from '../config.js';
+import { conversionMetrics } from '../crd/conversion-metrics.js';
+import { CustomResources } from '../crd/custom-resources.js';
+import { servedDefinitions } from '../crd/served-definitions.js';
+import { createRegistry } from '../create-registry.js';
+import { openFlowControl } from '../flow-control/open.js';
+import type { Registry } from '../requests/registry.js';
+import { WebhookClient } from '../webhooks/webhook-client.js';
+import type { Inputs } from './inputs.js';
+
+export type Api = ReturnType<typeof createApi>;
+
+/**
+ * Creates what handles a request: authorization, admission, the registry, flow control and the extension APIs. Nothing runs yet.
+ * @throws ConfigError
+ */
+export function createApi(inputs: Inputs) {
+  const { flags, context, egress, admissionConfig } = inputs;
+  const { clock, random, log, signal, metrics } = context;
+  const catalogue = new LiveCatalogue(servedDefinitions);
+  const authorization = reloadingAuthorization(flags, { clock, log, egress, signal, reportMistake: inputs.mistakes.report });
+  const served = inputs.runtimeConfig.view(catalogue, servedDefinitions);
+  const webhooks = new WebhookClient(clock, random, inputs.tracer, egress);
+  const counted = admissionMetrics(metrics);
+  const advertiseAddress = advertisedAddress(flags.advertiseAddress, flags.bindAddress);
+  const plugins = pluginsOf({
+    ...flags,
+    advertiseAddress,
+    strictAddresses: context.featureGates?.get('StrictIPCIDRValidation'),
+    admissionConfig,
+    webhooks,
+    admissionMetrics: counted,
+    authorizer: authorization.authorizer,
+    clock,
+    random,
+    log,
+  });
+  warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
+  const registry = registryOf(inputs, { catalogue, plugins, admissionMetrics: counted });
+  inputs.late.registry = registry;
+
+  // Background work stops later than the shutdown signal aborts, so that requests in flight can finish.
+  const work = new AbortController();
+  const stopBackgroundWork = () => work.abort(new Error('the server has stopped'));
+  // Remove the listener limit, because every request in flight adds an abort listener.
+  setMaxListeners(0, work.signal, signal);
+  const untilStopped: AbortSignal = work.signal;
+  const background = { registry, clock, random, log, signal: untilStopped };
+  const flowControl = openFlowControl(flags, registry, catalogue, clock);
+  const customResources = new CustomResources({
+    ...background,
+    catalogue,
+    webhooks,
+    countConversion: conversionMetrics(metrics),
+  });
+  const proxyClient = proxyClientOf(flags, log);
+  const aggregation = new Aggregation({
+    ...background,
+    catalogue: served,
+    proxyClient,
+    catchUp: (until) => customResources.catchUp(until),
+  });
+  inputs.late.aggregation = aggregation;
+
+  const extensions = { webhooks, customResources, aggregation, proxyClient };
+  return {
+    ...extensions,
+    catalogue,
+    served,
+    authorization,
+    advertiseAddress,
+    registry,
+    flowControl,
+    background,
+    stopBackgroundWork,
+  };
+}
+
+/** @throws ConfigError when a file cannot be read */
+function proxyClientOf({ proxyClientCertFile: cert, proxyClientKeyFile: key }: ApiServerFlags, log: Logger) {
+  return cert === undefined || key === undefined ? undefined : reloadingTls({ cert, key }, log);
+}
+
+function pluginsOf(options: PluginOptions): readonly AdmissionPlugin[] {
+  try {
+    return admissionPlugins(options);
+  } catch (error) {
+    throw error instanceof RangeError ? new ConfigError(error.message) : error;
+  }
+}
+
+function registryOf(
+  { flags, context, store, staleValues, late }: Inputs,
+  parts: { catalogue: Catalogue; plugins: readonly AdmissionPlugin[]; admissionMetrics: AdmissionMetrics },
+): Registry {
+  const { clock, random, log } = context;
+  const servers = () => liveApiServers(store, flags.etcdPrefix);
+  return createRegistry({
+    ...parts,
+    store,
+    staleValues,
+    readAggregated: (path) => defined(late.aggregation, 'aggregation exists before the first request').read(path),
+    prefix: flags.etcdPrefix,
+    expiredRevision: flags.historyRetention > 0 ? () => expiredRevision(store) : undefined,
+    computed: new Map([['componentstatuses', componentStatuses(componentProbes(flags, context, servers))]]),
+    watchCacheSizes: { byDefault: flags.defaultWatchCacheSize, byResource: parseWatchCacheSizes(flags.watchCacheSizes) },
+    eventTtlSeconds: Math.ceil(flags.eventTtl / 1_000),
+    services: { clusterIpRange: flags.serviceClusterIpRange, nodePorts: nodePortRange(flags) },
+    clock,
+    random,
+    log,
+  });
+}

@@ -1,0 +1,93 @@
+import { defined } from '@flotilla/base';
+import { type DaemonContext, type ReloadingTls, warnIgnored } from '@flotilla/process';
+import type { KeyValueStore } from '@flotilla/store-client';
+import { readAdmissionConfig } from '../admission/admission-config.js';
+import type { Aggregation } from '../aggregation/aggregation.js';
+import { readAuthentication } from '../auth/authentication.js';
+import type { TokenAuthenticator } from '../auth/authenticators/authenticator.js';
+import { reviews } from '../auth/reviews/reviews.js';
+import { RuntimeConfig } from '../catalogue/runtime-config.js';
+import type { ApiServerFlags } from '../config.js';
+import { ConfigMistakes } from '../config-mistakes.js';
+import { servedDefinitions } from '../crd/served-definitions.js';
+import { KubeletClient } from '../kubelet-client/kubelet-client.js';
+import { keepsLegacy, missingGroups } from '../legacy-behaviors.js';
+import { servingTls } from '../listener/serving-certificate.js';
+import { measuredStore } from '../metrics/store-metrics.js';
+import type { Registry } from '../requests/registry.js';
+import type { ApiServerOptions } from '../server.js';
+import { encryptAtRest } from '../storage/encryption/encrypt-at-rest.js';
+import { openStore } from '../store-connection.js';
+import { tracedStore } from '../tracing/traced-store.js';
+import { tracerOf } from '../tracing/tracer-of.js';
+import { Egress } from '../webhooks/egress.js';
+
+/** Replacements for files and sockets, supplied by a program that embeds the API server. */
+export interface Embedding {
+  readonly store?: KeyValueStore;
+  /** Names the identity Lease instead of this host's name. */
+  readonly hostname?: string;
+  readonly tls?: ReloadingTls;
+  readonly listen?: ApiServerOptions['listen'];
+  /** Additional token authenticators, tried before those that command-line flags configure. */
+  readonly tokens?: readonly TokenAuthenticator[];
+  onReady?(port: number): void;
+}
+
+/** What a later step provides to an earlier part, which needs it only for requests. */
+interface LateBindings {
+  /** Set by `createApi`. */
+  registry?: Registry;
+  /** Set by `createApi`. */
+  aggregation?: Aggregation;
+  /** Set by `bootstrap`, once the store has been read. */
+  keepsAuditLogs?: () => Promise<boolean>;
+}
+
+export type Inputs = Awaited<ReturnType<typeof openInputs>>;
+
+/**
+ * Reads the configuration files and keys, and opens the clients of the store, the kubelets and the trace collector.
+ * @throws ConfigError
+ */
+export async function openInputs(flags: ApiServerFlags, context: DaemonContext, embedding: Embedding) {
+  const { clock, log, signal, metrics } = context;
+  const late: LateBindings = {};
+  const runtimeConfig = new RuntimeConfig(flags.runtimeConfig, context.featureGates);
+  warnIgnored(log, runtimeConfig.unmatched([...servedDefinitions, ...reviews]));
+  const mistakes = new ConfigMistakes(log);
+  const nonportable = new ConfigMistakes(log);
+  const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile, mistakes.report);
+  const tls = embedding.tls ?? (await servingTls(flags, log));
+  const egress = new Egress(flags, process.env);
+  const authentication = readAuthentication(flags, {
+    ...context,
+    egress,
+    reportMistake: mistakes.report,
+    reportNonportable: nonportable.report,
+    keepsMissingGroups: () => keepsLegacy(defined(late.registry, 'the registry exists before the first request'), missingGroups),
+  });
+
+  const kubeletTls = {
+    cert: flags.kubeletClientCertificate,
+    key: flags.kubeletClientKey,
+    ca: flags.kubeletCertificateAuthority,
+  };
+  const kubelets = new KubeletClient(kubeletTls, log, flags.kubeletPreferredAddressTypes);
+  const tracer = await tracerOf(flags, context);
+  if (tracer !== undefined) kubelets.moreHeaders = () => tracer.headers();
+
+  const connection = embedding.store ? { store: embedding.store, close: async () => {} } : openStore(flags, context, tracer);
+  const measured = measuredStore(connection.store, metrics, clock);
+  const { store, staleValues } = encryptAtRest(
+    tracer === undefined ? measured : tracedStore(measured, tracer),
+    flags,
+    clock,
+    log,
+    signal,
+    metrics,
+    mistakes.report,
+  );
+  const settings = { flags, context, embedding, runtimeConfig, mistakes, nonportable, admissionConfig, late };
+  return { ...settings, tls, egress, authentication, kubelets, tracer, connection, store, staleValues };
+}

@@ -1,0 +1,64 @@
+import { tlsPolicy, zPages } from '@flotilla/process';
+import { openAudit } from '../audit/audit.js';
+import { tokenRequestHandler } from '../auth/token-request.js';
+import { http2Limits } from '../config.js';
+import type { SubresourceHandler } from '../http/exchange.js';
+import { startApiServer } from '../server.js';
+import { podStreamHandlers } from '../subresources/exec/pod-streams.js';
+import { podLogHandler } from '../subresources/log/pod-log.js';
+import { proxyHandlers } from '../subresources/proxy/proxy.js';
+import type { Api } from './api.js';
+import type { Inputs } from './inputs.js';
+
+/** Binds the port and serves requests. */
+export function listen(inputs: Inputs, api: Api): ReturnType<typeof startApiServer> {
+  const { flags, context, embedding, tls, store, runtimeConfig, authentication, egress, tracer, late } = inputs;
+  const { registry, served, customResources, aggregation, flowControl } = api;
+  const { clock, random, log, metrics } = context;
+  // Until the store has been read, the cluster may be an upgraded one.
+  const keepsAllLogs = async () => late.keepsAuditLogs?.() ?? true;
+  return startApiServer({
+    address: flags.bindAddress,
+    port: flags.securePort,
+    tls,
+    listen: embedding.listen,
+    store,
+    registry,
+    catalogue: served,
+    runtimeConfig,
+    requestTimeoutMs: flags.requestTimeout,
+    catchUp: (until) => customResources.catchUp(until),
+    aggregation,
+    authorizer: api.authorization.authorizer,
+    tokens: [...(embedding.tokens ?? []), ...authentication.tokens(registry)],
+    anonymous: authentication.anonymous,
+    frontProxy: authentication.frontProxy,
+    issuerDocuments: authentication.issuerDocuments,
+    handlers: handlersOf(inputs, api),
+    audit: openAudit(flags, { ...context, egress, keepsAllLogs }),
+    tracer,
+    flowControl,
+    storeCheckMs: { health: flags.etcdHealthcheckTimeout, readiness: flags.etcdReadycheckTimeout },
+    tlsPolicy: tlsPolicy(flags),
+    http2: http2Limits(flags),
+    readsInFlightMax: flags.maxRequestsInflight,
+    writesInFlightMax: flags.maxMutatingRequestsInflight,
+    clock,
+    random,
+    log,
+    metrics,
+    zPages: zPages('apiserver', context, ['/version']),
+  });
+}
+
+function handlersOf(
+  { authentication, kubelets, context: { random } }: Inputs,
+  { registry, advertiseAddress }: Api,
+): ReadonlyMap<string, SubresourceHandler> {
+  return new Map([
+    ['pods/log', podLogHandler(registry, kubelets)],
+    ['serviceaccounts/token', tokenRequestHandler(authentication.tokenIssuer(registry))],
+    ...podStreamHandlers(registry, kubelets),
+    ...proxyHandlers(registry, kubelets, random, advertiseAddress),
+  ]);
+}

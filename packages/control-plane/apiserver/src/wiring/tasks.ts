@@ -1,0 +1,65 @@
+import { hostname } from 'node:os';
+import { sleepUnlessAborted } from '@flotilla/base';
+import { advertisedAddress } from '../bootstrap/advertised-address.js';
+import { compactPeriodically } from '../bootstrap/compaction.js';
+import { keepIdentityLease } from '../bootstrap/identity-lease.js';
+import { ServiceIpAddresses } from '../bootstrap/ip-addresses.js';
+import { keepKubernetesService, leaveKubernetesService } from '../bootstrap/kubernetes-service.js';
+import { MasterLeases } from '../bootstrap/master-leases.js';
+import { verifyCachesPeriodically } from '../bootstrap/verify-caches.js';
+import { warnOfTrustedNamespaces } from '../bootstrap/warn-of-trusted-namespaces.js';
+import { firstServiceIp, nodePortRange } from '../config.js';
+import { keepFlowConfig } from '../flow-control/ensure-flow-config.js';
+import { leaveTimeoutMs } from '../limits.js';
+import type { startApiServer } from '../server.js';
+import { keepCheckingRanges } from '../services/out-of-range.js';
+import type { Api } from './api.js';
+import type { Inputs } from './inputs.js';
+
+type KubernetesService = ReturnType<typeof kubernetesServiceOf>;
+
+/** Describes this server as an endpoint of the Service `kubernetes`. */
+export function kubernetesServiceOf(
+  { flags, store, context: { signal } }: Inputs,
+  { background }: Api,
+  server: Awaited<ReturnType<typeof startApiServer>>,
+) {
+  return {
+    ...background,
+    leases: new MasterLeases(store, flags.etcdPrefix, advertisedAddress(flags.advertiseAddress, server.address)),
+    serviceCidr: flags.serviceClusterIpRange,
+    clusterIp: firstServiceIp(flags.serviceClusterIpRange),
+    port: server.port,
+    onLeaseLost: () => server.shedWatches(),
+    signal,
+  };
+}
+
+/** Runs the periodic work of a ready server until the shutdown signal aborts. */
+export async function runTasks(inputs: Inputs, { registry, background }: Api, service: KubernetesService): Promise<void> {
+  const { flags, context, embedding, store } = inputs;
+  const { clock, log, signal } = context;
+  const tasks = [keepKubernetesService(service), keepFlowConfig({ ...background, signal })];
+  if (flags.etcdCompactionInterval > 0) {
+    tasks.push(compactPeriodically(store, flags.etcdCompactionInterval, { clock, log, signal }, flags.historyRetention));
+  }
+  tasks.push(keepCheckingRanges({ ...service, nodePorts: nodePortRange(flags) }, log));
+  // Shutdown does not wait for these, whose requests may hang while the store is down.
+  void keepIdentityLease({ ...background, signal }, embedding.hostname ?? hostname());
+  void new ServiceIpAddresses({ ...background, signal }).start();
+  void warnOfTrustedNamespaces(registry, log);
+  void verifyCachesPeriodically({ ...background, signal });
+  await Promise.all(tasks);
+}
+
+export async function leaveService(service: KubernetesService, { background: { clock, log, signal } }: Api): Promise<void> {
+  await Promise.race([
+    leaveKubernetesService({ ...service, signal }).catch((error: unknown) =>
+      log.warn(
+        { err: error },
+        'failed to remove this server from the endpoints of the kubernetes Service; its lease will expire',
+      ),
+    ),
+    sleepUnlessAborted(clock, leaveTimeoutMs, signal),
+  ]);
+}
