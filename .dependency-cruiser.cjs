@@ -81,7 +81,15 @@ const directoryLayers = {
 
   e2e: [['harness'], ['soak', 'systemd']],
 
-  gateway: [['forward'], ['access'], ['connections', 'routing'], ['tls'], ['gateway-api', 'ingress'], ['l4', 'ownership']],
+  gateway: [
+    ['forward'],
+    ['access'],
+    ['connections', 'routing'],
+    ['tls'],
+    ['gateway-api', 'ingress'],
+    ['l4', 'ownership'],
+    ['wiring'],
+  ],
 
   images: [['blobs', 'credentials', 'garbage-collection', 'layers'], ['files', 'registry'], ['store'], ['own', 'transfer']],
 

@@ -5,9 +5,7 @@ import { type HostnameRecords, hostnamesConfigMap, parseHostnameRecords } from '
 import { Debouncer } from '../debouncer.js';
 import { retryMs, settleMs } from '../limits.js';
 
-interface StoredHostnamesDeps {
-  readonly factory: InformerFactory;
-  changed(): void;
+interface HostnameWriterDeps {
   /** Returns the changes that the ConfigMap's data needs; undefined while that is unknown. */
   plan(records: HostnameRecords, hasExpired: (expiryMs: number) => boolean): Readonly<Record<string, string | null>> | undefined;
   readonly clock: Clock;
@@ -17,25 +15,40 @@ interface StoredHostnamesDeps {
 
 const { namespace, name } = hostnamesConfigMap;
 
-/** Keeps the owners of hostnames in a ConfigMap. Every gateway writes it; the writes are conditional, so they need no leader. */
+/** The owners of hostnames, as a ConfigMap records them. */
 export class StoredHostnames {
   records: HostnameRecords = new Map();
-  readonly #deps: StoredHostnamesDeps;
-  readonly #informer: Informer<ConfigMap>;
-  readonly #steps: ClockSteps;
-  #isWaiting = false;
-  readonly writer: Debouncer;
+  readonly informer: Informer<ConfigMap>;
 
-  constructor(deps: StoredHostnamesDeps) {
-    this.#deps = deps;
-    this.#steps = new ClockSteps(deps.clock);
-    this.writer = new Debouncer(deps.clock, settleMs, () => this.#write());
-    this.#informer = deps.factory.informer(resourceTypes.configMaps, { namespace, fieldSelector: `metadata.name=${name}` });
+  constructor(factory: InformerFactory, changed: () => void) {
+    this.informer = factory.informer(resourceTypes.configMaps, { namespace, fieldSelector: `metadata.name=${name}` });
     const adopt = (stored?: ConfigMap) => {
       this.records = parseHostnameRecords(stored?.data);
-      deps.changed();
+      changed();
     };
-    this.#informer.addHandler({ added: adopt, updated: (_before, stored) => adopt(stored), deleted: () => adopt() });
+    this.informer.addHandler({ added: adopt, updated: (_before, stored) => adopt(stored), deleted: () => adopt() });
+  }
+}
+
+/** Updates the records. Every gateway does; the writes are conditional, so they need no leader. */
+export class HostnameWriter {
+  readonly #stored: StoredHostnames;
+  readonly #deps: HostnameWriterDeps;
+  readonly #steps: ClockSteps;
+  readonly #writes: Debouncer;
+  #isWaiting = false;
+
+  constructor(stored: StoredHostnames, deps: HostnameWriterDeps) {
+    this.#stored = stored;
+    this.#deps = deps;
+    this.#steps = new ClockSteps(deps.clock);
+    this.#writes = new Debouncer(deps.clock, settleMs, () => this.#write());
+  }
+
+  readonly request = (): void => this.#writes.request();
+
+  stop(): void {
+    this.#writes.stop();
   }
 
   /** If only the doubt about the clock delays an expiry, the records are planned again afterwards. */
@@ -46,7 +59,7 @@ export class StoredHostnames {
       this.#isWaiting = true;
       void sleepUnlessAborted(clock, waitMs, signal).then(() => {
         this.#isWaiting = false;
-        if (!signal.aborted) this.writer.request();
+        if (!signal.aborted) this.request();
       });
     }
     return waitMs === 0;
@@ -54,18 +67,19 @@ export class StoredHostnames {
 
   async #write(): Promise<void> {
     const { plan, clock, log, signal } = this.#deps;
-    const [stored] = this.#informer.list();
-    const data = stored && plan(this.records, (expiryMs) => this.#hasExpired(expiryMs));
+    const { informer, records } = this.#stored;
+    const [stored] = informer.list();
+    const data = stored && plan(records, (expiryMs) => this.#hasExpired(expiryMs));
     if (stored === undefined || data === undefined || Object.keys(data).length === 0 || signal.aborted) return;
     try {
       const patch = { metadata: { resourceVersion: stored.metadata.resourceVersion }, data };
-      await this.#informer.resource.patch(name, patch, { namespace, type: 'merge', signal });
+      await informer.resource.patch(name, patch, { namespace, type: 'merge', signal });
     } catch (error) {
       // The watch event of the other write requests the next one.
       if (signal.aborted || hasReason(error, 'Conflict', 'NotFound')) return;
       log.warn({ err: error }, `failed to record the owners of hostnames in ConfigMap ${namespace}/${name}; retrying`);
       await sleepUnlessAborted(clock, retryMs, signal);
-      if (!signal.aborted) this.writer.request();
+      if (!signal.aborted) this.request();
     }
   }
 }

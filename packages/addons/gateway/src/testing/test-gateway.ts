@@ -18,7 +18,8 @@ import { createMetrics } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import { eventually } from '@flotilla/testing';
 import { WebSocketServer } from 'ws';
-import { daemon, type Options } from '../main.js';
+import { daemon } from '../main.js';
+import type { Options } from '../options.js';
 
 export interface Answer {
   readonly code: number | undefined;

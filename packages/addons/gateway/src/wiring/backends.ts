@@ -1,0 +1,33 @@
+import { BackendAddresses } from '../routing/backend-addresses.js';
+import { BackendIsolation } from '../routing/backend-isolation.js';
+import { Backends } from '../routing/backends.js';
+import { ClusterAddresses } from '../routing/cluster-addresses.js';
+import { HostAudit } from '../routing/host-audit.js';
+import type { Cluster } from './cluster.js';
+
+/** Creates what turns a backend into the endpoints that its namespace may reach. */
+export function resolveBackends(
+  cluster: Cluster,
+  clusterDomain: string,
+): { readonly backends: Backends; readonly audit: HostAudit } {
+  const { services, slices, settings, shared, accessWatches, events } = cluster;
+  const nodes = () => accessWatches.watchNodes();
+  const isolation = new BackendIsolation({
+    cluster: new ClusterAddresses({ services, slices, nodes, shared, changed: () => events.emit('nodesListed') }),
+    isEnforced: () => !cluster.trustsNamespaces(),
+    isExempt: settings.allowsClusterBackends,
+  });
+  const addresses = new BackendAddresses({
+    isLenient: () => settings.keepsLegacy('legacy.flotilla.local/local-backends'),
+    isolation,
+  });
+  const backends = new Backends({ services, slices, addresses, isolation, clusterDomain });
+  const audit = new HostAudit(addresses, () => events.emit('backendsRechecked'));
+  const recheck = () => {
+    backends.clearCache();
+    audit.refresh();
+    events.emit('backendsRechecked');
+  };
+  events.on('settingsChanged', recheck).on('nodesListed', recheck);
+  return { backends, audit };
+}

@@ -1,0 +1,115 @@
+import { PendingChanges } from '@flotilla/client';
+import { Configuration } from '../configuration.js';
+import { Debouncer } from '../debouncer.js';
+import { isExclusive, serviceKeyOf } from '../gateway-api/own-service.js';
+import { settleMs } from '../limits.js';
+import { Ownership } from '../ownership/ownership.js';
+import { planRecords } from '../ownership/plan-records.js';
+import { StoredAges } from '../ownership/stored-ages.js';
+import { HostnameWriter, StoredHostnames } from '../ownership/stored-hostnames.js';
+import { Certificates } from '../tls/certificates.js';
+import { type Cluster, onAnyChange } from './cluster.js';
+
+export interface Routes {
+  readonly configuration: Configuration;
+  readonly certificates: Certificates;
+  readonly ownership: Ownership;
+  readonly hostnameWriter: HostnameWriter;
+  /** Compiles the first configuration, once the required informers have synced. */
+  load(): Promise<void>;
+  stop(): void;
+}
+
+/** Keeps the routing tables, the certificates and the owners of hostnames up to date. */
+export function compileRoutes(cluster: Cluster, publishAddresses: readonly string[]): Routes {
+  const { ingresses, classes, secrets, services, settings, shared, gatewayKinds, events, client, clock, log, signal } = cluster;
+  const changed = () => void events.emit('routeInputChanged');
+  const certificates = new Certificates((key) => secrets.get(key));
+  const ages = new StoredAges({ client, factory: cluster.optional, changed, clock, log, signal });
+  const hostnames = new StoredHostnames(cluster.optional, changed);
+  const ownership = new Ownership({
+    ages,
+    hostnames,
+    isEnforced: () => !settings.keepsLegacy('legacy.flotilla.local/unowned-hostnames'),
+    needsConsent: () => !cluster.trustsNamespaces(),
+  });
+  const configuration = new Configuration({
+    ingresses: new PendingChanges(ingresses, changed),
+    classes,
+    gatewayKinds,
+    certificates,
+    secretOf: (key) => secrets.get(key),
+    ownership,
+    placement: {
+      get sharedAddresses() {
+        return [...publishAddresses, ...shared.addresses()];
+      },
+      get hasOnlyNodePorts() {
+        return shared.hasOnlyNodePorts;
+      },
+      hasService: (one) => isExclusive(services.get(serviceKeyOf(one))),
+    },
+    accessWatches: cluster.accessWatches,
+    onIngressChanged: (key) => events.emit('ingressChanged', key),
+    log,
+  });
+  const hostnameWriter = recordHostnames(cluster, hostnames, ownership, configuration);
+
+  const update = async () => {
+    const { plan } = configuration;
+    await configuration.update();
+    hostnameWriter.request();
+    events.emit('configurationUpdated', configuration.plan !== plan);
+  };
+  const reload = new Debouncer(clock, settleMs, async () => {
+    if ([ingresses, classes, secrets, services].every(({ hasSynced }) => hasSynced)) await update();
+  });
+  const replan = () => {
+    configuration.invalidatePlan();
+    reload.request();
+  };
+  events.on('routeInputChanged', reload.request).on('settingsChanged', reload.request);
+  events.on('planInputChanged', replan).on('sharedServiceChanged', replan);
+  classes.addHandler(onAnyChange(reload.request));
+  secrets.addHandler(onAnyChange(replan));
+
+  return {
+    configuration,
+    certificates,
+    ownership,
+    hostnameWriter,
+    async load() {
+      await gatewayKinds.synced(signal);
+      configuration.invalidatePlan();
+      await update();
+      await gatewayKinds.caBundles.synced(signal); // the first plan starts their watches
+      await update();
+    },
+    stop() {
+      reload.stop();
+      hostnameWriter.stop();
+    },
+  };
+}
+
+function recordHostnames(
+  { ingresses, settings: { namespaces }, clock, log, signal }: Cluster,
+  hostnames: StoredHostnames,
+  ownership: Ownership,
+  configuration: Configuration,
+): HostnameWriter {
+  const namespaceExists = (name: string) => namespaces.get(name) !== undefined;
+  const writer = new HostnameWriter(hostnames, {
+    plan(records, hasExpired) {
+      // A record outlasts its objects, so none is written from a partial or restored view.
+      const isCurrent = [ingresses, namespaces].every(({ hasSynced, isRestored }) => hasSynced && !isRestored);
+      const facts = isCurrent && configuration.isComplete ? ownership.recordFacts(records) : undefined;
+      return facts && planRecords({ ...facts, namespaceExists, nowMs: clock.wallMs(), hasExpired });
+    },
+    clock,
+    log,
+    signal,
+  });
+  namespaces.addHandler({ deleted: writer.request });
+  return writer;
+}

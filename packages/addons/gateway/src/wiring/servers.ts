@@ -1,0 +1,110 @@
+import { type Metrics, reloadingTls } from '@flotilla/process';
+import { Counter } from 'prom-client';
+import { ClientCertificates } from '../access/client-certificates.js';
+import { Passwords } from '../access/passwords.js';
+import { AcmeChallenges } from '../acme-challenges.js';
+import { ClientLookup } from '../forward/client-address.js';
+import { Gateway } from '../gateway.js';
+import { DedicatedAddresses } from '../gateway-api/own-addresses.js';
+import { type HttpPort, ListenerServers } from '../l4/listener-servers.js';
+import type { Options } from '../options.js';
+import { Router } from '../router.js';
+import type { Backends } from '../routing/backends.js';
+import { isSharedEntry, type Owner, sharedEntries } from '../routing/rule.js';
+import { defaultCertificate, type StopServer, startServer } from '../servers.js';
+import type { Cluster } from './cluster.js';
+import type { Routes } from './routes.js';
+
+interface ServersDeps {
+  readonly cluster: Cluster;
+  readonly backends: Backends;
+  readonly routes: Routes;
+  readonly metrics: Metrics;
+}
+
+export interface Servers {
+  readonly passwords: Passwords;
+  readonly clientCertificates: ClientCertificates;
+  readonly ownAddresses: DedicatedAddresses;
+  /** Opens the ports that Ingresses share. Those of a Gateway's own address follow the plan. */
+  listen(): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Creates what handles connections and requests. */
+export function createServers(options: Options, { cluster, backends, routes, metrics }: ServersDeps): Servers {
+  const { client, services, slices, shared, accessWatches, events, clock, log, signal } = cluster;
+  const { configuration, ownership } = routes;
+  const { bindAddress: address, tlsCertFile: cert, tlsPrivateKeyFile: key } = options;
+  const fallback = cert === undefined || key === undefined ? undefined : defaultCertificate(reloadingTls({ cert, key }, log));
+  const passwords = new Passwords(accessWatches.secret, clock);
+  const clientCertificates = new ClientCertificates(accessWatches.secret);
+  const isForwarder = (peer: string) => cluster.looksUpClients() && accessWatches.isInternalIp(peer);
+  const gateway = new Gateway({
+    challenges: new AcmeChallenges(client),
+    clients: new ClientLookup({ isForwarder, clock, log }),
+    router: new Router(configuration, backends),
+    settings: cluster.settings,
+    clientCertificates,
+    passwords,
+    isNodeAddress: accessWatches.isNodeAddress,
+    httpsPortFor(httpPort) {
+      if (httpPort === shared.nodePort('http')) return shared.nodePort('https');
+      return httpPort === options.httpPort && options.httpsPort !== 443 ? options.httpsPort : undefined;
+    },
+    counted: requestCounter(metrics),
+    clock,
+    log,
+  });
+  const startHttp = ({ entry, ...own }: HttpPort): Promise<StopServer> => {
+    const certificateFor = (host: string) => configuration.certificateFor(entry.id, host);
+    const clientAuthFor = (host: string) => {
+      const auth = isSharedEntry(entry.id) ? ownership.clientAuthOf(host) : undefined;
+      const trust = auth && clientCertificates.trustOf(auth);
+      return typeof trust === 'string' ? undefined : trust; // without a valid CA, its requests get 503
+    };
+    return startServer(gateway, { address, entry, fallback, certificateFor, clientAuthFor, clock, ...own });
+  };
+  const ownAddresses = new DedicatedAddresses({
+    client,
+    services,
+    slices,
+    clock,
+    signal,
+    plan: () => configuration.plan,
+    startServer: new ListenerServers({ address, configuration, backends, startHttp, clock, log }).start,
+    synced: () => events.emit('routeStatusStale'),
+  });
+  events.on('configurationUpdated', (hasNewPlan) => {
+    if (hasNewPlan) ownAddresses.request();
+  });
+
+  const stops: StopServer[] = [];
+  return {
+    passwords,
+    clientCertificates,
+    ownAddresses,
+    async listen() {
+      stops.push(await startHttp({ entry: sharedEntries.http, port: options.httpPort }));
+      if (fallback !== undefined) stops.push(await startHttp({ entry: sharedEntries.https, port: options.httpsPort }));
+    },
+    async close() {
+      fallback?.tls.close();
+      await Promise.all([ownAddresses.close(), ...stops.map((stop) => stop())]);
+      gateway.close();
+    },
+  };
+}
+
+function requestCounter({ registry }: Metrics): (owner: Owner | undefined, code: number) => void {
+  const requests = new Counter({
+    name: 'flotilla_gateway_requests_total',
+    help: 'Requests by Ingress or route, and status code',
+    labelNames: ['ingress', 'route', 'code'],
+    registers: [registry],
+  });
+  return (owner, code) => {
+    const name = owner === undefined ? '' : `${owner.namespace}/${owner.name}`;
+    requests.inc(owner === undefined || owner.kind === 'Ingress' ? { ingress: name, code } : { route: name, code });
+  };
+}
