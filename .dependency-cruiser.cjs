@@ -100,6 +100,7 @@ const directoryLayers = {
     ['backup', 'devices', 'node', 'probes', 'static-pods'],
     ['pods'],
     ['eviction', 'hollow', 'server', 'shutdown'],
+    ['wiring'],
   ],
 
   loadbalancer: [['haproxy', 'virtual-ip'], ['keepalived']],

@@ -1,0 +1,122 @@
+import { resourceTypes } from '@flotilla/api';
+import type { BackupHolds } from '../backup/backup-holds.js';
+import type { DeviceManager } from '../devices/device-manager.js';
+import { pressureRejection } from '../eviction/admit.js';
+import type { EvictionManager } from '../eviction/eviction-manager.js';
+import type { LoadedImages } from '../images/loaded-images.js';
+import { statusRetry } from '../limits.js';
+import type { ArchivedLogs } from '../logs/ended-logs.js';
+import { podStartCounter } from '../metrics/pod-starts.js';
+import { podTimes } from '../metrics/pod-times.js';
+import { terminationCounter } from '../metrics/terminations.js';
+import type { NodeAgent } from '../node/node-agent.js';
+import type { RuntimeMonitor } from '../node/runtime-monitor.js';
+import type { podEvents } from '../pods/api-events.js';
+import { deletePod } from '../pods/delete-pod.js';
+import { createPodStarter } from '../pods/make-pod-starter.js';
+import { PodWorkers } from '../pods/pod-workers.js';
+import { sysctlRejection } from '../pods/sysctls.js';
+import type { ProbeManager } from '../probes/probe-manager.js';
+import type { NodeShutdown } from '../shutdown/node-shutdown.js';
+import { shutdownRejection } from '../shutdown/shutdown.js';
+import { StatusWriter } from '../status/status-writer.js';
+import type { PodTraces } from '../tracing/pod-traces.js';
+import { VolumeOperations } from '../volumes/operation-metrics.js';
+import type { KubeletContext } from './kubelet-context.js';
+import type { Storage } from './storage.js';
+
+interface WorkerParts {
+  readonly agent: NodeAgent;
+  readonly backupHolds: BackupHolds;
+  readonly devices: DeviceManager;
+  readonly endedLogs: ArchivedLogs;
+  readonly events: ReturnType<typeof podEvents>;
+  readonly eviction: EvictionManager;
+  readonly loadedImages: LoadedImages | undefined;
+  readonly monitor: RuntimeMonitor;
+  readonly probes: ProbeManager;
+  readonly shutdown: NodeShutdown;
+  readonly statuses: StatusWriter;
+  readonly storage: Storage;
+  readonly traces: PodTraces | undefined;
+}
+
+export function createStatusWriter(context: KubeletContext, traces: PodTraces | undefined): StatusWriter {
+  const { client, clock, random, log, metrics } = context;
+  const countTerminations = terminationCounter(metrics);
+  return new StatusWriter({
+    pods: client.resource(resourceTypes.pods),
+    clock,
+    random,
+    log,
+    limits: statusRetry,
+    apiUid: (pod) => context.sources().staticPods.apiUid(pod),
+    onSet: (pod, before, wanted) => {
+      countTerminations(before, wanted);
+      traces?.statusChanged(pod, before, wanted);
+    },
+  });
+}
+
+/** Creates what admits, starts and stops pods. */
+export function createWorkers(context: KubeletContext, parts: WorkerParts): PodWorkers {
+  const { config, host, runtime, client, clock, random, log, metrics, signal } = context;
+  const { devices, events, probes, statuses, storage } = parts;
+  const { nodeIp: hostIp, settings } = config;
+  const { volumes, backoff, starter, configWatches } = createPodStarter({
+    config,
+    client,
+    apiWait: storage.apiWait,
+    runtime,
+    clock,
+    log,
+    events,
+    host,
+    credentials: context.credentials,
+    loadedImages: parts.loadedImages,
+    claims: storage.claims,
+    csi: storage.csi.volumes,
+    devices,
+    volumeOperations: new VolumeOperations(metrics),
+    inputs: storage.inputs,
+    countStart: podStartCounter(metrics),
+    signal,
+    networkProblem: () => parts.monitor.networkProblem,
+    untilStartable: (pod) => parts.backupHolds.untilStartable(pod),
+    services: () => context.sources().services.list(),
+    nodeAllocatable: () => parts.agent.allocatable,
+  });
+  return new PodWorkers({
+    runtime,
+    clock,
+    random,
+    log,
+    events,
+    probes,
+    statuses,
+    volumes,
+    endedLogs: parts.endedLogs,
+    withTerminationMessages: host.withTerminationMessages,
+    devices,
+    starter,
+    configWatches,
+    backoff,
+    hostIp,
+    hostIps: config.nodeIps,
+    resourceClaims: devices.claims,
+    cgroups: settings,
+    times: podTimes(metrics),
+    traces: parts.traces,
+    resyncMs: settings.syncFrequency,
+    node: context.node,
+    fetchNode: () => client.resource(resourceTypes.nodes).get(config.nodeName),
+    ruleRefusal: (pod) =>
+      (parts.shutdown.hasBegun ? shutdownRejection : undefined) ??
+      pressureRejection(pod, parts.eviction.conditions) ??
+      sysctlRejection(pod, settings.allowedUnsafeSysctls),
+    expects: (uid) => context.sources().staticPods.has(uid),
+    finished: (uid) => context.sources().staticPods.finished(uid),
+    shutdown: signal,
+    deletePod: (pod) => deletePod(client, pod),
+  });
+}
