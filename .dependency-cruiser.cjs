@@ -109,7 +109,13 @@ const directoryLayers = {
 
   process: [['logging', 'metrics', 'native', 'reloading'], ['memory', 'version'], ['flags'], ['tls'], ['serving']],
 
-  proxy: [['kernel-table', 'plan'], ['policies', 'probes', 'routes', 'service-health'], ['dataplane', 'wireguard'], ['host']],
+  proxy: [
+    ['kernel-table', 'plan'],
+    ['policies', 'probes', 'routes', 'service-health'],
+    ['dataplane', 'wireguard'],
+    ['host'],
+    ['wiring'],
+  ],
 
   runtimes: [['pinned'], ['local'], ['builtin', 'cri', 'process']],
 

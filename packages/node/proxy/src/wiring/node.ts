@@ -1,0 +1,107 @@
+import { EventEmitter } from 'node:events';
+import { networkInterfaces } from 'node:os';
+import { type EndpointSlice, type Node, type Persisted, resourceTypes, type Service } from '@flotilla/api';
+import { parseSubnet, type Random, type Subnet } from '@flotilla/base';
+import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
+import { EventRecorder } from '@flotilla/controller-kit';
+import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
+import type { DaemonContext } from '@flotilla/process';
+import { runCommand } from '../command.js';
+import { type Config, type Options, readConfig } from '../config.js';
+import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
+import { otherProxyLabel } from '../plan/plan-service.js';
+import { openPodFirewall, type PodGuard } from '../policies/open-pod-firewall.js';
+import { systemPeers } from '../policies/system-peers.js';
+import { RouteTable } from '../routes/route-table.js';
+import { discoverServiceRange } from '../service-range.js';
+import type { EmitWarning } from '../warnings.js';
+
+interface Informers {
+  readonly services: Informer<Service>;
+  readonly slices: Informer<EndpointSlice>;
+  readonly nodes: Informer<Node>;
+}
+
+interface SyncRequests {
+  /** Sync the Service rules. */
+  rules: [];
+  /** Sync everything. */
+  all: [];
+  /** Something else has flushed the proxy's rules, so write them all again. */
+  flushed: [];
+}
+
+/** What all parts of the proxy share. */
+export interface ProxyNode {
+  readonly options: Options;
+  readonly config: Config;
+  readonly context: DaemonContext;
+  readonly clusterCidrs: readonly Subnet[];
+  readonly client: ApiClient;
+  /** Runs `informers`. */
+  readonly factory: InformerFactory;
+  /** No rule waits for this factory, because the proxy may lack permission to list its kinds. */
+  readonly optional: InformerFactory;
+  readonly informers: Informers;
+  readonly recorder: EventRecorder;
+  readonly warn: EmitWarning;
+  readonly kernel: KernelTableDeps & { readonly random: Random };
+  readonly routes: RouteTable;
+  readonly requests: EventEmitter<SyncRequests>;
+  hasSynced(): boolean;
+  /** This node's Node object. */
+  own(): Persisted<Node> | undefined;
+}
+
+export async function connectNode(options: Options, context: DaemonContext, discoversServiceRange: boolean): Promise<ProxyNode> {
+  const { clock, random, log, signal } = context;
+  const client = await connectWithCheckpoints('kube-proxy', options, context);
+  const discovered = discoversServiceRange ? await discoverServiceRange(client, signal) : undefined;
+  const config = readConfig({ ...options, serviceClusterIpRange: discovered ?? options.serviceClusterIpRange });
+  const factory = new InformerFactory(client);
+  const informers: Informers = {
+    services: factory.informer(resourceTypes.services, { labelSelector: `!${otherProxyLabel}` }),
+    slices: factory.informer(resourceTypes.endpointSlices, { labelSelector: '!service.kubernetes.io/headless' }),
+    nodes: factory.informer(resourceTypes.nodes),
+  };
+  const events = client.resource(resourceTypes.events);
+  const recorder = new EventRecorder({ ...context, events, component: 'kube-proxy', host: config.nodeName });
+  const requests = new EventEmitter<SyncRequests>();
+  let flushes = 0;
+  requests.on('flushed', () => {
+    flushes++;
+    requests.emit('all');
+  });
+  return {
+    options,
+    config,
+    context,
+    clusterCidrs: [config.podRange?.text, config.podRange6].flatMap((range) => parseSubnet(range ?? '') ?? []),
+    client,
+    factory,
+    optional: new InformerFactory(client),
+    informers,
+    recorder,
+    warn: (object, reason, message) => recorder.warning(object, reason, message),
+    kernel: { clock, random, log, run: runCommand, flushes: () => flushes },
+    routes: new RouteTable(runCommand, log),
+    requests,
+    hasSynced: () => Object.values(informers).every((informer) => informer.hasSynced),
+    own: () => informers.nodes.get(config.nodeName),
+  };
+}
+
+export function openFirewall({ config, kernel, client, informers, hasSynced }: ProxyNode): Promise<PodGuard> {
+  const { nodes, slices } = informers;
+  return openPodFirewall(config, {
+    ...kernel,
+    client,
+    nodes,
+    nodeName: config.nodeName,
+    systemPeers: () => (hasSynced() ? systemPeers((key) => slices.get(key), nodes.list()) : undefined),
+  });
+}
+
+export function hostAddresses(): readonly string[] {
+  return Object.values(networkInterfaces()).flatMap((addresses) => (addresses ?? []).map(({ address }) => address));
+}

@@ -1,0 +1,58 @@
+import { ApiClient } from '@flotilla/client';
+import { loadConnection } from '@flotilla/controller-kit/daemon';
+import { serviceCidrs } from '../config.js';
+import { hostRules } from '../host/host-rules.js';
+import { Overlay } from '../routes/overlay.js';
+import { TunnelGuard } from '../routes/tunnel-guard.js';
+import { SyncLoop } from '../sync-loop.js';
+import { WarningReporter } from '../warnings.js';
+import type { WireguardConfig } from '../wireguard/flags.js';
+import { openNodeNetwork } from '../wireguard/node-network.js';
+import type { ProxyNode } from './node.js';
+import type { ServiceRules } from './service-rules.js';
+
+export interface PodNetwork {
+  /** The loops that a change of the host's links, addresses or routes concerns. */
+  readonly loops: readonly SyncLoop[];
+  readonly hostLoop: SyncLoop;
+  wireguardProblem(): ReturnType<typeof openNodeNetwork>['problem'];
+  run(signal: AbortSignal): Promise<void> | undefined;
+  close(): Promise<unknown>;
+}
+
+/** Creates the loops that maintain the routes to other nodes' pods and the host's rules, and check for overlapping networks. */
+export function openPodNetwork(node: ProxyNode, wireguard: WireguardConfig | undefined, services: ServiceRules): PodNetwork {
+  const { options, config, context, kernel, hasSynced } = node;
+  const { clock, random, log } = context;
+  const network = openNodeNetwork(wireguard, {
+    ...kernel,
+    ...node.informers,
+    nodeName: config.nodeName,
+    clusterCidrs: node.clusterCidrs,
+    serviceCidrs: serviceCidrs(config),
+    table: node.routes,
+    overlay: new Overlay(kernel.run),
+    guard: new TunnelGuard(kernel),
+    warnings: new WarningReporter(node.warn, log),
+    connectAsNode: async (kubeconfig) =>
+      new ApiClient({
+        connection: await loadConnection({ ...options, kubeconfig }),
+        clock,
+        random,
+        log,
+        userAgent: 'kube-proxy',
+      }),
+  });
+  const checkOverlaps = async () => !hasSynced() || services.overlaps.sync(node.own()).then(() => true);
+  const applyHostRules = hostRules(config, services.dataPlane.name === 'userspace', kernel, services.gateway?.isServing);
+  const overlapLoop = new SyncLoop('checking for overlapping networks', checkOverlaps, context);
+  const routesLoop = new SyncLoop('applying routes', async () => !hasSynced() || network.sync(), context);
+  const hostLoop = new SyncLoop('applying host rules', applyHostRules, context);
+  return {
+    loops: [overlapLoop, ...(config.podRoutes ? [routesLoop, hostLoop] : [])],
+    hostLoop,
+    wireguardProblem: () => network.problem,
+    run: (signal) => network.run?.(() => routesLoop.changed(), signal),
+    close: () => Promise.all([routesLoop.close(), hostLoop.close(), overlapLoop.close()]),
+  };
+}

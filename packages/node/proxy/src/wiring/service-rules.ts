@@ -1,0 +1,156 @@
+import { cpus } from 'node:os';
+import { watchOptIn } from '@flotilla/client';
+import { ChangeMetrics } from '../change-metrics.js';
+import { type Config, serviceCidrs } from '../config.js';
+import type { DataPlane } from '../dataplane/data-plane.js';
+import { setFlowTimeouts } from '../dataplane/nftables/flow-timeouts.js';
+import { openDataPlane } from '../dataplane/open-data-plane.js';
+import { conntrackSize, growConntrackTable } from '../host/conntrack-size.js';
+import { GatewayAddresses } from '../host/gateway-addresses.js';
+import { OriginalClients } from '../host/original-clients.js';
+import { OverlapMonitor } from '../host/overlap-monitor.js';
+import { registerMetrics, syncMetrics } from '../metrics.js';
+import { LocalAddonProbes } from '../own-addons.js';
+import { isInCidr, isLoopback } from '../plan/ip-address.js';
+import type { Flow } from '../plan/rule.js';
+import type { PodGuard } from '../policies/open-pod-firewall.js';
+import { probeAddresses } from '../probes/peers.js';
+import { Proxier } from '../proxier.js';
+import { HealthPorts } from '../service-health/health-ports.js';
+import { isStuck, type ProxyState } from '../service-health/proxy-health.js';
+import { watchServiceCidrs } from '../service-range.js';
+import { SyncLoop } from '../sync-loop.js';
+import { hostAddresses, type ProxyNode } from './node.js';
+
+/** Keeps the data plane in step with the Services and their endpoints. */
+export class ServiceRules {
+  readonly dataPlane: DataPlane;
+  readonly originalClients: OriginalClients;
+  readonly changes: ChangeMetrics;
+  readonly loop: SyncLoop;
+  readonly state: ProxyState;
+  readonly gateway: GatewayAddresses | undefined;
+  readonly overlaps: OverlapMonitor;
+  readonly #node: ProxyNode;
+  readonly #passes: ReturnType<typeof syncMetrics>;
+  readonly #healthPorts: HealthPorts;
+  readonly #ownAddons: LocalAddonProbes;
+  readonly #proxier: Proxier;
+  #overlapsKnown: Promise<void> | undefined;
+  #conntrackGrown: Promise<void> | undefined;
+
+  static async open(node: ProxyNode, firewall: PodGuard): Promise<ServiceRules> {
+    const { config, kernel, routes, requests } = node;
+    const isProbe = ({ client }: Flow) => probeAddresses(node.own()).some((ip) => ip === client);
+    const originalClients = new OriginalClients();
+    const dataPlane = await openDataPlane(config, {
+      ...kernel,
+      routes,
+      onChanged: () => void requests.emit('rules'),
+      // The NetworkPolicy check for userspace mode. As with nftables, the node's own traffic is always allowed.
+      allows: (flow) => isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config) || isProbe(flow),
+      onRelayed: originalClients.onRelayed,
+    });
+    return new ServiceRules(node, dataPlane, originalClients);
+  }
+
+  private constructor(node: ProxyNode, dataPlane: DataPlane, originalClients: OriginalClients) {
+    const { options, config, context, informers, optional, requests } = node;
+    this.#node = node;
+    this.dataPlane = dataPlane;
+    this.originalClients = originalClients;
+    this.#passes = syncMetrics(context.metrics, context.clock);
+    this.changes = new ChangeMetrics(context.metrics, context.clock);
+    this.loop = new SyncLoop('applying rules', () => this.#apply(), context, this.#passes.queued);
+    requests.on('rules', () => this.loop.changed());
+    this.state = { hasSynced: node.hasSynced, lagMs: () => this.loop.lagMs, node: node.own };
+    this.#healthPorts = new HealthPorts(() => !isStuck(this.state));
+    this.#ownAddons = new LocalAddonProbes(informers.slices, config.nodeName);
+    this.gateway = options.gatewayIpv6 ? new GatewayAddresses(optional, () => requests.emit('all')) : undefined;
+    watchServiceCidrs(optional, (cidrs) => {
+      // A ServiceCIDR that covers the nodes' network by mistake must not cut them off.
+      dataPlane.useServiceCidrs?.(cidrs.filter((cidr) => !hostAddresses().some((address) => isInCidr(address, cidr))));
+      this.loop.changed();
+    });
+    this.#proxier = this.#createProxier();
+    this.overlaps = this.#createOverlapMonitor();
+    registerMetrics(context.metrics, this.#proxier, dataPlane);
+  }
+
+  /** Probes this node's add-ons until the signal aborts. */
+  run(signal: AbortSignal): Promise<void> {
+    return this.#ownAddons.run(this.#node.context.clock, () => this.loop.changed(), signal);
+  }
+
+  /** Sets the conntrack timeouts again now, and the size of its table with the next sync. */
+  restoreConntrackSettings(): void {
+    this.#conntrackGrown = undefined;
+    if (this.dataPlane.name === 'nftables') void setFlowTimeouts(this.#node.kernel.run, this.#node.context.log);
+  }
+
+  /** Call it after closing the loop. */
+  async close(): Promise<void> {
+    await this.dataPlane.close();
+    this.#healthPorts.close();
+  }
+
+  async #apply(): Promise<boolean> {
+    const { options, context, hasSynced, own } = this.#node;
+    const { clock, log } = context;
+    if (!hasSynced()) return true;
+    this.#overlapsKnown ??= this.overlaps.sync(own()).catch((err: unknown) => log.debug({ err }, 'failed to list the routes'));
+    await this.#overlapsKnown;
+    const beginMs = clock.monotonicMs();
+    const applied = this.changes.startSync();
+    const isComplete = await this.#proxier.sync().catch((error: unknown) => {
+      this.#passes.failed();
+      throw error;
+    });
+    applied();
+    this.#passes.succeeded((clock.monotonicMs() - beginMs) / 1_000);
+    if (this.dataPlane.name === 'nftables')
+      this.#conntrackGrown ??= growConntrackTable(conntrackSize(options, cpus().length), log);
+    await this.#conntrackGrown;
+    return isComplete;
+  }
+
+  #createProxier(): Proxier {
+    const { options, config, context, informers, optional, warn } = this.#node;
+    let opensBothFamilies: (() => boolean) | undefined;
+    return new Proxier({
+      ...informers,
+      slices: this.#ownAddons,
+      dataPlane: this.dataPlane,
+      healthPorts: this.#healthPorts,
+      nodeName: config.nodeName,
+      nodePortRanges: options.nodeportAddresses,
+      loopbackNodePorts: options.iptablesLocalhostNodeports ?? true,
+      hostAddresses,
+      gatewayIpv6: this.gateway?.beside,
+      opensBothFamilies: () => {
+        opensBothFamilies ??= watchOptIn(optional, 'single-family-source-ranges', () => this.loop.changed());
+        return opensBothFamilies();
+      },
+      warn,
+      log: context.log,
+    });
+  }
+
+  #createOverlapMonitor(): OverlapMonitor {
+    const { config, clusterCidrs, kernel, recorder } = this.#node;
+    const ranges = { services: config.loopbackServices ? [] : serviceCidrs(config), pods: config.podRoutes ? clusterCidrs : [] };
+    const onChanged = (networks: readonly string[]) => {
+      this.dataPlane.useHostNetworks?.(networks);
+      this.loop.changed();
+    };
+    return new OverlapMonitor(ranges, { ...kernel, recorder, onChanged });
+  }
+}
+
+/**
+ * Whether a source address is this node's. That includes the Service CIDR: in userspace mode it is local, so
+ * the node connects to a cluster IP from that same IP.
+ */
+function isOwnAddress(address: string, config: Config): boolean {
+  return serviceCidrs(config).some((cidr) => isInCidr(address, cidr)) || hostAddresses().includes(address);
+}

@@ -1,0 +1,116 @@
+import type { EndpointSlice, Node } from '@flotilla/api';
+import type { Cancel, Clock } from '@flotilla/base';
+import { nodeLoadBalancer } from '@flotilla/client';
+import type { DaemonContext } from '@flotilla/process';
+import { networkOfNode, watchRuleDeletions } from '@flotilla/system';
+import { watchAddresses } from '../host/watch-addresses.js';
+import { watchHost } from '../host/watch-host.js';
+import { resyncMs } from '../limits.js';
+import { zoneLabel } from '../plan/endpoints.js';
+import { nodePortAddresses } from '../plan/node-port-addresses.js';
+import { isSystemSlice } from '../policies/system-peers.js';
+import { runProbes } from '../probes/run-probes.js';
+import { hostAddresses } from './node.js';
+import type { ProxyParts } from './parts.js';
+
+/** Matches deleted rules that indicate a flush of one of the proxy's tables or iptables chains. */
+const flushedRule = / flotilla-[a-z]+ canary | filter (?:FLOTILLA-)?(?:INPUT|FORWARD) /;
+
+/** Requests a sync whenever the API, the kernel's rules or the host's network change. */
+export function watchChanges(parts: ProxyParts): Cancel {
+  const { node, firewall, services, network } = parts;
+  const { options, config, context, informers, requests } = node;
+  const syncAll = () => {
+    for (const loop of [services.loop, firewall, ...network.loops]) loop.changed();
+  };
+  requests.on('all', syncAll);
+  services.changes.watch(informers.services, informers.slices);
+  watchApi(parts, syncAll);
+
+  const usesNftables = services.dataPlane.name === 'nftables' || firewall.problem === undefined;
+  const hostListeners = {
+    onNetwork() {
+      for (const loop of network.loops) loop.changed();
+    },
+    onSysctl() {
+      services.restoreConntrackSettings();
+      syncAll();
+    },
+    onLegacyPoll: () => network.hostLoop.changed(),
+  };
+  const watches = [
+    usesNftables ? watchRuleDeletions(flushedRule, () => requests.emit('flushed'), context.log) : undefined,
+    config.podRoutes ? watchHost(hostListeners, context) : undefined,
+    resync(context.clock, syncAll),
+    watchNodePortAddresses(options.nodeportAddresses, () => services.loop.changed(), context),
+  ];
+  return () => {
+    for (const stop of watches) stop?.();
+  };
+}
+
+/** Requests the first sync once the informers have synced, and then probes the pod network until the proxy stops. */
+export async function startSyncing({ node, services }: ProxyParts): Promise<void> {
+  const { options, config, context, informers, kernel } = node;
+  const { signal } = context;
+  try {
+    await node.factory.synced(signal);
+  } catch {
+    return; // It rejects only on abort.
+  }
+  const own = node.own();
+  if (own !== undefined) node.recorder.normal(own, 'Starting', `Proxying Services in ${services.dataPlane.name} mode`);
+  node.requests.emit('all');
+  const probing = { ...kernel, ...informers, nodeName: config.nodeName, clusterCidrs: config.podRoutes ? node.clusterCidrs : [] };
+  if (options.probeResultsDir !== undefined) await runProbes(options.probeResultsDir, probing, signal);
+}
+
+/** Node heartbeats do not trigger a sync. */
+function watchApi({ node, firewall, services: { loop } }: ProxyParts, onNode: () => void): void {
+  const { services, slices, nodes } = node.informers;
+  const onRules = () => loop.changed();
+  services.addHandler({ added: onRules, updated: onRules, deleted: onRules });
+  slices.addHandler({ added: onRules, updated: onRules, deleted: onRules });
+  const onSlice = (slice: EndpointSlice) => isSystemSlice(slice) && firewall.changed();
+  slices.addHandler({ added: onSlice, updated: onSlice, deleted: onSlice });
+  const network = ({ metadata, spec, status }: Node) =>
+    JSON.stringify([
+      spec?.podCIDR,
+      spec?.podCIDRs,
+      status?.addresses,
+      networkOfNode({ metadata }).podRouting,
+      metadata.labels?.[zoneLabel],
+      metadata.labels?.[nodeLoadBalancer.exclusionLabel],
+    ]);
+  nodes.addHandler({
+    added: onNode,
+    updated: (before, after) => {
+      if (network(before) !== network(after)) onNode();
+    },
+    deleted: onNode,
+  });
+}
+
+/** Syncs periodically, because other programs may remove the rules and routes. */
+function resync(clock: Clock, sync: () => void): Cancel {
+  let cancel = () => {};
+  const again = () => {
+    cancel = clock.after(resyncMs, () => {
+      sync();
+      again();
+    });
+  };
+  again();
+  return () => cancel();
+}
+
+/** @returns undefined if the ranges name only single addresses, as on most nodes, which then need no polling */
+function watchNodePortAddresses(
+  ranges: readonly string[],
+  onChanged: () => void,
+  context: DaemonContext,
+): (() => void) | undefined {
+  const isSingleAddress = (range: string) => range.endsWith(range.includes(':') ? '/128' : '/32');
+  if (!ranges.some((range) => range.includes('/') && !isSingleAddress(range))) return undefined;
+  return watchAddresses(() => nodePortAddresses(undefined, ranges, hostAddresses()), onChanged, context);
+}
