@@ -16,7 +16,7 @@ const causes: Readonly<Record<MemberFault, string>> = {
   former: 'the cluster of this member has been replaced, by a restore or by a recovery from a lost quorum',
   removed: removedText,
   inconsistent: 'the data of this member differs from that of the majority',
-  outvoted: "a majority of this member's peers belongs to another cluster",
+  'refused-by-majority': "a majority of this member's peers belongs to another cluster",
 };
 
 export function faultText(fault: MemberFault, addressee: MessageAudience): string {

@@ -1,5 +1,4 @@
-import { type Cancel, type Clock, ConfigError, type Logger, type Random } from '@flotilla/base';
-import type { RaftNode } from '@flotilla/raft';
+import { ConfigError } from '@flotilla/base';
 import type { ClusterMember } from '../member.js';
 import {
   type Conflict,
@@ -9,87 +8,86 @@ import {
   type MemberFault,
   type PeerRejection,
 } from '../membership/hello.js';
-import { formatId, parseId, randomId } from '../membership/ids.js';
-import { advance, newTimeline, type Timeline } from '../membership/timeline.js';
-import type { MemberStorage } from '../storage/member-storage.js';
+import { formatId, parseId } from '../membership/ids.js';
 import { faultText, type MessageAudience, removedText } from './fault-text.js';
-import type { PeerRecords, StoredPeerRecords } from './peer-records.js';
+import { KnownTimelines, type KnownTimelinesOptions, type StopRecord } from './known-timelines.js';
 
-export interface PeerGuardOptions extends MessageAudience {
-  readonly raft: RaftNode;
-  readonly storage: MemberStorage;
-  readonly records: PeerRecords;
-  /** The interval at which the timeline advances, and the records are saved and announced. */
-  readonly recordMs: number;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly log: Logger;
-  /** Sends this member's hello to the connected peers. */
-  readonly announce: () => void;
+export interface PeerGuardOptions extends MessageAudience, KnownTimelinesOptions {
   /** Called when `unlistedPeers` has grown. */
   readonly onUnlistedPeer: () => void;
   readonly onFatal: (error: unknown) => void;
 }
 
+/** A member goes from `running` to `stopped`, and never back. */
+type GuardState =
+  | {
+      readonly kind: 'running';
+      /** The members at whose address a cluster with a leader has refused the latest connection. */
+      readonly refusedBy: Set<bigint>;
+    }
+  | { readonly kind: 'stopped'; readonly fault: MemberFault };
+
+/** Where the member's data comes from. */
+type DataState =
+  /** It has never had a log entry or a snapshot. */
+  | 'empty'
+  /** It was restored from a snapshot. Restoring one twice repeats all IDs, so a peer may be left over from the earlier restore. */
+  | 'restored'
+  /** It has shared its peers' history. */
+  | 'replicated';
+
 /**
- * Decides which peers this member exchanges messages with, and stops the member if its own data must not take part.
- * See ADR 26.
+ * Decides which peers this member exchanges messages with, and stops the member if its own data must not take part. See ADR 26.
+ *
+ * Invariants, besides those of `KnownTimelines`:
+ * - A peer is not admitted if its hello conflicts with this member's, and is disconnected when their histories turn out to differ.
+ * - A stopped member admits no peer. It saves its fault before it exits, and then does not start again. The exception is
+ *   `refused-by-majority`, which is not saved, because it ends when the peers are replaced.
+ * - An `empty` or `restored` member starts only with its own timeline on disk, and admits a peer only with that peer's on disk.
+ *   Otherwise it could take entries without remembering whose they are. A `replicated` one also serves with a full disk.
+ * - A `restored` member does not stop as emptied, and accepts the news of its removal only from a peer that it has met.
+ * - Only an `empty` member's data directory is ever marked to be discarded.
  */
 export class PeerGuard {
   readonly #options: PeerGuardOptions;
   readonly #id: string;
-  readonly #runId: string;
-  /** This member's own timeline is here only once it is on disk, because a peer must never know a later one. */
-  readonly #timelines = new Map<string, Timeline>();
-  /** The members at whose address a working cluster has turned this one away. */
-  readonly #turnedAwayBy = new Set<bigint>();
+  readonly #timelines: KnownTimelines;
   readonly #unlisted = new Map<bigint, ClusterMember>();
-  #recordedCommit: number;
-  #isDirty = false;
-  #saving: Promise<void> = Promise.resolve();
-  /** Resolves once every data directory that this member has heard of is on disk. */
-  #savingNewcomers: Promise<void> = Promise.resolve();
-  #cancelTimer: Cancel | undefined;
-  #fault: MemberFault | undefined;
+  #state: GuardState;
 
   constructor(options: PeerGuardOptions) {
-    const { storage, records, raft, random } = options;
+    const { storage, records } = options;
+    const stored = records.stored?.clusterId === formatId(storage.identity.clusterId) ? records.stored : undefined;
     this.#options = options;
     this.#id = formatId(storage.identity.memberId);
-    this.#runId = formatId(randomId(random));
-    this.#recordedCommit = raft.status().committed;
-    const { stored } = records;
-    if (stored?.clusterId !== formatId(storage.identity.clusterId)) return;
-    for (const [id, timeline] of Object.entries(stored.timelines)) this.#timelines.set(id, timeline);
-    this.#fault = stored.fault;
+    this.#timelines = new KnownTimelines(options, stored?.timelines ?? {}, () => this.#stopRecord());
+    this.#state =
+      stored?.fault === undefined ? { kind: 'running', refusedBy: new Set() } : { kind: 'stopped', fault: stored.fault };
   }
 
   /** @throws ConfigError if an earlier run has stopped this member, or if it cannot save its first records */
   async start(): Promise<void> {
     const { membership, identity } = this.#options.storage;
-    if (membership.wasRemoved(identity.memberId)) this.#fault ??= 'removed';
-    if (this.#fault !== undefined) throw new ConfigError(faultText(this.#fault, this.#options));
-    if (!this.#timelines.has(this.#id)) await this.#save(newTimeline(this.#runId));
-    // Peers admit a member without a timeline unchecked, as one of an earlier release.
-    if (!this.#timelines.has(this.#id) && this.#needsRecords) throw new ConfigError(unrecorded);
-    this.#recordLater();
+    if (!this.isStopped && membership.wasRemoved(identity.memberId)) this.#state = { kind: 'stopped', fault: 'removed' };
+    if (this.#state.kind === 'stopped') throw new ConfigError(faultText(this.#state.fault, this.#options));
+    if (this.#timelines.ownState === 'unrecorded') await this.#timelines.createOwn();
+    if (this.#timelines.ownState === 'unrecorded' && this.dataState !== 'replicated') throw new ConfigError(unrecorded);
+    this.#timelines.recordPeriodically();
   }
 
   async close(): Promise<void> {
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    await (this.#isDirty ? this.#save() : this.#saving);
+    await this.#timelines.close();
   }
 
   /** True once the member has found that it must not take part. */
   get isStopped(): boolean {
-    return this.#fault !== undefined;
+    return this.#state.kind === 'stopped';
   }
 
-  /** Whether this member has never had a log entry or a snapshot. */
-  get isBlank(): boolean {
+  get dataState(): DataState {
     const { raft, storage } = this.#options;
-    return storage.identity.origin !== 'restored' && !raft.fenced && raft.status().lastIndex <= 1;
+    if (storage.identity.origin === 'restored') return 'restored';
+    return raft.fenced || raft.status().lastIndex > 1 ? 'replicated' : 'empty';
   }
 
   /** Whether a member has ever connected to this one, or to a peer. */
@@ -97,9 +95,9 @@ export class PeerGuard {
     return this.#timelines.has(formatId(id));
   }
 
-  /** Restoring one snapshot twice gives the same IDs, so a peer that was never admitted may speak of the earlier restore. */
+  /** Whether to believe the member `id` that this one was removed. */
   trustsRemovalBy(id: bigint): boolean {
-    return this.#options.storage.identity.origin !== 'restored' || this.hasMet(id);
+    return this.dataState !== 'restored' || this.hasMet(id);
   }
 
   /** The admitted peers whose addition this member has missed. It must reply to them, because one may be the leader. */
@@ -111,8 +109,6 @@ export class PeerGuard {
   hello(): Hello {
     const { storage, raft } = this.#options;
     const { membership } = storage;
-    for (const id of this.#timelines.keys())
-      if (id !== this.#id && membership.wasRemoved(parseId(id))) this.#timelines.delete(id);
     const own = membership.list().find(({ id }) => id === storage.identity.memberId);
     return {
       clusterId: formatId(storage.identity.clusterId),
@@ -121,7 +117,7 @@ export class PeerGuard {
       hasLeader: raft.status().leader !== 0n,
       // A hello travels in a header, which allows only ASCII.
       ...(own !== undefined && { peerUrls: own.peerUrls.filter((url) => /^[!-~]+$/.test(url)) }),
-      timelines: Object.fromEntries(this.#timelines),
+      timelines: this.#timelines.current(),
     };
   }
 
@@ -143,7 +139,7 @@ export class PeerGuard {
     const conflict = this.#judge(own, peer);
     if (conflict !== undefined) return { ...refusalOf(conflict, own, peer), hello: own };
     this.#learn(peer);
-    await this.#savingNewcomers;
+    await this.#timelines.newMembersSaved;
     if (this.isStopped) return { status: 409, message: 'the member has stopped' };
     return this.#wouldForget(peer) ? { status: 409, message: unrecorded } : undefined;
   }
@@ -162,65 +158,63 @@ export class PeerGuard {
 
   /** Notes that the member `id` has accepted a connection. */
   admittedBy(id: bigint): void {
-    this.#turnedAwayBy.delete(id);
+    if (this.#state.kind === 'running') this.#state.refusedBy.delete(id);
   }
 
   /** Notes that whatever runs at the address of the member `id` has refused a connection. */
   refusedBy(id: bigint, peer: Hello): void {
     const conflict = this.#judge(this.hello(), peer);
-    if (conflict === undefined || this.isStopped || !peer.hasLeader) {
-      this.#turnedAwayBy.delete(id);
-      return;
-    }
-    const { raft, log } = this.#options;
-    if (this.#mayDiscard) {
-      this.stop('emptied');
-      return;
-    }
-    this.#turnedAwayBy.add(id);
-    const { voters } = raft.status().conf;
-    if (2 * voters.filter((voter) => !this.#turnedAwayBy.has(voter)).length > voters.length) return;
-    // The first member of a new cluster waits, because the others may be replaced one after another.
-    if (this.#timelines.get(this.#id)?.step === 0) log.error({}, faultText('outvoted', this.#options));
-    else this.stop('outvoted');
+    if (this.#state.kind === 'stopped') return;
+    const { refusedBy } = this.#state;
+    if (conflict === undefined || !peer.hasLeader) refusedBy.delete(id);
+    else if (this.#mayDiscard) this.stop('emptied');
+    else this.#checkMajority(refusedBy.add(id));
   }
 
-  /** Stops the member. It then refuses to start, unless the fault lies with its peers. */
+  /** Stops the member, and reports the fault to `onFatal` once it is saved. */
   stop(fault: MemberFault): void {
     if (this.isStopped) return;
-    this.#fault = fault;
+    this.#state = { kind: 'stopped', fault };
     const text = this.#mayDiscard
       ? 'the data directory is empty, but the cluster already exists; this member replaces itself when it next starts'
       : faultText(fault, this.#options);
-    void this.#save().then(() => this.#options.onFatal(new ConfigError(text)));
+    void this.#timelines.save().then(() => this.#options.onFatal(new ConfigError(text)));
   }
 
   /** A member that an operator has added stays out once it is removed. */
   get #mayDiscard(): boolean {
-    return this.#options.isManaged && this.isBlank && this.#options.storage.identity.origin !== 'joined';
+    return this.#options.isManaged && this.dataState === 'empty' && this.#options.storage.identity.origin !== 'joined';
+  }
+
+  #stopRecord(): StopRecord {
+    if (this.#state.kind === 'running' || this.#state.fault === 'refused-by-majority') return {};
+    return { fault: this.#state.fault, ...(this.#mayDiscard && { discard: true }) };
+  }
+
+  /** Stops the member if the voters that have not refused it are no quorum. */
+  #checkMajority(refusedBy: ReadonlySet<bigint>): void {
+    const { raft, log } = this.#options;
+    const { voters } = raft.status().conf;
+    if (2 * voters.filter((voter) => !refusedBy.has(voter)).length > voters.length) return;
+    // The first member of a new cluster waits, because the others may be replaced one after another.
+    if (this.#timelines.ownState === 'initial') log.error({}, faultText('refused-by-majority', this.#options));
+    else this.stop('refused-by-majority');
   }
 
   /** Finds the conflict with a peer, and stops this member if it is to blame. */
   #judge(own: Hello, peer: Hello): Conflict | undefined {
     const conflict = findConflict(own, peer);
     if (conflict?.blamed !== 'self') return conflict;
-    // Restoring one snapshot twice gives the same IDs, so the peer may be left over from the earlier restore.
-    if (conflict.kind === 'emptied' && this.#options.storage.identity.origin === 'restored')
-      return { kind: 'other-history', blamed: 'neither' };
+    if (conflict.kind === 'emptied' && this.dataState === 'restored') return { kind: 'other-history', blamed: 'neither' };
     this.stop(conflict.kind);
     return conflict;
   }
 
-  /** True for a new or restored member. An upgraded one already shares its peers' history, and serves on with a full disk. */
-  get #needsRecords(): boolean {
-    return this.isBlank || this.#options.storage.identity.origin === 'restored';
-  }
-
-  /** Whether the member has failed to save its record of a peer. It must not take entries without remembering whose they are. */
+  /** Whether the member needs its record of a peer on disk, and has failed to save it. */
   #wouldForget({ memberId, timelines }: Hello): boolean {
     const { records } = this.#options;
     const isSaved = timelines[memberId] === undefined || records.stored?.timelines[memberId] !== undefined;
-    return !isSaved && this.#needsRecords;
+    return !isSaved && this.dataState !== 'replicated';
   }
 
   #isUnlisted(id: bigint): boolean {
@@ -237,59 +231,7 @@ export class PeerGuard {
 
   #learn(peer: Hello): void {
     this.#learnAddress(peer);
-    let hasNewcomer = false;
-    for (const [id, timeline] of Object.entries(peer.timelines)) {
-      const known = this.#timelines.get(id);
-      if (id === this.#id || timeline.step <= (known?.step ?? -1)) continue;
-      if (this.#options.storage.membership.wasRemoved(parseId(id))) continue;
-      this.#timelines.set(id, timeline);
-      this.#isDirty = true;
-      hasNewcomer ||= known === undefined;
-    }
-    if (hasNewcomer) this.#savingNewcomers = this.#save();
-  }
-
-  #recordLater(): void {
-    this.#cancelTimer = this.#options.clock.after(this.#options.recordMs, async () => {
-      await this.#record();
-      if (this.#cancelTimer !== undefined) this.#recordLater();
-    });
-  }
-
-  /** Advances the timeline only after a commit, so that a member that reaches no quorum starts no second history. */
-  async #record(): Promise<void> {
-    const { raft, storage } = this.#options;
-    const { committed } = raft.status();
-    const own = this.#timelines.get(this.#id);
-    if (own === undefined) await this.#save(newTimeline(this.#runId));
-    else if (committed > this.#recordedCommit && storage.membership.list().length > 1) {
-      await this.#save(advance(own, this.#runId));
-      if (this.#timelines.get(this.#id) !== own) this.#recordedCommit = committed;
-    } else if (this.#isDirty) await this.#save();
-  }
-
-  /** Saves and announces the records. Never rejects: a member with a full disk must keep serving reads. */
-  #save(own?: Timeline): Promise<void> {
-    const { records, announce, log } = this.#options;
-    this.#saving = this.#saving.then(async () => {
-      this.#isDirty = false;
-      try {
-        await records.save(this.#records(own));
-        if (own !== undefined) this.#timelines.set(this.#id, own);
-        announce();
-      } catch (error) {
-        this.#isDirty = true;
-        log.debug({ err: error }, 'failed to save the records of the peers; will retry');
-      }
-    });
-    return this.#saving;
-  }
-
-  #records(own: Timeline | undefined): StoredPeerRecords {
-    const { clusterId, timelines } = this.hello();
-    const records = { clusterId, timelines: own === undefined ? timelines : { ...timelines, [this.#id]: own } };
-    if (this.#fault === undefined || this.#fault === 'outvoted') return records;
-    return { ...records, fault: this.#fault, ...(this.#mayDiscard && { discard: true }) };
+    this.#timelines.learn(peer.timelines);
   }
 }
 

@@ -15,7 +15,7 @@ export interface Hello {
 }
 
 /** The reasons why a member must not take part. */
-export type MemberFault = 'emptied' | 'reverted' | 'former' | 'removed' | 'inconsistent' | 'outvoted';
+export type MemberFault = 'emptied' | 'reverted' | 'former' | 'removed' | 'inconsistent' | 'refused-by-majority';
 
 /** Why two members must not exchange messages. */
 export type Conflict =

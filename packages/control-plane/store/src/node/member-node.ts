@@ -339,7 +339,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
    */
   get #awaitsFounder(): boolean {
     const { guard } = this;
-    return this.#options.waitsForAll && guard.isBlank && !this.members().every(({ id }) => guard.hasMet(id));
+    return this.#options.waitsForAll && guard.dataState === 'empty' && !this.members().every(({ id }) => guard.hasMet(id));
   }
 
   #receive(message: Message): void {
