@@ -8,6 +8,8 @@ export interface Subcommand {
   readonly arguments?: string;
   /** Acts on no cluster, so it takes neither `--state-dir` nor `--name`; see `select-cluster.ts`. */
   readonly stateless?: true;
+  /** Run by Docker Compose, systemd or another command, so `flotilla --help` omits it. */
+  readonly internal?: true;
   /** Adds the flags. */
   options?(command: Command): void;
   /**

@@ -11,7 +11,7 @@ test('every command is registered under its own name', async () => {
   for (const [word, load] of Object.entries(subcommands)) assert.equal((await load()).name, word);
 });
 
-test('an unknown command is rejected, and --help lists every command', () => {
+test('an unknown command is rejected, and --help lists every command but the internal ones', () => {
   const [executable, ...args] = flotillaCommand;
   const say = (word: string) => spawnSync(executable, [...args, word], { encoding: 'utf8' });
   for (const word of ['constructor', 'gett']) {
@@ -19,7 +19,8 @@ test('an unknown command is rejected, and --help lists every command', () => {
     assert.deepEqual([status, stderr.split('\n')[0]], [1, `error: unknown command '${word}'`]);
   }
   const { stdout } = say('--help');
-  for (const word of Object.keys(subcommands)) assert.match(stdout, new RegExp(`^  ${word}\\b`, 'm'));
+  const hidden = Object.keys(subcommands).filter((word) => !new RegExp(`^  ${word} `, 'm').test(stdout));
+  assert.deepEqual(hidden, ['certificates', 'host', 'welcome', 'registry', 'supervise']);
 });
 
 test('without a cluster, a command that needs one says how to get one', () => {
@@ -40,6 +41,10 @@ test('help is grouped by task, and the version is printed', () => {
   );
   for (const word of ['version', '--version'])
     assert.equal(/^flotilla \d+\.\d+\.\d+.*, Kubernetes (\S+),/.exec(flotilla(word))?.[1], kubernetesVersion);
+});
+
+test('an internal command has its own help', () => {
+  assert.match(flotilla('supervise', '--help'), /^Usage: flotilla supervise /);
 });
 
 test('bash completes commands, subcommands and flags', requires(program('bash')), () => {

@@ -33,7 +33,6 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
     'rejoin',
     'upgrade',
   ],
-  'Used by Docker Compose and systemd:': ['certificates', 'host', 'welcome', 'registry', 'supervise'],
 };
 
 const printingCommands = ['get', 'logs', 'env', 'version', 'completion'];
@@ -97,7 +96,9 @@ function addSubcommand(
   run: (positional: readonly string[], options: SubcommandOptions) => Promise<void>,
 ): void {
   const command = program
-    .command(subcommand.arguments === undefined ? subcommand.name : `${subcommand.name} ${subcommand.arguments}`)
+    .command(subcommand.arguments === undefined ? subcommand.name : `${subcommand.name} ${subcommand.arguments}`, {
+      hidden: subcommand.internal === true,
+    })
     .description(subcommand.description);
   if (!subcommand.stateless) addSelectionFlags(command);
   subcommand.options?.(command);

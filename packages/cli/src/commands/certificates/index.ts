@@ -5,6 +5,7 @@ import { checkRegistries, refuseSizeChange, refuseSubnetChange } from './check-s
 
 export const certificates: Subcommand = {
   name: 'certificates',
+  internal: true,
   description: 'Create the CAs, certificates and kubeconfigs of a cluster of several hosts, and renew those that expire soon',
   options(command) {
     addClusterFlags(command);

@@ -23,6 +23,7 @@ import { summaryLogger } from './summary-logger.js';
 /** The command that runs on each machine or container of a multi-host cluster. */
 export const host: Subcommand = {
   name: 'host',
+  internal: true,
   arguments: '<name>',
   description: 'Run the processes of one host of a cluster, in the foreground; the cluster flags are the same on every host',
   options(command) {

@@ -19,6 +19,7 @@ const withdrawTimeoutMs = 3_000;
 
 export const registry: Subcommand = {
   name: 'registry',
+  internal: true,
   stateless: true,
   description: 'Serve the registry of "up --registry", in the foreground',
   options(command) {

@@ -8,6 +8,7 @@ import type { Subcommand } from '../command.js';
 /** Runs the process supervisor, which `flotilla up` leaves in the background to manage the cluster's components. */
 export const supervise: Subcommand = {
   name: 'supervise',
+  internal: true,
   description: 'Run the processes of a cluster that "up", "init" or "join" prepared, in the foreground',
   options: (command) => void command.option('--keep-pods', 'leave pods running when the supervisor exits', false),
   async run(_, options) {

@@ -23,6 +23,7 @@ const requestMs = 10_000;
 /** The last step of `docker compose up`. */
 export const welcome: Subcommand = {
   name: 'welcome',
+  internal: true,
   description: 'Create the example in a new Compose cluster, wait until it responds, and print how to use the cluster',
   options(command) {
     addClusterFlags(command);
