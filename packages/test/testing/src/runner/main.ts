@@ -158,6 +158,7 @@ function parseFlags(args: string[]) {
   const flag = { type: 'boolean' } as const;
   const options = {
     title: { type: 'string' },
+    shard: { type: 'string' },
     watch: flag,
     verbose: flag,
     isolate: flag,

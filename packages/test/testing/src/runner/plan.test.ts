@@ -48,6 +48,26 @@ test('a title selects the files that contain it, and a computed title needs a pa
   assert.throws(() => files('computed'), /add the file's path/);
 });
 
+test('the shards of a run partition its files and its checks', () => {
+  const contents = ({ checks, unit, e2e, onNewerNode }: Plan) => [
+    ...checks,
+    ...[...unit, ...e2e].flat(),
+    ...onNewerNode.flat().map((file) => `${file} on a newer Node.js`),
+  ];
+  for (const mode of ['all', 'release'])
+    for (let count = 1; count <= 5; count++) {
+      const shards = Array.from({ length: count }, (_, at) =>
+        planRun([mode], checkout, checkout, { shard: `${at + 1}/${count}` }),
+      );
+      assert.deepEqual(shards.flatMap(contents).sort(), contents(plan(mode)).sort(), `${mode} in ${count} shards`);
+    }
+});
+
+test('a shard that is malformed or has no file is an error', () => {
+  for (const shard of ['', '2', '0/4', '5/4', '1/0', '1/2/3', '9/9'])
+    assert.throws(() => planRun(['all'], checkout, checkout, { shard }), UsageError, shard);
+});
+
 test("tests do not see the user's cluster, Docker engine or proxy", () => {
   const given = { KUBECONFIG: 'a', ETCDCTL_KEY: 'b', FLOTILLA_STATE_DIR: 'c', DOCKER_HOST: 'd', https_proxy: 'e', SEED: '1' };
   assert.deepEqual(

@@ -2,8 +2,9 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { type Batch, formBatches, isEndToEnd, type TestFile } from './batches.js';
 import type { Check } from './lint.js';
+import { dealBatches, parseShard } from './shards.js';
 
-export const usage = `Usage: scripts/test [--title TEXT] [--watch] [--verbose] [--isolate] [all | release | unit | e2e | machines | PATH...]
+export const usage = `Usage: scripts/test [--title TEXT] [--watch] [--verbose] [--isolate] [--shard I/N] [all | release | unit | e2e | machines | PATH...]
 
   (nothing)   lint, types, unit tests and the main end-to-end tests; skips slow tests
   all         as root: also the slow tests; installs system packages; an unexpected skip is a failure
@@ -15,7 +16,8 @@ export const usage = `Usage: scripts/test [--title TEXT] [--watch] [--verbose] [
   --title     only the tests whose title contains TEXT, without lint and types
   --watch     run again whenever a source file changes, without lint and types
   --verbose   print each test and its output, and list the skipped tests
-  --isolate   run each file in its own process`;
+  --isolate   run each file in its own process
+  --shard     run part I of N; together the parts run each file once, and the last also runs lint and types`;
 
 export class UsageError extends Error {}
 
@@ -65,6 +67,7 @@ export interface Flags {
   readonly watch?: boolean;
   readonly verbose?: boolean;
   readonly isolate?: boolean;
+  readonly shard?: string;
 }
 
 /** @returns the files that spell out the title. If none does, it may be computed, so any of the given paths may have it. */
@@ -100,7 +103,7 @@ export function planRun(args: readonly string[], checkout: string, cwd: string, 
     const wanted = files.filter(({ path }) => isWanted(path));
     return flags.isolate ? wanted.map(({ path }) => [path]) : formBatches(wanted, mode === 'default');
   };
-  return {
+  const plan: Plan = {
     mode,
     checks: checksOf(mode, files.length, flags),
     unit: select((path) => mode !== 'e2e' && !isEndToEnd(path)),
@@ -109,4 +112,15 @@ export function planRun(args: readonly string[], checkout: string, cwd: string, 
       (path) => isComplete(mode) && (smokeTest.test(path) || (mode === 'release' && versionSensitive.test(path))),
     ),
   };
+  return flags.shard === undefined ? plan : shardOf(plan, flags.shard);
+}
+
+function shardOf(plan: Plan, text: string): Plan {
+  const shard = parseShard(text);
+  if (shard === undefined) throw new UsageError(`--shard: want a part and the number of parts, such as 2/4, not "${text}"`);
+  const [e2e = [], onNewerNode = [], unit = []] = dealBatches([plan.e2e, plan.onNewerNode, plan.unit], shard);
+  if (e2e.length + onNewerNode.length + unit.length === 0)
+    throw new UsageError(`shard ${text} has no test file; use fewer shards`);
+  // The first shard has the longest batch.
+  return { mode: plan.mode, checks: shard.index === shard.count ? plan.checks : [], unit, e2e, onNewerNode };
 }
