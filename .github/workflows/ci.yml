@@ -4,18 +4,29 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "23 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
+concurrency:
+  group: ${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
+
 jobs:
   test:
-    name: scripts/test ${{ matrix.tier }} on Node.js ${{ matrix.node }}
+    name: ${{ matrix.tier }} ${{ matrix.shard }} on Node.js ${{ matrix.node }}
     strategy:
       fail-fast: false
       matrix:
-        tier: ["", all, release]
-        node: [24, 20] # the one in the releases, and the oldest that Flotilla runs on
+        # A change runs "all", which includes the default tier. Nightly and manual runs use "release", which includes "all".
+        tier: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["all"]' || '["release"]') }}
+        node: [20, 24] # the oldest that Flotilla runs on, and the one in the releases
+        shard: [1/4, 2/4, 3/4, 4/4]
+        exclude:
+          - { tier: all, node: 24 } # it has its own smoke tests on Node.js 24
     runs-on: ubuntu-latest
     # The tests install Debian packages, and create namespaces, mounts and cgroups.
     container:
@@ -31,4 +42,18 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: git config --system safe.directory '*' && scripts/test ${{ matrix.tier }}
+      - run: git config --system safe.directory '*'
+      - uses: actions/cache@v5
+        with:
+          path: |
+            .tools/pnpm-*
+            .tools/test/conda
+          key: tools-${{ matrix.tier }}-${{ hashFiles('package.json', 'packages/test/testing/src/runner/tool-list.ts') }}
+      - id: pnpm
+        run: echo "store=$(scripts/pnpm store path)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v5
+        with:
+          path: ${{ steps.pnpm.outputs.store }}
+          key: pnpm-${{ hashFiles('pnpm-lock.yaml') }}
+          restore-keys: pnpm-
+      - run: scripts/test ${{ matrix.tier }} --shard ${{ matrix.shard }}

@@ -22,6 +22,16 @@ test('every legacy switch is on the page of one release', () => {
   assert.deepEqual(documented.sort(), legacyBehaviors.map(({ name }) => name).sort());
 });
 
+test('the GitHub workflow runs every shard of one tier', () => {
+  const workflow = read('.github/workflows/ci.yml');
+  const shards = /^ +shard: \[(.*)\]$/m.exec(workflow)?.[1]?.split(', ') ?? assert.fail('no shards');
+  assert.deepEqual(
+    shards,
+    shards.map((_, at) => `${at + 1}/${shards.length}`),
+  );
+  assert.match(workflow, /run: scripts\/test \$\{\{ matrix\.tier }} --shard \$\{\{ matrix\.shard }}$/m);
+});
+
 test('the GitHub workflows pass actionlint', requires(releaseRun, program('actionlint')), () => {
   const files = readdirSync(new URL('.github/workflows', checkout)).map((name) => `.github/workflows/${name}`);
   const { status, stdout, stderr } = spawnSync('actionlint', files, { cwd: checkout, encoding: 'utf8' });
