@@ -18,7 +18,7 @@ const directories = groups
 
 function row(directory: string): string {
   const { description } = JSON.parse(read(`${directory}/package.json`)) as { readonly description: string };
-  return `| [\`${directory}\`](../${directory}) | ${description} | ${allowed[basename(directory)]?.join(', ')} |\n`;
+  return `| [\`${directory}\`](../${directory}) | ${description} |\n`;
 }
 
 test('every package has a rule that lists the packages it may import', () => {
@@ -27,7 +27,7 @@ test('every package has a rule that lists the packages it may import', () => {
 
 test('the package table in architecture.md is current', () => {
   const page = 'docs/architecture.md';
-  const table = `| Package | Purpose | May import |\n|---|---|---|\n${directories.map(row).join('')}`;
+  const table = `| Package | Purpose |\n|---|---|\n${directories.map(row).join('')}`;
   if (process.env['UPDATE_GOLDEN'] === '1')
     writeFileSync(
       new URL(page, packages),
