@@ -7,6 +7,7 @@ export {
   createOrReplace,
   /** @deprecated Use `createOrReplace`. */
   createOrReplace as put,
+  upgradedKinds,
 } from './addons/addons.js';
 export { applyObject, checkAppliedName } from './addons/manifests.js';
 export { parseManifests, readManifests } from './addons/read-manifests.js';

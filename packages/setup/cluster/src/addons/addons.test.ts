@@ -13,7 +13,7 @@ import { until } from '@flotilla/testing';
 import { addonNames } from '../topology/addon-names.js';
 import { namespaceCluster } from '../topology/cluster.js';
 import { kubeconfigNames } from '../topology/credential-names.js';
-import { applyAddons, applyAddonsWithRetry, createOrReplace } from './addons.js';
+import { applyAddons, applyAddonsWithRetry, createOrReplace, upgradedKinds } from './addons.js';
 
 const cluster = namespaceCluster({
   controlPlanes: 3,
@@ -151,4 +151,14 @@ test("applying the add-ons again keeps the gateway's LoadBalancer only in a clus
   await services.patch('gateway', { spec: { type: 'LoadBalancer' } }, { namespace: 'kube-system' });
   assert.equal(await typeAfterApplying(true), 'LoadBalancer');
   assert.equal(await typeAfterApplying(false), 'NodePort');
+});
+
+test("an upgrade gives the gateways' Role the ConfigMaps of the new release", async (t) => {
+  const { client, pki } = await start(t);
+  const roles = client.resource(resourceTypes.roles);
+  const metadata = { name: 'flotilla:gateway-settings', namespace: 'kube-system' };
+  await roles.create({ apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', metadata, rules: [] });
+  await applyAddons(client, cluster, pki, upgradedKinds);
+  const { rules } = await roles.get(metadata.name, { namespace: metadata.namespace });
+  assert.ok(rules?.some(({ resourceNames }) => resourceNames?.includes('flotilla-hostnames')));
 });

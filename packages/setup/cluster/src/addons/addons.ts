@@ -26,6 +26,9 @@ const apiStartupMs = 600_000;
 const dashboardManifest = 'addons/dashboard/manifests/dashboard.yaml';
 const cloudManifest = 'control-plane/cloud-controller-manager/manifests/rbac.yaml';
 
+/** The kinds that an upgrade applies: what a new release's add-ons need to work. A Role needs its Namespace. */
+export const upgradedKinds = ['Namespace', 'Role', 'ClusterRole', 'ClusterRoleBinding', 'APIService', 'EndpointSlice'];
+
 /**
  * Creates or updates the objects of the built-in add-ons, and deletes those of disabled ones.
  * Objects that the user's own add-on has taken over stay as they are.

@@ -11,6 +11,7 @@ import {
   type SavedCluster,
   type StateDir,
   storeHostProcesses,
+  upgradedKinds,
 } from '@flotilla/cluster';
 import { ConfigError, progressPrefix, systemClock, unnumberedVersion, withProgress } from '@flotilla/process';
 import { hasPredecessor, stopAllBut } from '@flotilla/supervisor';
@@ -129,7 +130,7 @@ async function finishControlPlane(machine: Machine, pki: string): Promise<void> 
   const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
   await withClient(client, async () => {
     await allowProxyCertificates(client);
-    await applyAddons(client, clusterOf(machine), pki, ['ClusterRole', 'ClusterRoleBinding', 'APIService', 'EndpointSlice']);
+    await applyAddons(client, clusterOf(machine), pki, upgradedKinds);
     await waitForReportedVersion(client, machine);
   });
 }
