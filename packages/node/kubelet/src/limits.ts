@@ -114,9 +114,9 @@ export const runtimeSilenceMaxMs = 30_000;
 
 /** Timeout of a call to a CSI driver. */
 export const csiTimeoutMs = 120_000;
-/** How often the plugin directory is rescanned to retry failed registrations. Flotilla-specific. */
+/** How often the plugin directory is rescanned, and the longest pause between attempts to register. Flotilla-specific. */
 export const pluginRescanMs = 10_000;
-/** The pause after a plugin's first failure to register. Its socket appears before it listens. */
+/** The pause after a plugin's first failure to register, which then doubles. Its socket appears before it listens. */
 export const pluginFirstRetryMs = 500;
 /** How often a CSIDriver is reread to detect a change to `nodeAllocatableUpdatePeriodSeconds`. Flotilla-specific. */
 export const csiDriverRereadMs = 60_000;
@@ -133,7 +133,7 @@ export const draDriverGraceMs = 30_000;
 export const draProbeMs = 5_000;
 /** How long a DRA driver's report on a device's health is valid, unless it says otherwise. */
 export const deviceHealthTimeoutMs = 30_000;
-/** The timeout of a plugin's registration calls. Other plugins wait meanwhile. */
+/** The timeout of a plugin's registration calls. */
 export const pluginRegistrationTimeoutMs = 10_000;
 
 /** Backoff between attempts to unstage a CSI volume. */

@@ -38,8 +38,8 @@ export class CsiDriver {
   }
 
   /** @throws GrpcError in grpc-go's message format, which users search for */
-  call<Q extends Fields, A extends Fields>(method: Method<Q, A>, request: Encodable<Message<Q>>) {
-    return this.#grpc.call(method, request, { timeoutMs: csiTimeoutMs });
+  call<Q extends Fields, A extends Fields>(method: Method<Q, A>, request: Encodable<Message<Q>>, signal?: AbortSignal) {
+    return this.#grpc.call(method, request, { timeoutMs: csiTimeoutMs, signal });
   }
 
   async can(capability: NodeCapability): Promise<boolean> {
@@ -64,6 +64,10 @@ export class CsiDrivers {
     const driver = this.#drivers.get(name);
     if (driver === undefined) throw new VolumeError(`driver name ${name} not found in the list of registered CSI drivers`);
     return driver;
+  }
+
+  has(name: string): boolean {
+    return this.#drivers.has(name);
   }
 
   set(driver: CsiDriver): void {

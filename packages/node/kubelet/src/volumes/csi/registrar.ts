@@ -1,8 +1,10 @@
+import { once } from 'node:events';
 import { type FSWatcher, watch } from 'node:fs';
 import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
-import { GrpcClient } from '@flotilla/protobuf/grpc';
+import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger, sleepUnlessAborted } from '@flotilla/base';
+import { type CallOptions, type Decoded, GrpcClient } from '@flotilla/protobuf/grpc';
+import { KeyedLock } from '../../keyed-lock.js';
 import { pluginFirstRetryMs, pluginRegistrationTimeoutMs, pluginRescanMs } from '../../limits.js';
 import type { AllocatableUpdater } from './allocatable-updater.js';
 import { CsiDriver, type CsiDrivers } from './drivers.js';
@@ -23,129 +25,157 @@ export interface RegistrarOptions {
   readonly log: Logger;
 }
 
-interface Registered {
-  /** Undefined for a device plugin or a DRA driver. */
-  readonly driver?: CsiDriver;
-  /** The socket's inode and ctime. They change when a plugin restarts on the same path. */
-  readonly socket: string;
-  readonly stopUpdates: Cancel;
+type PluginInfo = Decoded<typeof registration.getInfo.response>;
+
+interface PluginSocket {
+  /** The inode and ctime. They change when a plugin restarts on the same path. */
+  readonly identity: string;
+  /** Aborts when the socket disappears or the kubelet stops. */
+  readonly gone: AbortController;
+  readonly firstAttempt: Promise<void>;
+}
+
+/** A plugin's registration, over its attempts. */
+interface Progress {
+  /** Set once the plugin is registered, even if it has not been notified yet. */
+  unregister?: () => void | Promise<void>;
+  /** The error that was last logged. */
+  error?: string;
 }
 
 /**
  * Watches the plugin registry directory. Registers a CSI driver, device plugin or DRA driver when its socket appears, notifies
- * it of the result, and unregisters it when the socket disappears.
+ * it of the result, and unregisters it when the socket disappears. A plugin that does not respond delays no other.
  */
 export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #registryDir: string;
-  readonly #registered = new Map<string, Registered>();
-  readonly #refused = new Map<string, string>();
+  readonly #sockets = new Map<string, PluginSocket>();
+  /** Serializes the scans, the writes to the CSINode, and the plugins at each path. */
+  readonly #lock = new KeyedLock();
   #watcher: FSWatcher | undefined;
-  #cancel: Cancel | undefined;
-  #looking: Promise<void> | undefined;
-  #again = false;
-  #closed = false;
+  #cancelRescan: Cancel | undefined;
+  #isClosed = false;
 
   constructor(options: RegistrarOptions) {
     this.#options = options;
     this.#registryDir = join(options.rootDir, 'plugins_registry');
   }
 
-  /** Scans `plugins_registry` for plugin sockets now, on every change and periodically. */
+  /** Scans for sockets now, on every change and periodically. Resolves once each existing plugin has been tried. */
   async start(): Promise<void> {
     const { log } = this.#options;
     await mkdir(this.#registryDir, { recursive: true, mode: 0o755 });
-    if (this.#closed) return;
-    this.#watcher = watch(this.#registryDir, () => void this.look());
+    if (this.#isClosed) return;
+    this.#watcher = watch(this.#registryDir, () => void this.#scan());
     this.#watcher.on('error', (error) => log.warn({ err: error }, 'failed to watch the plugin registry; relying on polling'));
-    await this.look();
+    await this.#scan();
+    await Promise.all([...this.#sockets.values()].map(({ firstAttempt }) => firstAttempt));
   }
 
   close(): void {
-    this.#closed = true;
-    for (const { stopUpdates } of this.#registered.values()) stopUpdates();
+    this.#isClosed = true;
+    for (const { gone } of this.#sockets.values()) gone.abort();
     this.#watcher?.close();
-    this.#cancel?.();
+    this.#cancelRescan?.();
   }
 
-  /** Scans `plugins_registry` for added and removed sockets. Scans never overlap: a call during a scan queues another. */
-  look(): Promise<void> {
-    this.#again = true;
-    this.#looking ??= this.#lookWhileNeeded().finally(() => {
-      this.#looking = undefined;
-    });
-    return this.#looking;
-  }
-
-  async #lookWhileNeeded(): Promise<void> {
-    const refusedBefore = new Set(this.#refused.keys());
-    while (this.#again && !this.#closed) {
-      this.#again = false;
-      this.#cancel?.();
-      const sockets = await socketsIn(this.#registryDir).catch((error: unknown) => {
-        this.#options.log.warn({ err: error }, 'failed to read the plugin registry');
-        return undefined;
-      });
-      if (sockets === undefined) break;
-      for (const [path, known] of this.#registered) if (sockets.get(path) !== known.socket) await this.#forget(path, known);
-      for (const path of this.#refused.keys()) if (!sockets.has(path)) this.#refused.delete(path);
-      for (const [path, socket] of sockets) if (!this.#registered.has(path)) await this.#register(path, socket);
-    }
-    const pauseMs = [...this.#refused.keys()].some((path) => !refusedBefore.has(path)) ? pluginFirstRetryMs : pluginRescanMs;
-    if (!this.#closed) this.#cancel = this.#options.clock.after(pauseMs, () => void this.look());
-  }
-
-  async #register(path: string, socket: string): Promise<void> {
-    const { rootDir, drivers, nodeDrivers, updater, devicePlugins, log } = this.#options;
-    const plugin = new GrpcClient({ socketPath: path });
-    const call = { timeoutMs: pluginRegistrationTimeoutMs };
-    let driver: CsiDriver | undefined;
-    try {
-      const info = await plugin.call(registration.getInfo, {}, call);
-      const endpoint = info.endpoint === '' ? path : info.endpoint;
-      if (['DevicePlugin', 'DRAPlugin'].includes(info.type) && devicePlugins !== undefined) {
-        this.#registered.set(path, {
-          socket,
-          stopUpdates: await devicePlugins.connect(info.name, endpoint, info.supportedVersions, info.type),
-        });
-      } else {
-        if (info.type !== 'CSIPlugin') throw new Error(`plugins of type ${info.type} are not supported`);
-        if (!info.supportedVersions.some((version) => /^v?1\./.test(version)))
-          throw new Error(`the driver supports CSI ${info.supportedVersions.join(', ')}, but 1.x is required`);
-        driver = new CsiDriver({ name: info.name, endpoint, rootDir });
-        await nodeDrivers.add(info.name, await driver.call(node.getInfo, {}));
-        drivers.set(driver);
-        this.#registered.set(path, { driver, socket, stopUpdates: this.#closed ? () => {} : updater.follow(info.name) });
-        log.info({ driver: info.name, endpoint: info.endpoint }, 'CSI driver registered');
+  #scan(): Promise<void> {
+    const { clock, log } = this.#options;
+    return this.#lock.run('scan', async () => {
+      const found = await socketsIn(this.#registryDir).catch((err) => log.warn({ err }, 'failed to read the plugin registry'));
+      if (this.#isClosed) return;
+      this.#cancelRescan?.();
+      this.#cancelRescan = clock.after(pluginRescanMs, () => void this.#scan());
+      if (found === undefined) return;
+      for (const [path, { identity, gone }] of this.#sockets) {
+        if (found.get(path) === identity) continue;
+        gone.abort();
+        this.#sockets.delete(path);
       }
-      this.#refused.delete(path);
+      for (const [path, identity] of found) {
+        if (this.#sockets.has(path)) continue;
+        const gone = new AbortController();
+        const firstAttempt = new Promise<void>((resolve) => {
+          void this.#lock.run(path, () => this.#serve(path, gone.signal, resolve)).finally(resolve);
+        });
+        this.#sockets.set(path, { identity, gone, firstAttempt });
+      }
+    });
+  }
+
+  /** Keeps a plugin registered until its socket is gone. Never rejects. */
+  async #serve(path: string, gone: AbortSignal, onAttempt: () => void): Promise<void> {
+    const progress: Progress = {};
+    for (let pauseMs = pluginFirstRetryMs; !gone.aborted; pauseMs = Math.min(2 * pauseMs, pluginRescanMs)) {
+      const hasSucceeded = await this.#attempt(path, progress, { timeoutMs: pluginRegistrationTimeoutMs, signal: gone });
+      onAttempt();
+      if (hasSucceeded) break;
+      await sleepUnlessAborted(this.#options.clock, pauseMs, gone);
+    }
+    if (!gone.aborted) await once(gone, 'abort');
+    await progress.unregister?.();
+  }
+
+  /** @returns whether the plugin is registered and has been notified */
+  async #attempt(path: string, progress: Progress, call: CallOptions): Promise<boolean> {
+    const { log } = this.#options;
+    const plugin = new GrpcClient({ socketPath: path });
+    let info: PluginInfo | undefined;
+    try {
+      info = await plugin.call(registration.getInfo, {}, call);
+      progress.unregister ??= await this.#register({ ...info, endpoint: info.endpoint || path }, call.signal);
       await plugin.call(registration.notifyRegistrationStatus, { pluginRegistered: true }, call);
-    } catch (error) {
-      const message = errorMessage(error);
-      if (this.#refused.get(path) !== message) log.warn({ socket: path, error: message }, 'failed to register a plugin');
-      this.#refused.set(path, message);
-      if (this.#registered.has(path)) return; // Keep the driver if it was registered and only NotifyRegistrationStatus failed.
-      driver?.close();
-      await plugin
-        .call(registration.notifyRegistrationStatus, { error: message }, call)
-        .catch((cause: unknown) =>
-          log.debug({ socket: path, error: errorMessage(cause) }, 'failed to notify a plugin of its rejection'),
-        );
+      return true;
+    } catch (cause) {
+      if (call.signal?.aborted) return false;
+      const error = errorMessage(cause);
+      if (progress.error !== error) log.warn({ socket: path, error }, 'failed to register a plugin');
+      progress.error = error;
+      if (info !== undefined && progress.unregister === undefined)
+        await plugin
+          .call(registration.notifyRegistrationStatus, { error }, call)
+          .catch((err: unknown) => log.debug({ socket: path, err }, 'failed to notify a plugin of its rejection'));
+      return false;
     } finally {
       plugin.close();
     }
   }
 
-  async #forget(path: string, { driver, stopUpdates }: Registered): Promise<void> {
+  /** @returns a function that unregisters the plugin */
+  async #register({ type, name, endpoint, supportedVersions }: PluginInfo, signal: AbortSignal | undefined) {
+    const { rootDir, drivers, nodeDrivers, updater, devicePlugins, log } = this.#options;
+    if (['DevicePlugin', 'DRAPlugin'].includes(type) && devicePlugins !== undefined)
+      return devicePlugins.connect(name, endpoint, supportedVersions, type);
+    if (type !== 'CSIPlugin') throw new Error(`plugins of type ${type} are not supported`);
+    if (!supportedVersions.some((version) => /^v?1\./.test(version)))
+      throw new Error(`the driver supports CSI ${supportedVersions.join(', ')}, but 1.x is required`);
+    const driver = new CsiDriver({ name, endpoint, rootDir });
+    try {
+      const nodeInfo = await driver.call(node.getInfo, {}, signal);
+      await this.#lock.run('CSINode', () => nodeDrivers.add(name, nodeInfo).then(() => drivers.set(driver)));
+    } catch (error) {
+      driver.close();
+      throw error;
+    }
+    const stopUpdates = updater.follow(name);
+    log.info({ driver: name, endpoint }, 'CSI driver registered');
+    return () => {
+      stopUpdates();
+      return this.#removeCsiDriver(driver);
+    };
+  }
+
+  async #removeCsiDriver(driver: CsiDriver): Promise<void> {
     const { drivers, nodeDrivers, log } = this.#options;
-    this.#registered.delete(path);
-    stopUpdates();
-    if (driver === undefined) return;
     drivers.delete(driver);
+    if (this.#isClosed) return;
     log.info({ driver: driver.name }, 'CSI driver unregistered');
     // As in Kubernetes, remove the driver from the CSINode even if it is only restarting. It then registers
     // again shortly after.
-    await nodeDrivers.remove(driver.name).catch((error) => log.warn({ err: error }, 'failed to update the CSINode'));
+    await this.#lock
+      .run('CSINode', async () => drivers.has(driver.name) || nodeDrivers.remove(driver.name))
+      .catch((error) => log.warn({ err: error }, 'failed to update the CSINode'));
   }
 }
 
