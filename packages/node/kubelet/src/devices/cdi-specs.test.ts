@@ -28,6 +28,22 @@ test("CDI devices come from names and annotations, with their spec's edits once"
   await assert.rejects(deviceConfig(allocations, hostPaths, { ownRoot: false }), /plain process/);
 });
 
+test("a CDI spec's files are found where the driver's pod put them, or else on the host", async (t) => {
+  const { low, high } = await setUp(t);
+  await writeFile(join(low, 'tool'), '');
+  const mounts = ['/var/lib/kubelet/tool', '/run/only-on-host'].map((path) => `{hostPath: ${path}, containerPath: /a}`);
+  const edits = `mounts: [${mounts}], hooks: [{hookName: createContainer, path: /var/lib/kubelet/tool}]`;
+  await writeFile(join(high, 'files.yaml'), spec(device(2, edits)));
+  const allocations = [{ envs: {}, mounts: [], devices: [], annotations: {}, cdiDevices: [{ name: 'a.io/gpu=2' }] }];
+  const { devices } = await deviceConfig(allocations, new HostPaths(low, { private: ['/run'], shared: [] }), { ownRoot: true });
+  const located = (await devices?.resolveCdi())?.at(-1);
+  assert.deepEqual(
+    located?.mounts?.map(({ hostPath }) => hostPath),
+    [join(low, 'tool'), '/run/only-on-host'],
+  );
+  assert.equal(located?.hooks?.[0]?.path, join(low, 'tool'));
+});
+
 test('an earlier CDI directory takes precedence, and two definitions in one directory conflict', async (t) => {
   const { low, high, read } = await setUp(t);
   await writeFile(join(low, 'old.yaml'), spec(device(0, 'env: [ID=old]')));

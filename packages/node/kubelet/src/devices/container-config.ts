@@ -1,4 +1,5 @@
-import type { ContainerConfig, ContainerRuntime } from '@flotilla/runtimes';
+import { existsSync } from 'node:fs';
+import type { CdiEdits, ContainerConfig, ContainerRuntime } from '@flotilla/runtimes';
 import type { HostPaths } from '../volumes/host-paths.js';
 import type { Allocation } from './protocol.js';
 
@@ -29,12 +30,30 @@ export async function deviceConfig(
   const resolveCdi = async () => {
     if (allNames.length === 0) return [];
     const { readCdiEdits } = await import('./cdi-specs.js'); // Lazy: most nodes need no YAML parser.
-    return readCdiEdits(allNames, [...new Set([await hostPaths.locate('/run/cdi'), '/run/cdi', '/etc/cdi'])]);
+    const edits = await readCdiEdits(allNames, [...new Set([await hostPaths.locate('/run/cdi'), '/run/cdi', '/etc/cdi'])]);
+    return Promise.all(edits.map((one) => withLocatedFiles(one, hostPaths)));
   };
   return {
     envs: Object.entries(merged('envs')).map(([name, value]) => ({ name, value })),
     mounts: await Promise.all(firstByPath(allocations.flatMap(({ mounts }) => mounts)).map(locate)),
     devices: { nodes: await Promise.all(nodes.map(locate)), annotations, cdiNames, resolveCdi },
+  };
+}
+
+/** A spec may come from a pod, which names files as its hostPath volumes do, or from a program on the host. */
+async function withLocatedFiles(edits: CdiEdits, hostPaths: HostPaths): Promise<CdiEdits> {
+  const locate = async (path: string) => {
+    const located = path.startsWith('/') ? await hostPaths.locateHostPath(path) : path;
+    return existsSync(located) ? located : path;
+  };
+  const { mounts, hooks, deviceNodes } = edits;
+  const withHostPath = async <T extends { readonly hostPath?: string }>(one: T): Promise<T> =>
+    one.hostPath === undefined ? one : { ...one, hostPath: await locate(one.hostPath) };
+  return {
+    ...edits,
+    ...(mounts && { mounts: await Promise.all(mounts.map(withHostPath)) }),
+    ...(deviceNodes && { deviceNodes: await Promise.all(deviceNodes.map(withHostPath)) }),
+    ...(hooks && { hooks: await Promise.all(hooks.map(async (hook) => ({ ...hook, path: await locate(hook.path) }))) }),
   };
 }
 
