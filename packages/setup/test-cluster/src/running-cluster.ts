@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, type Wire } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
-import { openLocal } from '@flotilla/store-client';
+import { type KeyValueStore, openLocal } from '@flotilla/store-client';
 import { type ApiAccess, runApiServer, runControllerManager, runScheduler, type User, users } from './assembly.js';
 import { ClusterFiles } from './cluster-files.js';
 import { Component, type Reporter } from './component.js';
@@ -27,7 +27,7 @@ export class RunningCluster {
   readonly nodes: SimulatedNode[] = [];
   readonly #options: ClusterOptions;
   readonly #credentials: Credentials;
-  readonly #store = openLocal({ clock: systemClock, random: systemRandom });
+  readonly #store: KeyValueStore;
   readonly #ending = new AbortController();
   readonly #reporter: Reporter;
   readonly #controlPlane: Component[] = [];
@@ -36,7 +36,12 @@ export class RunningCluster {
   #crash: Error | undefined;
   #stopped: Promise<void> | undefined;
 
-  constructor(options: ClusterOptions, credentials: Credentials) {
+  constructor(
+    options: ClusterOptions,
+    credentials: Credentials,
+    store = openLocal({ clock: systemClock, random: systemRandom }),
+  ) {
+    this.#store = store;
     this.#options = options;
     this.#credentials = credentials;
     setMaxListeners(0, this.#ending.signal);
