@@ -9,7 +9,7 @@ import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
 import { eventually, longRun, requires, until } from '@flotilla/testing';
 import { podResourcesLister } from './devices/protocol.js';
 import { FakeDevicePlugin, stick } from './testing/fake-device-plugin.js';
-import { driverName, FakeDraDriver, putClaim } from './testing/fake-dra-driver.js';
+import { claimsIn, driverName, FakeDraDriver, putClaim } from './testing/fake-dra-driver.js';
 import { eventOf, isReady, statusOf } from './testing/node-objects.js';
 import { nodeName, type TestNode, testNode } from './testing/test-node.js';
 import { registration } from './volumes/csi/protocol.js';
@@ -94,11 +94,8 @@ test("a pod's devices are allocated once, before its volumes, its sandbox and it
 
 /** Registers a DRA driver, and adds a pod with a claim for its device. */
 async function addClaimUser(t: TestContext, node: TestNode, script: string): Promise<FakeDraDriver> {
-  const driver = new FakeDraDriver(t, node.api);
-  await driver.service
-    .on(registration.getInfo, () => ({ type: 'DRAPlugin', name: driverName, supportedVersions: ['v1.DRAPlugin'] }))
-    .on(registration.notifyRegistrationStatus, () => ({}))
-    .listen(join(node.rootDir, 'plugins_registry/dra.sock'));
+  const driver = new FakeDraDriver(t, claimsIn(node.api));
+  await driver.service.listen(join(node.rootDir, 'plugins_registry/dra.sock'));
   const main = {
     name: 'main',
     image: 'test/busybox',

@@ -1,14 +1,17 @@
 import { EventEmitter, on } from 'node:events';
 import type { TestContext } from 'node:test';
-import { type DeviceRequestAllocationResult, kinds, type Pod } from '@flotilla/api';
+import { type DeviceRequestAllocationResult, kinds, type Pod, type ResourceClaim } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import type { FakeCluster } from '@flotilla/client/testing';
 import { TestService } from '@flotilla/protobuf/grpc-testing';
 import { draServices, watchHealth } from '../devices/dra/protocol.js';
+import { registration } from '../volumes/csi/protocol.js';
 
 export const driverName = 'dra.example';
 
-/** A DRA driver that prepares the devices in a claim's allocation. */
+type ReadClaim = (name: string) => ResourceClaim | undefined | Promise<ResourceClaim>;
+
+/** A DRA driver that prepares the devices in a claim's allocation. It registers if it listens in `plugins_registry`. */
 export class FakeDraDriver {
   readonly service = new TestService();
   /** Such as `prepare NAME`. */
@@ -18,24 +21,28 @@ export class FakeDraDriver {
   hasCdi = true;
   readonly #reports = new EventEmitter();
 
-  constructor(t: TestContext, { storage }: FakeCluster, version = 'v1') {
+  constructor(t: TestContext, readClaim: ReadClaim, version = 'v1') {
     const { prepare, unprepare } = defined(draServices.get(`${version}.DRAPlugin`), 'the version is supported');
     const reports = this.#reports;
     const record = (call: string, claims: readonly { readonly name: string }[]) =>
       this.calls.push(`${call} ${claims.map(({ name }) => name)}`);
-    const devicesOf = (name: string) =>
-      storage
-        .find(kinds.resourceClaims, 'default', name)
-        ?.status?.allocation?.devices?.results?.map(({ request, pool, device }) => ({
-          requests: [request],
-          pool,
-          device,
-          cdiNames: this.hasCdi ? [`${driverName}/gpu=${device}`] : [],
-        }));
+    const devicesOf = async (name: string) =>
+      (await readClaim(name))?.status?.allocation?.devices?.results?.map(({ request, pool, device }) => ({
+        requests: [request],
+        pool,
+        device,
+        cdiNames: this.hasCdi ? [`${driverName}/gpu=${device}`] : [],
+      }));
     this.service
-      .on(prepare, ({ claims }) => {
+      .on(registration.getInfo, () => ({ type: 'DRAPlugin', name: driverName, supportedVersions: [`${version}.DRAPlugin`] }))
+      .on(registration.notifyRegistrationStatus, () => ({}))
+      .on(prepare, async ({ claims }) => {
         record('prepare', claims);
-        return { claims: claims.map(({ uid, name }) => ({ uid, result: { error: this.error, devices: devicesOf(name) } })) };
+        const results = claims.map(async ({ uid, name }) => ({
+          uid,
+          result: { error: this.error, devices: await devicesOf(name) },
+        }));
+        return { claims: await Promise.all(results) };
       })
       .on(unprepare, ({ claims }) => {
         record('unprepare', claims);
@@ -51,6 +58,10 @@ export class FakeDraDriver {
   report(device: string, health: 'Healthy' | 'Unhealthy', message = ''): boolean {
     return this.#reports.emit('report', { devices: [{ id: { pool: 'p', device }, health, message }] });
   }
+}
+
+export function claimsIn({ storage }: FakeCluster): ReadClaim {
+  return (name) => storage.find(kinds.resourceClaims, 'default', name);
 }
 
 /** Stores a claim that is reserved for the pods. A device's request has the device's name. */

@@ -12,6 +12,7 @@ import { chooseRuntime } from '../choose-runtime.js';
 import { defaultHousekeeping } from '../housekeeping.js';
 import { runtimeConnectTimeoutMs, stopRetryDelaysMs } from '../limits.js';
 import { type RegistryCredentials, StopDeadline } from '../runtime.js';
+import { shell } from '../testing/runtime-contract.js';
 import { Timings } from '../timings.js';
 import { writeCniConfig } from './cni-config.js';
 import { CriClient } from './cri-client.js';
@@ -282,4 +283,32 @@ test("a runtime's version and handlers are read again after its connection broke
   runtimeHandlers = [{ name: 'kata' }];
   runtime.onChange(() => {}); // Its relist fails, because this server lists nothing.
   await eventually('the upgrade is seen', async () => assert.equal(await read(), '2.0.0,kata'));
+});
+
+test('CDI devices are sent by name, unless containerd would ignore them', async (t) => {
+  const { dir, socketPath, service, client } = await fakeRuntime(t);
+  let enableCDI = true;
+  const sent: string[] = [];
+  service
+    .on(runtimeService.status, () => ({ info: { config: JSON.stringify({ enableCDI }) } }))
+    .on(runtimeService.podSandboxStatus, () => ({ status: { id: 's' } }))
+    .on(imageService.imageStatus, () => ({ image: { id: 'i' } }))
+    .on(runtimeService.createContainer, ({ config }) => {
+      sent.push(...(config?.cdiDevices ?? []).map(({ name }) => name));
+      return { containerId: 'c' };
+    });
+  await service.listen(socketPath);
+  const node = { nodeName: 'n', hostIp: '', rootDir: dir, cgroupRoot: '', sandboxImage: '' };
+  const cdiNames = ['a.io/gpu=0', 'b.io/nic=1'];
+  const create = async (runtimeVersion: string) => {
+    const options = { ...node, client, housekeeping, clock: systemClock, log: silentLogger };
+    const runtime = new CriRuntime(options, { runtimeName: 'containerd', runtimeVersion });
+    const devices = { nodes: [], annotations: {}, cdiNames, resolveCdi: () => assert.fail('the runtime reads the specs') };
+    await runtime.createContainer('s', { ...shell({ dir }, 'true'), devices }).finally(() => runtime.close());
+  };
+  await create('v1.7.2');
+  await assert.rejects(create('v1.7.1'), /needs containerd 1\.7\.2 or later with enable_cdi/);
+  enableCDI = false;
+  await assert.rejects(create('v2.0.0'), /enable_cdi/);
+  assert.deepEqual(sent, cdiNames);
 });

@@ -11,7 +11,7 @@ import { GrpcClient } from '@flotilla/protobuf/grpc';
 import { until } from '@flotilla/testing';
 import { Registry } from 'prom-client';
 import { deviceHealthTimeoutMs, draDriverGraceMs } from '../../limits.js';
-import { driverName, FakeDraDriver, putClaim } from '../../testing/fake-dra-driver.js';
+import { claimsIn, driverName, FakeDraDriver, putClaim } from '../../testing/fake-dra-driver.js';
 import { DeviceManager } from '../device-manager.js';
 import { podResourcesLister } from '../protocol.js';
 
@@ -29,7 +29,7 @@ async function setUp(t: TestContext, version = 'v1') {
   const real = api.client();
   const clock = new ManualClock();
   const client = { clock, random: real.random, log: silentLogger, resource: real.resource.bind(real) } as unknown as ApiClient;
-  const driver = new FakeDraDriver(t, api, version);
+  const driver = new FakeDraDriver(t, claimsIn(api), version);
   await driver.service.listen(join(rootDir, 'dra.sock'));
   const active: Pod[] = [];
   const open = async () => {
