@@ -32,7 +32,7 @@ export async function withPluginDevices(spec: Spec, devices: ContainerDevices, {
     hooks,
     process: {
       ...process,
-      env: lastBy([...process.env, ...edits.flatMap(({ env = [] }) => env)], (entry) => entry.slice(0, entry.indexOf('='))),
+      env: mergedEnvironment([...process.env, ...edits.flatMap(({ env = [] }) => env)]),
       user: { ...process.user, additionalGids: [...new Set([...process.user.additionalGids, ...groups])] },
     },
     mounts: lastBy(mounts, ({ destination }) => destination).sort((a, b) => depth(a) - depth(b)),
@@ -42,6 +42,12 @@ export async function withPluginDevices(spec: Spec, devices: ContainerDevices, {
       ...(linux.resources?.devices && { resources: { ...linux.resources, devices: [...linux.resources.devices, ...rules] } }),
     },
   };
+}
+
+/** `HOME` comes last, as under containerd, where runc adds it after the CDI edits. */
+function mergedEnvironment(entries: readonly string[]): string[] {
+  const isHome = (entry: string) => Number(entry.startsWith('HOME='));
+  return lastBy(entries, (entry) => entry.slice(0, entry.indexOf('='))).sort((a, b) => isHome(a) - isHome(b));
 }
 
 /** A directory stands for all devices below it. */

@@ -54,6 +54,8 @@ export function deviceSuite(test: EngineTest): void {
     };
     const script = '(: >/lib/driver) 2>/dev/null; echo $HOME; busybox stat -c %t:%T /dev/gpu0; cat /lib/driver; busybox id -G';
     assert.deepEqual(await outputWith(subject, script, withDevices([], edits)), ['/cdi', '1:5', 'library', '0 44']);
+    const printed = await outputWith(subject, '', { ...withDevices([], { env: ['GPU=0'] }), command: ['busybox', 'env'] });
+    assert.match(printed.join(), /,GPU=0,HOME=[^,]*$/);
     const hooks = [{ hookName: 'createContainer', path: '/bin/sh', args: ['sh', '-c', '/bin/cat >"$0"', hostPath] }];
     const hooked = outputWith(subject, 'true', withDevices([], { hooks }));
     if (subject.engine === 'none') await assert.rejects(hooked, /cannot run the CDI hook/);
