@@ -10,7 +10,7 @@ import type { Report } from './harness/report.js';
 import type { Figures } from './harness/rounds.js';
 
 interface Flags {
-  readonly fileSystem: 'host' | 'xfs' | 'btrfs';
+  readonly fileSystem: 'host' | 'ext4' | 'xfs' | 'btrfs';
   readonly files: readonly string[];
   readonly pgbench: number;
   readonly rate: number;
@@ -18,6 +18,7 @@ interface Flags {
 }
 
 const vm = 'vm';
+const gap = 'longest gap, s';
 /** With a fill factor of 10, this many units of pgbench's scale take a GiB. */
 const scalePerGibibyte = 7.8;
 const integer = (min: number) => (text: string) => parseInteger(text, { min });
@@ -26,7 +27,7 @@ export const benchBackupPauses: Command = benchmark('backup-pauses', measure)
   .description('How long a backup pauses a pod; needs root, PostgreSQL, and disk space for twice the data')
   .addOption(
     new Option('--file-system <type>', "the node's: the host's, or one on a loop device")
-      .choices(['host', 'xfs', 'btrfs'])
+      .choices(['host', 'ext4', 'xfs', 'btrfs'])
       .default('host'),
   )
   .option('--files [GiB...]', 'volumes of 1 MiB files, of which 1 % change all the time', ['1', '10'])
@@ -38,7 +39,7 @@ async function measure({ fileSystem, files, pgbench, rate, rounds }: Flags, repo
   const sizes = Array.isArray(files) ? files.map(integer(1)) : [];
   const site = await managed(Site.start(vm), (one) => one.end());
   if (fileSystem !== 'host') {
-    const image = `truncate -s ${2 * Math.max(pgbench, ...sizes) + 4}G disk; mkfs.${fileSystem} -q disk`;
+    const image = `truncate -s ${3 * Math.max(pgbench, ...sizes) + 4}G disk; mkfs.${fileSystem} -q disk`;
     await site.sh(
       vm,
       `${image}; mkdir /var/lib/flotilla; mount -o loop disk /var/lib/flotilla; losetup --direct-io=on $(losetup -nO NAME -j disk)`,
@@ -46,7 +47,7 @@ async function measure({ fileSystem, files, pgbench, rate, rounds }: Flags, repo
   }
   await site.sh(vm, 'flotilla init --schedulable --disable=metrics,gateway');
   const database = await BenchDatabase.start(site, vm);
-  const add = (subject: string) => report.addRows(fileSystem, { [subject]: site }, rounds, pauseOfBackup);
+  const add = (subject: string) => report.addRows(fileSystem, { [subject]: site }, rounds, pauseOfBackup, { [gap]: Math.max });
 
   for (const size of sizes) {
     const inPod = (script: string) => site.sh(vm, `kubectl exec db -- sh -ec '${script}'`);
@@ -66,6 +67,7 @@ async function measure({ fileSystem, files, pgbench, rate, rounds }: Flags, repo
   );
   report.note(`The database has ${await database.sh(`psql -Atc "select pg_size_pretty(pg_database_size('postgres'))"`)}`);
   await database.startLoad(rate);
+  await database.sh('sleep 60'); // PostgreSQL writes to its tables only once its buffers are full.
   await add(`${pgbench} GiB, pgbench`);
 }
 
@@ -78,7 +80,7 @@ async function pauseOfBackup(site: Site): Promise<Figures> {
   const ticker = 'touch /tmp/run; while [ -e /tmp/run ]; do cat /proc/uptime; sleep 0.1; done';
   writeFileSync(join(site.shared, 'ticks'), '');
   const ticking = site.sh(vm, `kubectl exec db -- sh -c '${ticker}' >ticks`);
-  await site.soon(vm, 'test -s ticks; sleep 20'); // The pod's load reaches all its files meanwhile.
+  await site.soon(vm, 'test -s ticks');
   const startMs = performance.now();
   const printed = await site.sh(vm, 'flotilla backup create - | head -c 30M | wc -c');
   const untilUploadMs = performance.now() - startMs;
@@ -88,5 +90,5 @@ async function pauseOfBackup(site: Site): Promise<Figures> {
   if (!printed.includes(String(30 * 2 ** 20))) throw new Error(`the backup failed: ${printed}`);
   const ticks = readFileSync(join(site.shared, 'ticks'), 'utf8').trim().split('\n').map(Number.parseFloat);
   const gaps = ticks.slice(1).map((tick, i) => tick - (ticks[i] ?? tick));
-  return { 'longest gap, s': Math.max(...gaps), 'until the upload, s': untilUploadMs / 1_000 };
+  return { [gap]: Math.max(...gaps), 'until the upload, s': untilUploadMs / 1_000 };
 }
