@@ -252,9 +252,19 @@ export class TestMachines {
   /** Partitions these machines from all others. Without names, heals the partition. */
   async split(...names: readonly string[]): Promise<void> {
     const some = `{ ${names.join(', ')} }`;
+    await (names.length === 0 ? shell(this.#inBridge, 'nft delete table bridge split') : this.#dropBetween(some, `!= ${some}`));
+  }
+
+  /** Partitions a machine from these others, while the rest reach both sides. `split()` heals it. */
+  async separate(name: string, others: readonly string[]): Promise<void> {
+    await this.#dropBetween(name, `{ ${others.join(', ')} }`);
+  }
+
+  /** Each side is an nftables expression that matches the machines' names. */
+  async #dropBetween(one: string, other: string): Promise<void> {
     const rules = `add table bridge split; add chain bridge split wires { type filter hook forward priority 0; }
-      add rule bridge split wires iifname ${some} oifname != ${some} drop; add rule bridge split wires iifname != ${some} oifname ${some} drop`;
-    await shell(this.#inBridge, names.length === 0 ? 'nft delete table bridge split' : `nft '${rules}'`);
+      add rule bridge split wires iifname ${one} oifname ${other} drop; add rule bridge split wires iifname ${other} oifname ${one} drop`;
+    await shell(this.#inBridge, `nft '${rules}'`);
   }
 
   /** Reboots the machine with a small disk for `/var/lib`. */
