@@ -11,6 +11,7 @@ const scenarios = [
   'packages/control-plane/store/src/node/processes.test.ts',
   'packages/test/e2e/src/faults.test.ts',
   'packages/test/e2e/src/machine-faults.test.ts',
+  'packages/test/e2e/src/replicated-database.test.ts',
   'packages/test/e2e/src/why-drill.test.ts',
 ];
 

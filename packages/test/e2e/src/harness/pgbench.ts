@@ -6,6 +6,9 @@ import { buildPostgresImage, postgresImage } from './postgres-image.js';
 
 export const hasPostgres: Requirement = feature('PostgreSQL', () => existsSync('/usr/lib/postgresql'));
 
+/** The directory of the installed PostgreSQL's programs. */
+export const postgresPrograms = (): string => `/usr/lib/postgresql/${readdirSync('/usr/lib/postgresql').sort().at(-1)}/bin`;
+
 const claim = (name: string) => `apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: { name: ${name} }
@@ -59,8 +62,10 @@ export class BenchDatabase {
 
   /** Runs a script in which PostgreSQL's programs reach the database. */
   sh(script: string): Promise<string> {
-    const programs = `/usr/lib/postgresql/${readdirSync('/usr/lib/postgresql').sort().at(-1)}/bin`;
-    return this.#site.sh(this.#machine, `export PATH=${programs}:$PATH PGHOST=${this.#address} PGUSER=postgres\n${script}`);
+    return this.#site.sh(
+      this.#machine,
+      `export PATH=${postgresPrograms()}:$PATH PGHOST=${this.#address} PGUSER=postgres\n${script}`,
+    );
   }
 
   /** Starts pgbench, which ends with the pod. */
