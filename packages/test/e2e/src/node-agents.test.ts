@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Container, kinds, type Volume } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
+import { driverName, FakeDraDriver } from '@flotilla/kubelet/testing';
 import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import type { TestCluster } from './harness/cluster.js';
 import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
@@ -70,6 +72,49 @@ test("the kubelet reports its certificates' expiry, and network series with an i
   assert.equal(own.match(/^kubelet_certificate_manager_(client|server)_ttl_seconds \d{6,}$/gm)?.length, 2);
   const cadvisor = await kubectl('get', '--raw', `${metrics}/cadvisor`);
   assert.match(cadvisor, /^container_network_receive_bytes_total\{.*image="pause".*pod="backup"/m);
+});
+
+test("a pod gets a DRA driver's CDI device, which is freed when the pod has finished", async (t) => {
+  const rootDir = join(cluster.stateDir, 'data/kubelet-1');
+  const containerEdits = {
+    env: ['GPU=d0'],
+    deviceNodes: [{ path: '/dev/gpu', hostPath: '/dev/zero' }],
+    mounts: [{ hostPath: '/var/lib/kubelet/gpu-library', containerPath: '/library', options: ['bind'] }],
+  };
+  const cdiSpec = JSON.stringify({ cdiVersion: '0.6.0', kind: `${driverName}/gpu`, devices: [{ name: 'd0', containerEdits }] });
+  mkdirSync(join(rootDir, 'host/run/cdi'), { recursive: true });
+  writeFileSync(join(rootDir, 'host/run/cdi/gpu.json'), cdiSpec);
+  writeFileSync(join(rootDir, 'gpu-library'), 'v1');
+  const driver = new FakeDraDriver(t, (name) => client.resource(kinds.resourceClaims).get(name, { namespace }));
+  await driver.service.listen(join(rootDir, 'plugins_registry/gpu.sock'));
+
+  const resource = { apiVersion: 'resource.k8s.io/v1', metadata: { name: 'gpu' } };
+  const pool = { name: 'p', generation: 1, resourceSliceCount: 1 };
+  const requests = [{ name: 'gpu', exactly: { deviceClassName: 'gpu' } }];
+  const command = ['sh', '-c', 'echo $GPU $(cat /library) $(head -c 3 /dev/gpu | wc -c)'];
+  const objects = [
+    { ...resource, kind: 'DeviceClass', spec: {} },
+    { ...resource, kind: 'ResourceSlice', spec: { driver: driverName, allNodes: true, pool, devices: [{ name: 'd0' }] } },
+    { ...resource, kind: 'ResourceClaimTemplate', spec: { spec: { devices: { requests } } } },
+    {
+      ...resource,
+      apiVersion: 'v1',
+      kind: 'Pod',
+      spec: {
+        restartPolicy: 'Never',
+        resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'gpu' }],
+        containers: [{ name: 'c', image: toolsImage, command, resources: { claims: [{ name: 'gpu' }] } }],
+      },
+    },
+  ];
+  t.after(() => kubectl('delete', 'deviceclass/gpu', 'resourceslice/gpu'));
+  await cluster.kubectl(['create', '-f', '-'], { stdin: JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }) });
+  const pod = () => client.resource(kinds.pods).get('gpu', { namespace });
+  await eventually('the pod finishes', async () => assert.equal((await pod()).status?.phase, 'Succeeded'));
+  const claims = async () => (await client.resource(kinds.resourceClaims).list({ namespace })).items;
+  await eventually('the claim is deleted', async () => (await claims()).length === 0);
+  assert.equal((await kubectl('logs', 'gpu')).trim(), 'd0 v1 3');
+  assert.match(driver.calls.join(), /^prepare (gpu-gpu-\w+),unprepare \1$/);
 });
 
 test('a migrated LoadBalancer Service can be deleted', async () => {
