@@ -42,7 +42,7 @@ async function measure({ fileSystem, files, pgbench, rate, rounds }: Flags, repo
     const image = `truncate -s ${3 * Math.max(pgbench, ...sizes) + 4}G disk; mkfs.${fileSystem} -q disk`;
     await site.sh(
       vm,
-      `${image}; mkdir /var/lib/flotilla; mount -o loop disk /var/lib/flotilla; losetup --direct-io=on $(losetup -nO NAME -j disk)`,
+      `${image}; mkdir /var/lib/flotilla; mount -o loop,discard disk /var/lib/flotilla; losetup --direct-io=on $(losetup -nO NAME -j disk)`,
     );
   }
   await site.sh(vm, 'flotilla init --schedulable --disable=metrics,gateway');
@@ -87,7 +87,8 @@ async function pauseOfBackup(site: Site): Promise<Figures> {
   await site.sh(vm, 'sleep 1; kubectl exec db -- rm /tmp/run');
   await ticking;
   await site.soon(vm, '! ls -d /var/lib/flotilla/data/*/volume-copies');
-  if (!printed.includes(String(30 * 2 ** 20))) throw new Error(`the backup failed: ${printed}`);
+  if (!printed.includes(String(30 * 2 ** 20)) || printed.includes('is paused'))
+    throw new Error(`the backup failed, or had no room for a copy: ${printed}`);
   const ticks = readFileSync(join(site.shared, 'ticks'), 'utf8').trim().split('\n').map(Number.parseFloat);
   const gaps = ticks.slice(1).map((tick, i) => tick - (ticks[i] ?? tick));
   return { [gap]: Math.max(...gaps), 'until the upload, s': untilUploadMs / 1_000 };
