@@ -9,6 +9,7 @@ import { benchDns } from './dns/bench-dns.js';
 import { benchGateway } from './gateway/bench-gateway.js';
 import { benchGrowth } from './growth/bench-growth.js';
 import { benchHostLoss } from './host-loss/bench-host-loss.js';
+import { benchIdleMachine } from './idle-machine.js';
 import { benchLimits } from './limits.js';
 import { benchNetwork } from './network/bench-network.js';
 import { benchIdleNode } from './node/bench-idle-node.js';
@@ -31,6 +32,7 @@ const benchmarks = [
   benchGateway,
   benchGrowth,
   benchHostLoss,
+  benchIdleMachine,
   benchIdleNode,
   benchLimits,
   benchNetwork,

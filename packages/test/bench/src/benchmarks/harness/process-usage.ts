@@ -43,17 +43,24 @@ export function exitedChildrenCpuMs(pid: number): number {
   return ((Number(fields[13]) + Number(fields[14])) / ticksPerSecond) * 1_000;
 }
 
-/**
- * The CPU time of a process and its descendants, running or exited. Running threads are read in nanoseconds, since a tick is
- * longer than most single operations.
- */
+/** The CPU time of a process's running threads. It is read in nanoseconds, since a tick is longer than most single operations. */
+export function threadsCpuMs(pid: number): number {
+  return sumOverThreads(pid, (thread) => Number.parseInt(readFileSync(`${thread}/schedstat`, 'utf8'), 10) / 1e6);
+}
+
+/** The CPU time of a process and its descendants, running or exited. */
 export function treeCpuMs(pid: number): number {
-  let ms = exitedChildrenCpuMs(pid);
+  const childrenOf = (thread: string): readonly string[] => readFileSync(`${thread}/children`, 'utf8').match(/\d+/g) ?? [];
+  const childrenMs = sumOverThreads(pid, (thread) => childrenOf(thread).reduce((ms, child) => ms + treeCpuMs(Number(child)), 0));
+  return exitedChildrenCpuMs(pid) + threadsCpuMs(pid) + childrenMs;
+}
+
+/** @param read gets a thread's directory in /proc */
+function sumOverThreads(pid: number, read: (thread: string) => number): number {
+  let ms = 0;
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
     try {
-      ms += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10) / 1e6;
-      const children = readFileSync(`/proc/${pid}/task/${thread}/children`, 'utf8').match(/\d+/g) ?? [];
-      for (const child of children) ms += treeCpuMs(Number(child));
+      ms += read(`/proc/${pid}/task/${thread}`);
     } catch (error) {
       ignoreCodes('ENOENT', 'ESRCH')(error); // the thread or child has exited
     }

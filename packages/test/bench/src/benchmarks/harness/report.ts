@@ -16,9 +16,13 @@ export class Report {
 
   /** Measures the subjects in turns, and prints a Markdown table with a column for each: medians, ranges, and the ratio of two. */
   async addTable<T>(subjects: Subjects<T>, rounds: number, measure: (subject: T) => Promise<Figures>): Promise<void> {
-    const results = await inTurns(Object.values(subjects), rounds, measure);
-    for (const row of jsonRows(Object.keys(subjects), results)) this.rows.push({ ...row, measure: this.#section + row.measure });
-    this.note(`\n${table(Object.keys(subjects), results)}\n`);
+    this.addResults(Object.keys(subjects), await inTurns(Object.values(subjects), rounds, measure));
+  }
+
+  /** Prints such a table from the rounds of each subject. */
+  addResults(titles: readonly string[], results: readonly (readonly Figures[])[]): void {
+    for (const row of jsonRows(titles, results)) this.rows.push({ ...row, measure: this.#section + row.measure });
+    this.note(`\n${table(titles, results)}\n`);
   }
 
   /** Measures the subjects in turns, and adds a row of medians for each. */
