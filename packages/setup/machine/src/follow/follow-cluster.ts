@@ -6,7 +6,7 @@ import { isControlPlane, isRetired, retirement } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { adminConnection, connect, kubeletConnection } from '../bootstrap/api-clients.js';
-import { markControlPlane } from '../bootstrap/publish-cluster-config.js';
+import { markControlPlane, settingsMap } from '../bootstrap/publish-cluster-config.js';
 import { withStore } from '../bootstrap/store-members.js';
 import { followPublishedCa, republishCa } from '../keys/follow-ca.js';
 import { followMs } from '../limits.js';
@@ -56,9 +56,11 @@ async function followOnce(state: StateDir, saved: SavedCluster, kept: KeptClient
       await markControlPlane(client, machine.host.name, []);
     if (machine.controlPlane) await republishCa(state, client);
     else if (node !== undefined) await followPublishedCa(state, client, node);
-    if (node !== undefined) await followEndpoint(state, machine, client, node);
-    if (node !== undefined) await followWireguard(state, client, node);
-    if (node !== undefined) await followNetwork(state, client, node);
+    if (node === undefined) return;
+    const settings = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
+    await followEndpoint(state, machine, client, node, settings);
+    await followWireguard(state, client, node, settings);
+    await followNetwork(state, client, node, settings);
   });
 }
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isReady, type Node, resourceTypes } from '@flotilla/api';
+import { type ConfigMap, isReady, type Node, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { type Machine, type StateDir, valueInKubeconfig, writePrivate } from '@flotilla/cluster';
 import { adoptedRevision, controlPlaneLabel, revisionAnnotation } from '@flotilla/operations';
@@ -8,7 +8,7 @@ import { ControlClient, runRenewal } from '@flotilla/supervisor';
 import { saveMachine } from '../bootstrap/configure-machine.js';
 import { publishEndpoint, withEndpoint } from '../bootstrap/endpoint-settings.js';
 import { knownApiServers, recordApiServers } from '../bootstrap/known-api-servers.js';
-import { downloadSettings, settingsMap } from '../bootstrap/publish-cluster-config.js';
+import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
 import { waitForControlPlane } from '../bootstrap/readiness.js';
 import { retryWhileBusy } from '../wait-for.js';
 
@@ -16,9 +16,14 @@ import { retryWhileBusy } from '../wait-for.js';
  * Brings this machine and its cluster to the latest endpoint that either has. A control plane is ahead of the
  * cluster after its address has changed, or after the restore of an older snapshot.
  */
-export async function followEndpoint(state: StateDir, machine: Machine, client: ApiClient, node: Node): Promise<void> {
+export async function followEndpoint(
+  state: StateDir,
+  machine: Machine,
+  client: ApiClient,
+  node: Node,
+  { data }: ConfigMap,
+): Promise<void> {
   const { host, controlPlane } = machine;
-  const { data } = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
   const published = Number(data?.['EndpointRevision'] ?? 0);
   const own = machine.settings.endpointRevision ?? 0;
   if (own > published && controlPlane) await publishEndpoint(client, state.pki, machine.settings);

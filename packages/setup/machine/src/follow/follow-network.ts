@@ -1,4 +1,4 @@
-import { type Node, resourceTypes } from '@flotilla/api';
+import { type ConfigMap, type Node, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
@@ -8,9 +8,13 @@ import { saveMachine } from '../bootstrap/configure-machine.js';
 import { settingsMap } from '../bootstrap/publish-cluster-config.js';
 
 /** This machine's part of `flotilla change network`. A control plane that is ahead of the cluster, as after a restore, updates it. */
-export async function followNetwork(state: StateDir, client: ApiClient, node: Node): Promise<void> {
+export async function followNetwork(
+  state: StateDir,
+  client: ApiClient,
+  node: Node,
+  { data = {}, metadata }: ConfigMap,
+): Promise<void> {
   const configMaps = client.resource(resourceTypes.configMaps);
-  const { data = {}, metadata } = await configMaps.get(settingsMap.name, settingsMap);
   const machine = state.load()?.machine;
   const published = parseNetworkSettings(data[networkKey]);
   const own = machine?.settings.network;

@@ -1,4 +1,4 @@
-import { type Node, resourceTypes, wireguardAnnotation } from '@flotilla/api';
+import { type ConfigMap, type Node, resourceTypes, wireguardAnnotation } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { Machine, StateDir } from '@flotilla/cluster';
 import { ControlClient, firewallPreflight } from '@flotilla/supervisor';
@@ -14,9 +14,13 @@ import {
 import { wireguardProblem } from '../preflight/wireguard-checks.js';
 
 /** This machine's part of `flotilla change wireguard`. A control plane that is ahead of the cluster, as after a restore, updates it. */
-export async function followWireguard(state: StateDir, client: ApiClient, node: Node): Promise<void> {
+export async function followWireguard(
+  state: StateDir,
+  client: ApiClient,
+  node: Node,
+  { data = {}, metadata }: ConfigMap,
+): Promise<void> {
   const configMaps = client.resource(resourceTypes.configMaps);
-  const { data = {}, metadata } = await configMaps.get(settingsMap.name, settingsMap);
   const machine = state.load()?.machine;
   if (machine === undefined) return;
   const { annotations = {} } = node.metadata;
