@@ -1550,6 +1550,9 @@ importers:
       '@flotilla/store-client':
         specifier: workspace:*
         version: link:../../lib/store-client
+      '@flotilla/supervisor':
+        specifier: workspace:*
+        version: link:../../setup/supervisor
       '@flotilla/system':
         specifier: workspace:*
         version: link:../../lib/system

@@ -20,6 +20,7 @@ export { Namespaces } from './hosts/namespaces.js';
 export { probeChecks } from './node-results.js';
 export { hostFaults, processFaults } from './processes/fault-injection.js';
 export { hasPredecessor, stopAllBut } from './processes/handover.js';
+export { mallocSettings, nodeFlags } from './processes/node-flags.js';
 export { wasPlaced } from './processes/placed.js';
 export { stopPods } from './processes/stop-pods.js';
 export { longestGraceMs, terminatingPods } from './processes/terminating-pods.js';

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { flotillaBundle } from '@flotilla/testing';
 import { Daemon } from '../support/daemon.js';
 import type { ServerUnderTest } from './server-under-test.js';
 
@@ -25,7 +24,7 @@ export function startControlLoops(
     ...[`--service-account-private-key-file=${server.serviceAccountKey}`, `--root-ca-file=${server.authority}`],
   ];
   const start = (name: string, path: string | undefined, more: readonly string[]) => {
-    const ours = [flotillaBundle, name, '--log-level=info'];
+    const ours = [server.bundle, name, '--log-level=info'];
     const theirs = ['--kube-api-qps=100000', '--kube-api-burst=100000'];
     const args = [...(path === undefined ? ours : theirs), ...common, ...more];
     return new Daemon(path ?? process.execPath, args, { log: join(logDirectory, `${name}.log`), signal: 'SIGKILL' });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ApiClient } from '@flotilla/client';
 import { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
 import { TestAuthority, type TestPair, type TestSubject } from '@flotilla/process/testing';
+import { mallocSettings, nodeFlags } from '@flotilla/supervisor';
 import { flotillaBundle } from '@flotilla/testing';
 import { Client } from 'undici';
 import { managed } from '../support/cleanup.js';
@@ -54,9 +55,10 @@ export class ServerUnderTest {
   static async start(options: ServerOptions = {}): Promise<ServerUnderTest> {
     const { subject = 'flotilla', storeMembers = 3, storeTls = false, bundle = flotillaBundle } = options;
     const program = subject === 'stock' ? 'etcd' : 'flotilla';
-    const store = await managed(StoreCluster.start({ program, bundle, members: storeMembers, tls: storeTls }), (started) =>
-      started.wipe(),
-    );
+    // Flotilla's processes get the settings that a supervisor gives them.
+    const settings = { env: mallocSettings, nodeFlags: nodeFlags('store') };
+    const starting = StoreCluster.start({ program, bundle, members: storeMembers, tls: storeTls, ...settings });
+    const store = await managed(starting, (started) => started.wipe());
     const server = new ServerUnderTest(subject, store, bundle);
     await server.start();
     return server;
@@ -126,8 +128,8 @@ export class ServerUnderTest {
     const [program = '', ...args] =
       this.#subject === 'stock'
         ? [requiredProgram('kube-apiserver'), `--advertise-address=${address}`, '--endpoint-reconciler-type=none']
-        : [process.execPath, this.bundle, 'apiserver', '--log-level=warn'];
-    this.#daemon = new Daemon(program, [...args, ...this.#flags()], { log, signal: 'SIGKILL' });
+        : [process.execPath, ...nodeFlags('apiserver'), this.bundle, 'apiserver', '--log-level=warn'];
+    this.#daemon = new Daemon(program, [...args, ...this.#flags()], { log, signal: 'SIGKILL', env: mallocSettings });
     await pollUntil('the API server is ready', () => this.#ready(), { ...polling, daemons: [this.#daemon] });
     return performance.now() - beganMs;
   }

@@ -8,6 +8,8 @@ interface DaemonOptions {
   readonly log?: string;
   /** The signal that stops it; SIGTERM by default. */
   readonly signal?: NodeJS.Signals;
+  /** Additional environment variables. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** A child process that runs until the scope ends. */
@@ -17,10 +19,13 @@ export class Daemon {
   readonly #closed: Promise<unknown>;
   #failure: string | undefined;
 
-  constructor(program: string, args: readonly string[], { log, signal }: DaemonOptions = {}) {
+  constructor(program: string, args: readonly string[], { log, signal, env }: DaemonOptions = {}) {
     const file = log === undefined ? undefined : openSync(log, 'a');
     this.#log = log;
-    this.#child = spawn(program, args, { stdio: ['ignore', file ?? 'ignore', file ?? 'inherit'] });
+    this.#child = spawn(program, args, {
+      env: { ...process.env, ...env },
+      stdio: ['ignore', file ?? 'ignore', file ?? 'inherit'],
+    });
     if (file !== undefined) closeSync(file);
     this.#child.on('error', ({ message }) => {
       this.#failure = message;

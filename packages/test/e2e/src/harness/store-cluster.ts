@@ -24,6 +24,8 @@ export interface StoreClusterOptions {
   /** Mutual TLS on the client and peer ports. */
   readonly tls?: boolean;
   readonly flags?: readonly string[];
+  /** Options of Node.js itself. */
+  readonly nodeFlags?: readonly string[];
   /** Additional environment variables for the members. */
   readonly env?: Readonly<Record<string, string>>;
   /**
@@ -52,6 +54,7 @@ export class StoreCluster {
     members = 3,
     tls = false,
     flags = [],
+    nodeFlags = [],
     env = {},
     cuttable = false,
   }: StoreClusterOptions) {
@@ -76,7 +79,17 @@ export class StoreCluster {
       const peer = `${scheme}://${address}:2380`;
       const urls = { client: `${scheme}://${address}:2379`, peer, advertisedPeer: peerAddress(i) };
       const { folder } = this;
-      return new StoreMember({ program, bundle, name: `n${i + 1}`, urls, folder, flags: shared, env, agent: this.#agent });
+      return new StoreMember({
+        program,
+        bundle,
+        nodeFlags,
+        name: `n${i + 1}`,
+        urls,
+        folder,
+        flags: shared,
+        env,
+        agent: this.#agent,
+      });
     });
   }
 
@@ -145,6 +158,7 @@ export class StoreCluster {
 interface StoreMemberOptions {
   readonly program: StoreProgram;
   readonly bundle: string;
+  readonly nodeFlags: readonly string[];
   readonly name: string;
   readonly urls: { readonly client: string; readonly peer: string; readonly advertisedPeer: string };
   readonly folder: string;
@@ -177,12 +191,12 @@ export class StoreMember {
 
   /** Starts the member, or restarts it with its existing data. */
   start(): void {
-    const { program, bundle, env } = this.#options;
+    const { program, bundle, nodeFlags, env } = this.#options;
     const log = openSync(this.#logFile, 'a');
     const [command, args] =
       program === 'etcd'
         ? ['etcd', ['--logger=zap', '--log-level=warn']]
-        : [process.execPath, [bundle, 'store', '--log-level=warn']];
+        : [process.execPath, [...nodeFlags, bundle, 'store', '--log-level=warn']];
     this.#child = spawn(command, [...args, ...this.#flags()], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...env },
