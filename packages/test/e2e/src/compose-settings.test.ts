@@ -108,6 +108,28 @@ test('a pod reads and writes the files of SHARED_DIR', async () => {
   assert.equal(readFileSync(join(project.directory, 'src/output'), 'utf8'), 'from the laptop');
 });
 
+test('nodes run what Docker and skopeo have pushed to the registry', requires(releaseRun, program('skopeo')), async () => {
+  project.write('.env', `${settings}COMPOSE_PROFILES=registry\n`);
+  await compose('up', '-d', '--wait');
+  await project.shell(`docker tag busybox:1.37 localhost:5001/myapp && docker push localhost:5001/myapp
+    skopeo copy --src-tls-verify=false --dest-tls-verify=false docker://127.0.0.1:5000/library/box:1 docker://localhost:5001/box:1`);
+  assert.equal(await runPod('docker', 'localhost:5001/myapp', 'echo pushed'), 'pushed\n');
+  assert.equal(await runPod('skopeo', 'localhost:5001/box:1', 'echo pushed'), 'pushed\n');
+  assert.match(await kubectl('-n', 'kube-public', 'get', 'configmap/local-registry-hosting', '-o', 'yaml'), /localhost:5001/);
+});
+
+test('the kubeconfig service adds a context, and removes it', requires(releaseRun), async () => {
+  const change = (action: string) =>
+    project.shell(`mkdir -p .kube; docker compose run --rm -v "$PWD/.kube:/kube" kubeconfig ${action}`);
+  const contexts = () => project.shell('kubectl --kubeconfig=.kube/config config get-contexts -o name');
+  await change('merge');
+  const context = (await contexts()).trim();
+  assert.match(context, /^compose-/);
+  assert.match(await project.shell('kubectl --kubeconfig=.kube/config --context="$1" get nodes', context), /node-1/);
+  await change('remove');
+  assert.equal(await contexts(), '');
+});
+
 const database = `
 apiVersion: apps/v1
 kind: StatefulSet
