@@ -47,7 +47,7 @@ export function hasLargeCluster(path: string): boolean {
 
 /** Whether an end-to-end file takes several machines through a long series of operations. */
 export function runsOperations(path: string): boolean {
-  return /\/e2e\/src\/(alerts-drill|backup-pgbench|operations|operations-drill|store-hosts-drill|key-rotation|replicated-database)\.test\.ts$/.test(
+  return /\/e2e\/src\/(alerts-drill|backup-pgbench|operations|operations-drill|store-hosts-drill|key-rotation|replicated-database(-upkeep)?)\.test\.ts$/.test(
     path,
   );
 }
