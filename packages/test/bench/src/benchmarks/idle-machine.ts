@@ -63,9 +63,9 @@ function daemonsOf(firstPid: number): readonly { readonly name: string; readonly
   const namespaceOf = (pid: string | number) => readlinkSync(`/proc/${pid}/ns/pid`);
   return readdirSync('/proc').flatMap((pid) => {
     try {
-      if (!/^\d+$/.test(pid) || namespaceOf(pid) !== namespaceOf(firstPid)) return [];
+      if (!/^\d+$/.test(pid)) return [];
       const name = /^[^\0]*node\0.*main\.js\0([^\0]+)/s.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.[1];
-      return name === undefined ? [] : [{ name, pid: Number(pid) }];
+      return name === undefined || namespaceOf(pid) !== namespaceOf(firstPid) ? [] : [{ name, pid: Number(pid) }];
     } catch (error) {
       ignoreCodes('ENOENT', 'ESRCH')(error); // the process has exited
       return [];
