@@ -156,6 +156,7 @@ describe('fault tolerance under continuous writes', () => {
     const resumedMs = performance.now();
     assert.equal((await cluster.flotilla('start', first.name)).code, 0);
     await eventually('writes resume', () => assert.ok(writer.countSince(resumedMs) > 10));
+    writer.slowDown();
     assert.equal((await cluster.flotilla('start', second.name)).code, 0);
     await cluster.allHealthy();
   });
@@ -189,6 +190,7 @@ describe('fault tolerance under continuous writes', () => {
     const aloneMs = performance.now();
     await eventually('two members accept writes', () => assert.ok(writer.countSince(aloneMs) > 10));
     await flotilla('stop', 'store-3');
+    writer.slowDown();
     for (const name of ['store-1', 'store-3']) wipe(name);
     await flotilla('start', 'store-1', 'store-3');
     await eventually(
@@ -398,9 +400,19 @@ describe('fault tolerance under continuous writes', () => {
     kill(victim);
     await back('loadbalancer', victim);
     await eventually('writes resume', () => assert.ok(writer.countSince(killedMs + 500) > 10));
+    writer.slowDown();
+    // A restart that outlasts the renew deadline costs both leaders their Leases, so the rest may include two takeovers.
+    const resumedMs = Date.now();
+    for (const name of ['kube-controller-manager', 'kube-scheduler'])
+      await eventually(`${name} renews its Lease`, async () => {
+        const { spec } = await client.resource(kinds.leases).get(name, { namespace: 'kube-system' });
+        assert.ok(Date.parse(spec?.renewTime ?? '') > resumedMs);
+      });
     await cluster.kubectl(['scale', 'deployment', 'hello', '--replicas=4']);
-    await eventually('controllers, scheduler and kubelets work', async () =>
-      assert.equal((await runningPods()).filter(isReady).length, 4),
+    await eventually(
+      'controllers, scheduler and kubelets work',
+      async () => assert.equal((await runningPods()).filter(isReady).length, 4),
+      60_000,
     );
     await backToThreePods();
   });
