@@ -135,8 +135,11 @@ export const kubeletHeadersTimeoutMs = 30_000;
  * share. Changing an object rebuilds its block, about 350 kB for pods.
  */
 export const listBlockObjectsMax = 128;
-/** Lists are written in chunks of about this size: each chunk costs a system call, and none should be buffered for long. */
-export const listChunkBytes = 128 * 1024;
+/**
+ * Lists are written in chunks of about this size: each chunk costs a system call, and none should be buffered for long. From 128 KiB,
+ * glibc would map new pages for each.
+ */
+export const listChunkBytes = 120 * 1024;
 /** How much stored JSON a list or table decodes between two turns of the event loop: a few milliseconds of work. */
 export const listDecodedBytesMax = 512 * 1024;
 /** The protobuf encodings that are kept for later responses. Half of this holds the pods of a cluster of 500 full nodes. */

@@ -14,7 +14,7 @@ import { requestModels, sampleOf } from '../testing/protobuf-samples.js';
 import type { Loose } from '../testing/registries.js';
 import { decodeProtobuf } from './decode-protobuf.js';
 import { openEnvelope } from './envelope.js';
-import { encodeObject, ProtobufEncoder } from './responses.js';
+import { encodeObject, ProtobufEncoder, watchEventStart } from './responses.js';
 
 let server: TestServer;
 before(async () => {
@@ -43,6 +43,14 @@ function decodeStream(body: Buffer): Loose[] {
   }
   return events;
 }
+
+test('a watch event has the right lengths on both sides of each varint size', () => {
+  const event = new Message({ type: text(1), object: one(2, new Message({ raw: bytes(1) })) });
+  for (const length of [1, 125, 126, 127, 128, 16_380, 16_381, 16_383, 16_384, 2_097_151, 2_097_152]) {
+    const { type, object } = event.decode(Buffer.concat([watchEventStart('ADDED', length), Buffer.alloc(length)]));
+    assert.deepEqual([type, object?.raw.length], ['ADDED', length]);
+  }
+});
 
 for (const filling of ['set', 'zero'] as const) {
   test(`each kind, with all fields ${filling}, is unchanged by protobuf encoding and decoding`, () => {

@@ -49,6 +49,26 @@ export interface ListHead extends TypeMeta {
   readonly metadata: object;
 }
 
+/** Consecutive items of a list. */
+interface Batch {
+  readonly items: Enveloped[];
+  /** Their size in the list, each with its one-byte tag. */
+  length: number;
+}
+
+const noBytes = new Uint8Array(0);
+
+function joinItems(before: Uint8Array, { items, length }: Batch, tag: number): Buffer {
+  const piece = Buffer.allocUnsafe(before.length + length);
+  piece.set(before);
+  let end = before.length;
+  for (const { bytes, itemStart } of items) {
+    piece[end++] = tag;
+    end += bytes.copy(piece, end, itemStart);
+  }
+  return piece;
+}
+
 const sharedCache = new EnvelopeCache(protobufCacheBytesMax);
 
 /** Encodes the objects of one resource. Each revision is encoded once, for all responses, lists and watchers. */
@@ -75,10 +95,9 @@ export class ProtobufEncoder {
   async *list(head: ListHead, items: readonly EncodedObject[]): AsyncGenerator<Uint8Array, undefined> {
     // The v1beta1 PartialObjectMetadataList has items as field 1 and metadata as field 2.
     const [metadataField, itemsField] = head.apiVersion === 'meta.k8s.io/v1beta1' ? [2, 1] : [1, 2];
-    const tag = Buffer.of((itemsField << 3) | wireTypes.bytes);
     // The envelope starts with the list's length, which takes a pass of its own.
     let itemsLength = 0;
-    for await (const batch of this.#inBatches(items)) for (const { length } of batch) itemsLength += tag.length + length;
+    for await (const { length } of this.#inBatches(items)) itemsLength += length;
     const metadata = new WireWriter();
     metadata.begin(metadataField);
     writeObject(metadata, head.metadata, 'ListMeta');
@@ -86,25 +105,20 @@ export class ProtobufEncoder {
     const start = new WireWriter();
     writeEnvelopeType(start, head);
     start.bytesHeader(rawField, metadata.length + itemsLength);
-    let piece = [start.finish(), metadata.finish()];
+    start.raw(metadata.finish());
+    let before: Uint8Array = start.finish();
     for await (const batch of this.#inBatches(items)) {
-      for (const item of batch) piece.push(tag, item);
-      yield Buffer.concat(piece);
-      piece = [];
+      yield joinItems(before, batch, (itemsField << 3) | wireTypes.bytes);
+      before = noBytes;
     }
     return undefined;
   }
 
-  /** Yields at least one batch of items, each with its length in front. */
-  async *#inBatches(items: readonly EncodedObject[]): AsyncGenerator<readonly Buffer[]> {
-    let batch: Buffer[] = [];
-    let batchBytes = 0;
+  /** Yields at least one batch. Only a batch of one item exceeds `listChunkBytes`. */
+  async *#inBatches(items: readonly EncodedObject[]): AsyncGenerator<Batch> {
+    let batch: Batch = { items: [], length: 0 };
     let encodedBytes = 0;
     for (const item of items) {
-      if (batchBytes >= listChunkBytes) {
-        yield batch;
-        [batch, batchBytes] = [[], 0];
-      }
       if (encodedBytes >= listDecodedBytesMax) {
         await setImmediate();
         encodedBytes = 0;
@@ -114,8 +128,13 @@ export class ProtobufEncoder {
         enveloped = this.#encode(item);
         encodedBytes += item.bytes.length;
       }
-      batch.push(enveloped.bytes.subarray(enveloped.itemStart));
-      batchBytes += enveloped.bytes.length;
+      const length = 1 + enveloped.bytes.length - enveloped.itemStart;
+      if (batch.length > 0 && batch.length + length > listChunkBytes) {
+        yield batch;
+        batch = { items: [], length: 0 };
+      }
+      batch.items.push(enveloped);
+      batch.length += length;
     }
     yield batch;
   }
@@ -142,11 +161,10 @@ export class ProtobufEncoder {
 
 /** The start of a `WatchEvent`, which the enveloped object completes. The event itself has no envelope. */
 export function watchEventStart(type: string, objectLength: number): Buffer {
-  const raw = new WireWriter();
-  raw.bytesHeader(1, objectLength);
+  const lengthBytes = Math.ceil((32 - Math.clz32(objectLength | 1)) / 7); // a varint has seven bits per byte
   const writer = new WireWriter();
   writer.text(1, type);
-  writer.bytesHeader(2, raw.length + objectLength);
-  writer.raw(raw.finish());
+  writer.bytesHeader(2, 1 + lengthBytes + objectLength);
+  writer.bytesHeader(1, objectLength);
   return writer.finish();
 }

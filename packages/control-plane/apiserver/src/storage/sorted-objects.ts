@@ -56,9 +56,10 @@ export class SortedObjects {
     for (let i = Math.max(0, this.#firstAfter(prefix) - 1); i < this.#blocks.length; i++) {
       const block = this.#blocks[i];
       if (block === undefined) return;
+      const endsInside = block.lastKey.startsWith(prefix);
       for (let k = block.lowerBound(prefix); k < block.objects.length; k++) {
         const object = block.objects[k];
-        if (object === undefined || !object.key.startsWith(prefix)) return;
+        if (object === undefined || !(endsInside || object.key.startsWith(prefix))) return;
         yield object;
       }
     }
