@@ -1,3 +1,4 @@
+/// <reference lib="es2024.string" />
 import protobuf from 'protobufjs/minimal.js';
 import { wireTypes } from './wire-reader.js';
 
@@ -12,7 +13,9 @@ export class WireWriter {
 
   /** @throws RangeError if the value is not an integer */
   integer(number: number, value: number | bigint): void {
-    this.#tag(number, wireTypes.varint).int64(toLong(value));
+    const writer = this.#tag(number, wireTypes.varint);
+    if (typeof value === 'number' && value >>> 0 === value) writer.uint32(value);
+    else writer.int64(toLong(value));
   }
 
   integers(number: number, values: readonly number[]): void {
@@ -38,7 +41,7 @@ export class WireWriter {
 
   text(number: number, value: string): void {
     // Replace unpaired surrogates. In a short string, protobufjs would encode them as invalid UTF-8, which Go rejects.
-    this.#tag(number, wireTypes.bytes).string(value.replace(/\p{Surrogate}/gu, '\ufffd'));
+    this.#tag(number, wireTypes.bytes).string(value.toWellFormed());
   }
 
   /** Starts a nested message: the following fields belong to it until `end`. */
