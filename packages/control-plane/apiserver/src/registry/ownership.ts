@@ -82,6 +82,15 @@ function isRemote({ conversion }: Definition): boolean {
   return conversion !== undefined && 'remote' in conversion;
 }
 
+const baselines = new WeakMap<Definition, object>();
+
+/** The kind's empty object. All requests share it, because they only compare with it. */
+function baselineOf(definition: Definition): object {
+  const baseline = baselines.get(definition) ?? emptyObjectOf(definition);
+  baselines.set(definition, baseline);
+  return baseline;
+}
+
 function ownershipOf(
   { catalogue, clock }: RegistryContext,
   definition: Definition,
@@ -92,7 +101,7 @@ function ownershipOf(
     apiVersion: apiVersionOf(definition),
     schema: applySchemaOf(definition),
     schemaMayChange: definition.schema !== undefined,
-    nothing: emptyObjectOf(definition),
+    nothing: baselineOf(definition),
     subresource,
     reset: resetFieldsOf(definition, subresource),
     now: timeText(clock.wallMs()),
@@ -126,9 +135,8 @@ export async function trackCreatedFields(
   draft: Draft<KubernetesObject>,
   manager: string,
 ): Promise<void> {
-  const nothing = emptyObjectOf(definition);
   const compute = () =>
-    computeManagedFields(context, definition, '', (ownership) => ownersAfterUpdate(ownership, nothing, draft, manager));
+    computeManagedFields(context, definition, '', (ownership) => ownersAfterUpdate(ownership, ownership.nothing, draft, manager));
   try {
     setOwners(draft, await compute());
   } catch (error) {

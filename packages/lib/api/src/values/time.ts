@@ -1,6 +1,12 @@
+/** Each write formats the current second several times. */
+let latest = { seconds: Number.NaN, text: '' };
+
 /** metav1.Time: RFC 3339 in UTC, to the second. `wallMs`: milliseconds since the epoch. */
 export function timeText(wallMs: number): string {
-  return `${new Date(Math.floor(wallMs / 1000) * 1000).toISOString().slice(0, -'.000Z'.length)}Z`;
+  const seconds = Math.floor(wallMs / 1000);
+  if (seconds !== latest.seconds)
+    latest = { seconds, text: `${new Date(seconds * 1000).toISOString().slice(0, -'.000Z'.length)}Z` };
+  return latest.text;
 }
 
 /** metav1.MicroTime: RFC 3339 in UTC, always with six digits of fraction. */

@@ -12,8 +12,9 @@ type Amounts = Readonly<Record<string, string | undefined>>;
  * @param at the field path of the resource list
  */
 export function warnOfFractions(amounts: Amounts | undefined, names: readonly string[], at: string): string[] {
+  if (amounts === undefined) return [];
   return names.flatMap((name) => {
-    const amount = amounts?.[name];
+    const amount = amounts[name];
     if (amount === undefined || isObviousMultiple(amount, 'one') || parseQuantity(amount).nano % wholeNano === 0n) return [];
     const shown = JSON.stringify(canonicalQuantity(amount));
     return [`${at}[${name}]: fractional byte value ${shown} is invalid, must be an integer`];

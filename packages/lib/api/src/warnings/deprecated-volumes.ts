@@ -24,5 +24,5 @@ export function warnOfVolumeTypes<T extends Deprecated>(
   at: string,
   types: readonly T[],
 ): string[] {
-  return types.flatMap((type) => (volume[type] === undefined ? [] : [`${at}.${deprecated[type][0]}: ${deprecated[type][1]}`]));
+  return types.filter((type) => volume[type] !== undefined).map((type) => `${at}.${deprecated[type][0]}: ${deprecated[type][1]}`);
 }

@@ -37,6 +37,7 @@ interface File {
 }
 
 function warnOfPaths({ name = '', configMap, secret, downwardAPI, projected }: Draft<Volume>): string[] {
+  if ((configMap?.items ?? secret?.items ?? downwardAPI?.items ?? projected) === undefined) return [];
   const volume = () => `volume ${JSON.stringify(name)}`;
   const warn = (what: string, files: readonly File[], of?: string) =>
     overlaps(files).map(
