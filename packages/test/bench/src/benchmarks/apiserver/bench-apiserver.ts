@@ -56,7 +56,7 @@ async function measure(server: LoadTarget, { only, pods, restartPods, watchers, 
   if (only.includes('load')) {
     figures['patch, requests/s'] = (await load.patch(names)).perSecond;
     figures['GET, requests/s'] = (await load.get(names, seconds)).perSecond;
-    figures['LIST, requests/s'] = (await load.list(seconds)).perSecond;
+    figures['LIST, requests/s'] = (await load.list({ seconds })).perSecond;
   }
   if (only.includes('watchers'))
     for (const count of watchers) figures[`one event to ${count} watchers, ms`] = await fanOutMs(server, names[0]!, count);

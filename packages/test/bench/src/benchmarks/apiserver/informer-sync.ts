@@ -39,5 +39,5 @@ async function sync(session: ClientHttp2Session, headers: Readonly<Record<string
     tail = Buffer.concat([tail.subarray(-tailBytes), chunk.subarray(-tailBytes)]);
     if (tail.includes(endMarker)) return;
   }
-  throw new Error('the watch ended before its initial events did');
+  throw new Error(`the watch ended before its initial events did; Kubernetes needs etcd 3.5.13 or later for them\n${tail}`);
 }

@@ -62,9 +62,9 @@ export class PodLoad {
   }
 
   /** @param gzip as client-go asks for by default; Kubernetes' own components turn it off */
-  list(seconds: number, gzip = false): Promise<LoadFigures> {
+  list(until: Load['until'], gzip = false): Promise<LoadFigures> {
     const headers = gzip ? { 'accept-encoding': 'gzip' } : {};
-    return this.#run({ urls: [this.#collection], headers, streams: 4, until: { seconds } });
+    return this.#run({ urls: [this.#collection], headers, streams: 4, until });
   }
 
   #bodyOf(object: { readonly apiVersion: string; readonly kind: string }): Pick<Load, 'body' | 'headers'> {

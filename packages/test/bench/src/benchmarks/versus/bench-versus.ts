@@ -35,7 +35,7 @@ export const benchVersus: Command = benchmark('versus', compare)
   .option('--no-stock', 'measure only Flotilla')
   .addHelpText(
     'after',
-    '\nNeeds h2load, kubectl, etcd, etcdctl, kube-apiserver, kube-controller-manager and kube-scheduler on PATH, and an idle machine.',
+    '\nNeeds h2load, kubectl, etcd 3.5.13 or later, etcdctl, kube-apiserver, kube-controller-manager and kube-scheduler on PATH, and an idle machine.',
   );
 
 async function compare({ only, rounds, nodes, stock, baseline }: Flags, report: Report, command: Command): Promise<void> {

@@ -8,6 +8,8 @@ import { mebibyte } from '../harness/units.js';
 
 const pods = 3_000;
 const readSeconds = 3;
+/** A count, because a time limit drops the lists in flight, which are a third of a slow server's. */
+const lists = { requests: 40 };
 const informers = 20;
 
 /** Creates, patches and deletes 3,000 pods three times on fresh processes. The first time is cold, the third warm. */
@@ -26,8 +28,8 @@ export async function measureRequests(build: ServerOptions, encoding: Encoding):
     record('patch', await load.patch(names));
     if (phase === 'warm') {
       record('GET', await load.get(names, readSeconds));
-      record('LIST', await load.list(readSeconds));
-      record('LIST with gzip', await load.list(readSeconds, true));
+      record('LIST', await load.list(lists));
+      record('LIST with gzip', await load.list(lists, true));
       figures[`sync of ${informers} informers, ms`] = await informerSyncMs(server, encoding, informers);
     }
     record('delete', await load.delete(names));
