@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { fileRequires, longRun, program, releaseRun } from '@flotilla/testing';
+import { fileRequires, longRun, program, releaseRun, requires } from '@flotilla/testing';
 import { Site } from './harness/operations.js';
 import { machineHosts } from './harness/requirements.js';
 
-const { after, before, describe, test } = fileRequires(longRun, releaseRun, machineHosts, program('restic'));
+const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('restic'));
 
 describe("the loss of a database's node, and then of all machines", { timeout: 1_800_000 }, () => {
   let site: Site;
@@ -57,7 +57,7 @@ describe("the loss of a database's node, and then of all machines", { timeout: 1
     assert.equal(await sh('kubectl get nodes -o name'), 'node/cp1\n');
   });
 
-  test('the repository and its password restore the settings, the manifests and the schedule', async () => {
+  test('the repository and its password restore the settings, the manifests and the schedule', requires(releaseRun), async () => {
     await sh('flotilla backup create --repository repository');
     await site.machines.powerOff('cp1');
     const printed = await sh('flotilla backup restore latest --repository repository', 'new');

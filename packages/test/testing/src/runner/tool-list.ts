@@ -42,6 +42,7 @@ export const systemTools: Packages = {
   prometheus: 'prometheus',
   'qemu-system-x86_64': 'qemu-system-x86',
   readelf: 'binutils',
+  restic: 'restic',
   'systemd-nspawn': 'systemd-container',
   slirp4netns: 'slirp4netns',
   ssh: 'openssh-client',
@@ -77,7 +78,6 @@ export const releaseTools: { readonly system: Packages; readonly conda: Packages
     'prometheus-alertmanager': 'prometheus-alertmanager',
     'mkfs.btrfs': 'btrfs-progs',
     'mkfs.xfs': 'xfsprogs',
-    restic: 'restic',
   },
   conda: { actionlint: 'actionlint', ntfy: 'ntfy', weed: 'seaweedfs' },
 };
