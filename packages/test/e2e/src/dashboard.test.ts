@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { resourceTypes } from '@flotilla/api';
-import { eventually, feature, fileRequires, longRun, program } from '@flotilla/testing';
+import { eventually, feature, fileRequires, longRun, program, releaseRun, requires } from '@flotilla/testing';
 import type { Browser, Page } from 'playwright-core';
 import { assertAccessible } from './harness/accessibility.js';
 import { findBrowser, startBrowser } from './harness/browser.js';
@@ -385,7 +385,7 @@ describe('the dashboard in a real browser', () => {
     );
   });
 
-  test('the cluster map shows pods move off a partitioned node', async () => {
+  test('the cluster map shows pods move off a partitioned node', requires(releaseRun), async () => {
     const tolerations = [
       { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 0 },
     ];
@@ -416,7 +416,7 @@ describe('the dashboard in a real browser', () => {
     await page.getByText('No problems found.').waitFor({ timeout: 120_000 });
   });
 
-  test('the fault lab injects process, host and slowdown faults, and undoes them', async () => {
+  test('the fault lab injects process, host and slowdown faults, and undoes them', requires(releaseRun), async () => {
     const kilobytesPerSecond = async () => {
       // Send all requests with one curl on one connection, so that process startup does not limit the measured throughput.
       const url = `${cluster.apiUrl}/api/v1/nodes/node-1/proxy/metrics`;
