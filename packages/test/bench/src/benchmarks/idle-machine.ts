@@ -30,8 +30,9 @@ const roundMs = 60_000;
 async function measure({ rounds, baseline }: Flags, report: Report): Promise<void> {
   const bundles = Object.entries(bundlesOf(baseline));
   const machines = await managed(TestMachines.start(...bundles.map(([name]) => name)), (started) => started.end());
-  for (const [name, bundle] of bundles)
-    await machines.output(name, process.execPath, bundle, 'init', '--schedulable', '--cri-socket=builtin://');
+  // A checkout's default state directory is inside it, and may be that of its local cluster.
+  const init = ['init', '--schedulable', '--cri-socket=builtin://', '--state-dir=/var/lib/flotilla'];
+  for (const [name, bundle] of bundles) await machines.output(name, process.execPath, bundle, ...init);
   await sleep(settleMs);
   const results = await Promise.all(
     bundles.map(async ([name]) => {
