@@ -5,11 +5,11 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { flotillaVersion } from '@flotilla/process';
-import { eventually, fileRequires, program, requires, rootUser } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, program, requires, rootUser } from '@flotilla/testing';
 import { flotilla, TestCluster } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 
-const { after, before, describe, test } = fileRequires(program('curl', 'etcdctl', 'kubectl', 'pgrep'));
+const { after, before, describe, test } = fileRequires(longRun, program('curl', 'etcdctl', 'kubectl', 'pgrep'));
 
 describe('flotilla up, status, env, down', () => {
   let cluster: TestCluster;

@@ -21,9 +21,8 @@ import { processSuite } from './testing/process-suite.js';
 import { cgroups, openSubject, outputWith, testEngine } from './testing/subject.js';
 import { userNamespaceSuite } from './testing/user-namespace-suite.js';
 
-const test = testEngine('runc', program('runc'));
-fullDiskSuite((name, body, ...more) => test(name, body, longRun, ...more));
-for (const suite of [processSuite, mountSuite, deviceSuite, ociSuite, userNamespaceSuite]) suite(test);
+const test = testEngine('runc', longRun, program('runc'));
+for (const suite of [fullDiskSuite, processSuite, mountSuite, deviceSuite, ociSuite, userNamespaceSuite]) suite(test);
 
 test('a hostPort forwards to its pod until the sandbox is stopped', async (subject) => {
   const serve = 'mkdir /www; hostname >/www/index.html; exec busybox httpd -f -p 80 -h /www';
