@@ -12,7 +12,7 @@ const decode = (model: string, ...raw: Buffer[]) => decodeProtobuf(openEnvelope(
 
 test('every field of every request body has a unique field number', () => {
   const seen = new Set<string>();
-  const namesOf = ({ fields }: Pick<Message, 'fields'>): string[] =>
+  const namesOf = ({ fields }: Message): string[] =>
     [...fields.values()].flatMap((entry) => ('fields' in entry ? namesOf(entry) : [entry.name]));
   const innermost = (schema: Schema): Schema => ('of' in schema ? innermost(schema.of) : schema);
   const visit = (model: string) => {

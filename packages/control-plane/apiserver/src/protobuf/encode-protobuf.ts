@@ -14,7 +14,7 @@ export function writeModel(writer: WireWriter, object: Fields, model: string): v
 }
 
 function writeMessage(writer: WireWriter, object: Fields, message: Message): void {
-  for (const { number, field } of message.inOrder) {
+  for (const [number, field] of message.fields) {
     if ('fields' in field) {
       writer.begin(number);
       writeMessage(writer, object, field);

@@ -31,8 +31,6 @@ export interface MessageField {
 /** The fields by number. Those of a nested `Message` (an embedded struct) are inlined in JSON. */
 export interface Message {
   readonly fields: ReadonlyMap<number, MessageField | Message>;
-  /** The same as an array, which the encoder walks much faster. */
-  readonly inOrder: readonly { readonly number: number; readonly field: MessageField | Message }[];
 }
 
 /** The protobuf types of fields that the built-in API schemas describe only as arbitrary JSON. */
@@ -69,7 +67,7 @@ export function messageOf(model: string): Message | undefined {
   rows ??= readRows();
   const row = rows.get(model);
   if (row === undefined) return undefined;
-  const message = finished(readMessage(model, row));
+  const message = readMessage(model, row);
   messages.set(model, message);
   return message;
 }
@@ -87,12 +85,7 @@ interface Draft {
   readonly fields: Map<number, MessageField | Draft>;
 }
 
-function finished(draft: Draft): Message {
-  const inOrder = Array.from(draft.fields, ([number, field]) => ({ number, field: 'fields' in field ? finished(field) : field }));
-  return { fields: new Map(inOrder.map(({ number, field }) => [number, field])), inOrder };
-}
-
-function readMessage(model: string, row: string): Draft {
+function readMessage(model: string, row: string): Message {
   const { fields: schemas, omittable } = modelSchema(model);
   const message: Draft = { fields: new Map() };
   for (const entry of row.split(' ')) {
