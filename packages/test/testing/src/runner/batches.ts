@@ -34,15 +34,23 @@ const mostlyWaiting = /\/(proxy|store|store-client|runtimes|images|gateway|dns|c
  * would leave the other cores idle.
  */
 const longest =
-  /\/(simulation|serving\/contract|builtin-runtime|crun|fallback|cri-runtime|cri-kubelet|e2e\/.*\/(systemd|soak|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard))\.test\.ts$/;
+  /\/(simulation|serving\/contract|builtin-runtime|crun|fallback|cri-runtime|cri-kubelet|e2e\/.*\/(systemd|soak|up|containers|machine-faults|images|machines|high-availability|why|dashboard))\.test\.ts$/;
 
 /** Whether an end-to-end file runs several control planes or machines. */
 export function hasLargeCluster(path: string): boolean {
   return (
-    /\/(systemd|install|arm64|soak|compose(-settings)?|pod-behaviors|up|machine-faults|faults|machines|high-availability|dashboard|create-cluster|store-repair|wireguard|tutorial-\w+)\.test\.ts$/.test(
+    /\/(systemd|install|arm64|soak|compose(-settings)?|pod-behaviors|up|machine-faults|machines|high-availability|dashboard|create-cluster|store-repair|wireguard|tutorial-\w+)\.test\.ts$/.test(
       path,
     ) || runsOperations(path)
   );
+}
+
+/**
+ * Whether an end-to-end file must run with nothing beside it. Linux shares the CPU by session, so a local cluster's twenty processes together
+ * get as much as one unit test. Their leaders then miss short renew deadlines, and each restart slows the cluster down further.
+ */
+export function needsEveryCore(path: string): boolean {
+  return path.endsWith('/e2e/src/faults.test.ts');
 }
 
 /** Whether an end-to-end file takes several machines through a long series of operations. */

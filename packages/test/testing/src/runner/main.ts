@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { findProgram } from '../find-program.js';
-import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd, runsOperations } from './batches.js';
+import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd, needsEveryCore, runsOperations } from './batches.js';
 import { build, needsBundle } from './build.js';
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
 import { installSystemTools, linkUnpackedTools, unpackTools } from './debian-tools.js';
@@ -127,14 +127,16 @@ async function runPlan(
     verbose,
   );
   const isLarge = (batch: Batch): boolean => batch.some(hasLargeCluster);
-  const large = plan.e2e.filter(isLarge).map(task);
-  const heavy = [...plan.e2e.filter((batch) => !isLarge(batch)).map(task), ...onNewerNode(true)];
+  const exclusive = plan.e2e.filter((batch) => batch.every(needsEveryCore)).map(task);
+  const sharing = plan.e2e.filter((batch) => !batch.every(needsEveryCore));
+  const large = sharing.filter(isLarge).map(task);
+  const heavy = [...sharing.filter((batch) => !isLarge(batch)).map(task), ...onNewerNode(true)];
   const light = [...(plan.checks.length > 0 ? [lintTask] : []), ...plan.unit.map(task), ...onNewerNode(false)];
   const cores = Math.min(availableParallelism(), clustersMax);
   heading('Tests');
   const finished = isolated
-    ? await runTasks({ large, heavy, light }, cores, signal)
-    : [...(await runTasks({ light }, cores, signal)), ...(await runTasks({ large, heavy }, 1, signal))];
+    ? await runTasks({ exclusive, large, heavy, light }, cores, signal)
+    : [...(await runTasks({ light }, cores, signal)), ...(await runTasks({ exclusive, large, heavy }, 1, signal))];
   const results = finished.flat().sort((a, b) => a.label.localeCompare(b.label));
   return isComplete(plan.mode) ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;
 }

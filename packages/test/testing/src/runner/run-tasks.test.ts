@@ -40,3 +40,15 @@ test('a second large-cluster task starts only when no other task is waiting', as
   await runTasks(tasks, 2, new AbortController().signal);
   assert.deepEqual(started, ['large 1', 'heavy 1', 'light', 'heavy 2', 'large 2']);
 });
+
+test('nothing runs beside an exclusive task', async () => {
+  const events: string[] = [];
+  const task = (name: string) => async () => {
+    events.push(`${name} starts`);
+    await setImmediate();
+    events.push(`${name} ends`);
+  };
+  const tasks = { exclusive: ['a', 'b'].map(task), large: [task('large')], light: [task('light')] };
+  assert.equal((await runTasks(tasks, 2, new AbortController().signal)).length, 4);
+  assert.deepEqual(events.slice(0, 4), ['a starts', 'a ends', 'b starts', 'b ends']);
+});

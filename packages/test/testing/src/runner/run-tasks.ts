@@ -1,6 +1,8 @@
 export type Task<T> = () => Promise<T>;
 
 export interface Tasks<T> {
+  /** Tasks that need every core. They run first, one at a time. */
+  readonly exclusive?: readonly Task<T>[];
   /** Tasks that each run a cluster with several control planes, which keeps more than one core busy. */
   readonly large?: readonly Task<T>[];
   /** Tasks that each run a small cluster. */
@@ -15,7 +17,7 @@ export interface Tasks<T> {
  * task starts after the signal aborts.
  */
 export async function runTasks<T>(
-  { large = [], heavy = [], light = [] }: Tasks<T>,
+  { exclusive = [], large = [], heavy = [], light = [] }: Tasks<T>,
   workers: number,
   signal: AbortSignal,
 ): Promise<T[]> {
@@ -23,6 +25,7 @@ export async function runTasks<T>(
   const heavyQueue = heavy.values();
   const lightQueue = light.values();
   const results: T[] = [];
+  for (const task of exclusive) if (!signal.aborted) results.push(await task());
   let clustersLeft = large.length + heavy.length;
   const work = async (...queues: readonly Iterable<Task<T>>[]): Promise<void> => {
     for (const queue of queues)
