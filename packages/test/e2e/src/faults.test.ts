@@ -54,8 +54,8 @@ describe('fault tolerance under continuous writes', () => {
     const namespace = `row-${++rows}`;
     const object: Namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace }, spec: {} };
     await client.resource<Namespace>(kinds.namespaces).create(object);
-    writer = new AcknowledgedWriter(client, namespace).start();
-    await eventually('writes flow', () => assert.ok(writer.acknowledged.length > 20));
+    startWriter(namespace);
+    await eventually('writes flow', () => assert.ok(writer.acknowledged.length > 0));
   });
 
   afterEach(async (t) => {
@@ -66,6 +66,23 @@ describe('fault tolerance under continuous writes', () => {
   });
 
   const kill = ({ pid }: ProcessStatus, signal: NodeJS.Signals = 'SIGKILL') => process.kill(pid, signal);
+  /** The pause bounds the load, which would otherwise take the CPU time that restarting processes need. */
+  const startWriter = (namespace: string) => {
+    writer = new AcknowledgedWriter(client, namespace, 100).start();
+  };
+  /**
+   * Kills a process during a write, and waits until writes resume.
+   * @returns the longest time without an acknowledged write, in milliseconds
+   */
+  const killDuringWrites = async (victim: ProcessStatus) => {
+    let killedMs = 0;
+    await writer.atFullSpeed(async () => {
+      killedMs = performance.now();
+      kill(victim);
+      await eventually('writes resume', () => assert.ok(writer.countSince(killedMs + 500) > 10));
+    });
+    return writer.longestGapMs(killedMs);
+  };
   const runningPods = async () =>
     (await client.resource<Pod>(kinds.pods).list(helloPods)).items.filter(
       ({ metadata, status }) => metadata.deletionTimestamp === undefined && status?.phase === 'Running',
@@ -90,10 +107,7 @@ describe('fault tolerance under continuous writes', () => {
 
   test('kill -9 of the store leader: writes resume, the member rejoins and catches up', async (t) => {
     const leader = await cluster.leader('store');
-    const killedMs = performance.now();
-    kill(leader);
-    await eventually('writes resume', () => assert.ok(writer.countSince(killedMs + 200) > 10));
-    const gapMs = writer.longestGapMs(killedMs);
+    const gapMs = await killDuringWrites(leader);
     t.diagnostic(`longest gap between acknowledged writes: ${Math.round(gapMs)} ms`);
     recordDuration('API writes resume after the store leader is killed', gapMs, 2_000);
     await back(leader.name, leader);
@@ -102,11 +116,9 @@ describe('fault tolerance under continuous writes', () => {
 
   test('kill -9 of a store follower: writes continue, the member rejoins and catches up', async (t) => {
     const follower = await cluster.process(({ component, role }) => component === 'store' && role === 'follower');
-    const killedMs = performance.now();
-    kill(follower);
-    await eventually('writes continue', () => assert.ok(writer.countSince(killedMs + 200) > 10));
-    t.diagnostic(`longest gap between acknowledged writes: ${Math.round(writer.longestGapMs(killedMs))} ms`);
-    recordDuration('API writes resume after a store follower is killed', writer.longestGapMs(killedMs), 2_000);
+    const gapMs = await killDuringWrites(follower);
+    t.diagnostic(`longest gap between acknowledged writes: ${Math.round(gapMs)} ms`);
+    recordDuration('API writes resume after a store follower is killed', gapMs, 2_000);
     await back(follower.name, follower);
     await caughtUp();
   });
@@ -128,8 +140,10 @@ describe('fault tolerance under continuous writes', () => {
   test('two of three store members gone: writes and quorum reads are refused clearly; service resumes when one returns', async () => {
     const stores = (await cluster.processes()).filter(({ component }) => component === 'store');
     const [first, second, third] = stores as [ProcessStatus, ProcessStatus, ProcessStatus];
-    assert.equal((await cluster.flotilla('stop', first.name)).code, 0);
-    assert.equal((await cluster.flotilla('stop', second.name)).code, 0);
+    await writer.atFullSpeed(async () => {
+      assert.equal((await cluster.flotilla('stop', first.name)).code, 0);
+      assert.equal((await cluster.flotilla('stop', second.name)).code, 0);
+    });
     const refused = async (what: string, call: () => Promise<unknown>) =>
       eventually(`${what} is refused`, async () => {
         const error = await call().then(
@@ -156,7 +170,6 @@ describe('fault tolerance under continuous writes', () => {
     const resumedMs = performance.now();
     assert.equal((await cluster.flotilla('start', first.name)).code, 0);
     await eventually('writes resume', () => assert.ok(writer.countSince(resumedMs) > 10));
-    writer.slowDown();
     assert.equal((await cluster.flotilla('start', second.name)).code, 0);
     await cluster.allHealthy();
   });
@@ -187,10 +200,7 @@ describe('fault tolerance under continuous writes', () => {
 
     // While the first is stopped, the survivor is part of every quorum.
     await flotilla('stop', 'store-1');
-    const aloneMs = performance.now();
-    await eventually('two members accept writes', () => assert.ok(writer.countSince(aloneMs) > 10));
-    await flotilla('stop', 'store-3');
-    writer.slowDown();
+    await writer.atFullSpeed(() => flotilla('stop', 'store-3'));
     for (const name of ['store-1', 'store-3']) wipe(name);
     await flotilla('start', 'store-1', 'store-3');
     await eventually(
@@ -205,6 +215,7 @@ describe('fault tolerance under continuous writes', () => {
 
   test('kill -9 of API servers: at most connection errors, and watches resume with no gap and no duplicate', async (t) => {
     const watched = new AbortController();
+    t.after(() => watched.abort());
     const events: WatchEvent<ConfigMap>[] = [];
     const start = await client.resource<ConfigMap>(kinds.configMaps).list({ namespace: writer.namespace });
     events.push(...start.items.map((object): WatchEvent<ConfigMap> => ({ type: 'ADDED', object })));
@@ -212,9 +223,7 @@ describe('fault tolerance under continuous writes', () => {
     const watching = watchForever(events, start.metadata.resourceVersion, watched.signal);
     for (const name of ['apiserver-1', 'apiserver-2', 'apiserver-3']) {
       const victim = await cluster.process((process) => process.name === name);
-      const killedMs = performance.now();
-      kill(victim);
-      await eventually('writes resume', () => assert.ok(writer.countSince(killedMs + 200) > 10));
+      await killDuringWrites(victim);
       await back(name, victim);
     }
     await writer.stop();
@@ -243,7 +252,7 @@ describe('fault tolerance under continuous writes', () => {
     );
     for (const failure of writer.failures)
       assert.match(failure, /connect|ECONN|socket|closed|EPIPE|reset|other side/i, 'a connection error that a retry cures');
-    writer = new AcknowledgedWriter(client, 'default').start();
+    startWriter('default');
   });
 
   /** Re-establishes the watch from the last seen resourceVersion, as client libraries do. */
@@ -270,7 +279,6 @@ describe('fault tolerance under continuous writes', () => {
   }
 
   test('kill -9 of the leading scheduler: the standby leads within its lease time, and no pod is bound twice', async (t) => {
-    writer.slowDown();
     const leader = await cluster.leader('scheduler');
     kill(leader);
     const takenMs = await standbyLeads('scheduler', leader);
@@ -305,7 +313,6 @@ describe('fault tolerance under continuous writes', () => {
   }
 
   test('kill -9 of the leading controller manager during a scale-up: no surplus replica is created', async (t) => {
-    writer.slowDown();
     const leader = await cluster.leader('controller-manager');
     let most = 0;
     const watched = new AbortController();
@@ -345,7 +352,6 @@ describe('fault tolerance under continuous writes', () => {
   }
 
   test('kill -9 of a kubelet: its pods keep running, and the restarted kubelet adopts them', async () => {
-    writer.slowDown();
     const before = (await runningPods()).map(({ metadata, status }) => [
       metadata.name,
       status?.containerStatuses?.[0]?.containerID,
@@ -396,11 +402,8 @@ describe('fault tolerance under continuous writes', () => {
 
   test('after kill -9, the load balancer is restarted and the components reconnect', async () => {
     const victim = await cluster.process(({ name }) => name === 'loadbalancer');
-    const killedMs = performance.now();
-    kill(victim);
+    await killDuringWrites(victim);
     await back('loadbalancer', victim);
-    await eventually('writes resume', () => assert.ok(writer.countSince(killedMs + 500) > 10));
-    writer.slowDown();
     // A restart that outlasts the renew deadline costs both leaders their Leases, so the rest may include two takeovers.
     const resumedMs = Date.now();
     for (const name of ['kube-controller-manager', 'kube-scheduler'])
@@ -418,7 +421,6 @@ describe('fault tolerance under continuous writes', () => {
   });
 
   test('a permanently lost node becomes NotReady after the grace period, and its pods are replaced elsewhere', async () => {
-    writer.slowDown();
     const node = (await runningPods())[0]!.spec.nodeName!;
     const kubelet = node.replace('node', 'kubelet');
     const victims = (await runningPods()).filter(({ spec }) => spec.nodeName === node).map(({ metadata }) => metadata.name);
@@ -477,6 +479,6 @@ describe('fault tolerance under continuous writes', () => {
       .sort();
     assert.deepEqual(now, before);
     assert.deepEqual(await writer.lost(), []);
-    writer = new AcknowledgedWriter(client, 'default').start();
+    startWriter('default');
   });
 });

@@ -1,6 +1,7 @@
 import { type ConfigMap, kinds } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
+import { eventually } from '@flotilla/testing';
 
 /** A write that the API answered with success. */
 export interface Acknowledged {
@@ -33,9 +34,17 @@ export class AcknowledgedWriter {
     return this;
   }
 
-  /** Writes only ten times per second, for faults during which no write has to be in flight. */
-  slowDown(): void {
-    this.#pauseMs = 100;
+  /** Writes without pauses while `fault` runs, so that it hits a write in flight. */
+  async atFullSpeed(fault: () => Promise<unknown>): Promise<void> {
+    const pauseMs = this.#pauseMs;
+    this.#pauseMs = 0;
+    try {
+      const sinceMs = performance.now();
+      await eventually('writes flow', () => this.countSince(sinceMs) > 20);
+      await fault();
+    } finally {
+      this.#pauseMs = pauseMs;
+    }
   }
 
   async stop(): Promise<void> {
