@@ -5,7 +5,7 @@ import { errorMessage } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 
 /** A request that takes longer counts as failed, because a visitor would have given up. */
-const latencyMsMax = 5_000;
+const defaultLatencyMsMax = 5_000;
 
 interface Failure {
   readonly row: number;
@@ -20,6 +20,7 @@ export class DatabaseClient {
   address: string;
   readonly #acknowledged: number[] = [];
   readonly #failures: Failure[] = [];
+  #latencyMsMax = defaultLatencyMsMax;
   #isWriting = true;
   #writing: Promise<void> | undefined;
 
@@ -34,6 +35,14 @@ export class DatabaseClient {
   async stop(): Promise<void> {
     this.#isWriting = false;
     await this.#writing;
+  }
+
+  /** Allows requests to take longer while `work` runs. */
+  async waitingUpTo(latencyMsMax: number, work: () => Promise<unknown>): Promise<void> {
+    this.#latencyMsMax = latencyMsMax;
+    await work().finally(() => {
+      this.#latencyMsMax = defaultLatencyMsMax;
+    });
   }
 
   /** Waits until more writes are acknowledged, and returns the failures since the previous call. */
@@ -52,7 +61,7 @@ export class DatabaseClient {
 
   async #write(): Promise<void> {
     for (let row = 0; this.#isWriting; row++) {
-      await send('POST', `http://${this.address}/${row}`).then(
+      await send('POST', `http://${this.address}/${row}`, this.#latencyMsMax).then(
         () => this.#acknowledged.push(row),
         (error: unknown) => this.#failures.push({ row, at: new Date(), message: errorMessage(error) }),
       );
@@ -61,7 +70,7 @@ export class DatabaseClient {
   }
 }
 
-async function send(method: string, url: string): Promise<string> {
+async function send(method: string, url: string, latencyMsMax = defaultLatencyMsMax): Promise<string> {
   const response = await new Promise<IncomingMessage>((resolve, reject) =>
     request(url, { method, agent: false, signal: AbortSignal.timeout(latencyMsMax) }, resolve)
       .on('error', reject)
