@@ -17,6 +17,23 @@ const otherPrefix = '/opt/other';
 const settleMs = 180_000;
 const pollMs = 1_000;
 
+interface Release {
+  readonly commit: string;
+  /** As `upgrade plan` shows it. */
+  readonly version: string;
+  /** Whether its nodes serve port 443. */
+  readonly servesHttps?: boolean;
+  /** Whether its gateways can run on nodes. */
+  readonly placesGateways?: boolean;
+}
+
+const releases: readonly Release[] = [
+  { commit: '0817265d', version: '0.5.0', servesHttps: true, placesGateways: true },
+  { commit: 'e8d1eb9a', version: '0.4', servesHttps: true },
+  { commit: '4241dfd', version: '0.3 or earlier' },
+  { commit: '916e5b5', version: '0.3 or earlier' },
+];
+
 describe('machines with systemd', () => {
   let fleet: Fleet;
   before(async () => {
@@ -25,21 +42,20 @@ describe('machines with systemd', () => {
   });
   after(() => fleet?.end());
 
-  for (const release of ['e8d1eb9a', '4241dfd', '916e5b5']) {
-    const name = `upgrading three control planes and a node without a virtual IP from commit ${release}`;
-    describe(name, requires(releaseInHistory(release)), () => upgradedCluster(release));
+  for (const release of releases) {
+    const name = `upgrading three control planes and a node without a virtual IP from commit ${release.commit}`;
+    describe(name, requires(releaseInHistory(release.commit)), () => upgradedCluster(release));
   }
 
-  function upgradedCluster(release: string): void {
+  function upgradedCluster({ commit, version, servesHttps, placesGateways }: Release): void {
     let cp1: SystemdHost, cp2: SystemdHost, cp3: SystemdHost, node: SystemdHost;
-    /** Only from release 0.4, whose nodes serve port 443. */
     let site: Site | undefined;
     const withoutFailedRequests = async (action: () => Promise<unknown>) =>
       site === undefined ? action() : assert.deepEqual(await site.failuresDuring(action), []);
     const history = async () => (await node.output('cat /srv/log')).replaceAll('\n', ' ');
     const copies = async () => Number((await node.run("pgrep -cfx 'sleep 99999'")).stdout);
     before(async () => {
-      const released = await releasedPackage(release);
+      const released = await releasedPackage(commit);
       const add = (name: string) => fleet.add('container', name, released);
       [cp1, cp2, cp3, node] = await Promise.all([add('cp1'), add('cp2'), add('cp3'), add('node')]);
       await cp1.output('flotilla init');
@@ -51,7 +67,7 @@ describe('machines with systemd', () => {
       const lifecycle = { preStop: { exec: { command: ['sh', '-c', 'echo preStop >>/srv/log'] } } };
       const container = { command: ['sh', '-c', script], lifecycle, volumeMounts: [{ name: 'srv', mountPath: '/srv' }] };
       await fleet.runPod('db', node, container, { volumes: [{ name: 'srv', hostPath: { path: '/srv' } }] });
-      if (release === 'e8d1eb9a') site = await createSite(fleet, node);
+      if (servesHttps) site = await createSite(fleet, node);
     });
     after(() => fleet.removeHosts());
 
@@ -59,7 +75,6 @@ describe('machines with systemd', () => {
       const supervisor = () => node.output('systemctl show -P MainPID flotilla; sha256sum /var/lib/flotilla/cluster.json');
       const before = await supervisor();
       await node.install(fleet.package, otherPrefix);
-      const version = release === 'e8d1eb9a' ? '0.4' : '0.3 or earlier';
       const { code, stderr } = await node.run(`${otherPrefix}/bin/flotilla upgrade apply`);
       assert.match(stderr, new RegExp(`nothing was changed.*UpgradeOrder.*control plane cp1 runs ${version}, `, 's'));
       assert.deepEqual([code, await supervisor()], [1, before]);
@@ -87,15 +102,15 @@ describe('machines with systemd', () => {
       );
       assert.deepEqual(await writer.lost(), []);
       await eventually('the pod runs', () => fleet.kubectl('exec', 'db', '--', 'sh', '-c', ':'), settleMs, pollMs);
-      if (release !== '916e5b5') assert.equal(await history(), 'start', 'the pod was adopted');
+      if (commit !== '916e5b5') assert.equal(await history(), 'start', 'the pod was adopted');
       assert.match(await history(), /^start( preStop flushed start)?$/, 'the pod was adopted, or restarted once and gracefully');
       assert.equal(await copies(), 1);
     });
 
-    test('DNS has moved to the node, and the gateway follows after the opt-in', async () => {
+    test('DNS runs on the node too, and the gateway moves there once the cluster has opted in', async () => {
       await placedOn(fleet, 'kube-dns', [cp1, cp2, cp3, node]);
       await fleet.kubectl('label', 'node', node.name, 'node-role.kubernetes.io/gateway=');
-      await placedOn(fleet, 'gateway', [cp1, cp2, cp3]);
+      await placedOn(fleet, 'gateway', placesGateways ? [node] : [cp1, cp2, cp3]);
       await withoutFailedRequests(async () => {
         await fleet.kubectl('annotate', 'namespace', 'kube-system', 'legacy.flotilla.local/fixed-gateways-');
         await placedOn(fleet, 'gateway', [node]);
