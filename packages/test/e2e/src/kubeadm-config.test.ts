@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { eventually, fileRequires, longRun } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, releaseRun } from '@flotilla/testing';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
 
-const { test } = fileRequires(longRun, machineHosts);
+const { test } = fileRequires(longRun, releaseRun, machineHosts);
 
 const configuration = (apiServer: string) => `apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration

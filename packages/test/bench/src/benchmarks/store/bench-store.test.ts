@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { output } from '@flotilla/e2e/harness/command.js';
-import { fileRequires, longRun } from '@flotilla/testing';
+import { fileRequires, longRun, releaseRun } from '@flotilla/testing';
 import type { Row } from '../harness/rounds.js';
 
-const { test } = fileRequires(longRun);
+const { test } = fileRequires(longRun, releaseRun);
 
 const main = fileURLToPath(new URL('../main.js', import.meta.url));
 
