@@ -93,13 +93,19 @@ async function saveSnapshot(
   address: string,
   print: Print,
 ): Promise<void> {
-  if ((await readyMembers([address], state.pki)).length === 0)
+  const isServing = async () => (await readyMembers([address], state.pki)).length > 0;
+  if (!(await isServing()))
     return print('[upgrade] Warning: no snapshot was saved, because the store member of this machine does not serve');
   const file = join(state.root, `before-upgrade-from-${version}.snapshot`);
   const client = join(state.pki, certificateNames.storeClient);
   const tls = [`--cacert=${cert(state, certificateNames.storeCa)}`, `--cert=${client}.crt`, `--key=${client}.key`];
+  const save = async () => runStoreCommand('snapshot', 'save', file, `--endpoints=https://${address}:2379`, ...tls);
   try {
-    runStoreCommand('snapshot', 'save', file, `--endpoints=https://${address}:2379`, ...tls);
+    await save().catch(async () => {
+      // A member loads the code for this request on first use. If npm has replaced that file, it exits and is restarted.
+      await waitFor('the store member to restart', nodeWaitMs, async () => (await isServing()) || undefined);
+      await save();
+    });
   } catch (error) {
     throw new ConfigError(
       `failed to save a snapshot: ${errorMessage(error)}; fix that, or upgrade without one with --no-snapshot`,
