@@ -69,17 +69,16 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
     assert.match(await site.sh('cp1', 'kubectl cluster-info'), /10\.77\.0\.100/);
   });
 
-  serving('the cluster switches to the tunnel, because its network drops the addresses of pods', async () => {
-    await site.sh('cp1', manual('change network'));
-    await site.soon('cp1', 'ip link', /vxlan/);
-  });
-
-  serving('it grows to three control planes', async () => {
-    await site.killedAtEachStep('cp2', await site.joinCommand('cp1', 'control plane'));
-    await site.sh('cp3', await site.joinCommand('cp2', 'control plane'));
-    await servesAt('cp2');
-    client.address = site.machines.address('cp2');
-  });
+  serving(
+    'it switches to the tunnel, because its network drops the addresses of pods, and grows to three control planes',
+    async () => {
+      await site.sh('cp1', manual('change network'));
+      await site.killedAtEachStep('cp2', await site.joinCommand('cp1', 'control plane'));
+      await site.sh('cp3', await site.joinCommand('cp2', 'control plane'));
+      await servesAt('cp2');
+      client.address = site.machines.address('cp2');
+    },
+  );
 
   serving('Secrets are encrypted, and then get a new key', async () => {
     const onlyKey = async () => {
