@@ -8,7 +8,7 @@ const defaultApiUrl = 'https://127.0.0.1:6443';
 
 /** @returns the code blocks of a Markdown page */
 export function docsBlocks(page: string): readonly string[] {
-  return [...readFileSync(join(checkout, page), 'utf8').matchAll(/^```\w+\n(.*?)^```$/gms)].map(([, code = '']) => code);
+  return [...readFileSync(join(checkout, page), 'utf8').matchAll(/^ *```\w+\n(.*?)^ *```$/gms)].map(([, code = '']) => code);
 }
 
 /** @returns the first code block of a Markdown page that contains `text` */

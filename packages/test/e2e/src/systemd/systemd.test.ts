@@ -4,6 +4,8 @@ import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { flotillaVersion, systemClock, systemRandom } from '@flotilla/process';
 import { eventually, fileRequires, longRun, releaseRun, requires } from '@flotilla/testing';
 import { AcknowledgedWriter } from '../harness/acknowledged-writer.js';
+import { output } from '../harness/command.js';
+import { docsBlocks } from '../harness/readme.js';
 import { releasedPackage, releaseInHistory } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { bridge, type SystemdHost } from './host.js';
@@ -137,6 +139,18 @@ describe('machines with systemd', () => {
         fleet.kubectl('get', `--raw=${path}`, `--as=system:node:${node.name}`, '--as-group=system:nodes');
       for (const path of ['/api/v1/pods', '/api/v1/nodes'])
         await eventually(`the node may not list ${path}`, () => assert.rejects(list(path), /Forbidden/), settleMs, pollMs);
+    });
+
+    test("the steps of release 0.4's advisory take pods from the old role, and end the join tokens", async () => {
+      const lines = docsBlocks('packages/docs/releases/0.4.md').flatMap((block) => block.trim().split(/\n */));
+      const [check = '', ...steps] = lines.map((line) => line.replace('NAMESPACE', 'default'));
+      const shell = (line: string) => output('sh', ['-c', line], { env: { KUBECONFIG: fleet.kubeconfig } });
+      await eventually('no node is left', () => assert.rejects(shell(check), /NotFound/), settleMs, pollMs);
+      for (const line of steps) await (line.startsWith('flotilla') ? node.output(line) : shell(line));
+      assert.doesNotMatch(await fleet.kubectl('get', 'secrets', '-n=kube-system'), /bootstrap-token|kubeadm-certs/);
+      await cp1.output('systemctl restart flotilla');
+      const resources = () => fleet.kubectl('get', 'clusterrole/flotilla:network-policies', '-o=jsonpath={..resources}');
+      assert.doesNotMatch(await eventually('the role is recreated', resources, settleMs, pollMs), /"pods"/);
     });
 
     test("pods outlive a restart of the unit, whose journal has the supervisor's and the daemons' logs", async () => {
