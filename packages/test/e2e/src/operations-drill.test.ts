@@ -50,14 +50,14 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
 
   serving('the upgrade leaves the database running, and the site serves wherever it is interrupted', async () => {
     await site.machines.install();
-    // New connections wait while the only gateway restarts, and that of release 0.4 takes 5 s to exit.
-    await client.waitingUpTo(20_000, async () => {
+    // New connections wait while the only gateway restarts, which each attempt does. That of release 0.4 takes 5 s to exit.
+    await client.waitingUpTo(30_000, async () => {
       for (const step of ['snapshot', 'save', 'stop', 'start', 'addons']) {
         await site.killAfter(step, 'cp1', 'flotilla upgrade apply');
         assert.deepEqual([step, await client.takeFailures()], [step, []]);
       }
+      await site.sh('cp1', 'flotilla upgrade apply');
     });
-    await site.sh('cp1', 'flotilla upgrade apply');
     assert.doesNotMatch(await site.sh('cp1', 'nft list tables; find /var/lib/flotilla -name "*.pid"'), /hold|predecessor/);
     assert.equal(await container(), firstContainer);
   });
