@@ -134,7 +134,8 @@ function outboundChains({ clusterCidr, ownIp, directPorts }: TunnelScope): reado
     safe`chain leaving { type filter hook postrouting priority 110;`,
     safe`oifname ${tunnel} goto to-tunnel`,
     safe`oifname "lo" accept`,
-    safe`${ip} daddr @own accept`,
+    // Without a route to its pod, as just after a boot, a packet would go to the default gateway.
+    safe`${ip} daddr @own rt ${ip} nexthop @own accept`,
     safe`${discovery}`,
     safe`${ip} daddr ${clusterCidr} counter drop`,
     safe`${ip} saddr ${clusterCidr} ${ip} daddr != ${multicast} counter drop`,

@@ -164,6 +164,13 @@ describe('a WireGuard mesh with strict reverse path filters: cp and near share a
       assert.match(await home.sh('nft list tables'), /flotilla-wireguard/);
     });
 
+  test("a packet for one of a node's own pods does not take its default route", async () => {
+    await home.sh('for v in -4 -6; do ip $v route flush table main protocol 70; done');
+    await Promise.all(['10.244.2.9', 'fd00:244:2::9'].map((address) => assert.rejects(clientOf(cp, address))));
+    assert.equal(await leaked(), '0');
+    await converge();
+  });
+
   test('deleting the key file replaces the key', async () => {
     const old = await home.sh('wg show flotilla.wg public-key');
     rmSync(home.options.keyFile);
