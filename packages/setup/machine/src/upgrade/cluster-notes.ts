@@ -19,8 +19,6 @@ export async function clusterNotes(
   const nodeFiles = rootDir !== undefined && existsSync(rootDir) ? new Set(readdirSync(rootDir)) : undefined;
   if (!machine.controlPlane)
     return relevantNotes({ machines: [], present: new Set(), unknown: new Set(), kept: new Set(), nodeFiles });
-  const observed = await withClient(openCluster({ stateDir: state.root }), (client) =>
-    observeUpgrade(client, machine.settings.extraArgs),
-  );
+  const observed = await withClient(openCluster({ stateDir: state.root }), (client) => observeUpgrade(client, machine.settings));
   return relevantNotes({ ...observed, machines, nodeFiles });
 }

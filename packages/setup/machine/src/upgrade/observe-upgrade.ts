@@ -14,7 +14,7 @@ const gateways = '/apis/gateway.networking.k8s.io/v1/gateways';
  */
 export async function observeUpgrade(
   client: Pick<ApiClient, 'request'>,
-  extraArgs: ClusterSettings['extraArgs'],
+  { extraArgs, wireguard }: Pick<ClusterSettings, 'extraArgs' | 'wireguard'>,
 ): Promise<Pick<UpgradeFacts, 'present' | 'unknown' | 'kept'>> {
   const get = <T>(path: string, query = {}) =>
     client.request<T>({ method: 'GET', path, query }).catch((error: unknown) => {
@@ -39,6 +39,7 @@ export async function observeUpgrade(
     oidc: () => hasFlag('apiserver', /^--(oidc-issuer-url|authentication-config)=/),
     auditLog: () => hasFlag('apiserver', /^--audit-log-path=/),
     schedulerConfig: () => hasFlag('scheduler', /^--config=/),
+    wireguard: () => wireguard?.enabled === true,
     async podReadingRole() {
       const role = await get<ClusterRole>('/apis/rbac.authorization.k8s.io/v1/clusterroles/flotilla:network-policies');
       return role?.rules?.some(({ resources }) => resources?.includes('pods')) === true;

@@ -11,6 +11,7 @@ export const features = {
   oidc: 'an OpenID provider',
   auditLog: 'an audit log',
   schedulerConfig: 'a scheduler configuration',
+  wireguard: 'WireGuard',
   podReadingRole: 'the role flotilla:network-policies with a rule for pods',
 } as const;
 export type Feature = keyof typeof features;
@@ -40,6 +41,7 @@ export const releases: readonly Release[] = [
       'Users of one namespace': [],
       'Revoked access': [],
       'Pods without their NetworkPolicies': ['networkPolicies'],
+      'Unencrypted packets after a boot': ['wireguard'],
     },
     changes: { 'Commands and files': [], 'Backups and restores': [], Pods: [], 'Resource claims': ['resourceClaims'] },
     switches: {

@@ -81,8 +81,9 @@ test('features and switches are read from objects and flags, and a kind that is 
     if (!(name in responses)) throw statusErrors.notFound({ group: '', resource: name }, '');
     return responses[name] as R;
   }
-  assert.deepEqual(await observeUpgrade({ request }, { apiserver: ['--audit-log-path=/a'], scheduler: ['--v=2'] }), {
-    present: new Set(['sites', 'auditLog', 'podReadingRole']),
+  const extraArgs = { apiserver: ['--audit-log-path=/a'], scheduler: ['--v=2'] };
+  assert.deepEqual(await observeUpgrade({ request }, { extraArgs, wireguard: { enabled: true, revision: 1, apiPort: 6_443 } }), {
+    present: new Set(['sites', 'auditLog', 'wireguard', 'podReadingRole']),
     unknown: new Set(['volumes']),
     kept: new Set(['lenient-cel']),
   });
