@@ -111,6 +111,6 @@ test(
       await hasData(path);
     }
     await sh(`flotilla down --wipe; flotilla backup restore latest --repository repository; flotilla ${up}`);
-    assert.match(await sh('flotilla status'), /Next backup: 2/);
+    await eventually('the schedule is shown', async () => assert.match(await sh('flotilla status'), /Next backup: 2/), slowMs);
   },
 );
