@@ -23,7 +23,7 @@ const checkout = fileURLToPath(new URL('../../../../..', import.meta.url));
 const debianRoot = join(checkout, '.tools/test/debian');
 const condaPrefix = join(checkout, '.tools/test/conda');
 /** The limit for the systemd and Compose tests, which build a root file system or an image and start several large clusters. */
-const longBatchTimeoutMs = 45 * 60_000;
+const longBatchTimeoutMs = 60 * 60_000;
 const batchTimeoutMs = 20 * 60_000;
 /** Limits how many test files run concurrently, because each may start a cluster, which takes about 1 GiB. */
 const clustersMax = 4;
