@@ -73,7 +73,11 @@ describe('a cluster with store hosts changes its keys and all its addresses', ()
     await site.machines.reboot('cp1', '10.77.0.21');
     for (const [i, name] of stores.entries()) await site.machines.reboot(name, `10.77.0.${31 + i}`);
     assert.match(await site.sh('s1', 'flotilla start'), /no quorum.*change address --peers/);
-    for (const name of stores) await site.killedAtEachStep(name, manual('change address --peers'));
+    for (const name of ['s1', 's2']) await site.killedAtEachStep(name, manual('change address --peers'));
+    // A restart makes them forget the new address of s3.
+    for (const name of ['s1', 's2']) await site.soon(name, '! grep -q moved-peers /var/lib/flotilla/cluster.json');
+    for (const name of ['s1', 's2']) await site.sh(name, 'flotilla down; flotilla start');
+    await site.killedAtEachStep('s3', manual('change address --peers'));
     await site.sh('cp1', 'flotilla start --no-wait');
     await site.killedAtEachStep('cp1', manual('change store-hosts'));
     await site.killedAtEachStep('n1', manual('change endpoint 10.0.0.21'));

@@ -17,7 +17,9 @@ export async function recordMove(state: StateDir): Promise<void> {
   const move = placeOf(saved)?.move;
   const member = saved && storeMemberOf(saved);
   if (saved === undefined || move === undefined || member === undefined) return;
-  const attempts = [member.address, ...member.peerAddresses].map((address) =>
+  // Members that have recorded their own moves may still look for this one at its old address, so it cannot learn theirs from the log.
+  const addresses = new Set([member.address, ...member.peerAddresses, ...move.peers.map(({ address }) => address)]);
+  const attempts = [...addresses].map((address) =>
     withStore([address], state.pki, async (store) => {
       await store.check('readyz/linearizable_read');
       return address;
