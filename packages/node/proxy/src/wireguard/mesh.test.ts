@@ -193,6 +193,16 @@ describe('a WireGuard mesh with strict reverse path filters: cp and near share a
     await converge();
   });
 
+  test('a deleted Node loses its key although the routes fail', async () => {
+    assert.notEqual(await near.sh('wg show flotilla.wg peers'), '');
+    const run: RunUnchecked = (program, args, input) =>
+      args.join(' ').includes('-batch')
+        ? Promise.reject(new CommandError('no routes', true))
+        : near.options.run(program, args, input);
+    await assert.rejects(new Mesh({ ...near.options, run }).sync(meshNodes(nodes.slice(1, 2)), []), /no routes/);
+    assert.equal(await near.sh('wg show flotilla.wg peers'), '');
+  });
+
   test('a deleted Node loses its access, and removing the mesh leaves nothing', async () => {
     await cp.mesh.sync(meshNodes(nodes.slice(0, 1)), []);
     await assert.rejects(clientOf(home, '10.244.0.0'));

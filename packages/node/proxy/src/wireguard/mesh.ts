@@ -73,9 +73,14 @@ export class Mesh {
     for (const scope of scopes) await this.#guard(scope);
     const state = await this.#device.open();
     const mtu = await this.#bringUp(plan);
-    // The routes come before the peers' first packets, because the guard cannot recognize a default route that has no gateway.
-    for (const scope of scopes) await this.#routes.get(scope.clusterCidr)?.sync(scope);
-    const isSettled = await this.#device.setPeers(plan.peers, state);
+    let isSettled: boolean;
+    try {
+      // The routes come before the peers' first packets, because the guard cannot recognize a default route that has no gateway.
+      for (const scope of scopes) await this.#routes.get(scope.clusterCidr)?.sync(scope);
+    } finally {
+      // A deleted Node loses its key even if a route fails.
+      isSettled = await this.#device.setPeers(plan.peers, state);
+    }
     const links = [...plan.peers].flatMap(([key, { names }]) => (state.peers.get(key)?.isLinked ? names : [])).sort();
     return { plan, entry: { publicKey: state.publicKey, mtu, links }, isSettled };
   }
