@@ -10,6 +10,7 @@ export {
   openNonResourceAccess as openPageAccess,
 } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
+export { checkReady } from './check-ready.js';
 export { ConnectionError, isTransientError } from './connection-error.js';
 export { dialOptionsOf } from './dial-options.js';
 export { type Discovery, discover, discoverAggregated, discoverVersion, type ServedResource } from './discovery.js';

@@ -1,6 +1,6 @@
 import type { Node } from '@flotilla/api';
 import { resourceTypes } from '@flotilla/api';
-import type { ApiClient } from '@flotilla/client';
+import { type ApiClient, checkReady } from '@flotilla/client';
 import { adminUrl, type Cluster, openCluster } from '@flotilla/cluster';
 import type { Progress } from './progress.js';
 import { until, type WaitContext } from './wait.js';
@@ -13,7 +13,7 @@ export async function bringUp(context: WaitContext, cluster: Cluster, progress: 
   const count = cluster.controlPlanes.length;
   progress.step(await storeReady(context, cluster));
   const client = await openCluster({ stateDir: context.state.root });
-  await until('the API', context, () => client.requestText({ method: 'GET', path: '/readyz' }));
+  await until('the API', context, () => checkReady(client));
   progress.step(`${plural(count, 'API server')} behind ${adminUrl(cluster)}`);
   for (const component of ['controller-manager', 'scheduler']) {
     const leading = await until(`a ${component} leader`, context, async () =>

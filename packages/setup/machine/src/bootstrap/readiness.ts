@@ -1,5 +1,5 @@
 import { type Node, resourceTypes } from '@flotilla/api';
-import type { ApiClient } from '@flotilla/client';
+import { type ApiClient, checkReady } from '@flotilla/client';
 import type { Host, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { ControlClient, lastLogLine, type ProcessStatus, processCause, processMilestones } from '@flotilla/supervisor';
@@ -18,8 +18,7 @@ export async function waitForControlPlane(state: StateDir, client: ApiClient): P
   await withProcessDiagnostics(state, () =>
     waitFor('the API server of this machine', controlPlaneWaitMs, async (reached) => {
       await reportProcessProgress(state, reached);
-      await client.requestText({ method: 'GET', path: '/readyz' });
-      return true;
+      return checkReady(client);
     }),
   );
 }
