@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formBatches } from './batches.js';
+import { formBatches, isSlow } from './batches.js';
 
 const file = (path: string, source = '') => ({ path: `packages/${path}.test.ts`, source });
-const names = (files: readonly ReturnType<typeof file>[], skipsSlowTests = false) =>
-  formBatches(files, skipsSlowTests).map((batch) => batch.map((path) => /(\w+)\.test\.ts$/.exec(path)?.[1]).join(' '));
+const names = (files: readonly ReturnType<typeof file>[]) =>
+  formBatches(files).map((batch) => batch.map((path) => /(\w+)\.test\.ts$/.exec(path)?.[1]).join(' '));
 
 test('unit tests share a process with others of their package', () => {
   assert.deepEqual(names([file('lib/api/src/a'), file('lib/cel/src/b'), file('lib/api/src/c')]), ['a c', 'b']);
@@ -12,7 +12,7 @@ test('unit tests share a process with others of their package', () => {
 
 test("a large package's test files are split into even batches, with none omitted", () => {
   const files = Array.from({ length: 98 }, (_, index) => file(`api/src/f${index}`));
-  const batches = formBatches(files, false);
+  const batches = formBatches(files);
   assert.deepEqual(
     batches.map(({ length }) => length),
     [33, 33, 32],
@@ -35,13 +35,20 @@ for (const source of [
   });
 }
 
-test('end-to-end files share a process only if they share a cluster or are skipped', () => {
+test('end-to-end files share a process only if they share a cluster', () => {
   const shared = (name: string) => `fileRequires(longRun); useSharedCluster('${name}', 'ns')`;
   const files = [shared('one'), '', shared('one'), shared('three'), ''].map((source, index) =>
     file(`test/e2e/src/f${index}`, source),
   );
   assert.deepEqual(names(files), ['f0 f2', 'f1', 'f3', 'f4']);
-  assert.deepEqual(names(files, true), ['f0 f2 f3', 'f1', 'f4']);
+});
+
+test('a file is slow if all of its tests require a later tier', () => {
+  const slow = (source: string) => isSlow(file('api/src/a', source));
+  assert.ok(slow('const { after, test } = fileRequires(\n  rootUser,\n  releaseRun,\n);'));
+  assert.ok(slow("const test = testEngine('runc', longRun);"));
+  assert.ok(!slow("const { test } = fileRequires(rootUser);\ntest('one', requires(longRun), () => {});"));
+  assert.ok(!slow("describe('some', () => {\n  const { test } = fileRequires(longRun);\n});"));
 });
 
 test('the files that use Compose share a process, which starts first', () => {

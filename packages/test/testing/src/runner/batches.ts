@@ -23,8 +23,16 @@ const needsOwnProcess = [
   /^\/\/ Needs its own process/m,
 ];
 
-/** A file with top-level `await` cannot be loaded with `require`, so it runs alone even if it is skipped. */
+/** A file with top-level `await` cannot be loaded with `require`, so it runs alone. */
 const topLevelAwait = /^(await |(const|let|for|if) [^\n]*(?<!=>.*)\bawait )/m;
+
+/** A top-level statement by which all of a file's tests require a later tier than the default one. */
+const requiresLaterTier = /^const [^=]+= (fileRequires|testEngine)\([^;]*\b(longRun|releaseRun|systemChanges)\b/m;
+
+/** Whether the default run would skip every test of the file, and so need not load it. */
+export function isSlow({ source }: TestFile): boolean {
+  return requiresLaterTier.test(source);
+}
 
 /** Packages whose tests mostly wait for processes and sockets. They start early, so that other tests use the idle time. */
 const mostlyWaiting = /\/(proxy|store|store-client|runtimes|images|gateway|dns|cli)\/src\//;
@@ -70,11 +78,9 @@ export function isEndToEnd(path: string): boolean {
 }
 
 /** @returns the name of the group whose files may share a process, or undefined if the file runs alone */
-function groupOf({ path, source }: TestFile, skipsSlowTests: boolean): string | undefined {
+function groupOf({ path, source }: TestFile): string | undefined {
   if (topLevelAwait.test(source)) return undefined;
   const packageName = path.split(/\/(?:page\/)?src\//)[0];
-  if (skipsSlowTests && /\bfileRequires\(\s*(longRun|systemChanges)\b/.test(source))
-    return isEndToEnd(path) ? `skipped in ${packageName}` : packageName;
   if (/\buseComposeProject\b/.test(source) && isEndToEnd(path)) return 'compose';
   if (needsOwnProcess.some((sign) => sign.test(source))) return undefined;
   if (isEndToEnd(path)) return /\buseSharedCluster\(\s*'([^']+)'/.exec(source)?.[1];
@@ -82,10 +88,10 @@ function groupOf({ path, source }: TestFile, skipsSlowTests: boolean): string | 
 }
 
 /** Groups unit tests by package, and end-to-end tests by their shared cluster or Docker engine. Batches that probably take longest come first. */
-export function formBatches(files: readonly TestFile[], skipsSlowTests: boolean): Batch[] {
+export function formBatches(files: readonly TestFile[]): Batch[] {
   const groups = new Map<string, string[]>();
   for (const file of files) {
-    const group = groupOf(file, skipsSlowTests) ?? file.path;
+    const group = groupOf(file) ?? file.path;
     groups.set(group, [...(groups.get(group) ?? []), file.path]);
   }
   return [...groups.values()].flatMap(split).sort((a, b) => weight(b) - weight(a));

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { findProgram } from '../find-program.js';
+import { slowTier } from '../requirements.js';
 import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd, needsEveryCore, runsOperations } from './batches.js';
 import { build, needsBundle } from './build.js';
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
@@ -12,7 +13,16 @@ import { diskWarning } from './disk-warning.js';
 import { searchPath, testEnvironment } from './environment.js';
 import { lint } from './lint.js';
 import { compiledPath, type Flags, isComplete, type Plan, planRun, UsageError, usage } from './plan.js';
-import { count, type FileResult, failUnexpectedSkips, formatCounts, formatSummary, groupByFile, indent } from './results.js';
+import {
+  count,
+  type FileResult,
+  failUnexpectedSkips,
+  formatCounts,
+  formatSummary,
+  groupByFile,
+  indent,
+  type TestResult,
+} from './results.js';
 import { type FileRun, type RunOptions, removeDirectory, runFile } from './run-file.js';
 import { runTasks, type Task } from './run-tasks.js';
 import { findSandbox } from './sandbox.js';
@@ -137,7 +147,9 @@ async function runPlan(
   const finished = isolated
     ? await runTasks({ exclusive, large, heavy, light }, cores, signal)
     : [...(await runTasks({ light }, cores, signal)), ...(await runTasks({ exclusive, large, heavy }, 1, signal))];
-  const results = finished.flat().sort((a, b) => a.label.localeCompare(b.label));
+  const skipped: TestResult = { name: 'the whole file', outcome: 'skipped', detail: `requires ${slowTier}` };
+  const slow = plan.slow.map((label) => ({ label, tests: [skipped] }));
+  const results = [...finished.flat(), ...slow].sort((a, b) => a.label.localeCompare(b.label));
   return isComplete(plan.mode) ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;
 }
 

@@ -22,12 +22,27 @@ const plan = (...args: readonly string[]): Plan => planRun(args, checkout, join(
 
 test('each scripts/test mode selects the expected test files', () => {
   const alone = (...names: string[]) => names.map((name) => [source(name)]);
-  const base = { checks: ['style', 'types', 'imports'], unit: alone('api', 'cli', 'store'), e2e: [[smoke]], onNewerNode: [] };
+  const base = {
+    checks: ['style', 'types', 'imports'],
+    unit: alone('api', 'cli', 'store'),
+    e2e: [[smoke]],
+    onNewerNode: [],
+    slow: [],
+  };
   assert.deepEqual(plan(), { ...base, mode: 'default' });
   assert.deepEqual(plan('unit'), { ...base, mode: 'unit', e2e: [] });
   assert.deepEqual(plan('e2e'), { ...base, mode: 'e2e', checks: ['types'], unit: [] });
   assert.deepEqual(plan('all'), { ...base, mode: 'all', onNewerNode: [[smoke]] });
   assert.deepEqual(plan('release'), { ...base, mode: 'release', onNewerNode: [[smoke], ...alone('cli', 'store')] });
+});
+
+test('only the default run leaves out a file whose tests are all slow', (t) => {
+  const slow = 'packages/api/src/slow.test.ts';
+  writeFileSync(join(checkout, slow), 'const { test } = fileRequires(longRun);');
+  t.after(() => rmSync(join(checkout, slow)));
+  assert.deepEqual([plan().slow, plan().unit.flat().includes(slow)], [[slow], false]);
+  for (const { slow: left, unit } of [plan('unit'), plan('all'), plan('api')])
+    assert.deepEqual([left, unit.flat().includes(slow)], [[], true]);
 });
 
 test('paths are relative to the working directory, and each must select a test', () => {

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { type Batch, formBatches, isEndToEnd, type TestFile } from './batches.js';
+import { type Batch, formBatches, isEndToEnd, isSlow, type TestFile } from './batches.js';
 import type { Check } from './lint.js';
 import { dealBatches, parseShard } from './shards.js';
 
@@ -28,6 +28,8 @@ export interface Plan {
   readonly unit: readonly Batch[];
   readonly e2e: readonly Batch[];
   readonly onNewerNode: readonly Batch[];
+  /** The files that are left to a later tier. */
+  readonly slow: readonly string[];
 }
 
 /** Whether the mode installs system packages and may change the system. */
@@ -99,9 +101,10 @@ export function planRun(args: readonly string[], checkout: string, cwd: string, 
   });
   const all = [...new Set(found)].map((path) => ({ path, source: readFileSync(join(checkout, path), 'utf8') }));
   const files = flags.title === undefined ? all : filesWithTitle(all, flags.title, hasPaths);
+  const slow = mode === 'default' ? files.filter(isSlow).map(({ path }) => path) : [];
   const select = (isWanted: (path: string) => boolean): Batch[] => {
-    const wanted = files.filter(({ path }) => isWanted(path));
-    return flags.isolate ? wanted.map(({ path }) => [path]) : formBatches(wanted, mode === 'default');
+    const wanted = files.filter(({ path }) => isWanted(path) && !slow.includes(path));
+    return flags.isolate ? wanted.map(({ path }) => [path]) : formBatches(wanted);
   };
   const plan: Plan = {
     mode,
@@ -111,6 +114,7 @@ export function planRun(args: readonly string[], checkout: string, cwd: string, 
     onNewerNode: select(
       (path) => isComplete(mode) && (smokeTest.test(path) || (mode === 'release' && versionSensitive.test(path))),
     ),
+    slow,
   };
   return flags.shard === undefined ? plan : shardOf(plan, flags.shard);
 }
@@ -122,5 +126,6 @@ function shardOf(plan: Plan, text: string): Plan {
   if (e2e.length + onNewerNode.length + unit.length === 0)
     throw new UsageError(`shard ${text} has no test file; use fewer shards`);
   // The first shard has the longest batch.
-  return { mode: plan.mode, checks: shard.index === shard.count ? plan.checks : [], unit, e2e, onNewerNode };
+  const { checks, slow } = shard.index === shard.count ? plan : { checks: [], slow: [] };
+  return { mode: plan.mode, checks, unit, e2e, onNewerNode, slow };
 }
