@@ -6,16 +6,18 @@ import { createServer, get } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
 import { createMetrics } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
-import { eventually } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { Agent, request } from 'undici';
 import { daemon } from './main.js';
+
+const { test } = fileRequires(longRun);
 
 const host = `127.4.${(process.pid >> 8) & 255}.${process.pid & 255 || 1}`;
 const securePort = 4_443;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Requirement } from '@flotilla/api';
 import { makeNode, makePod } from '@flotilla/scheduling/testing';
+import { longRun, requires } from '@flotilla/testing';
 import { nodesToFind } from './find-node.js';
 import { SimulatedCluster } from './testing/simulated-cluster.js';
 
@@ -42,7 +43,7 @@ test('fills every node to capacity without overcommitting any', async (t) => {
   );
 });
 
-test('schedules 2,000 pods on 1,000 nodes and honors a zone spread constraint', async (t) => {
+test('schedules 2,000 pods on 1,000 nodes and honors a zone spread constraint', requires(longRun), async (t) => {
   const cluster = setUp(t, 1_000, { zones: 4 });
   const constraint = { maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', labelSelector: { matchLabels: { app: 'web' } } };
   const spread = { topologySpreadConstraints: [{ ...constraint, topologyKey: 'topology.kubernetes.io/zone' }] };

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { silentLogger } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import { Command } from 'commander';
 import { applyConfigFile } from './flags/config-file.js';
 import { applyEnvironment } from './flags/environment.js';
@@ -170,30 +171,34 @@ test('a port that is in use is reported as a ConfigError', async (t) => {
   await assert.rejects(serveHealth(options), new ConfigError(`listen tcp 127.0.0.1:${port}: bind: address already in use`));
 });
 
-test('a daemon exits with 0 on SIGTERM, 1 with one line on a configuration error, and 2 on a bug', async () => {
-  const run = (argv: string[], onOutput?: (text: string, pid: number) => void) =>
-    new Promise<{ code: number | null; out: string; err: string }>((resolve) => {
-      const child = spawn(process.execPath, [fileURLToPath(new URL('./sample-daemon.js', import.meta.url)), ...argv]);
-      let out = '';
-      let err = '';
-      child.stdout.on('data', (chunk) => {
-        out += chunk;
-        onOutput?.(out, child.pid!);
+test(
+  'a daemon exits with 0 on SIGTERM, 1 with one line on a configuration error, and 2 on a bug',
+  requires(longRun),
+  async () => {
+    const run = (argv: string[], onOutput?: (text: string, pid: number) => void) =>
+      new Promise<{ code: number | null; out: string; err: string }>((resolve) => {
+        const child = spawn(process.execPath, [fileURLToPath(new URL('./sample-daemon.js', import.meta.url)), ...argv]);
+        let out = '';
+        let err = '';
+        child.stdout.on('data', (chunk) => {
+          out += chunk;
+          onOutput?.(out, child.pid!);
+        });
+        child.stderr.on('data', (chunk) => {
+          err += chunk;
+        });
+        child.on('close', (code) => resolve({ code, out, err }));
       });
-      child.stderr.on('data', (chunk) => {
-        err += chunk;
-      });
-      child.on('close', (code) => resolve({ code, out, err }));
+    const stopped = await run([], (out, pid) => {
+      if (out.includes('started')) process.kill(pid, 'SIGTERM');
     });
-  const stopped = await run([], (out, pid) => {
-    if (out.includes('started')) process.kill(pid, 'SIGTERM');
-  });
-  assert.equal(stopped.code, 0);
-  assert.match(stopped.out, /"level":"info".*"name":"sample".*"msg":"started"/);
-  assert.match(stopped.out, /"signal":"SIGTERM".*"msg":"stopping"/);
-  const mistaken = await run(['--fail=config']);
-  assert.deepEqual([mistaken.code, mistaken.err], [1, 'Error: open /nowhere: no such file\n']);
-  assert.equal((await run(['--fail=bug'])).code, 2);
-  assert.equal((await run(['--no-such-flag'])).code, 1);
-  assert.equal((await run(['--help'])).code, 0);
-});
+    assert.equal(stopped.code, 0);
+    assert.match(stopped.out, /"level":"info".*"name":"sample".*"msg":"started"/);
+    assert.match(stopped.out, /"signal":"SIGTERM".*"msg":"stopping"/);
+    const mistaken = await run(['--fail=config']);
+    assert.deepEqual([mistaken.code, mistaken.err], [1, 'Error: open /nowhere: no such file\n']);
+    assert.equal((await run(['--fail=bug'])).code, 2);
+    assert.equal((await run(['--no-such-flag'])).code, 1);
+    assert.equal((await run(['--help'])).code, 0);
+  },
+);

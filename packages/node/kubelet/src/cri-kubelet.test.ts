@@ -3,16 +3,18 @@ import { existsSync, readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
-import { after, before, type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { type ConfigMap, type CSIDriver, kinds, type Pod, type PodSpec } from '@flotilla/api';
 import { systemClock } from '@flotilla/process';
 import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
-import { longRun, requires, until } from '@flotilla/testing';
+import { fileRequires, longRun, until } from '@flotilla/testing';
 import { stopPods } from './stop-pods.js';
 import { FolderDriver } from './testing/folder-driver.js';
 import { nodeName, testNode } from './testing/test-node.js';
 
-const missing = requires(longRun).skip || whyNoContainerd();
+const { after, before, test } = fileRequires(longRun);
+
+const missing = whyNoContainerd();
 const options = { skip: missing ?? false, timeout: 60_000 };
 let host: ContainerdHost;
 

@@ -2,17 +2,19 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { kinds, type Pod } from '@flotilla/api';
 import { GrpcClient } from '@flotilla/protobuf/grpc';
 import { ContainerdHost, whyNoContainerd } from '@flotilla/runtimes/testing';
-import { eventually, longRun, requires, until } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, until } from '@flotilla/testing';
 import { podResourcesLister } from './devices/protocol.js';
 import { FakeDevicePlugin, stick } from './testing/fake-device-plugin.js';
 import { claimsIn, driverName, FakeDraDriver, putClaim } from './testing/fake-dra-driver.js';
 import { eventOf, isReady, statusOf } from './testing/node-objects.js';
 import { nodeName, type TestNode, testNode } from './testing/test-node.js';
 import { registration } from './volumes/csi/protocol.js';
+
+const { test } = fileRequires(longRun);
 
 const healthOf = (pod: Pod) => statusOf(pod, 'main')?.allocatedResourcesStatus?.[0]?.resources?.[0]?.health;
 const waitsFor = (text: string) => (pod: Pod) => statusOf(pod, 'main')?.state?.waiting?.message?.includes(text) === true;
@@ -31,7 +33,7 @@ function untilLog(node: TestNode, name: string, text: string) {
   );
 }
 
-test('pods keep their devices while the kubelet and the plugin restart, and a new pod waits', requires(longRun), async (t) => {
+test('pods keep their devices while the kubelet and the plugin restart, and a new pod waits', async (t) => {
   const node = await testNode(t);
   const untilAllocatable = (count: string) => until(() => node.node()?.status?.allocatable?.[stick] === count);
   const stop = await node.start();
@@ -112,7 +114,7 @@ async function addClaimUser(t: TestContext, node: TestNode, script: string): Pro
   return driver;
 }
 
-test('a pod starts after its claim is prepared, and finishes after it is unprepared', requires(longRun), async (t) => {
+test('a pod starts after its claim is prepared, and finishes after it is unprepared', async (t) => {
   const node = await testNode(t);
   await node.start();
   await until(() => existsSync(join(node.rootDir, 'plugins_registry')));
@@ -135,7 +137,7 @@ test('a pod starts after its claim is prepared, and finishes after it is unprepa
   assert.equal(healthOf(finished), 'Unhealthy');
 });
 
-const skip = requires(longRun).skip || whyNoContainerd() || false;
+const skip = whyNoContainerd() || false;
 
 test("containerd gets a plugin's devices and mounts, and never starts a container without its CDI device", {
   skip,

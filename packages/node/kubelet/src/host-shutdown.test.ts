@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { until } from '@flotilla/testing';
+import { fileRequires, longRun, until } from '@flotilla/testing';
 import { realHost } from './node-host.js';
 import { testNode } from './testing/test-node.js';
+
+const { test } = fileRequires(longRun);
 
 for (const [title, isShuttingDown, shutdownGracePeriod, reason] of [
   ['a reboot applies shutdownGracePeriod', true, '30s', 'Terminated'],

@@ -3,12 +3,13 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
-import { eventually, feature, requires } from '@flotilla/testing';
+import { eventually, feature, fileRequires, longRun, requires } from '@flotilla/testing';
 import { resyncMs } from './limits.js';
 import { type Made, startApi, startProxy } from './testing/host-processes.js';
 import { pod, policy } from './testing/policy-objects.js';
 import { addresses, makeTestHosts, namespacesMissing } from './testing/test-hosts.js';
+
+const { test } = fileRequires(longRun);
 
 const service = '10.96.0.10';
 /** Allows for slow process startup on a loaded machine. */

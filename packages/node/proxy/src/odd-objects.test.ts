@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { seededRandom, silentLogger, subnetOf } from '@flotilla/base';
 import { FakeStorage, OddObjects } from '@flotilla/client/testing';
 import { systemClock } from '@flotilla/process';
-import { longRun, requires } from '@flotilla/testing';
+import { fileRequires, longRun } from '@flotilla/testing';
 import type { RunCommand } from './command.js';
 import type { DataPlane } from './dataplane/data-plane.js';
 import { NftablesDataPlane } from './dataplane/nftables/nftables.js';
@@ -20,6 +19,8 @@ import { pod, policy } from './testing/policy-objects.js';
 import { Sockets } from './testing/sockets.js';
 import { addresses, addresses6, makeTestHosts, namespacesMissing } from './testing/test-hosts.js';
 import { WarningReporter } from './warnings.js';
+
+const { test } = fileRequires(longRun);
 
 // These tests generate unusual objects that the API accepts, and check that the proxy still handles ordinary
 // ones. Set `SEED=n` to generate different objects.
@@ -97,7 +98,7 @@ test(`edge-case Services and EndpointSlices do not break other Services in users
 });
 
 test(`edge-case NetworkPolicies and pods do not break enforcement for other pods, seed ${seed}`, {
-  skip: requires(longRun).skip || skip,
+  skip,
 }, async (t) => {
   const { podA, podB, run } = await makeTestHosts(t);
   const errors: unknown[] = [];
@@ -129,7 +130,7 @@ test(`edge-case NetworkPolicies and pods do not break enforcement for other pods
   assert.deepEqual(errors, []);
 });
 
-test(`edge-case nodes do not affect the routes to others, seed ${seed}`, { skip: requires(longRun).skip || skip }, async (t) => {
+test(`edge-case nodes do not affect the routes to others, seed ${seed}`, { skip }, async (t) => {
   const { run } = await makeTestHosts(t);
   const storage = new FakeStorage();
   const odd = new OddObjects(storage, seed);

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileRequires, isolatedNetwork, startHttpProxy } from '@flotilla/testing';
+import { fileRequires, isolatedNetwork, longRun, startHttpProxy } from '@flotilla/testing';
 import { openCluster } from './cluster-client.js';
 
-const { test } = fileRequires(isolatedNetwork);
+const { test } = fileRequires(longRun, isolatedNetwork);
 
 test("commands use the proxy variables for another cluster, but not for the state directory's", async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'cluster-client-'));

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { resourceTypes } from '@flotilla/api';
-import { longRun, requires } from '@flotilla/testing';
+import { fileRequires, longRun } from '@flotilla/testing';
 import type { Machine } from './checks/pod-checker.js';
 import { drillNames } from './drills.js';
 import { simulate } from './simulation.js';
+
+const { test } = fileRequires(longRun);
 
 for (const seed of [1, 2, 3]) {
   test(`every invariant holds; replay with pnpm sim cluster --seed ${seed} --trace`, async () => {
@@ -15,12 +16,12 @@ for (const seed of [1, 2, 3]) {
 }
 
 for (const drill of drillNames) {
-  test(`drill: ${drill}`, requires(longRun), async () => {
+  test(`drill: ${drill}`, async () => {
     assert.equal((await simulate({ seed: 1, durationMs: 1, drill })).violation, undefined);
   });
 }
 
-test('the same seed gives the same trace and stored values, and another seed does not', requires(longRun), async () => {
+test('the same seed gives the same trace and stored values, and another seed does not', async () => {
   const first = await simulate({ seed: 5 });
   const other = await simulate({ seed: 6, durationMs: 1 });
   const again = await simulate({ seed: 5 });
@@ -29,7 +30,7 @@ test('the same seed gives the same trace and stored values, and another seed doe
   assert.notEqual(other.trace.digest(), first.trace.digest());
 });
 
-test('a finished simulation is garbage collected, so that one process can run thousands', requires(longRun), async () => {
+test('a finished simulation is garbage collected, so that one process can run thousands', async () => {
   const clusters: WeakRef<object>[] = [];
   // Run several simulations and require only one to be collected, because V8's compiled code may keep one or
   // two alive for a while.
@@ -82,7 +83,7 @@ const plantedBugs: readonly { readonly bug: string; readonly violation: RegExp; 
   },
 ];
 
-test('the simulation detects a device in two claims', requires(longRun), async () => {
+test('the simulation detects a device in two claims', async () => {
   const { violation } = await simulate({
     seed: 1,
     hasDevices: true,
@@ -104,7 +105,7 @@ test('the simulation detects a device in two claims', requires(longRun), async (
 const seedsMax = 20;
 
 for (const { bug, violation, plant } of plantedBugs) {
-  test(`the simulation detects a planted bug: ${bug}`, requires(longRun), async () => {
+  test(`the simulation detects a planted bug: ${bug}`, async () => {
     for (let seed = 1; seed <= seedsMax; seed++) {
       const result = await simulate({ seed, convergenceMs: 60_000, prepare: ({ machines }) => machines.forEach(plant) });
       if (violation.test(result.violation ?? '')) return;

@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
-import { longRun, requires } from '@flotilla/testing';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { checkout } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
 import { pack } from './systemd/artifacts.js';
 
+const { after, before, describe, test } = fileRequires(longRun);
+
 const nobody = 65_534;
 const timeoutMs = 180_000;
 
-describe('flotilla/testing in the installed package', requires(longRun), () => {
+describe('flotilla/testing in the installed package', () => {
   let project: string;
   const temporary = () => join(project, 'tmp');
 

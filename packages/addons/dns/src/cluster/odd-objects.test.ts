@@ -59,7 +59,7 @@ for (const domain of ['cluster.local', `${'d'.repeat(60)}.${'d'.repeat(60)}`])
     },
   );
 
-test('the largest EndpointSlice that the API accepts gets A records but no SRV records', () => {
+test('the largest EndpointSlice that the API accepts gets A records but no SRV records', requires(longRun), () => {
   const { index, ask, storage } = setUp();
   const metadata = { name: 'big', labels: { 'kubernetes.io/service-name': 'big' } };
   const slice = storage.create(kinds.endpointSlices, 'odd', {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import dnsPacket from 'dns-packet';
 import fc from 'fast-check';
 import { decodeMessage, MalformedMessage } from './decode.js';
@@ -139,7 +140,7 @@ function readOrRefuse(input: Uint8Array): void {
   }
 }
 
-test('random and corrupted input either decodes or throws MalformedMessage', () => {
+test('random and corrupted input either decodes or throws MalformedMessage', requires(longRun), () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 600 }), readOrRefuse), { seed: 1, numRuns: 2_000 });
   const change = fc.tuple(fc.nat(), fc.nat(255));
   const damaged = fc.tuple(messages, fc.array(change, { minLength: 1, maxLength: 4 }), fc.nat()).map(([given, changes, cut]) => {

@@ -5,6 +5,7 @@ import { unescape as decode } from 'node:querystring';
 import { after, before, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { pick, type Random, seededRandom } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import { startCall } from '../testing/calls.js';
 import { GatewayApiFixture } from '../testing/gateway-api-fixture.js';
 import type { TestGateway } from '../testing/test-gateway.js';
@@ -92,7 +93,7 @@ function randomPath(random: Random): string {
   return `${of('/', '/', '/public/', '/public', '//')}${segment()}${rest.join('')}${of('', '', '?a=/../b')}`;
 }
 
-test('no spelling of a path reaches what a check guards, however the pod reads it', async () => {
+test('no spelling of a path reaches what a check guards, however the pod reads it', requires(longRun), async () => {
   const random = seededRandom(78);
   const outcomes = new Set<string>();
   for (let round = 0; round < 600; round++) {

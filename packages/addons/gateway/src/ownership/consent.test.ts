@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pick, seededRandom } from '@flotilla/base';
 import type { HostClaim } from '@flotilla/controller-kit';
+import { longRun, requires } from '@flotilla/testing';
 import { first, hosts, intrude, paths, second, World } from '../testing/ownership-world.js';
 import { planRecords } from './plan-records.js';
 
@@ -32,9 +33,13 @@ async function takenWith(seed: number, needsConsent: boolean): Promise<readonly 
   return [...taken];
 }
 
-test('without consent, a second namespace gets nothing of a host, even while its Ingress is deleted and created again', async () => {
-  for (let seed = 1; seed <= 30; seed++) assert.deepEqual(await takenWith(seed, true), [], `seed ${seed}`);
-});
+test(
+  'without consent, a second namespace gets nothing of a host, even while its Ingress is deleted and created again',
+  requires(longRun),
+  async () => {
+    for (let seed = 1; seed <= 30; seed++) assert.deepEqual(await takenWith(seed, true), [], `seed ${seed}`);
+  },
+);
 
 test('among trusted namespaces, the same objects take its paths, its site and its certificate', async () => {
   const kinds = new Set<string>();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pick, seededRandom } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import { first, hosts, intrude, paths, second, World } from '../testing/ownership-world.js';
 
 /** @returns a description of each thing that the second namespace took */
@@ -40,9 +41,13 @@ async function takenWith(seed: number, isEnforced: boolean): Promise<readonly st
   return [...taken];
 }
 
-test('a second namespace never takes a hostname, path or certificate, by new objects, edits of older ones or a restart', async () => {
-  for (let seed = 1; seed <= 40; seed++) assert.deepEqual(await takenWith(seed, true), [], `seed ${seed}`);
-});
+test(
+  'a second namespace never takes a hostname, path or certificate, by new objects, edits of older ones or a restart',
+  requires(longRun),
+  async () => {
+    for (let seed = 1; seed <= 40; seed++) assert.deepEqual(await takenWith(seed, true), [], `seed ${seed}`);
+  },
+);
 
 test('in a cluster that keeps unowned hostnames, the same objects take each of them', async () => {
   const kinds = new Set<unknown>();

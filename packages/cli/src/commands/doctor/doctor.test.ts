@@ -3,10 +3,12 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { flotillaCommand } from '@flotilla/cluster';
 import type { CheckResult } from '@flotilla/supervisor';
-import { privileged, program, requires } from '@flotilla/testing';
+import { fileRequires, longRun, privileged, program, requires } from '@flotilla/testing';
+
+const { test } = fileRequires(longRun);
 
 /** Runs `doctor` on a machine where these programs are installed but fail. */
 function doctor(t: TestContext, broken: readonly string[], ...flags: string[]) {

@@ -4,12 +4,14 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { flotillaCommand, identify, localCluster, StateDir } from '@flotilla/cluster';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
 import { stopCluster } from '@flotilla/machine';
 import { ControlClient } from '@flotilla/supervisor';
-import { until } from '@flotilla/testing';
+import { fileRequires, longRun, until } from '@flotilla/testing';
+
+const { test } = fileRequires(longRun);
 
 const timeout = 60_000;
 

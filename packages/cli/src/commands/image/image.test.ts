@@ -3,10 +3,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
 import { flotillaCommand } from '@flotilla/cluster';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
-import { program, requires } from '@flotilla/testing';
+import { fileRequires, longRun, program, requires } from '@flotilla/testing';
+
+const { test } = fileRequires(longRun);
 
 test('images are pulled, listed and removed by the command line', requires(program('docker-registry')), async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-cli-image-'));

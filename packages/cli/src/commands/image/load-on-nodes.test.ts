@@ -7,10 +7,13 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { flotillaCommand } from '@flotilla/cluster';
 import { archiveProtocol, imageArchive, receiveArchive } from '@flotilla/images';
 import { systemClock } from '@flotilla/process';
+import { fileRequires, longRun } from '@flotilla/testing';
+
+const { test } = fileRequires(longRun);
 
 /**
  * Pipes an archive into `image load`, with a fake API server.

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
-import { after, before, type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { jsonText, kinds } from '@flotilla/api';
 import { pick, type Random, randomInt, seededRandom } from '@flotilla/base';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { stringifyYaml } from '@flotilla/yaml';
 import { largeObjectBytes, rangePageBytes, rangePageObjectsFirst } from '../limits.js';
 import { decodeProtobuf } from '../protobuf/decode-protobuf.js';
@@ -13,6 +14,8 @@ import { TestServer } from '../testing/api-servers.js';
 import type { Loose } from '../testing/registries.js';
 import { listChunks, listSyntax } from './list-encoding.js';
 import { protobufType } from './negotiation.js';
+
+const { after, before, test } = fileRequires(longRun);
 
 const texts = ['', '[]', 'items: []\n', '\nrows: []\n', '"}', '\\', '{\\"', 'ü ✓', 'a long line '.repeat(20), 'kept\n\n'];
 

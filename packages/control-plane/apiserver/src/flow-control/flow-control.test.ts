@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { after, before, test } from 'node:test';
-import { until } from '@flotilla/testing';
+import { fileRequires, longRun, until } from '@flotilla/testing';
 import { type Call, configMap, TestServer, tlsOf } from '../testing/api-servers.js';
 import { adminPair, type KeyPair, nodePair } from '../testing/certificates.js';
+
+const { after, before, test } = fileRequires(longRun);
 
 let server: TestServer;
 const schemaLabel = 'flow_schema="people"';

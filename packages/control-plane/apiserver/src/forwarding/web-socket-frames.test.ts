@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import { FrameSplitter } from './web-socket-frames.js';
 
 function frame(payloadBytes: number, mask = 0): Buffer {
@@ -19,7 +20,7 @@ test('splits a chunk with several frames at the frame boundaries', () => {
   assert.deepEqual(new FrameSplitter().cut(all), frames);
 });
 
-test('never joins two frames or holds back bytes, whatever the chunk size', () => {
+test('never joins two frames or holds back bytes, whatever the chunk size', requires(longRun), () => {
   for (const chunkBytes of [1, 2, 3, 7, 1_000, 65_537]) {
     const cutter = new FrameSplitter();
     const ends = new Set(frames.map((_, i) => Buffer.concat(frames.slice(0, i + 1)).length));

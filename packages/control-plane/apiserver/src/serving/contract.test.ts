@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
-import { longRun, requires } from '@flotilla/testing';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { TestServer } from '../testing/api-servers.js';
 import type { Loose } from '../testing/registries.js';
 import { sampleNames, sampleObjects, sampleReviews } from '../testing/sample-objects.js';
+
+const { after, before, describe, test } = fileRequires(longRun);
 
 /**
  * Calls every endpoint of the OpenAPI documents in the order of an object's lifecycle. Documented
@@ -33,8 +34,7 @@ after(() => server.close());
 /** The documented paths to test: deprecated `/watch/` paths in `watches`, and non-resource paths in `reads`. */
 const watches: string[] = [];
 const reads: string[] = [];
-const guard = requires(longRun);
-const walks = guard.skip ? [] : await readWalks();
+const walks = await readWalks();
 
 async function readWalks(): Promise<readonly Walk[]> {
   const byResource = new Map<string, { apiVersion: string; id: string; operations: Operation[] }>();
@@ -87,7 +87,7 @@ const subresourceBodies: Readonly<Record<string, Loose>> = {
   token: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} },
 };
 
-describe('every endpoint of the OpenAPI documents', guard, () => {
+describe('every endpoint of the OpenAPI documents', () => {
   before(async () => {
     await server.call('/api/v1/namespaces', { method: 'POST', body: { metadata: { name: namespace } } });
     const account = { metadata: { name: 'default' } };

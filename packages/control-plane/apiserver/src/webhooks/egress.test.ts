@@ -8,7 +8,7 @@ import type { Wire } from '@flotilla/http';
 import { createMetrics, systemClock } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import { type KeyValueStore, openLocal } from '@flotilla/store-client';
-import { eventually, fileRequires, isolatedNetwork, startHttpProxy } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, longRun, startHttpProxy } from '@flotilla/testing';
 import { runEmbeddedApiServer } from '../embedded.js';
 import { keyBytes } from '../storage/keys.js';
 import { testFile } from '../testing/files.js';
@@ -17,7 +17,7 @@ import { readRemoteServer } from './kubeconfig.js';
 import { RemoteClient } from './remote-client.js';
 import { WebhookClient } from './webhook-client.js';
 
-const { test } = fileRequires(isolatedNetwork);
+const { test } = fileRequires(longRun, isolatedNetwork);
 
 const authority = new TestAuthority();
 const caBundle = btoa(authority.pair.cert);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test } from 'node:test';
-import { eventually } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
+
+const { test } = fileRequires(longRun);
 
 const etcdMetrics = readFileSync(new URL('../../testdata/etcd-metrics.txt', import.meta.url), 'utf8')
   .split('\n')

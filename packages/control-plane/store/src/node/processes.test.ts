@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { get } from 'node:https';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { TestAuthority } from '@flotilla/process/testing';
-import { eventually, longRun, recordDuration, requires } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, recordDuration } from '@flotilla/testing';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
+
+const { test } = fileRequires(longRun);
 
 interface WriterReport {
   readonly acknowledged: string[];
@@ -38,28 +40,24 @@ async function assertNoWriteLost(member: MemberProcess, acknowledged: readonly s
   for (const key of acknowledged) assert.equal(await member.get(key), key, `${key} was acknowledged and is lost`);
 }
 
-test(
-  'kill -9 of the leader: writes resume, nothing acknowledged is lost, the member catches up',
-  requires(longRun),
-  async (t) => {
-    const members = startCluster(t, { net: '127.21.1' });
-    const leader = await findLeader(members);
-    let stopped = false;
-    const writing = write(t, members, () => stopped);
-    await eventually(async () => assert.ok((await leader.metric('etcd_server_proposals_applied_total')) > 200));
-    await leader.stop('SIGKILL');
-    const next = await findLeader(members.filter((member) => member !== leader));
-    const mark = await next.metric('etcd_server_proposals_applied_total');
-    await eventually(async () => assert.ok((await next.metric('etcd_server_proposals_applied_total')) > mark + 200));
-    stopped = true;
-    const { acknowledged, longestGapMs } = await writing;
-    recordDuration('store writes resume after the leader is killed', longestGapMs, 2_000);
-    leader.start();
-    const [first = ''] = acknowledged;
-    await eventually(async () => assert.equal(await leader.get(first), first));
-    await assertNoWriteLost(leader, acknowledged);
-  },
-);
+test('kill -9 of the leader: writes resume, nothing acknowledged is lost, the member catches up', async (t) => {
+  const members = startCluster(t, { net: '127.21.1' });
+  const leader = await findLeader(members);
+  let stopped = false;
+  const writing = write(t, members, () => stopped);
+  await eventually(async () => assert.ok((await leader.metric('etcd_server_proposals_applied_total')) > 200));
+  await leader.stop('SIGKILL');
+  const next = await findLeader(members.filter((member) => member !== leader));
+  const mark = await next.metric('etcd_server_proposals_applied_total');
+  await eventually(async () => assert.ok((await next.metric('etcd_server_proposals_applied_total')) > mark + 200));
+  stopped = true;
+  const { acknowledged, longestGapMs } = await writing;
+  recordDuration('store writes resume after the leader is killed', longestGapMs, 2_000);
+  leader.start();
+  const [first = ''] = acknowledged;
+  await eventually(async () => assert.equal(await leader.get(first), first));
+  await assertNoWriteLost(leader, acknowledged);
+});
 
 test('every acknowledged write survives kill -9 of all members', async (t) => {
   const members = startCluster(t, { net: '127.21.2' });
@@ -74,22 +72,18 @@ test('every acknowledged write survives kill -9 of all members', async (t) => {
   await assertNoWriteLost(await findLeader(members), acknowledged);
 });
 
-test(
-  'writes and linearizable reads fail with two of three members down, and resume when one returns',
-  requires(longRun),
-  async (t) => {
-    const members = startCluster(t, { net: '127.21.3', flags: ['--heartbeat-interval', '50', '--election-timeout', '500'] });
-    const [first, second, third] = members as [MemberProcess, MemberProcess, MemberProcess];
-    await findLeader(members);
-    await eventually(() => first.put('before', 'yes'));
-    await Promise.all([second.stop(), third.stop()]);
-    await assert.rejects(first.put('during', 'no'), /etcdserver: (no leader|request timed out)/);
-    await assert.rejects(first.get('before'), /etcdserver: (no leader|request timed out)/);
-    second.start();
-    await eventually(() => first.put('after', 'yes'));
-    assert.equal(await eventually(() => second.get('before')), 'yes');
-  },
-);
+test('writes and linearizable reads fail with two of three members down, and resume when one returns', async (t) => {
+  const members = startCluster(t, { net: '127.21.3', flags: ['--heartbeat-interval', '50', '--election-timeout', '500'] });
+  const [first, second, third] = members as [MemberProcess, MemberProcess, MemberProcess];
+  await findLeader(members);
+  await eventually(() => first.put('before', 'yes'));
+  await Promise.all([second.stop(), third.stop()]);
+  await assert.rejects(first.put('during', 'no'), /etcdserver: (no leader|request timed out)/);
+  await assert.rejects(first.get('before'), /etcdserver: (no leader|request timed out)/);
+  second.start();
+  await eventually(() => first.put('after', 'yes'));
+  assert.equal(await eventually(() => second.get('before')), 'yes');
+});
 
 test('peers require mutual TLS, and SIGTERM exits with code 0', async (t) => {
   const authority = new TestAuthority();

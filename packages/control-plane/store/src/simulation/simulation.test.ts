@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { after, test } from 'node:test';
 import { Worker } from 'node:worker_threads';
-import { longRun, releaseRun, requires } from '@flotilla/testing';
+import { fileRequires, longRun, releaseRun, requires } from '@flotilla/testing';
 import { operatorScenario } from './faults.js';
 import { mutations } from './mutations/index.js';
 import { simulate } from './simulation.js';
 import type { SimulationReply, SimulationRequest } from './worker.js';
+
+const { after, test } = fileRequires(longRun);
 
 /**
  * If SEED is set, only that seed runs: `SEED=17 node --test dist/simulation/simulation.test.js`. `pnpm sim`
@@ -68,7 +69,7 @@ for (const [seeds, tier] of [
   });
 
 for (const fault of ['pause', 'move of the leader'] as const) {
-  test(`leases expire neither early nor late under the repeated fault: ${fault}`, requires(longRun), async () => {
+  test(`leases expire neither early nor late under the repeated fault: ${fault}`, async () => {
     for (const seed of seedsFrom(1, 4)) await simulate({ seed, members: 3, faults: [fault] });
   });
 }
@@ -81,7 +82,7 @@ test('the same seed produces the same history', async () => {
 });
 
 for (const { name, broken } of mutations) {
-  test(`the checkers detect the injected bug: ${name}`, requires(longRun), async () => {
+  test(`the checkers detect the injected bug: ${name}`, async () => {
     for (const seed of seedsFrom(1, 20)) {
       const result = await run({ seed, members: 3, mutation: name });
       if ('failure' in result) return assert.match(result.failure, broken);

@@ -3,13 +3,15 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test, { type TestContext } from 'node:test';
+import type { TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { eventually, flotillaBundle, longRun, requires } from '@flotilla/testing';
+import { eventually, fileRequires, flotillaBundle, longRun } from '@flotilla/testing';
 import { FakeMember } from '../server/lone-member.js';
 import { MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { encodeSnapshot } from './encode-snapshot.js';
 import { writeSnapshotFile } from './snapshot-file.js';
+
+const { test } = fileRequires(longRun);
 
 /** Runs `flotilla store snapshot …`. */
 function snapshot(...args: string[]): { readonly status: number | null; readonly out: string; readonly err: string } {
@@ -27,7 +29,6 @@ function folderFor(t: TestContext): string {
 }
 
 test('a three-member cluster restored from a snapshot keeps revisions, leases and users, and accepts writes', {
-  ...requires(longRun),
   timeout: 90_000,
 }, async (t) => {
   const old = startCluster(t, { net: '127.21.31' });

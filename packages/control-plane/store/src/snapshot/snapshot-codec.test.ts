@@ -103,7 +103,7 @@ test('a snapshot of an empty store round-trips', async () => {
   assert.equal((await storeOf(file, 64)).revision, 1);
 });
 
-test('the digest detects corruption and truncation anywhere in the file', async () => {
+test('the digest detects corruption and truncation anywhere in the file', requires(longRun), async () => {
   const file = await encoded(await filled());
   for (let at = 0; at < file.length; at += 509) {
     const damaged = Buffer.from(file);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import fc from 'fast-check';
 import { base64OfText } from './base64.js';
 import { goDurationText, parseGoDuration } from './go-duration.js';
@@ -154,7 +155,7 @@ test('times are written in UTC, to the second or the microsecond', () => {
   }
 });
 
-test('UTF-8 and base64 encoding match the Buffer of Node.js', () => {
+test('UTF-8 and base64 encoding match the Buffer of Node.js', requires(longRun), () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       assert.deepEqual(utf8(text), new Uint8Array(Buffer.from(text, 'utf8')));

@@ -3,15 +3,16 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
-import { privileged, requires } from '@flotilla/testing';
+import { fileRequires, longRun, privileged, requires } from '@flotilla/testing';
 import { ImageStore } from '../store/image-store.js';
 import { realClock } from '../testing/real-clock.js';
 import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { ensureBuiltinImages } from './own-images.js';
 import { packLocalImage } from './pack-local-image.js';
 import { externalBuiltins } from './shared-libraries.js';
+
+const { after, before, test } = fileRequires(longRun);
 
 let dir: string;
 let store: ImageStore;

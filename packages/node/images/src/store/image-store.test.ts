@@ -4,7 +4,7 @@ import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@flotilla/base';
-import { fileRequires, findProgram, program, requires, rootUser } from '@flotilla/testing';
+import { fileRequires, findProgram, longRun, program, requires, rootUser } from '@flotilla/testing';
 import { ImageError } from '../image-error.js';
 import { packLocalImage } from '../own/pack-local-image.js';
 import { pushImage } from '../testing/push-image.js';
@@ -12,7 +12,7 @@ import { realClock } from '../testing/real-clock.js';
 import { startRegistry, type TestRegistry } from '../testing/start-registry.js';
 import { ImageStore } from './image-store.js';
 
-const { after, before, test } = fileRequires(program('docker-registry'));
+const { after, before, test } = fileRequires(longRun, program('docker-registry'));
 
 let dir: string;
 let registry: TestRegistry;

@@ -4,15 +4,17 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { silentLogger } from '@flotilla/base';
-import { requires, until } from '@flotilla/testing';
+import { fileRequires, longRun, requires, until } from '@flotilla/testing';
 import { writeTar } from '../layers/tar-writer.js';
 import { startFakeRegistry } from '../testing/fake-registry.js';
 import { realClock } from '../testing/real-clock.js';
 import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { ImageStore } from './image-store.js';
+
+const { test } = fileRequires(longRun);
 
 const mappedIds = await subordinateIds();
 

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { type Container, kinds, type Pod } from '@flotilla/api';
 import { runtimeDir } from '@flotilla/runtimes';
-import { eventually } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { testNode } from '../testing/test-node.js';
+
+const { test } = fileRequires(longRun);
 
 const timeout = 60_000;
 

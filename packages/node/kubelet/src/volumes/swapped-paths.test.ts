@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { systemClock } from '@flotilla/process';
 import { readMounts, removeTree } from '@flotilla/runtimes';
-import { privileged, requires, rootUser } from '@flotilla/testing';
+import { longRun, privileged, requires, rootUser } from '@flotilla/testing';
 import { stopPods } from '../stop-pods.js';
 import { open, podWith } from '../testing/test-volumes.js';
 import { writeAtomically } from './atomic-writer.js';
@@ -89,15 +89,19 @@ async function swapAtEachTurn(volume: string, outside: string, work: () => Promi
   }
 }
 
-test('fsGroup, deletion and subPath creation stay inside a volume during a symlink swap', requires(rootUser), async (t) => {
-  const { volume, outside, mount } = await setUp(t, false);
-  for (const work of [() => applyFsGroup(volume, 4321), () => removeTree(volume), () => mount('part/new/dir')]) {
-    await swapAtEachTurn(volume, outside, work);
-    assert.deepEqual(await readdir(outside), ['secret']);
-    const { gid, mode } = await stat(join(outside, 'secret'));
-    assert.deepEqual([gid, (await stat(outside)).gid, mode & 0o777], [0, 0, 0o600]);
-  }
-});
+test(
+  'fsGroup, deletion and subPath creation stay inside a volume during a symlink swap',
+  requires(longRun, rootUser),
+  async (t) => {
+    const { volume, outside, mount } = await setUp(t, false);
+    for (const work of [() => applyFsGroup(volume, 4321), () => removeTree(volume), () => mount('part/new/dir')]) {
+      await swapAtEachTurn(volume, outside, work);
+      assert.deepEqual(await readdir(outside), ['secret']);
+      const { gid, mode } = await stat(join(outside, 'secret'));
+      assert.deepEqual([gid, (await stat(outside)).gid, mode & 0o777], [0, 0, 0o600]);
+    }
+  },
+);
 
 test('fsGroup reaches files whose names are not valid UTF-8', requires(rootUser), async (t) => {
   const { volume } = await setUp(t, false);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import { localStats } from './local-stats.js';
 import { VolumeUsage } from './volume-usage.js';
 
@@ -43,7 +44,7 @@ test('a volume is reported against its claim, and gets an event once it exceeds 
   );
 });
 
-test('volumes are measured once a minute while the disk changes, and twice an hour otherwise', async (t) => {
+test('volumes are measured once a minute while the disk changes, and twice an hour otherwise', requires(longRun), async (t) => {
   const { clock, getClaim, open } = setUp(t);
   const usage = open();
   const measurementsInAnHour = async (mebiPerCheck: number) => {

@@ -3,12 +3,12 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { after, before, type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { imageArchive } from '@flotilla/images';
 import { pushImage, startRegistry } from '@flotilla/images/testing';
 import { systemClock } from '@flotilla/process';
-import { longRun, requires, until } from '@flotilla/testing';
+import { fileRequires, longRun, until } from '@flotilla/testing';
 import type { ContainerConfig, ContainerSecurity } from '../runtime.js';
 import { whyNoContainerd } from '../testing/containerd.js';
 import { ContainerdHost } from '../testing/containerd-runtime.js';
@@ -18,7 +18,9 @@ import { LogRotation } from './log-rotation.js';
 import { CriNodeImages } from './node-images.js';
 import { recordRuntime } from './stop-without-kubelet.js';
 
-const missing = requires(longRun).skip || whyNoContainerd();
+const { after, before, test } = fileRequires(longRun);
+
+const missing = whyNoContainerd();
 const options = { skip: missing ?? false, timeout: 60_000 };
 let host: ContainerdHost;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import { type EndpointSlice, gatewayIdentity, type KubernetesObject, resourceTypes } from '@flotilla/api';
 import { type ApiClient, afterLeavingService } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
-import { eventually } from '@flotilla/testing';
+import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import type { SavedCluster } from '../state-dir.js';
 import { namespaceCluster } from '../topology/cluster.js';
 import { clusterOf, type Machine } from '../topology/machine.js';
@@ -11,6 +11,8 @@ import { manageAddons } from './addon-manager.js';
 import { resourceTypeOf } from './catalog.js';
 import { readyAddresses } from './endpoint-objects.js';
 import type { Health } from './health.js';
+
+const { test } = fileRequires(longRun);
 
 const local = namespaceCluster({
   controlPlanes: 3,

@@ -4,12 +4,13 @@ import { X509Certificate } from 'node:crypto';
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
-import { program, requires } from '@flotilla/testing';
+import { fileRequires, longRun, program, requires } from '@flotilla/testing';
 import { parse } from 'yaml';
 import { localCluster } from '../topology/cluster.js';
 import { ensureClusterPki } from './cluster-pki.js';
 import { readCertificates, userInKubeconfig } from './expiry.js';
+
+const { test } = fileRequires(longRun);
 
 const cluster = localCluster({
   controlPlanes: 1,

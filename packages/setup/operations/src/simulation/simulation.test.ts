@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import type { Sabotage } from './operator.js';
 import { simulate } from './simulation.js';
+
+const { test } = fileRequires(longRun);
 
 test('operators lose no data, and always reach a healthy cluster', async () => {
   for (let seed = 1; seed <= 40; seed++)

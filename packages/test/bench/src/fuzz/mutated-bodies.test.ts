@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
 import { TestServer } from '@flotilla/apiserver/internal/testing/api-servers.js';
-import { longRun, requires } from '@flotilla/testing';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { attack } from './fuzz.js';
 import { serverTarget } from './server-target.js';
+
+const { after, before, test } = fileRequires(longRun);
 
 let server: TestServer;
 before(async () => {
@@ -12,12 +13,8 @@ before(async () => {
 after(() => server.close());
 
 for (const seed of [1, 2, 3]) {
-  test(
-    `mutated bodies are accepted or rejected with a Status, never a server error (seed ${seed})`,
-    requires(longRun),
-    async () => {
-      await attack([serverTarget(server)], seed, 150);
-      assert.equal((await server.call('/api/v1/namespaces/default/configmaps')).code, 200);
-    },
-  );
+  test(`mutated bodies are accepted or rejected with a Status, never a server error (seed ${seed})`, async () => {
+    await attack([serverTarget(server)], seed, 150);
+    assert.equal((await server.call('/api/v1/namespaces/default/configmaps')).code, 200);
+  });
 }

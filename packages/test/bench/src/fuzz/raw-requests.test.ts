@@ -126,7 +126,7 @@ for (const [name, bytes, codes] of table) {
   });
 }
 
-test('clients with incomplete requests do not block other clients', async () => {
+test('clients with incomplete requests do not block other clients', requires(longRun), async () => {
   const slow = Array.from({ length: 100 }, (_, i) => send(post('Content-Length: 1000\r\n', '{').slice(0, i + 1)));
   assert.equal((await server.call(configMaps)).code, 200);
   for (const received of await Promise.all(slow))

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { longRun, requires } from '@flotilla/testing';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { type Mutation, simulate } from './simulation.js';
+
+const { test } = fileRequires(longRun);
 
 /** Set SEED to replay a single simulation: `SEED=17 node --test dist/raft/simulation.test.js`. */
 const one = process.env['SEED'];
@@ -11,7 +12,7 @@ for (const [members, seeds] of [
   [3, firstSeeds(60)],
   [5, firstSeeds(30)],
 ] as const) {
-  test(`${members} members stay safe through crashes, partitions and an unreliable network`, requires(longRun), () => {
+  test(`${members} members stay safe through crashes, partitions and an unreliable network`, () => {
     let committed = 0;
     for (const seed of seeds) {
       try {
@@ -53,7 +54,7 @@ const mutations: readonly { mutation: Mutation; firstSeed: number; expected: Reg
 ];
 
 for (const { mutation, firstSeed, expected } of mutations) {
-  test(`the checkers detect the injected bug “${mutation}”`, requires(longRun), () => {
+  test(`the checkers detect the injected bug “${mutation}”`, () => {
     for (let seed = firstSeed; seed < firstSeed + 300; seed++) {
       try {
         simulate({ seed, members: 3, durationMs: 6_000, mutation });

@@ -5,14 +5,15 @@ import { readFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { startPebble, TestAuthority } from '@flotilla/process/testing';
-import { isolatedNetwork, longRun, program, requires } from '@flotilla/testing';
+import { fileRequires, isolatedNetwork, longRun, program, requires } from '@flotilla/testing';
 import acme from 'acme-client';
 import { orderCertificate } from './order.js';
 import { openTransport } from './transport.js';
+
+const { test } = fileRequires(longRun);
 
 test('a 429, a 503 and an untrusted server each fail the order without a retry', async (t) => {
   const authority = new TestAuthority();
@@ -43,7 +44,7 @@ test('a 429, a 503 and an untrusted server each fail the order without a retry',
   assert.deepEqual(paths, ['/limited', '/down']);
 });
 
-const withPebble = requires(longRun, isolatedNetwork, program('pebble', 'pebble-challtestsrv', 'curl'));
+const withPebble = requires(isolatedNetwork, program('pebble', 'pebble-challtestsrv', 'curl'));
 
 test(
   'an order names the host that fails validation, succeeds once it resolves, and names a deactivated account',

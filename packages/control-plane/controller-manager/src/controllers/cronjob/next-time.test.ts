@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CronJob, type CronJobSpec, type Persisted, parseCronSchedule } from '@flotilla/api';
 import { randomInt, seededRandom } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import { latestTime, nextTime, zoneOffset } from './next-time.js';
 import { findDueRun, zonedScheduleOf } from './schedule.js';
 
@@ -49,7 +50,7 @@ for (const [what, schedule, zone, after, expected] of [
     assert.deepEqual(times(schedule, zone, after, expected.length), expected));
 }
 
-test('nextTime and latestTime match a minute-by-minute search for random schedules and time zones', () => {
+test('nextTime and latestTime match a minute-by-minute search for random schedules and time zones', requires(longRun), () => {
   const random = seededRandom(7);
   const zones = ['Europe/Vienna', 'America/St_Johns', 'Australia/Lord_Howe', 'Africa/Cairo', 'Pacific/Apia'];
   const field = (min: number, max: number) =>

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import test from 'node:test';
-import { program, requires } from '@flotilla/testing';
+import { fileRequires, longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
+
+const { test } = fileRequires(longRun);
 
 /*
  * Differential test: runs the same lock and election steps against a real etcd and against the

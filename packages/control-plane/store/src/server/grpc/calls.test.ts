@@ -150,7 +150,7 @@ test('serves 100 concurrent 1 MB puts and reads on one connection', { ...require
   });
 });
 
-test('serves 300 watch streams on one connection', { timeout }, async () => {
+test('serves 300 watch streams on one connection', { timeout, ...requires(longRun) }, async () => {
   await withServer({}, async (client) => {
     const streams = Array.from({ length: 300 }, () => client.stream('etcdserverpb.Watch/Watch'));
     for (const stream of streams) stream.send({ create_request: { key: bytes('k') } });

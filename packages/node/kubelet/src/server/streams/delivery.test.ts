@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { SpdyConnection } from '@flotilla/http/spdy';
 import type { CommandExit } from '@flotilla/runtimes';
+import { longRun, requires } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { runSession } from './command-session.js';
 import { forwardPorts } from './port-forward.js';
@@ -172,7 +173,7 @@ for (const protocol of spdyProtocols) {
   });
 }
 
-test('exec: a process that does not read stdin applies backpressure to the client', async (t) => {
+test('exec: a process that does not read stdin applies backpressure to the client', requires(longRun), async (t) => {
   const command = await serveCommand(t);
   const { socket, send } = await openWebSocket(command.port, 'v5.channel.k8s.io');
   for (let i = 0; i < 20; i++) send(0, payload);

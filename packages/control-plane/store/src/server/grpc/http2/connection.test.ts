@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import { data, frame, headers, post, preface, ScriptedClient, settings, uint32 } from '../../../testing/scripted-client.js';
 import { frameFlags as flags, frameTypes as types } from './frames.js';
 import { encodeHeaders } from './hpack-encoder.js';
@@ -445,7 +446,7 @@ test('replenishes the stream and connection windows as small messages arrive', (
   assert.ok(updates.connection > connectionWindowBytes);
 });
 
-test('refuses streams above the concurrency limit, counting reset streams whose handler still runs', () => {
+test('refuses streams above the concurrency limit, counting reset streams whose handler still runs', requires(longRun), () => {
   const client = new ScriptedClient();
   for (let i = 0; i < concurrentStreamsMax; i++) {
     client.send(headers(2 * i + 1));
