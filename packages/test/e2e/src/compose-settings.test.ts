@@ -130,6 +130,21 @@ test('the kubeconfig service adds a context, and removes it', requires(releaseRu
   assert.equal(await contexts(), '');
 });
 
+test("the manual's override file publishes a LoadBalancer's port and a UDP node port", requires(releaseRun), async () => {
+  project.write('ports.yml', manual('30005/udp'));
+  await project.shell('COMPOSE_FILE=docker-compose.yml:docker-compose.override.yml:ports.yml docker compose up -d --wait');
+  await kubectl('expose', 'deploy/hello', '--name=public', '--type=LoadBalancer', '--port=80', '--target-port=8080');
+  const echo = "const s = dgram.createSocket('udp4', (text, from) => s.send(text, from.port, from.address)).bind(9000)";
+  await kubectl('run', 'echo', '--image=flotilla/hello', '--command', '--', 'node', '-e', echo);
+  const spec = { type: 'NodePort', ports: [{ port: 9000, protocol: 'UDP', nodePort: 30_005 }] };
+  await kubectl('expose', 'pod/echo', '--port=9000', `--overrides=${JSON.stringify({ spec })}`);
+  const respond = async () => {
+    assert.match(await output('curl', ['-sS', '--max-time', '5', 'http://127.0.0.1:8080/']), /hello-/);
+    assert.equal(await project.shell('exec 3<>/dev/udp/127.0.0.1/30005; printf ping >&3; timeout 2 head -c 4 <&3'), 'ping');
+  };
+  await eventually('both ports respond', respond, 90_000);
+});
+
 const database = `
 apiVersion: apps/v1
 kind: StatefulSet
