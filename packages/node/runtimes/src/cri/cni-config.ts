@@ -39,12 +39,12 @@ export async function isOwnCniConfig(confDir: string): Promise<boolean> {
  * @returns whether the file was changed
  */
 export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, mtu, log }: CniConfigOptions): Promise<boolean> {
-  const foreign = (await configsIn(confDir)).find((name) => !ownPattern.test(name) && !singleHostPattern.test(name));
+  const foreign = await addOnConfig(confDir);
   if (foreign !== undefined) {
     log.info({ file: join(confDir, foreign) }, 'using the existing CNI configuration');
     return false;
   }
-  const missing = ['ptp', 'host-local'].filter((plugin) => !binDirs.some((dir) => existsSync(join(dir, plugin))));
+  const missing = missingPlugins(binDirs);
   if (missing.length > 0) {
     log.warn({ missing, binDirs }, 'pods have no network: the CNI plugins are missing; install them on this node');
     return false;
@@ -65,11 +65,27 @@ export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, mtu
   return true;
 }
 
+/** @returns why Flotilla's CNI configuration cannot be written and what to do, or undefined if it can or is not needed */
+export async function explainMissingPlugins(confDir: string, binDirs: readonly string[]): Promise<string | undefined> {
+  const missing = missingPlugins(binDirs);
+  if (missing.length === 0 || (await addOnConfig(confDir)) !== undefined) return undefined;
+  return `CNI plugins are missing from ${binDirs.join(' and ')}: ${missing.join(', ')}; install them (Debian's package is containernetworking-plugins)`;
+}
+
 /** Removes Flotilla's CNI configuration if it was written by the kubelet that uses `leasesDir`. */
 export async function removeCniConfig(confDir: string, leasesDir: string): Promise<void> {
   for (const name of (await configsIn(confDir)).filter((one) => ownPattern.test(one))) {
     if ((await readFile(join(confDir, name), 'utf8')).includes(JSON.stringify(leasesDir))) await rm(join(confDir, name));
   }
+}
+
+function missingPlugins(binDirs: readonly string[]): readonly string[] {
+  return ['ptp', 'host-local'].filter((plugin) => !binDirs.some((dir) => existsSync(join(dir, plugin))));
+}
+
+/** @returns the name of a network add-on's configuration file, if there is one */
+async function addOnConfig(confDir: string): Promise<string | undefined> {
+  return (await configsIn(confDir)).find((name) => !ownPattern.test(name) && !singleHostPattern.test(name));
 }
 
 /** Lists the CNI configuration files in sorted order. Runtimes use the first. */

@@ -27,7 +27,7 @@ import type {
   TimingListener,
 } from '../runtime.js';
 import { Timings } from '../timings.js';
-import { isOwnCniConfig, writeCniConfig } from './cni-config.js';
+import { explainMissingPlugins, isOwnCniConfig, writeCniConfig } from './cni-config.js';
 import { criResources } from './container-config.js';
 import { Containers } from './containers.js';
 import type { CriClient } from './cri-client.js';
@@ -128,8 +128,14 @@ export class CriRuntime implements ContainerRuntime {
     const condition = (type: string) => status?.conditions.find((one) => one.type === type);
     const runtime = condition('RuntimeReady');
     const network = condition('NetworkReady');
-    // The file may have been deleted, or the plugins installed since the last attempt.
-    if (network?.status === false) await this.#refreshCniConfig();
+    if (network?.status === false) {
+      // The file may have been deleted, or the plugins installed since the last attempt.
+      await this.#refreshCniConfig();
+      const { cniConfDir, cniBinDirs } = await this.#runtimeInfo();
+      const cause = await explainMissingPlugins(cniConfDir, cniBinDirs);
+      if (runtime?.status === true && cause !== undefined)
+        return { runtimeReady: true, networkReady: false, message: `${network.message}: ${cause}` };
+    }
     if (this.#podCidr === undefined && network?.status === true && (await isOwnCniConfig((await this.#runtimeInfo()).cniConfDir)))
       // The network is not ready until this node has a pod CIDR, because the existing CNI configuration may
       // be left from another cluster.

@@ -285,6 +285,27 @@ test("a runtime's version and handlers are read again after its connection broke
   await eventually('the upgrade is seen', async () => assert.equal(await read(), '2.0.0,kata'));
 });
 
+test('the status names missing CNI plugins, unless a network add-on has a configuration', async (t) => {
+  const { dir, socketPath, service, client } = await fakeRuntime(t);
+  const conditions = [
+    { type: 'RuntimeReady', status: true },
+    { type: 'NetworkReady', status: false, message: 'not initialized' },
+  ];
+  const cniconfig = JSON.stringify({ PluginDirs: [dir], PluginConfDir: dir });
+  await service.on(runtimeService.status, () => ({ status: { conditions }, info: { cniconfig } })).listen(socketPath);
+  const node = { nodeName: 'n', hostIp: '', rootDir: dir, cgroupRoot: '', sandboxImage: '' };
+  const runtime = new CriRuntime({ ...node, client, housekeeping, clock: systemClock, log: silentLogger }, version);
+  t.after(() => runtime.close());
+  const message = async () => (await runtime.status()).message;
+  await writeFile(join(dir, 'ptp'), '');
+  assert.match(await message(), /^not initialized: CNI plugins are missing from \/\S+: host-local; install them/);
+  await writeFile(join(dir, '10-calico.conflist'), '{}');
+  assert.equal(await message(), 'not initialized');
+  await rm(join(dir, '10-calico.conflist'));
+  await writeFile(join(dir, 'host-local'), '');
+  assert.equal(await message(), 'not initialized');
+});
+
 test('CDI devices are sent by name, unless containerd would ignore them', async (t) => {
   const { dir, socketPath, service, client } = await fakeRuntime(t);
   let enableCDI = true;
