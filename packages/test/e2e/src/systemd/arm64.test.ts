@@ -33,6 +33,18 @@ describe('an emulated arm64 node, installed from the archive', () => {
     await fleet.administerThrough(controlPlane);
     const command = await controlPlane.output('flotilla token create --print-join-command');
     await node.output(command.replace('flotilla', 'release/install.sh'));
+    // The node's DNS server and gateway start after the join. Until they run, they leave its kubelet too little of the emulated CPU.
+    const ready = '-o=jsonpath={.items[*].endpoints[?(@.conditions.ready==true)].addresses[0]}';
+    for (const name of ['kube-dns', 'gateway']) {
+      const addresses = () =>
+        fleet.kubectl('-n', 'kube-system', 'get', 'endpointslices', `-l=kubernetes.io/service-name=${name}`, ready);
+      await eventually(
+        `the node serves ${name}`,
+        async () => (await addresses()).split(' ').includes(node.address),
+        slowMs,
+        3_000,
+      );
+    }
   });
   after(async () => {
     await fleet?.end();
