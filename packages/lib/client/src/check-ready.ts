@@ -1,7 +1,7 @@
 import type { ApiClient } from './api-client.js';
 import { statusErrorOf } from './status.js';
 
-/** About twenty checks fail together until an API server has started. Those listed first are the cause. */
+/** Most checks fail together until an API server has started. Those listed first are the cause. */
 const namedChecksMax = 3;
 
 /**
