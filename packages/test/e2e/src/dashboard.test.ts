@@ -349,15 +349,17 @@ describe('the dashboard in a real browser', () => {
     await page.getByRole('link', { name: 'Raft', exact: true }).click();
     await twoFollowers();
     await assertAccessible(page);
-    const address = (await page.locator('article.leader h2').textContent())?.split(' ')[0];
     const leader = await cluster.leader('store');
+    await page.getByRole('heading', { name: `${leader.name} leader` }).waitFor();
     await cluster.flotilla('stop', leader.name);
-    await logged(new RegExp(` ${address} is unreachable`));
-    await logged(/ is leader in term/);
-    await cluster.flotilla('start', leader.name);
-    // The member returns as a pre-candidate if its election timeout expires before the new leader
-    // reconnects.
-    await logged(new RegExp(` ${address} is back as (follower|pre-candidate) `));
+    try {
+      await logged(new RegExp(` ${leader.name} is unreachable`));
+      await logged(/ is leader in term/);
+    } finally {
+      await cluster.flotilla('start', leader.name);
+    }
+    await logged(new RegExp(` ${leader.name} is reachable again`));
+    await logged(new RegExp(` ${leader.name} is follower in term`));
     await twoFollowers();
   });
 

@@ -297,6 +297,8 @@ test("reports an election's votes, unreachable members and new roles", () => {
     'b is leader in term 3',
     'c is follower in term 3',
   ]);
+  const whileBusy = [{ address: 'a' }, { address: 'b' }, member('c', '3', 'follower', 3, '2')];
+  assert.deepEqual(changes(whileBusy, now), ['b is reachable again', 'b is leader in term 3']);
   assert.deepEqual(changes(now, now), []);
   assert.deepEqual(changes([], now), [], 'the first look is no news');
 });

@@ -18,15 +18,16 @@ export function memberName(members: readonly Member[], id: string): string {
   return member?.name ?? member?.address ?? id;
 }
 
-/** Describes the changes between two polls: votes first, then role, term and reachability. */
+/** Describes the changes between two polls: votes first, then reachability, role and term. */
 export function changes(before: readonly Member[], now: readonly Member[]): readonly string[] {
   const lines = now.flatMap(({ address, name = address, state }) => {
     const old = before.find((one) => one.address === address);
     if (old === undefined) return [];
     if (state === undefined) return old.state === undefined ? [] : [`${name} is unreachable`];
-    if (old.state === undefined) return [`${name} is back as ${state.role} in term ${state.term}`];
-    const isSame = old.state.role === state.role && old.state.term === state.term;
-    return isSame ? [] : [`${name} is ${state.role} in term ${state.term}`];
+    const role = `${name} is ${state.role} in term ${state.term}`;
+    // A busy member can miss a poll and win an election meanwhile.
+    if (old.state === undefined) return [`${name} is reachable again`, role];
+    return old.state.role === state.role && old.state.term === state.term ? [] : [role];
   });
   const votes = now.flatMap(({ address, name = address, state }) => {
     const old = before.find((one) => one.address === address)?.state;
