@@ -79,6 +79,13 @@ export function formatCostliest(files: readonly FileResult[], limit: number): st
     .join('\n');
 }
 
+/** Each failure with its whole error. */
+export function formatFailures(files: readonly FileResult[]): string[] {
+  return files.flatMap(({ label, tests }) =>
+    tests.filter(({ outcome }) => outcome === 'failed').map(({ name, detail }) => `Failed: ${label}: ${name}\n${indent(detail)}`),
+  );
+}
+
 /** The first failure of each file, which often causes its others, with the start of its error. */
 function formatBriefFailures(files: readonly FileResult[]): string {
   const lines = files.flatMap(({ label, tests }) => {
@@ -107,10 +114,7 @@ export function formatSummary(files: readonly FileResult[], verbose = false): st
     const names = skipped.filter(({ detail }) => detail === reason).map(({ name }) => name);
     return `Skipped (${names.length}): ${reason}${verbose ? `\n${indent(names.join('\n'))}` : ''}`;
   });
-  const failures = tests
-    .filter(({ outcome }) => outcome === 'failed')
-    .map(({ name, detail }) => `Failed: ${name}\n${indent(detail)}`);
-  return [skips.join('\n'), ...failures, formatBriefFailures(files), formatCounts(tests)]
+  return [skips.join('\n'), ...formatFailures(files), formatBriefFailures(files), formatCounts(tests)]
     .filter((text) => text !== '')
     .join('\n\n');
 }

@@ -67,6 +67,12 @@ test('a recorded pass is reused, and named, after changes to files that the batc
   assert.equal(printed[1], 'reused  packages/a/src/a.test.ts: 1 passed, 0 failed, 0 skipped');
 });
 
+test('a release run prints the error of a failure as soon as its batch ends', async (t) => {
+  const { run, printed } = setUp(t, 'throw new Error("no such pod")');
+  await run();
+  assert.match(printed[1] ?? '', /Failed: packages\/a\/src\/a.test.ts: sample\n.*no such pod/);
+});
+
 test('a changed source file, fixture, page, dependency, tool or Node.js version voids a recorded pass', async (t) => {
   const { write, run } = setUp(t);
   let runs = await run();

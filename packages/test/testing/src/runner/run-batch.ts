@@ -5,7 +5,7 @@ import { searchPath, testEnvironment, testSettings } from './environment.js';
 import { formatTimes, type Times } from './file-times.js';
 import type { NodeInstallation, NodeRole } from './node-versions.js';
 import type { RecordedPasses } from './recorded-passes.js';
-import { count, type FileResult, failUnexpectedSkips, formatCounts, groupByFile, indent } from './results.js';
+import { count, type FileResult, failUnexpectedSkips, formatCounts, formatFailures, groupByFile, indent } from './results.js';
 import { type RunOptions, runFile } from './run-file.js';
 import { compiledPath } from './test-files.js';
 import { expectedSkips } from './tool-list.js';
@@ -60,6 +60,8 @@ export async function runBatch(batch: Batch, context: BatchContext): Promise<Fil
   }));
   resume?.passes.record(batch, environment, results);
   print(formatOutcome(label, times, results));
+  // The summary of a release run can be hours away.
+  if (resume !== undefined) for (const failure of formatFailures(results)) print(indent(failure));
   if (output !== '' && (context.verbose || count(tests, 'failed') > 0)) print(indent(output));
   return results;
 }
