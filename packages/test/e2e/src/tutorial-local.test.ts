@@ -74,8 +74,9 @@ test("the images page gives new pods a registry's credentials", async () => {
   );
 });
 
+test('why finds no problem', () => whyIsRight(sh));
+
+// This test must be the last, because the README's commands end by stopping the cluster.
 test("the README's Deployment responds through its node port and its Ingress", async () => {
   assert.equal((await sh(docsBlock('README.md', 'create deployment'))).match(/<h1>/g)?.length, 2);
 });
-
-test('why finds no problem', () => whyIsRight(sh));
