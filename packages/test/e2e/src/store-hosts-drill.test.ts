@@ -68,8 +68,13 @@ describe('a cluster with store hosts changes its keys and all its addresses', ()
   });
 
   test('a copy of a store host refuses to start', async () => {
-    await site.sh('s1', 'mkdir clone; cp -a /var/lib/flotilla/pki /var/lib/flotilla/cluster.json clone');
+    // The member ID in this directory tells a copy from a replaced machine. cluster.json names it by its absolute path.
+    const members = '/var/lib/flotilla/store-members';
+    await site.soon('s1', `grep -qF 10.77.0.24:2380 ${members}/members.json`);
+    await site.sh('s1', `mkdir clone; cp -a ${pki} ${members} /var/lib/flotilla/cluster.json clone`);
+    await site.sh('n1', `cp -a clone/store-members ${members}`);
     await assert.rejects(site.sh('n1', 'flotilla start --state-dir clone'), /is a copy of s1/);
+    await site.sh('n1', `rm -r ${members}`);
   });
 
   test('all store hosts and the control plane move, and each machine is told', async () => {
