@@ -1,14 +1,8 @@
 import type { Metrics } from '@flotilla/process';
+import { statusCodes } from '@flotilla/protobuf/grpc-wire';
 import { Counter } from 'prom-client';
 
 export type CallType = 'unary' | 'server_stream' | 'bidi_stream';
-
-/** Names of gRPC's codes, as Go prints them. */
-const codeNames = [
-  ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound', 'AlreadyExists', 'PermissionDenied'],
-  ...['ResourceExhausted', 'FailedPrecondition', 'Aborted', 'OutOfRange', 'Unimplemented', 'Internal', 'Unavailable'],
-  ...['DataLoss', 'Unauthenticated'],
-];
 
 /**
  * Counters of one RPC method. They are plain numbers, for speed; labels are built at scrape time.
@@ -21,7 +15,7 @@ export class CallCounts {
   received = 0;
   sent = 0;
   /** Completed calls, indexed by gRPC status code. */
-  readonly handled: number[] = codeNames.map(() => 0);
+  readonly handled: number[] = statusCodes.map(() => 0);
 
   /** @param name the full gRPC method name, in the form `package.Service/Method` */
   constructor(name: string, type: CallType) {
@@ -66,7 +60,7 @@ export class CallMetrics {
         this.reset();
         for (const counts of each()) {
           for (const [code, handled] of counts.handled.entries()) {
-            this.inc({ ...labelsOf(counts), grpc_code: codeNames[code] ?? 'Unknown' }, handled);
+            this.inc({ ...labelsOf(counts), grpc_code: statusCodes[code] ?? 'Unknown' }, handled);
           }
         }
       },

@@ -1,6 +1,7 @@
 import { isStoreError } from '@flotilla/mvcc';
+import { statusNumbers } from '@flotilla/protobuf/grpc-wire';
 import type { Tracer } from '@flotilla/tracing';
-import { grpcCode, grpcCodes } from './etcd/errors.js';
+import { grpcCode } from './etcd/errors.js';
 
 /**
  * Runs a call inside a span if tracing is enabled.
@@ -18,10 +19,10 @@ export function tracedCall<T>(
   return tracer.serve(name, traceparent, { kind: 'server', attributes }, async (span) => {
     try {
       const answer = await work();
-      span.set({ 'rpc.grpc.status_code': grpcCodes.ok });
+      span.set({ 'rpc.grpc.status_code': statusNumbers.OK });
       return answer;
     } catch (error) {
-      span.set({ 'rpc.grpc.status_code': isStoreError(error) ? grpcCode(error.code) : grpcCodes.internal });
+      span.set({ 'rpc.grpc.status_code': isStoreError(error) ? grpcCode(error.code) : statusNumbers.Internal });
       throw error;
     }
   });

@@ -1,5 +1,6 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, constants } from 'node:http2';
-import { Deframer, frame } from './frames.js';
+import { frame, messageBytesMax } from './frames.js';
+import { MessageReader } from './message-reader.js';
 import { connectionLost, GrpcError, statusOf } from './status.js';
 
 interface Question {
@@ -34,9 +35,13 @@ export async function* exchange(
   };
   signal.addEventListener('abort', abort, { once: true });
   stream.end(frame(message));
-  const frames = new Deframer();
+  const received: Buffer[] = [];
+  const reader = new MessageReader(messageBytesMax, 'identity', (response) => received.push(response));
   try {
-    for await (const chunk of stream as AsyncIterable<Buffer>) yield* frames.push(chunk);
+    for await (const chunk of stream as AsyncIterable<Buffer>) {
+      reader.push(chunk);
+      yield* received.splice(0);
+    }
   } catch (error) {
     signal.throwIfAborted();
     throw error instanceof GrpcError ? error : connectionLost();

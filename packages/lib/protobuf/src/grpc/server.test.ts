@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { bytes, GrpcClient, GrpcServer, Message, method, one, text } from './index.js';
+import { bytes, GrpcClient, GrpcError, GrpcServer, Message, method, one, text } from './index.js';
 
 const word = new Message({ word: text(1), nested: one(2, new Message({})) });
 const echo = method('/test.Service/Echo', word, word);
@@ -28,6 +28,20 @@ test('a server on a long socket path rejects a malformed message and continues',
   const malformed = { ...echo, request: new Message({ nested: bytes(2) }) };
   await assert.rejects(client.call(malformed, { nested: Buffer.from([0xff]) }), { code: 'Unknown' });
   assert.equal((await client.call(echo, { word: 'a' })).word, 'a');
+});
+
+test('a status message reaches the client even if it is not valid Unicode', async (t) => {
+  const fail = method('/test.Service/Fail', word, word);
+  const server = new GrpcServer().on(fail, () => Promise.reject(new GrpcError('NotFound', '100% é\n\ud800')));
+  const client = await serve(t, server);
+  await assert.rejects(client.call(fail, {}), { code: 'NotFound', details: '100% é\n\ufffd' });
+});
+
+test('a status message keeps the spaces at its ends', async (t) => {
+  const fail = method('/test.Service/Fail', word, word);
+  const server = new GrpcServer().on(fail, () => Promise.reject(new GrpcError('NotFound', ' no such name: ')));
+  const client = await serve(t, server);
+  await assert.rejects(client.call(fail, {}), { code: 'NotFound', details: ' no such name: ' });
 });
 
 test('only a server with a single path accepts a socket path as the authority', async (t) => {

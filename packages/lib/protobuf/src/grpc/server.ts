@@ -8,8 +8,9 @@ import type { Decoded, Encodable, Fields, Message } from '../index.js';
 import type { Method } from './client.js';
 import { socketPathBytesMax } from './connection.js';
 import { withFixedHeaders } from './fixed-headers.js';
-import { Deframer, frame } from './frames.js';
-import { GrpcError, numberOf } from './status.js';
+import { frame, messageBytesMax } from './frames.js';
+import { MessageReader } from './message-reader.js';
+import { encodeStatusMessage, GrpcError, statusNumbers } from './status.js';
 
 type Handler = (request: Buffer, send: (response: Buffer) => void) => Promise<void>;
 
@@ -95,18 +96,20 @@ export class GrpcServer {
       await handle(request, (response) => void stream.write(frame(response)));
     } catch (error) {
       const { code, details } = error instanceof GrpcError ? error : new GrpcError('Unknown', errorMessage(error));
-      trailers = { 'grpc-status': String(numberOf(code)), 'grpc-message': encodeURIComponent(details) };
+      trailers = { 'grpc-status': String(statusNumbers[code]), 'grpc-message': encodeStatusMessage(details) };
     }
     if (!stream.destroyed) stream.end();
   }
 }
 
 function readRequest(stream: ServerHttp2Stream): Promise<Buffer> {
-  const frames = new Deframer();
+  const received: Buffer[] = [];
+  const reader = new MessageReader(messageBytesMax, 'identity', (request) => received.push(request));
   return new Promise((resolve, reject) => {
     const onData = (chunk: Buffer) => {
       try {
-        const [message] = frames.push(chunk);
+        reader.push(chunk);
+        const [message] = received;
         if (message === undefined) return;
         resolve(message);
       } catch (error) {

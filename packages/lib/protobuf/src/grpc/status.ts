@@ -1,5 +1,5 @@
 /** The gRPC status code names as Go prints them, indexed by number. */
-const names = [
+export const names = [
   'OK',
   'Canceled',
   'Unknown',
@@ -21,6 +21,9 @@ const names = [
 
 export type StatusCode = (typeof names)[number];
 
+/** The number of each status code. The cast is safe, because every name becomes a key. */
+export const statusNumbers = Object.fromEntries(names.map((name, number) => [name, number])) as Record<StatusCode, number>;
+
 /** A failed call, formatted like Go's client: `rpc error: code = NotFound desc = …`. */
 export class GrpcError extends Error {
   override readonly name = 'GrpcError';
@@ -35,10 +38,6 @@ export class GrpcError extends Error {
   }
 }
 
-export function numberOf(code: StatusCode): number {
-  return names.indexOf(code);
-}
-
 export function connectionLost(): GrpcError {
   return new GrpcError('Unavailable', 'error reading from server: EOF');
 }
@@ -51,10 +50,22 @@ export function statusOf(headers: Readonly<Record<string, unknown>>): GrpcError 
   const status = headers['grpc-status'];
   if (status === undefined) return connectionLost();
   const code = names[Number(status)] ?? 'Unknown';
-  return code === 'OK' ? undefined : new GrpcError(code, decodeMessage(String(headers['grpc-message'] ?? '')));
+  return code === 'OK' ? undefined : new GrpcError(code, decodeStatusMessage(String(headers['grpc-message'] ?? '')));
 }
 
-function decodeMessage(message: string): string {
+/**
+ * Encodes a `grpc-message`. It percent-encodes `%`, every UTF-8 byte that is not printable ASCII, and a space at
+ * either end, where HTTP/2 forbids one (RFC 9113 §8.2.1).
+ */
+export function encodeStatusMessage(text: string): string {
+  return text.replace(/[^ -$&-~]+|^ | $/g, (unsafe) => Array.from(Buffer.from(unsafe), percent).join(''));
+}
+
+function percent(byte: number): string {
+  return `%${byte.toString(16).toUpperCase().padStart(2, '0')}`;
+}
+
+function decodeStatusMessage(message: string): string {
   try {
     return decodeURIComponent(message);
   } catch {

@@ -1,9 +1,10 @@
 import { isStoreError } from '@flotilla/mvcc';
+import { statusNumbers } from '@flotilla/protobuf/grpc-wire';
 import type { CallCounts, CallMetrics } from '../call-metrics.js';
 import { tracedCall } from '../traced-call.js';
 import type { Operation, StreamOperation } from './call.js';
 import { type StreamCall, streamCalls, type UnaryCall, unaryCalls } from './calls.js';
-import { grpcCode, grpcCodes } from './errors.js';
+import { grpcCode } from './errors.js';
 
 /** Returns all served RPCs wrapped with metrics and tracing. The front ends dispatch to these. */
 export function countedCalls(metrics: CallMetrics): {
@@ -31,7 +32,7 @@ function counted(operation: Operation, counts: CallCounts): Operation {
     try {
       const response = await operation(call, request);
       counts.sent++;
-      counts.ended(grpcCodes.ok);
+      counts.ended(statusNumbers.OK);
       return response;
     } catch (error) {
       counts.ended(codeOf(error));
@@ -60,7 +61,7 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
           return sink.sendEach(own, shared);
         },
         end() {
-          end(grpcCodes.ok);
+          end(statusNumbers.OK);
           sink.end();
         },
         fail(error) {
@@ -78,7 +79,7 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
       drained: () => session.drained(),
       requestsEnded: () => session.requestsEnded(),
       close() {
-        end(grpcCodes.cancelled); // the call counts as canceled unless it has already ended
+        end(statusNumbers.Canceled); // the call counts as canceled unless it has already ended
         session.close();
       },
     };
@@ -86,5 +87,5 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
 }
 
 function codeOf(error: unknown): number {
-  return isStoreError(error) ? grpcCode(error.code) : grpcCodes.internal;
+  return isStoreError(error) ? grpcCode(error.code) : statusNumbers.Internal;
 }

@@ -1,13 +1,14 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { isStoreError, StoreError } from '@flotilla/mvcc';
+import { statusNumbers } from '@flotilla/protobuf/grpc-wire';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import type { Caller } from '../caller.js';
 import type { ClientService } from '../client-service.js';
 import { sendEachSeparately } from '../etcd/call.js';
 import { type StreamCall, streamCalls, unaryCalls } from '../etcd/calls.js';
 import { countedCalls } from '../etcd/counted.js';
-import { grpcCode, grpcCodes } from '../etcd/errors.js';
+import { grpcCode } from '../etcd/errors.js';
 import { asMessage, type Wire } from '../etcd/wire.js';
 import { bodySlackFactor } from '../limits.js';
 import { fromJson, parseExactly, toJson } from './json.js';
@@ -113,21 +114,21 @@ function stream(
 
 /** HTTP status by gRPC code, as grpc-gateway maps them. */
 const httpStatus = new Map<number, number>([
-  [grpcCodes.cancelled, 408],
-  [grpcCodes.invalidArgument, 400],
-  [grpcCodes.notFound, 404],
-  [grpcCodes.permissionDenied, 403],
-  [grpcCodes.resourceExhausted, 429],
-  [grpcCodes.failedPrecondition, 400],
-  [grpcCodes.outOfRange, 400],
-  [grpcCodes.unimplemented, 501],
-  [grpcCodes.unavailable, 503],
-  [grpcCodes.unauthenticated, 401],
+  [statusNumbers.Canceled, 408],
+  [statusNumbers.InvalidArgument, 400],
+  [statusNumbers.NotFound, 404],
+  [statusNumbers.PermissionDenied, 403],
+  [statusNumbers.ResourceExhausted, 429],
+  [statusNumbers.FailedPrecondition, 400],
+  [statusNumbers.OutOfRange, 400],
+  [statusNumbers.Unimplemented, 501],
+  [statusNumbers.Unavailable, 503],
+  [statusNumbers.Unauthenticated, 401],
 ]);
 
 function errorBody(error: unknown): { readonly error: string; readonly message: string; readonly code: number } {
   const message = errorMessage(error);
-  const code = isStoreError(error) ? grpcCode(error.code) : grpcCodes.internal;
+  const code = isStoreError(error) ? grpcCode(error.code) : statusNumbers.Internal;
   return { error: message, message, code };
 }
 
@@ -141,7 +142,7 @@ function sendError(reply: FastifyReply, error: unknown, log: Logger): FastifyRep
   if (status >= 500) log.error({ err: error }, 'gateway request failed unexpectedly');
   return reply
     .code(status)
-    .send({ error: message, message, code: status >= 500 ? grpcCodes.internal : grpcCodes.invalidArgument });
+    .send({ error: message, message, code: status >= 500 ? statusNumbers.Internal : statusNumbers.InvalidArgument });
 }
 
 /** Returns the HTTP status code of a Fastify error, or 500 for any other error. */

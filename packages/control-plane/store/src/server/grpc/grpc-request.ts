@@ -1,7 +1,7 @@
-import { grpcCodes } from '../etcd/errors.js';
+import { GrpcError } from '@flotilla/protobuf/grpc-wire';
 import type { Header } from './http2/hpack-decoder.js';
 import { findHeader, type RequestHead } from './http2/request-head.js';
-import { GrpcError, HttpError } from './status.js';
+import { HttpError } from './status.js';
 import { parseTimeoutMs } from './timeout.js';
 
 /** The gRPC metadata in a request's headers. */
@@ -37,13 +37,9 @@ export function grpcRequest(headers: readonly Header[]): GrpcRequest {
     else if (name === 'token' || (name === 'authorization' && token === undefined)) token = value;
   }
   if (encoding !== 'identity' && encoding !== 'gzip') {
-    throw new GrpcError(
-      grpcCodes.unimplemented,
-      `grpc: Decompressor is not installed for grpc-encoding ${JSON.stringify(encoding)}`,
-    );
+    throw new GrpcError('Unimplemented', `grpc: Decompressor is not installed for grpc-encoding ${JSON.stringify(encoding)}`);
   }
   const timeoutMs = timeout === undefined ? undefined : parseTimeoutMs(timeout);
-  if (timeout !== undefined && timeoutMs === undefined)
-    throw new GrpcError(grpcCodes.internal, `malformed grpc-timeout: ${timeout}`);
+  if (timeout !== undefined && timeoutMs === undefined) throw new GrpcError('Internal', `malformed grpc-timeout: ${timeout}`);
   return { encoding, timeoutMs, token, requiresLeader, traceparent };
 }

@@ -1,7 +1,6 @@
+import { GrpcError } from '@flotilla/protobuf/grpc-wire';
 import type { Operation, StreamOperation } from '../etcd/call.js';
-import { grpcCodes } from '../etcd/errors.js';
 import { textField, type Wire } from '../etcd/wire.js';
-import { GrpcError } from './status.js';
 
 const serving: Wire = { status: 'SERVING' };
 
@@ -10,7 +9,7 @@ const serving: Wire = { status: 'SERVING' };
  * and knows no named services. /health is more informative.
  */
 export const check: Operation = (_call, request) => {
-  if (textField(request, 'service') !== '') throw new GrpcError(grpcCodes.notFound, 'unknown service');
+  if (textField(request, 'service') !== '') throw new GrpcError('NotFound', 'unknown service');
   return serving;
 };
 

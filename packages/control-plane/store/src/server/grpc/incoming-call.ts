@@ -1,18 +1,17 @@
 import type { Cancel, Clock, Logger } from '@flotilla/base';
 import { storeErrors } from '@flotilla/mvcc';
+import { GrpcError, MessageReader } from '@flotilla/protobuf/grpc-wire';
 import type { ClientService } from '../client-service.js';
 import type { Call } from '../etcd/call.js';
-import { grpcCodes } from '../etcd/errors.js';
 import type { Wire } from '../etcd/wire.js';
 import { messageSlackBytes } from '../limits.js';
 import { CallSignal } from './call-signal.js';
 import type { GrpcRequest } from './grpc-request.js';
 import type { Stream, StreamListener } from './http2/stream.js';
 import type { LeaderMonitor } from './leader-monitor.js';
-import { MessageReader } from './message-reader.js';
 import { DecodeError, decodeMessage } from './protobuf/decode.js';
 import type { MethodType } from './protobuf/schema.js';
-import { errorTrailers, errorTrailersOnly, GrpcError } from './status.js';
+import { errorTrailers, errorTrailersOnly } from './status.js';
 
 /** The state that all calls of one connection share. */
 export interface CallContext {
@@ -74,7 +73,7 @@ export abstract class IncomingCall implements StreamListener {
 
   end(): void {
     this.#guard(() => {
-      if (this.#missingBytes > 0) throw new GrpcError(grpcCodes.unknown, 'unexpected EOF');
+      if (this.#missingBytes > 0) throw new GrpcError('Unknown', 'unexpected EOF');
       this.onRequestsEnded();
     });
   }
@@ -109,11 +108,11 @@ export abstract class IncomingCall implements StreamListener {
       return decodeMessage(this.#type.request, message);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      throw new GrpcError(grpcCodes.internal, `grpc: error unmarshalling request: ${error.message}`);
+      throw new GrpcError('Internal', `grpc: error unmarshalling request: ${error.message}`);
     }
   }
 
   #expire(): void {
-    this.fail(new GrpcError(grpcCodes.deadlineExceeded, 'context deadline exceeded'));
+    this.fail(new GrpcError('DeadlineExceeded', 'context deadline exceeded'));
   }
 }

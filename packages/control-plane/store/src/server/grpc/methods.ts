@@ -1,12 +1,11 @@
 import { readFileSync } from 'node:fs';
+import { GrpcError } from '@flotilla/protobuf/grpc-wire';
 import { etcdProtoFiles } from '@flotilla/store-client';
 import type { CallMetrics } from '../call-metrics.js';
 import type { Operation, StreamOperation } from '../etcd/call.js';
 import { countedCalls } from '../etcd/counted.js';
-import { grpcCodes } from '../etcd/errors.js';
 import { parseProto } from './protobuf/parse-proto.js';
 import type { MethodType } from './protobuf/schema.js';
-import { GrpcError } from './status.js';
 
 export interface UnaryMethod extends MethodType {
   readonly unary: Operation;
@@ -39,9 +38,9 @@ export class Methods {
     const method = this.#methods.get(path);
     if (method !== undefined) return method;
     const [, service, name] = /^\/(.*)\/([^/]*)$/.exec(path) ?? [];
-    if (service === undefined) throw new GrpcError(grpcCodes.unimplemented, `malformed method name: ${JSON.stringify(path)}`);
+    if (service === undefined) throw new GrpcError('Unimplemented', `malformed method name: ${JSON.stringify(path)}`);
     const known = this.#services.has(service);
     const text = known ? `unknown method ${name} for service ${service}` : `unknown service ${service}`;
-    throw new GrpcError(grpcCodes.unimplemented, text);
+    throw new GrpcError('Unimplemented', text);
   }
 }

@@ -1,25 +1,15 @@
 import { errorMessage, type Logger } from '@flotilla/base';
 import { isStoreError } from '@flotilla/mvcc';
-import { grpcCode, grpcCodes } from '../etcd/errors.js';
+import { encodeStatusMessage, GrpcError, statusNumbers } from '@flotilla/protobuf/grpc-wire';
+import { grpcCode } from '../etcd/errors.js';
 import { encodeHeaders } from './http2/hpack-encoder.js';
-
-/** An error of the gRPC layer, with the message that grpc-go uses for it. */
-export class GrpcError extends Error {
-  override readonly name = 'GrpcError';
-  readonly code: number;
-
-  constructor(code: number, message: string) {
-    super(message);
-    this.code = code;
-  }
-}
 
 /** An HTTP-level error, for a request that is not valid gRPC. */
 export class HttpError extends GrpcError {
   readonly httpStatus: number;
 
   constructor(httpStatus: number, message: string) {
-    super(grpcCodes.internal, message);
+    super('Internal', message);
     this.httpStatus = httpStatus;
   }
 }
@@ -54,26 +44,14 @@ export function errorTrailersOnly(error: unknown, log: Logger): Buffer {
 function statusHeaders(error: unknown, log: Logger): readonly (readonly [string, string])[] {
   return [
     ['grpc-status', String(codeOf(error, log))],
-    ['grpc-message', percentEncode(errorMessage(error))],
+    ['grpc-message', encodeStatusMessage(error instanceof GrpcError ? error.details : errorMessage(error))],
   ];
 }
 
 /** Returns the gRPC status code of an error. Unexpected errors are logged. */
 function codeOf(error: unknown, log: Logger): number {
   if (isStoreError(error)) return grpcCode(error.code);
-  if (error instanceof GrpcError) return error.code;
+  if (error instanceof GrpcError) return statusNumbers[error.code];
   log.error({ err: error }, 'gRPC request failed unexpectedly');
-  return grpcCodes.internal;
-}
-
-/** Percent-encodes `%` and every UTF-8 byte that is not printable ASCII. */
-function percentEncode(text: string): string {
-  if (/^[ -$&-~]*$/.test(text)) return text;
-  return [...Buffer.from(text)]
-    .map((byte) => (byte >= 0x20 && byte <= 0x7e && byte !== 0x25 ? String.fromCharCode(byte) : percent(byte)))
-    .join('');
-}
-
-function percent(byte: number): string {
-  return `%${byte.toString(16).toUpperCase().padStart(2, '0')}`;
+  return statusNumbers.Internal;
 }

@@ -1,6 +1,6 @@
 import type { Cancel } from '@flotilla/base';
+import { GrpcError } from '@flotilla/protobuf/grpc-wire';
 import type { Operation } from '../etcd/call.js';
-import { grpcCodes } from '../etcd/errors.js';
 import type { Wire } from '../etcd/wire.js';
 import { requestReadTimeoutMs } from '../limits.js';
 import type { GrpcRequest } from './grpc-request.js';
@@ -8,7 +8,7 @@ import type { Stream } from './http2/stream.js';
 import { type CallContext, IncomingCall } from './incoming-call.js';
 import type { UnaryMethod } from './methods.js';
 import { encodeFramed } from './protobuf/encode.js';
-import { GrpcError, okTrailers, responseHeaders } from './status.js';
+import { okTrailers, responseHeaders } from './status.js';
 
 /** A unary gRPC call. */
 export class UnaryCall extends IncomingCall {
@@ -20,7 +20,7 @@ export class UnaryCall extends IncomingCall {
     super(context, stream, request, method);
     this.#operation = method.unary;
     this.#cancelReadTimeout = context.clock.after(requestReadTimeoutMs, () => {
-      this.fail(new GrpcError(grpcCodes.deadlineExceeded, 'the request message did not arrive in time'));
+      this.fail(new GrpcError('DeadlineExceeded', 'the request message did not arrive in time'));
     });
   }
 
@@ -44,7 +44,7 @@ export class UnaryCall extends IncomingCall {
   }
 
   protected onRequestsEnded(): void {
-    if (!this.#started) throw new GrpcError(grpcCodes.unknown, 'unexpected EOF');
+    if (!this.#started) throw new GrpcError('Unknown', 'unexpected EOF');
   }
 
   protected onClosed(): void {

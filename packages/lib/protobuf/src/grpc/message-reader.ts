@@ -1,22 +1,20 @@
 import { gunzipSync } from 'node:zlib';
 import { errorMessage } from '@flotilla/base';
-import { grpcCodes } from '../etcd/errors.js';
+import { prefixBytes } from './frames.js';
 import { GrpcError } from './status.js';
 
-const prefixBytes = 5;
-
-/** Splits a request body into gRPC's length-prefixed messages, and decompresses them if needed. */
+/** Splits a request or response body into gRPC's length-prefixed messages, and decompresses them if needed. */
 export class MessageReader {
   readonly #bytesMax: number;
-  readonly #encoding: string;
+  readonly #encoding: 'identity' | 'gzip';
   readonly #onMessage: (message: Buffer) => void;
   /** The received chunks of an incomplete message. */
   #parts: Buffer[] = [];
   #partsBytes = 0;
   #wantedBytes = 0;
 
-  /** @param encoding the request's `grpc-encoding` */
-  constructor(bytesMax: number, encoding: string, onMessage: (message: Buffer) => void) {
+  /** @param encoding the sender's `grpc-encoding` */
+  constructor(bytesMax: number, encoding: 'identity' | 'gzip', onMessage: (message: Buffer) => void) {
     this.#bytesMax = bytesMax;
     this.#encoding = encoding;
     this.#onMessage = onMessage;
@@ -61,19 +59,16 @@ export class MessageReader {
   #lengthOf(message: Buffer): number {
     const length = message.readUInt32BE(1);
     if (length > this.#bytesMax) {
-      throw new GrpcError(
-        grpcCodes.resourceExhausted,
-        `grpc: received message larger than max (${length} vs. ${this.#bytesMax})`,
-      );
+      throw new GrpcError('ResourceExhausted', `grpc: received message larger than max (${length} vs. ${this.#bytesMax})`);
     }
     return length;
   }
 
   #unpack(format: number, message: Buffer): Buffer {
     if (format === 0) return message;
-    if (format !== 1) throw new GrpcError(grpcCodes.internal, `grpc: received unexpected payload format ${format}`);
+    if (format !== 1) throw new GrpcError('Internal', `grpc: received unexpected payload format ${format}`);
     if (this.#encoding === 'identity') {
-      throw new GrpcError(grpcCodes.internal, 'grpc: compressed flag set with identity or empty encoding');
+      throw new GrpcError('Internal', 'grpc: compressed flag set with identity or empty encoding');
     }
     return gunzip(message, this.#bytesMax);
   }
@@ -86,8 +81,8 @@ function gunzip(message: Buffer, bytesMax: number): Buffer {
   } catch (error) {
     if (error instanceof RangeError) {
       const text = `grpc: received message after decompression larger than max (${bytesMax + 1} vs. ${bytesMax})`;
-      throw new GrpcError(grpcCodes.resourceExhausted, text);
+      throw new GrpcError('ResourceExhausted', text);
     }
-    throw new GrpcError(grpcCodes.internal, `grpc: failed to decompress the received message ${errorMessage(error)}`);
+    throw new GrpcError('Internal', `grpc: failed to decompress the received message ${errorMessage(error)}`);
   }
 }
