@@ -5,6 +5,7 @@ import { after, before, test } from 'node:test';
 import { bodyObjectsMax, warningCharactersMax } from '../limits.js';
 import { TestServer } from '../testing/api-servers.js';
 import { cronTabs, establish } from '../testing/custom-resources.js';
+import { field, protobufBody } from '../testing/protobuf-samples.js';
 
 let server: TestServer;
 before(async () => {
@@ -20,15 +21,8 @@ const configMaps = '/api/v1/namespaces/default/configmaps';
 
 /** A protobuf ConfigMap with `count` empty `metadata.ownerReferences`. */
 function withOwners(count: number): Buffer {
-  const field = (number: number, bytes: Buffer) => {
-    const length: number[] = [];
-    for (let left = bytes.length; length.length === 0 || left > 0; left >>>= 7)
-      length.push((left & 127) | (left > 127 ? 128 : 0));
-    return Buffer.concat([Buffer.from([number * 8 + 2, ...length]), bytes]);
-  };
-  const type = Buffer.concat([field(1, Buffer.from('v1')), field(2, Buffer.from('ConfigMap'))]);
   const metadata = Buffer.alloc(2 * count, Buffer.from([13 * 8 + 2, 0]));
-  return Buffer.concat([Buffer.from('k8s\0'), field(1, type), field(2, field(1, metadata))]);
+  return protobufBody('v1', 'ConfigMap', field(1, metadata));
 }
 
 test('rejects a JSON, YAML or protobuf body with too many nested objects with 413', async () => {

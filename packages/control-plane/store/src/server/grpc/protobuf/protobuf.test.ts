@@ -158,17 +158,10 @@ test('rejects malformed bytes with the error messages of etcd’s decoder', () =
       hex,
     );
   }
-  let nested = Buffer.alloc(0);
-  for (let i = 0; i < 300; i++)
-    nested = encode(message('TxnRequest'), { success: [{ request_txn: {} }] }).length > 0 ? wrap(wrap(nested, 4), 2) : nested;
-  assert.throws(() => decodeMessage(message('TxnRequest'), nested), /nested too deep/);
+  let nested: Wire = {};
+  for (let i = 0; i < 300; i++) nested = { success: [{ request_txn: nested }] };
+  assert.throws(() => decodeMessage(message('TxnRequest'), encode(message('TxnRequest'), nested)), /nested too deep/);
 });
-
-/** Encodes `bytes` as a nested message with the protobuf field number `number`. */
-function wrap(bytes: Buffer, number: number): Buffer<ArrayBuffer> {
-  const length = bytes.length < 128 ? [bytes.length] : [(bytes.length & 127) | 128, bytes.length >> 7];
-  return Buffer.concat([Buffer.of((number << 3) | 2, ...length), bytes]);
-}
 
 test('corrupted messages either decode or throw DecodeError', () => {
   const random = seededRandom(seed);
