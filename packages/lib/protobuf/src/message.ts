@@ -98,6 +98,11 @@ export function integer(number: number): Field<number> {
   );
 }
 
+/** Like `integer`, but decodes only the low 32 bits. */
+export function int32(number: number): Field<number> {
+  return { ...integer(number), read: (reader) => reader.int32() };
+}
+
 /** An unsigned integer of 64 bits that takes eight bytes, such as a time in nanoseconds. */
 export function fixed64(number: number): Field<bigint> {
   return plain(

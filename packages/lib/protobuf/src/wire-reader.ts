@@ -48,6 +48,11 @@ export class WireReader {
     return toNumber(this.#varint());
   }
 
+  /** A signed 32-bit integer. A larger value is truncated to its low 32 bits, as in Go. */
+  int32(): number {
+    return this.#varint().low | 0;
+  }
+
   /** A signed 64-bit integer without loss of precision. */
   exactInteger(): bigint {
     return toBigInt(this.#varint());

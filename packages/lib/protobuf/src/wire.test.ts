@@ -24,6 +24,12 @@ test('64-bit integers are encoded and decoded without loss of precision', () => 
   assert.throws(() => written((writer) => writer.integer(1, 1.5)), RangeError);
 });
 
+test('a 32-bit integer is decoded from the low 32 bits of a larger value', () => {
+  const values = [-1n, 2n ** 31n, 2n ** 32n + 5n, 2n ** 62n + 7n];
+  const decoded = values.map((value) => firstField(written((writer) => writer.integer(1, value))).int32());
+  assert.deepEqual(decoded, [-1, -(2 ** 31), 5, 7]);
+});
+
 test('strings are encoded as valid UTF-8, whatever their length', () => {
   for (const length of [0, 50, 200]) {
     const text = `😀\ud800${'x'.repeat(length)}\udc00`;

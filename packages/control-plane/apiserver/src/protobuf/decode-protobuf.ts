@@ -1,6 +1,6 @@
 import { isRecord, setOwnProperty } from '@flotilla/api';
 import { WireError, WireReader, wireTypes } from '@flotilla/protobuf';
-import { checkDepth, readInt32, readIntOrString, readQuantity, readRawJson, readTime } from './decode-wrappers.js';
+import { checkDepth, readIntOrString, readQuantity, readRawJson, readTime } from './decode-wrappers.js';
 import type { Envelope } from './envelope.js';
 import { type FieldType, type Message, type MessageField, messageOf, type SchemaUnion } from './messages.js';
 
@@ -90,7 +90,7 @@ function readValue(reader: WireReader, type: FieldType, depth: number): unknown 
     case 'bytes':
       return reader.bytes().toString('base64');
     case 'int32':
-      return readInt32(reader);
+      return reader.int32();
     case 'int64':
       return reader.safeInteger();
     case 'boolean':

@@ -56,12 +56,11 @@ function readValue(reader: WireReader, { type }: Field, before: unknown, depth: 
     return readMessage(type.message, reader.bytes(), (before ?? {}) as Record<string, unknown>, depth + 1);
   if (type.kind === 'bytes') return reader.bytes();
   if (type.kind === 'string') return reader.text();
+  if (type.kind === 'int32' || type.kind === 'enum') return reader.int32();
+  if (type.kind === 'uint32') return reader.int32() >>> 0;
   const value = reader.safeInteger();
-  if (type.kind === 'int64') return value;
   if (type.kind === 'bool') return value !== 0;
-  if (type.kind === 'uint64') return value < 0 ? BigInt.asUintN(64, BigInt(value)) : value;
-  const low = typeof value === 'number' ? value : Number(BigInt.asIntN(32, value));
-  return type.kind === 'uint32' ? low >>> 0 : low | 0;
+  return type.kind === 'uint64' && value < 0 ? BigInt.asUintN(64, BigInt(value)) : value;
 }
 
 /** The message of etcd's generated decoder for the error that `reader` threw. */
