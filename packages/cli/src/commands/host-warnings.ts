@@ -62,7 +62,7 @@ function certificateWarnings({ pki }: StateDir, { specs }: SavedCluster, nowMs: 
   // The files of removed nodes and components are no longer renewed.
   const isUsed = (name: string) =>
     name === kubeconfigNames.admin || specs.some(({ args }) => args.some((arg) => arg.endsWith(`/${name}`)));
-  const used = (ifReadable(() => readCertificates(pki)) ?? []).filter((one) => isUsed(one.name));
+  const used = (ifReadable(() => readCertificates(pki)) ?? []).filter((certificate) => isUsed(certificate.name));
   const premature = used.find(({ validFromMs }) => validFromMs > nowMs);
   if (premature !== undefined) {
     const [from, now] = [premature.validFromMs, nowMs].map((ms) => new Date(ms).toISOString());
@@ -75,7 +75,7 @@ function certificateWarnings({ pki }: StateDir, { specs }: SavedCluster, nowMs: 
     ];
   }
   const [first, ...others] = used
-    .filter((one) => isExpiring(one, nowMs - renewalGraceMs))
+    .filter((certificate) => isExpiring(certificate, nowMs - renewalGraceMs))
     .sort((a, b) => a.validUntilMs - b.validUntilMs);
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : `, and ${others.length} more need renewal`;

@@ -76,7 +76,7 @@ export function lostVolumeAccess(plane: ControlPlane, sources: BackupSources, re
       reusable: readonly string[] = [],
     ) {
       const backup = defined(
-        candidates?.find((one) => one.id === id),
+        candidates?.find((candidate) => candidate.id === id),
         'a backup that was found',
       );
       return withTransit(plane, async (directory, beforeWrite) => {
@@ -128,14 +128,14 @@ export async function listCandidates(
     if (outline.manifest.clusterId !== clusterId) throw new ConfigError(`${file.name} is a backup of another cluster`);
     return [{ id: file.name, timeMs: 0, outline: async () => outline, read: file.read }];
   }
-  const backupsIn = async (one: Repository) =>
-    (await one.list())
+  const backupsIn = async (source: Repository) =>
+    (await source.list())
       .filter(({ hostname }) => hostname === clusterId)
       .map(({ id, time }) => ({
         id: id.slice(0, 8),
         timeMs: Date.parse(time),
-        outline: () => one.outline(id),
-        read: () => one.read(id),
+        outline: () => source.outline(id),
+        read: () => source.read(id),
       }));
   const all: Candidate[] = repository === undefined ? [] : await backupsIn(repository);
   for (const { owner, settings } of repository === undefined ? await new SharedSchedules(plane).list() : []) {

@@ -29,7 +29,7 @@ export function nodePortMappings(
 ): readonly PortMapping[] {
   return services.flatMap(({ metadata, spec, status }) =>
     (spec.ports ?? []).flatMap(({ protocol: given = 'TCP', nodePort: port = 0, port: servicePort }): PortMapping[] => {
-      const protocol = protocols.find((one) => one === given);
+      const protocol = protocols.find((known) => known === given);
       if (port === 0 || protocol === undefined) return [];
       const own = nodes.map(({ outside, inside }) => ({
         protocol,

@@ -43,7 +43,7 @@ export async function pruneReplacedData(
   const sinceMs = Date.parse(readFileSync(marker, 'utf8'));
   const copies = [...replacedDirectories(data), ...formerSnapshots(join(data, 'snapshots'))];
   for (const { path, series, timeMs } of copies) {
-    const newer = copies.filter((one) => one.series === series && one.timeMs > timeMs && one.timeMs <= nowMs);
+    const newer = copies.filter((copy) => copy.series === series && copy.timeMs > timeMs && copy.timeMs <= nowMs);
     const isExpired = timeMs >= sinceMs && newer.length >= replacedData.keptCopies && hasExpired(timeMs + replacedData.keptMs);
     if (!isExpired) continue;
     await rm(path, { recursive: true, force: true });
@@ -69,7 +69,7 @@ function replacedDirectories(data: string): readonly Copy[] {
 function formerSnapshots(directory: string): readonly Copy[] {
   const all = entriesOf(directory, /^([0-9a-f]+)-\d{8}T\d{6}Z-.+\.snapshot$/)
     .map(([name, clusterId]) => ({ path: join(directory, name), clusterId, series: 'snapshots' }))
-    .map((one) => ({ ...one, timeMs: statSync(one.path).mtimeMs }))
+    .map((copy) => ({ ...copy, timeMs: statSync(copy.path).mtimeMs }))
     .sort((a, b) => b.timeMs - a.timeMs);
   return all.filter(({ clusterId }) => clusterId !== all[0]?.clusterId);
 }

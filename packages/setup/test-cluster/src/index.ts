@@ -80,7 +80,9 @@ async function open(
 }
 
 function nodeNamed(nodes: readonly SimulatedNode[], name: string): SimulatedNode {
-  const node = nodes.find((one) => one.name === name);
+  const node = nodes.find((simulated) => simulated.name === name);
   if (node !== undefined) return node;
-  throw new ConfigError(`no simulated node "${name}"; the cluster has ${nodes.map((one) => one.name).join(', ') || 'none'}`);
+  throw new ConfigError(
+    `no simulated node "${name}"; the cluster has ${nodes.map((simulated) => simulated.name).join(', ') || 'none'}`,
+  );
 }

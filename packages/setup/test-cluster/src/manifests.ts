@@ -99,7 +99,7 @@ export function untilNamespaceIsUsable(admin: Admin, namespace: string): Promise
 
 /** @throws if the CRD's names conflict with another's */
 function isEstablished({ status }: Definition): boolean {
-  const condition = (type: string) => status?.conditions?.find((one) => one.type === type);
+  const condition = (type: string) => status?.conditions?.find((candidate) => candidate.type === type);
   const names = condition('NamesAccepted');
   if (names?.status === 'False') throw new Error(names.message);
   return condition('Established')?.status === 'True';

@@ -18,7 +18,7 @@ const integer = (min: number, max: number): Rule => ({
 const text: Rule = { expected: 'a non-empty string', accepts: (value) => typeof value === 'string' && value !== '' };
 const labels: Rule = {
   expected: 'an object of strings',
-  accepts: (value) => isRecord(value) && Object.values(value).every((one) => typeof one === 'string'),
+  accepts: (value) => isRecord(value) && Object.values(value).every((entry) => typeof entry === 'string'),
 };
 const manifests: Rule = { expected: 'an array of paths and objects', accepts: Array.isArray };
 const webhookPort = integer(1, 65_535);

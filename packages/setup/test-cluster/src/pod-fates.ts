@@ -23,7 +23,7 @@ export class PodFates {
 
 function matches(selector: PodSelector, { metadata, spec }: Pod, container: string): boolean {
   const { namespace = metadata.namespace, name = metadata.name, labels = {} } = selector;
-  const containers = selector.container === undefined ? spec.containers.map((one) => one.name) : [selector.container];
+  const containers = selector.container === undefined ? spec.containers.map((container) => container.name) : [selector.container];
   return (
     namespace === metadata.namespace &&
     name === metadata.name &&

@@ -34,7 +34,9 @@ export class SimulatedRuntime extends NetworkedHollowRuntime {
     const spec = {
       ...pod.spec,
       containers: containers.map((container) => simulated(container, true)),
-      ...(initContainers && { initContainers: initContainers.map((one) => simulated(one, one.restartPolicy === 'Always')) }),
+      ...(initContainers && {
+        initContainers: initContainers.map((container) => simulated(container, container.restartPolicy === 'Always')),
+      }),
     };
     return { ...pod, spec };
   }

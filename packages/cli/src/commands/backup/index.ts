@@ -79,11 +79,11 @@ const list: Subcommand = {
       console.log(describeOutline(await (repository?.outline(String(name)) ?? readOutline(sourceOf(name, flags, reporter)))));
       return 0;
     }
-    const rows = (await withProgress(openingRepositoryText, repository.list())).map((one) => ({
-      ID: one.id.slice(0, 8),
-      CREATED: new Date(one.time).toISOString(),
-      CLUSTER: one.hostname,
-      STATUS: one.isPartial ? 'partial' : 'complete',
+    const rows = (await withProgress(openingRepositoryText, repository.list())).map((backup) => ({
+      ID: backup.id.slice(0, 8),
+      CREATED: new Date(backup.time).toISOString(),
+      CLUSTER: backup.hostname,
+      STATUS: backup.isPartial ? 'partial' : 'complete',
     }));
     console.log(rows.length === 0 ? 'The repository has no backups.' : renderColumns(rows));
     return 0;

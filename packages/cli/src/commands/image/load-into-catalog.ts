@@ -46,7 +46,9 @@ export async function loadIntoCatalog(
 
 /** Gives the names of images that no node can unpack back to those that had them. */
 function undone(now: ImageCatalog, before: ImageCatalog, failed: readonly LoadedImage[]): ImageCatalog {
-  const own = now.images.filter((image) => failed.some((one) => one.name === image.name && one.loadedAt === image.loadedAt));
+  const own = now.images.filter((image) =>
+    failed.some((failure) => failure.name === image.name && failure.loadedAt === image.loadedAt),
+  );
   const replaced = before.images.filter((image) => own.some(({ name }) => name === image.name));
   return withLoadedImages({ ...now, images: now.images.filter((image) => !own.includes(image)) }, replaced);
 }

@@ -70,7 +70,7 @@ export const initStore: Subcommand = {
     );
 
     const others = new StoreMembers(
-      members.filter((one) => one !== host).map(({ address }) => address),
+      members.filter((member) => member !== host).map(({ address }) => address),
       state.pki,
     );
     try {

@@ -136,9 +136,9 @@ export const init: Subcommand = {
     const planned = firstMachine(await withCidrs(flags, config, state), config, options, state.load()?.machine);
     const machine = await withAddOnRuntime(planned, state.load()?.machine, print);
     const defaultToken = nodeToken('Created by "flotilla init" for joining machines.', tokenTtlMs);
-    const tokens = readTokens(flags, config.init, defaultToken, systemClock.wallMs()).map((one) => ({
-      ...one,
-      token: one.token ?? generateToken(randomBytes(64)),
+    const tokens = readTokens(flags, config.init, defaultToken, systemClock.wallMs()).map((entry) => ({
+      ...entry,
+      token: entry.token ?? generateToken(randomBytes(64)),
     }));
     const uploadsCerts = flags.uploadCerts && !skipped.includes('upload-certs');
     const certificateKey = flags.certificateKey ?? textAt(config.init, 'certificateKey') ?? randomBytes(32).toString('hex');

@@ -52,7 +52,7 @@ export async function servesExample(client: ApiClient): Promise<boolean> {
 export async function exampleMilestones(client: ApiClient): Promise<readonly string[]> {
   const { items } = await client.resource(resourceTypes.pods).list({ namespace: named.namespace, labelSelector: 'app=hello' });
   return items.flatMap(({ metadata, status }) =>
-    (status?.conditions ?? []).map((one) => `${metadata.name} ${one.type} ${one.status}`),
+    (status?.conditions ?? []).map((condition) => `${metadata.name} ${condition.type} ${condition.status}`),
   );
 }
 

@@ -47,7 +47,7 @@ const create: Subcommand = {
     if (server !== undefined && !(server.startsWith('https://') && URL.canParse(server)))
       throw new ConfigError('--server: want https://HOST:PORT');
     if (options['filename'] !== undefined) {
-      const flags = [`--role=${role}`, `--ttl=${ttl}ms`, ...namespaces.map((one) => `--namespace=${one}`)];
+      const flags = [`--role=${role}`, `--ttl=${ttl}ms`, ...namespaces.map((namespace) => `--namespace=${namespace}`)];
       return runOverSsh(options, ['user', 'create', name, ...flags, ...(server === undefined ? [] : [`--server=${server}`])]);
     }
     return withClient(openCluster(options), async (client) => {
@@ -106,7 +106,7 @@ const revoke: Subcommand = {
     if (options['filename'] !== undefined) return runOverSsh(options, ['user', 'revoke', name]);
     await withClient(openCluster(options), async (client) => {
       const steps = await revokeUserSteps(client, name);
-      const grant = (await listUsers(client)).find((one) => one.name === name);
+      const grant = (await listUsers(client)).find((user) => user.name === name);
       await runUserSteps(steps, options);
       if (options['dryRun'] === true) return;
       console.log(`user "${name}" revoked`);

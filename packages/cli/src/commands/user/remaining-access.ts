@@ -20,7 +20,8 @@ export async function remainingAccess(
   if (!powers.getsTokens && !powers.bindsRoles) return [];
   const lines = ['The person may have created other access, which still works.'];
   const secrets = 'Replace the passwords and keys in all Secrets.';
-  if (namespaces.some((one) => one === '*' || systemNamespaces.includes(one))) return [...lines, administrator, secrets];
+  if (namespaces.some((namespace) => namespace === '*' || systemNamespaces.includes(namespace)))
+    return [...lines, administrator, secrets];
   for (const namespace of namespaces)
     lines.push(`In namespace ${namespace}:`, ...(await inNamespace(client, namespace, powers)).map((line) => `  ${line}`));
   return lines;

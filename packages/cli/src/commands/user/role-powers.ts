@@ -26,7 +26,7 @@ const writes = ['create', 'update', 'patch'];
 export async function powersOf(client: ApiClient, role: string): Promise<Powers> {
   const found = role === '' ? undefined : await client.resource(resourceTypes.clusterRoles).get(role).catch(ignoreNotFound);
   const hasAny = (granted: readonly string[] = [], wanted: readonly string[]) =>
-    granted.some((one) => one === '*' || wanted.includes(one));
+    granted.some((value) => value === '*' || wanted.includes(value));
   const allows = (verbs: readonly string[], resources: readonly string[]) =>
     !found || (found.rules ?? []).some((rule) => hasAny(rule.verbs, verbs) && hasAny(rule.resources, resources));
   const runsPods = allows(writes, [...workloads, 'pods/exec', 'pods/ephemeralcontainers']);

@@ -68,7 +68,7 @@ export interface BackupOutline {
 /** @param manifest as in the archive, where it precedes the volumes and so lists those that failed too */
 export function outlineOf(manifest: Manifest, notes: readonly BackupOmission[]): BackupOutline {
   const volumes = manifest.volumes.filter(
-    ({ name }) => !notes.some((one) => one.kind === 'missing' && one.volume?.name === name),
+    ({ name }) => !notes.some((note) => note.kind === 'missing' && note.volume?.name === name),
   );
   return { manifest: { ...manifest, volumes }, notes };
 }

@@ -70,7 +70,7 @@ async function afterManifest<T>(
 async function readRest(reader: ByteReader, { manifest, notes, summary }: Start, extraction?: Extraction): Promise<Contents> {
   const selected = [...(extraction?.select(manifest) ?? [])];
   const index: Index = { [sections.manifest]: summary };
-  const volumes = manifest.volumes.map((one) => one.section);
+  const volumes = manifest.volumes.map((volume) => volume.section);
   for (const section of [sections.keys, sections.store, sections.objects, ...volumes, ...blobSections(manifest)]) {
     if (section === sections.blob(0)) selected.push(...((await extraction?.selectBlobs?.(manifest)) ?? []));
     index[section] =

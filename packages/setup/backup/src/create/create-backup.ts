@@ -35,9 +35,9 @@ export async function createBackup(
   const clusterId = await clusterIdOf(plane);
   const write = async ({ sink, activity }: Output) => {
     const notes: BackupOmission[] = [];
-    const note: AddNote = (one) => {
-      notes.push(one);
-      reporter.warn(one.message);
+    const note: AddNote = (omission) => {
+      notes.push(omission);
+      reporter.warn(omission.message);
     };
     const { manifest, setup, groups, revision, store, objects, blobs } = await readCluster(plane, clusterId, note, reporter);
     const archive = new ArchiveWriter(sink);
@@ -47,8 +47,8 @@ export async function createBackup(
     await archive.add(sections.objects, reportBytes(objects, 'Copying objects', reporter));
     reporter.step(`Copied the keys, and the store at revision ${revision} (${sizeText(bytes)})`);
     const download = { client: plane.client, archive, activity: () => archive.bytes + (activity?.() ?? 0), reporter, signal };
-    for (const group of groups) for (const one of await downloadVolumes(group, download)) note(one);
-    for (const one of await downloadImages(blobs, download)) note(one);
+    for (const group of groups) for (const omission of await downloadVolumes(group, download)) note(omission);
+    for (const omission of await downloadImages(blobs, download)) note(omission);
     await archive.addJson(sections.notes, notes);
     return { ...outlineOf(manifest, notes), ...(await archive.finish()) };
   };
@@ -78,7 +78,7 @@ async function readCluster(plane: ControlPlane, clusterId: string, note: AddNote
   const store = await readAhead(reportBytes(exportStore(registry, revision, note, onPod), 'Reading the store', reporter));
   const objects = await readAhead(reportBytes(exportObjects(client, note), 'Reading objects', reporter));
   const { groups, notes } = await planVolumes(client, nodes, volumes, claims, usedClaims);
-  for (const one of notes) note(one);
+  for (const omission of notes) note(omission);
   const blobs = await planImages(client, nodes, note);
   const manifest: Manifest = {
     // Without images, the previous release can read it.

@@ -27,7 +27,7 @@ interface Download {
 export async function planImages(
   client: ApiClient,
   nodes: readonly Node[],
-  note: (one: BackupOmission) => void,
+  note: (omission: BackupOmission) => void,
 ): Promise<readonly PlannedBlob[]> {
   const catalog = await readImageCatalog(client);
   const images = catalog.images.filter(({ name }) => !catalog.unused.includes(name));

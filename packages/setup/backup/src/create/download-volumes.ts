@@ -56,7 +56,7 @@ export async function downloadVolumes(group: CopyGroup, download: Download): Pro
   }
   if (failure !== undefined) return volumes.map((volume) => missingVolume(volume, `the copy from ${node} failed: ${failure}`));
   return notes.map(({ volume: name, message, isError, isLongPause }) => {
-    const volume = volumes.find((one) => one.name === name);
+    const volume = volumes.find((candidate) => candidate.name === name);
     const kind = isError ? 'error' : 'warning';
     if (volume === undefined) return { kind, message: printable(message), ...(isLongPause === true && { isLongPause }) };
     return { kind, volume, message: printable(`volume ${volumeTitle(volume)}: ${message}`) };

@@ -100,7 +100,8 @@ function decrypterFor({ passwordFile, identityFile }: FileKeys): Decrypter | und
   const options = { isDamaged: isDamagedOutsideComments, report };
   const lines = identityFile === undefined ? [] : decodeText(readFileSync(identityFile), options).split('\n');
   try {
-    for (const line of lines.map((one) => one.trim())) if (line !== '' && !line.startsWith('#')) decrypter.addIdentity(line);
+    for (const line of lines.map((untrimmed) => untrimmed.trim()))
+      if (line !== '' && !line.startsWith('#')) decrypter.addIdentity(line);
   } catch {
     throw new ConfigError(`${identityFile} is not an identity file as "age-keygen" writes it`);
   }

@@ -73,11 +73,11 @@ export class Repository implements Destination {
     if (hasLocks || this.#leftovers(await this.#listing(signal), clusterId).length > 0) await this.cleanUp(clusterId, signal);
     const common = ['backup', '--stdin', `--host=${clusterId}`, `--tag=${tags.runPrefix}${randomUUID()}`];
     const restic = await this.#whenUnlocked(async () => {
-      const one = this.#start([...common, '--json', `--stdin-filename=${fileNames.archive}`, `--tag=${tags.archive}`], {
+      const attempt = this.#start([...common, '--json', `--stdin-filename=${fileNames.archive}`, `--tag=${tags.archive}`], {
         signal,
       });
-      await one.started();
-      return one;
+      await attempt.started();
+      return attempt;
     }, signal);
     try {
       const contents = await write({ sink: (chunk) => restic.write(chunk), activity: () => restic.activity });
@@ -119,7 +119,7 @@ export class Repository implements Destination {
     const attempt = async () => {
       const listing = await this.#listing();
       // Backups that are dated in the future stay, and do not displace the one that was just created.
-      const own = backupsIn(listing.snapshots).filter((one) => one.hostname === clusterId && !this.#isFuture(one));
+      const own = backupsIn(listing.snapshots).filter((backup) => backup.hostname === clusterId && !this.#isFuture(backup));
       const expired = await expiredBackups(own, keep, (backup) => this.#outlineOf(backup));
       await this.#prune([...expired.flatMap(snapshotIdsOf), ...this.#leftovers(listing, clusterId)]);
     };
@@ -158,14 +158,15 @@ export class Repository implements Destination {
     const snapshots = await this.#readableSnapshots();
     const backups = backupsIn(snapshots);
     // An ID may also name an unlisted archive, which the reader rejects unless it is whole.
-    const matching = name === 'latest' ? backups : snapshots.filter((one) => isArchive(one) && one.id.startsWith(name));
+    const matching =
+      name === 'latest' ? backups : snapshots.filter((candidate) => isArchive(candidate) && candidate.id.startsWith(name));
     const snapshot = matching.at(-1);
     const advice = 'choose an ID from "flotilla backup list"';
     if (snapshot === undefined) throw new ConfigError(`the repository has no backup "${name}"; ${advice}`);
     if (new Set(matching.map(({ id, hostname }) => (name === 'latest' ? hostname : id))).size > 1)
       throw new ConfigError(`"${name}" matches several backups or clusters; ${advice}`);
     const backup = backups.find(({ id }) => id === snapshot.id);
-    const complete = backups.filter((one) => !one.isPartial && one.hostname === snapshot.hostname).at(-1);
+    const complete = backups.filter((backup) => !backup.isPartial && backup.hostname === snapshot.hostname).at(-1);
     if (name === 'latest' && backup?.isPartial) {
       const other = complete ? `the last complete one is ${complete.id.slice(0, 8)} of ${complete.time}` : 'none is complete';
       const text = `the latest backup is partial; ${other}`;

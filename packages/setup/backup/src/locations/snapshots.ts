@@ -39,7 +39,9 @@ export function isArchive(snapshot: Snapshot): boolean {
 
 /** The finished backups, oldest first. */
 export function backupsIn(snapshots: readonly Snapshot[]): readonly StoredBackup[] {
-  const results = new Map(snapshots.filter((one) => hasTag(one, tags.complete, tags.partial)).map((one) => [runOf(one), one]));
+  const results = new Map(
+    snapshots.filter((snapshot) => hasTag(snapshot, tags.complete, tags.partial)).map((snapshot) => [runOf(snapshot), snapshot]),
+  );
   return snapshots
     .flatMap((snapshot): StoredBackup[] => {
       if (hasTag(snapshot, tags.finishedFormat1)) return [{ ...snapshot, isPartial: false }];
@@ -62,10 +64,13 @@ export function leftoversIn(snapshots: readonly Snapshot[], clusterId: string, n
     // A result precedes its archive, which may still be uploading.
     if (hasTag(snapshot, tags.complete, tags.partial)) return nowMs - timeMs > orphanedResultMs;
     // An untagged archive of format 1 may be whole, so it stays until a newer backup replaces it.
-    if (hasTag(snapshot, tags.unfinishedFormat1)) return backups.some((one) => !one.isPartial && Date.parse(one.time) > timeMs);
+    if (hasTag(snapshot, tags.unfinishedFormat1))
+      return backups.some((backup) => !backup.isPartial && Date.parse(backup.time) > timeMs);
     return hasTag(snapshot, tags.archive);
   };
-  return snapshots.filter((one) => one.hostname === clusterId && !used.has(one.id) && isLeftover(one)).map(({ id }) => id);
+  return snapshots
+    .filter((snapshot) => snapshot.hostname === clusterId && !used.has(snapshot.id) && isLeftover(snapshot))
+    .map(({ id }) => id);
 }
 
 /**

@@ -72,7 +72,7 @@ export async function createObjects(items: readonly RestoreItem[], reporter: Rep
     const { name, namespace, uid, ownerReferences: owners = [] } = saved.metadata;
     const ownerReferences = owners.map((owner) => ({ ...owner, uid: uids.get(owner.uid) })).filter((owner) => owner.uid);
     if (uids.get(uid) === undefined) continue;
-    for (const owner of owners.filter((one) => uids.get(one.uid) === undefined))
+    for (const owner of owners.filter((reference) => uids.get(reference.uid) === undefined))
       reporter.warn(`${titleOf(saved)} loses its owner ${owner.kind} ${owner.name}, which was not restored`);
     if (ownerReferences.length === 0) continue;
     await resource

@@ -60,7 +60,10 @@ export function objectsToRestore(
 ): readonly Persisted[] {
   const rank = ({ kind }: Persisted) => creationOrder.indexOf(creationOrder.includes(kind) ? kind : '*');
   const hasSelector = (name: string | undefined) =>
-    objects.some((one) => isKind(one, 'v1/Service') && one.metadata.name === name && one.spec?.selector !== undefined);
+    objects.some(
+      (candidate) =>
+        isKind(candidate, 'v1/Service') && candidate.metadata.name === name && candidate.spec?.selector !== undefined,
+    );
   const isGenerated = (object: KubernetesObject) => {
     const { name, labels, ownerReferences = [] } = object.metadata;
     if (ownerReferences.some(({ kind }) => kind === 'Pod')) return true;

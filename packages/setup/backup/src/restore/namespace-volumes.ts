@@ -94,7 +94,7 @@ function planFor(
     claim?.namespace === metadata.namespace && claim?.name === metadata.name;
   const volume = manifest.volumes.find(({ name, claim }) => name === spec.volumeName && isOfClaim(claim));
   const awaited = existing && awaitedVolume(existing);
-  if (existing !== undefined && (awaited === undefined || present.some((one) => one.metadata.name === awaited))) {
+  if (existing !== undefined && (awaited === undefined || present.some((candidate) => candidate.metadata.name === awaited))) {
     reporter.warn(`claim ${metadata.name} exists and keeps its current data; delete it first to restore it`);
     return undefined;
   }
@@ -104,10 +104,10 @@ function planFor(
   }
   if (awaited !== undefined) return { volume, name: awaited, exists: false };
   const ofEarlierAttempt = present.find(
-    (one) =>
-      one.metadata.annotations?.[sourceAnnotation] === index[volume.section]?.sha256 &&
-      !one.spec?.claimRef?.uid &&
-      isOfClaim(one.spec?.claimRef),
+    (candidate) =>
+      candidate.metadata.annotations?.[sourceAnnotation] === index[volume.section]?.sha256 &&
+      !candidate.spec?.claimRef?.uid &&
+      isOfClaim(candidate.spec?.claimRef),
   );
   return {
     volume,

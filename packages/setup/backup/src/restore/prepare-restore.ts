@@ -57,10 +57,10 @@ export async function prepareRestore(
   others: readonly StateDir[] = [],
   repository?: RepositorySettings,
 ): Promise<PreparedRestore> {
-  for (const one of [state, ...others]) {
-    if (one.load() !== undefined || (pathExists(one.data) && readdirSync(one.data).length > 0))
+  for (const target of [state, ...others]) {
+    if (target.load() !== undefined || (pathExists(target.data) && readdirSync(target.data).length > 0))
       throw new ConfigError(
-        `${one.root} already contains a cluster; pass --namespace to restore into it, use another --state-dir, or delete it with "flotilla down --wipe", "flotilla reset" or "docker compose down --volumes"`,
+        `${target.root} already contains a cluster; pass --namespace to restore into it, use another --state-dir, or delete it with "flotilla down --wipe", "flotilla reset" or "docker compose down --volumes"`,
       );
   }
   return staged(state, async (directory) => {

@@ -47,7 +47,7 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
     for (const { volume, chosenNode } of pending) {
       if ((retryAtMs.get(volume.name) ?? 0) > client.clock.monotonicMs()) continue;
       const target = chosenNode ?? nodeMap.get(volume.node);
-      const node = nodes.find((one) => one.metadata.name === target && isReady(one));
+      const node = nodes.find((candidate) => candidate.metadata.name === target && isReady(candidate));
       // Only volumes of one namespace can share a pod.
       const together = pending
         .filter((other) => (other.chosenNode ?? nodeMap.get(other.volume.node)) === target)

@@ -87,7 +87,8 @@ export async function reviewRestoredStore({ state, registry }: Plane): Promise<v
     const subjects = isOlder ? subjectsOf(object) : [];
     const lost = isOlder
       ? subjects.filter(
-          (one) => !grants.has(grantText(object, one)) && !hasReturned({ namespace: object.metadata.namespace ?? '', ...one }),
+          (subject) =>
+            !grants.has(grantText(object, subject)) && !hasReturned({ namespace: object.metadata.namespace ?? '', ...subject }),
         )
       : [];
     const isRevoked = isOlder && isCredential(key) && before.objects[key] !== object.metadata.uid;
@@ -99,7 +100,7 @@ export async function reviewRestoredStore({ state, registry }: Plane): Promise<v
     else if (withdraws && lost.length > 0)
       await registry.update<RoleBinding>(key, (binding) => ({
         ...binding,
-        subjects: subjects.filter((one) => !lost.includes(one)),
+        subjects: subjects.filter((subject) => !lost.includes(subject)),
       }));
     else if (!Object.hasOwn(before.objects, key)) {
       const [resource = '', ...name] = key.split('/');

@@ -83,7 +83,7 @@ async function backUp(run: Run, wasInterrupted: boolean): Promise<void> {
     lastError: null,
     overdueAfter: timeText(nextMs + tookMs + retryMs(settings)),
   });
-  const isCurrent = async () => (await schedules.list()).some((one) => isSame(one, schedule));
+  const isCurrent = async () => (await schedules.list()).some((stored) => isSame(stored, schedule));
   if (!(await isCurrent())) return; // The new schedule may keep more backups.
   await repository
     .retain(clusterId, settings.keep, async () => clock.wallMs() < nextMs && (await isCurrent()))

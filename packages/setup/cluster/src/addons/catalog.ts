@@ -89,7 +89,7 @@ export function addonObjects(
 
 /** Moves the ports on which cluster DNS is queried. The slice of another add-on has none. */
 export function withDnsPort(slice: EndpointSlice, port: number): EndpointSlice {
-  return { ...slice, ports: (slice.ports ?? []).map((one) => (one.name?.startsWith('dns') ? { ...one, port } : one)) };
+  return { ...slice, ports: (slice.ports ?? []).map((entry) => (entry.name?.startsWith('dns') ? { ...entry, port } : entry)) };
 }
 
 /**
@@ -117,6 +117,6 @@ export function isClass({ kind }: KubernetesObject): boolean {
 
 /** Returns the resource type of a built-in object. Unlike `typeOf`, this does not load the schemas of all kinds. */
 export function resourceTypeOf({ kind }: Pick<KubernetesObject, 'kind'>): ResourceType<KubernetesObject> {
-  const type = Object.values(resourceTypes).find((one) => one.kind === kind);
+  const type = Object.values(resourceTypes).find((candidate) => candidate.kind === kind);
   return defined(type, `${kind} is a built-in kind`) as ResourceType<KubernetesObject>;
 }

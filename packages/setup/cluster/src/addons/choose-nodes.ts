@@ -29,9 +29,9 @@ export function gatewayNodes(
   nowMs: number,
 ): readonly Candidate[] {
   const labelOf = ({ node }: Candidate) => node?.metadata.labels?.[gatewayIdentity.nodeLabel];
-  const allowed = candidates.filter((one) => labelOf(one) !== 'false');
-  const labelled = allowed.filter((one) => labelOf(one) !== undefined);
-  const chosen = labelled.length > 0 ? labelled : defaultGateways(allowed.filter((one) => !isLost(one, nowMs)));
+  const allowed = candidates.filter((node) => labelOf(node) !== 'false');
+  const labelled = allowed.filter((node) => labelOf(node) !== undefined);
+  const chosen = labelled.length > 0 ? labelled : defaultGateways(allowed.filter((node) => !isLost(node, nowMs)));
   const readiness = new Map((current?.endpoints ?? []).map(({ nodeName, conditions }) => [nodeName, conditions?.ready]));
   const previous = chosen.some(({ name }) => readiness.get(name)) ? [] : candidates.filter(({ name }) => readiness.has(name));
   return [...new Set([...chosen, ...previous])].slice(0, membersMax);

@@ -37,14 +37,16 @@ export function ingressReferences(ingresses: readonly Ingress[], classes: readon
 
 /** The Secrets and ConfigMaps that Gateways of the gateway's classes use. Those of other namespaces need a ReferenceGrant. */
 export function gatewayReferences(list: ListOf): readonly Reference[] {
-  const classes = list('GatewayClass').filter((one) => valueAt(one, 'spec.controllerName') === gatewayControllerName);
-  const gateways = list('Gateway').filter((one) =>
-    classes.some(({ metadata }) => metadata.name === valueAt(one, 'spec.gatewayClassName')),
+  const classes = list('GatewayClass').filter(
+    (gatewayClass) => valueAt(gatewayClass, 'spec.controllerName') === gatewayControllerName,
+  );
+  const gateways = list('Gateway').filter((gateway) =>
+    classes.some(({ metadata }) => metadata.name === valueAt(gateway, 'spec.gatewayClassName')),
   );
   if (gateways.length === 0) return [];
-  const listenerSets = list('ListenerSet').filter((one) => {
-    const name = valueAt(one, 'spec.parentRef.name');
-    const namespace = valueAt(one, 'spec.parentRef.namespace') ?? one.metadata.namespace;
+  const listenerSets = list('ListenerSet').filter((listenerSet) => {
+    const name = valueAt(listenerSet, 'spec.parentRef.name');
+    const namespace = valueAt(listenerSet, 'spec.parentRef.namespace') ?? listenerSet.metadata.namespace;
     return gateways.some(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
   });
   const grants = list('ReferenceGrant');

@@ -81,13 +81,13 @@ export function withEntries(file: KubeconfigFile, own: KubeconfigFile): Kubeconf
     combine = (_: T, one: T) => one,
   ) => [
     ...all.map((entry) => added.filter(({ name }) => name === entry.name).reduce(combine, entry)),
-    ...added.filter((one) => !all.some(({ name }) => name === one.name)),
+    ...added.filter((entry) => !all.some(({ name }) => name === entry.name)),
   ];
   return {
     ...file,
     clusters: merge(file.clusters, own.clusters),
     users: merge(file.users, own.users),
-    contexts: merge(file.contexts, own.contexts, (old, one) => ({ ...one, context: { ...old.context, ...one.context } })),
+    contexts: merge(file.contexts, own.contexts, (old, added) => ({ ...added, context: { ...old.context, ...added.context } })),
     'current-context': file['current-context'] || (own['current-context'] ?? ''),
   };
 }

@@ -50,7 +50,7 @@ export async function removeContext(source: string, merged: MergedContext): Prom
 /** Whether the entries of a name are this cluster's, or those of a deleted Flotilla cluster whose address it has taken. */
 function isOwn(file: KubeconfigFile, source: string, { path, name }: MergedContext): boolean {
   const own = clusterEntry(renamed(source, name), name, source);
-  const found = [clusterEntry(file, name, path), clusterOfContext(file, name, path)].filter((one) => one !== undefined);
+  const found = [clusterEntry(file, name, path), clusterOfContext(file, name, path)].filter((entry) => entry !== undefined);
   return (
     found.length > 0 &&
     found.every(({ server, ca }) => isSameCa(ca, own?.ca ?? '') || (server === own?.server && isFlotillaCa(ca)))

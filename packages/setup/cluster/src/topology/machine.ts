@@ -147,7 +147,7 @@ export function clusterOf({ id, host, externalIp, controlPlane, settings, bindPo
     apiHost: controlPlane ? host.address : endpoint.host,
     apiPort: controlPlane ? bindPort : endpoint.port,
     adminUrl: `https://${endpoint.host}:${endpoint.port}`,
-    apiHosts: [...new Set([endpoint.host, virtualIp, ...settings.certSANs, externalIp].filter((one) => one !== undefined))],
+    apiHosts: [...new Set([endpoint.host, virtualIp, ...settings.certSANs, externalIp].filter((name) => name !== undefined))],
     clusterCidr: settings.podSubnet,
     serviceCidr: settings.serviceSubnet,
     dnsAddress: dnsAddressOf(settings),

@@ -9,7 +9,7 @@ const udpPorts = [8_472, 8_682];
 
 /** Whether a component other than cluster DNS listens on a port. */
 export function isComponentPort(port: number): boolean {
-  return [...tcpPorts, ...udpPorts].some((one) => one === port);
+  return [...tcpPorts, ...udpPorts].some((reserved) => reserved === port);
 }
 
 /**

@@ -31,7 +31,9 @@ export async function addonsServing(state: StateDir, machine: Machine, warn: (li
     await sleep(client.clock, placementMs);
     await waitFor('the add-ons of this machine', servingMs, async () => {
       const { items } = await client.resource(resourceTypes.endpointSlices).list(selection);
-      const waiting = items.find(({ endpoints }) => endpoints?.some((one) => one.nodeName === name && !one.conditions?.ready));
+      const waiting = items.find(({ endpoints }) =>
+        endpoints?.some((endpoint) => endpoint.nodeName === name && !endpoint.conditions?.ready),
+      );
       if (waiting !== undefined) throw new Error(`${waiting.metadata.name} does not pass the control planes' probes`);
       return true;
     }).catch((error: unknown) =>

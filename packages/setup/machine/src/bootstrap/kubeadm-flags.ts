@@ -85,7 +85,7 @@ export function readKubeadmFlags(
     return value === undefined ? [] : applyFieldCheck(`--${name}`, verdict(String(value)));
   });
   const skipped = [...listAt(given, 'skipPhases'), ...listAt(config, 'skipPhases')].map(String);
-  const required = skipped.find((phase) => !skippable[verb].some((one) => one === phase));
+  const required = skipped.find((phase) => !skippable[verb].some((optional) => optional === phase));
   if (required !== undefined)
     throw new ConfigError(
       `--skip-phases: cannot skip "${required}", because a machine's processes start together and depend on each other; only ${skippable[verb].join(', ')} can be skipped`,

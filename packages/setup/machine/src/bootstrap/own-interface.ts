@@ -26,8 +26,8 @@ function addressesOn(name: string, { interfaces }: NetworkInfo) {
 export function observeInterface(address: string, facts: NetworkInfo): OwnInterface | undefined {
   for (const name of Object.keys(facts.interfaces).map((label) => label.replace(/:.*/, ''))) {
     const all = addressesOn(name, facts);
-    const own = all.find((one) => one.address === address);
-    const others = all.filter((one) => one !== own).map((one) => one.address);
+    const own = all.find((entry) => entry.address === address);
+    const others = all.filter((entry) => entry !== own).map((entry) => entry.address);
     if (own !== undefined) return { name, address, isSingle: own.cidr?.endsWith('/32') === true, others };
   }
   return undefined;

@@ -219,6 +219,8 @@ export function withStore<T>(addresses: readonly string[], pki: string, use: (st
 
 /** Those of the addresses whose members vote and have a quorum. */
 export async function readyMembers(addresses: readonly string[], pki: string): Promise<readonly string[]> {
-  const checks = await Promise.allSettled(addresses.map((one) => withStore([one], pki, (store) => store.check('readyz'))));
+  const checks = await Promise.allSettled(
+    addresses.map((address) => withStore([address], pki, (store) => store.check('readyz'))),
+  );
   return addresses.filter((_, i) => checks[i]?.status === 'fulfilled');
 }

@@ -42,7 +42,8 @@ const {
 const scratch = mkdtempSync(join(tmpdir(), 'flotilla-dist-'));
 try {
   const sources = (node ?? []).map((path) => resolve(path));
-  if (node === undefined) for (const one of new Set(arch)) sources.push(await downloadNode(nodeMirror, one, scratch));
+  if (node === undefined)
+    for (const architecture of new Set(arch)) sources.push(await downloadNode(nodeMirror, architecture, scratch));
   const runtimes = sources.map((source) => readNodeRuntime(source, scratch));
   if (new Set(runtimes.map(({ architecture }) => architecture)).size < runtimes.length)
     throw new ConfigError('--node: pass only one Node.js for each architecture');

@@ -55,7 +55,7 @@ export function generateToken(bytes: Uint8Array): string {
 export function checkTokenOptions({ usages, groups }: Pick<TokenOptions, 'usages' | 'groups'>): void {
   const unknown = usages.find((usage) => !(tokenUsages as readonly string[]).includes(usage));
   if (unknown !== undefined) throw new ConfigError(`--usages: want signing and authentication, not "${unknown}"`);
-  const group = groups.find((one) => !groupFormat.test(one));
+  const group = groups.find((name) => !groupFormat.test(name));
   if (group !== undefined) throw new ConfigError(`--groups: "${group}" is not of the form "system:bootstrappers:…"`);
 }
 

@@ -19,7 +19,7 @@ export interface NetworkChange {
 
 /** @throws ConfigError naming the flag */
 export function readNetworkFlags(flags: NetworkFlags, apiPort = 6_443): NetworkChange {
-  const podRouting = podRoutings.find((one) => one === flags.podRouting);
+  const podRouting = podRoutings.find((routing) => routing === flags.podRouting);
   if (podRouting !== flags.podRouting) throw new ConfigError(`--pod-routing: want vxlan or direct, not "${flags.podRouting}"`);
   const dnsPort = flags.dnsPort === undefined ? undefined : Number(/^\d+$/.exec(flags.dnsPort)?.[0] ?? 0);
   if (dnsPort !== undefined && (dnsPort < 1 || dnsPort >= dnsPortEnd || dnsPort === apiPort || isComponentPort(dnsPort)))

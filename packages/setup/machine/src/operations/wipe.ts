@@ -43,7 +43,7 @@ export async function wipe(state: StateDir, kept?: readonly string[]): Promise<v
  */
 function isRemnant({ root, data }: StateDir): boolean {
   const hasOnly = (path: string, pattern: RegExp) =>
-    entries(path).length > 0 && entries(path).every((one) => pattern.test(basename(one)));
+    entries(path).length > 0 && entries(path).every((entry) => pattern.test(basename(entry)));
   const isOfContainers = (path: string) =>
     basename(path) === 'images' ? hasOnly(path, /^(layers|work)$/) : /^kubelet(-\d+)?$/.test(basename(path));
   return hasOnly(root, /^(data|hosts)$/) && entries(data).length > 0 && entries(data).every(isOfContainers);

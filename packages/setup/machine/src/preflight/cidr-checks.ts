@@ -33,7 +33,9 @@ export function freeCidrs(given: Partial<Cidrs>, routes: readonly ListedRoute[],
     .flatMap((text) => parseCidr(isIpv4(text) ? `${text}/32` : text) ?? [])
     .filter(({ prefix }) => prefix >= networkPrefixMin);
   const pick = (key: keyof Cidrs) =>
-    given[key] ?? candidates[key].find((text) => !used.some((one) => cidrsOverlap(one, cidrOf(text)))) ?? standardCidrs[key];
+    given[key] ??
+    candidates[key].find((text) => !used.some((network) => cidrsOverlap(network, cidrOf(text)))) ??
+    standardCidrs[key];
   return { podSubnet: pick('podSubnet'), serviceSubnet: pick('serviceSubnet') };
 }
 

@@ -39,7 +39,9 @@ export async function wireguardAdvice(
   const { host: endpoint } = splitEndpoint(settings.controlPlaneEndpoint);
   // A name that does not resolve is no reason for this advice.
   const resolved = isNewCluster ? undefined : await lookup(endpoint, { family: 4 }).catch(() => undefined);
-  const address = [host.address, externalIp, resolved?.address].find((one) => one !== undefined && isPublicAddress(one));
+  const address = [host.address, externalIp, resolved?.address].find(
+    (candidate) => candidate !== undefined && isPublicAddress(candidate),
+  );
   if (address === undefined) return undefined;
   return (
     `${address} is a public address, but pod traffic is neither encrypted nor authenticated, and cannot cross NAT; ` +

@@ -39,7 +39,7 @@ export async function changeAddresses({ file, machines, flotilla }: RemoteCluste
   // Members that have lost each other regain their quorum only together.
   await allOrEveryError(members.map((host) => change(host, 'address', host.internalAddress, peers)));
   // A machine needs both its own address and that of what it depends on, so it is awaited only after the second.
-  for (const host of file.controlPlanes.filter((one) => !members.includes(one))) {
+  for (const host of file.controlPlanes.filter((candidate) => !members.includes(candidate))) {
     await change(host, 'address', host.internalAddress, ...(file.stores.length > 0 ? ['--no-wait'] : []));
     if (file.stores.length > 0)
       await point(host, 'store-hosts', file.stores.map(({ internalAddress }) => internalAddress).join());

@@ -51,7 +51,9 @@ export function parseClusterFile(text: string, path: string): ClusterFile {
     throw new ConfigError(`${path}: want a document of kind Cluster with a spec, and only one`);
   const warnings = [
     ...checkDocument(file, clusterFields, path),
-    ...documents.filter((one) => one !== file).map(({ kind }) => `${path}: the document of kind ${String(kind)} is ignored`),
+    ...documents
+      .filter((document) => document !== file)
+      .map(({ kind }) => `${path}: the document of kind ${String(kind)} is ignored`),
   ];
   try {
     const { unused, ...roles } = readRoles(file);
@@ -150,7 +152,7 @@ function hostsOf(names: readonly unknown[], hosts: readonly RemoteHost[]): reado
     );
   });
   return [...new Set(single.map((name) => name.toLowerCase()))].map((name) => {
-    const host = hosts.find((one) => one.name === name);
+    const host = hosts.find((candidate) => candidate.name === name);
     if (host === undefined) throw new ConfigError(`spec.roleGroups: there is no host "${name}" in spec.hosts`);
     return host;
   });

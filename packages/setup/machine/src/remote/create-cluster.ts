@@ -161,7 +161,7 @@ async function installEverywhere(
       }),
     );
     await check();
-    for (const shell of machines.shells.filter((one) => running.includes(one))) await installer.upgrade(shell);
+    for (const shell of machines.shells.filter((candidate) => running.includes(candidate))) await installer.upgrade(shell);
   } finally {
     rmSync(folder, { recursive: true });
   }

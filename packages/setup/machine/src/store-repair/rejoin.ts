@@ -34,7 +34,11 @@ export async function rejoinStore(state: StateDir, name: string | undefined, pri
 }
 
 function choose(members: readonly LocalMember[], name: string | undefined): LocalMember {
-  const [member, ...more] = members.filter((one) => name === undefined || name === one.name || name === one.spec.name);
+  const [member, ...more] = members.filter(
+    (candidate) => name === undefined || name === candidate.name || name === candidate.spec.name,
+  );
   if (member !== undefined && more.length === 0) return member;
-  throw new ConfigError(`name the store member of this host that is to rejoin: ${members.map((one) => one.name).join(', ')}`);
+  throw new ConfigError(
+    `name the store member of this host that is to rejoin: ${members.map((candidate) => candidate.name).join(', ')}`,
+  );
 }

@@ -38,14 +38,14 @@ export class RepairSite {
    */
   async survey<T>(addresses: readonly string[], query: (member: StoreMembers) => Promise<T>): Promise<ReadonlyMap<string, T>> {
     const results = new Map<string, T>();
-    const one = async (address: string) => {
+    const queryMember = async (address: string) => {
       const host = this.#saved.cluster.controlPlanes.find((other) => other.address === address);
       const member = new StoreMembers([host === undefined ? address : outsideAddress(host)], this.state.pki);
       await query(member)
         .then((result) => results.set(address, result))
         .finally(() => member.close());
     };
-    await Promise.allSettled(addresses.map(one));
+    await Promise.allSettled(addresses.map(queryMember));
     return results;
   }
 

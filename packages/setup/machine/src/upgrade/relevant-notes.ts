@@ -41,7 +41,7 @@ function sections({ name, advisories, changes }: Release, facts: UpgradeFacts): 
       const found = needed.filter((feature) => facts.present.has(feature));
       // The role outlasts the upgrade, until the owner has followed its advisory.
       const applies = (isPending && concerns(needed, facts)) || found.includes('podReadingRole');
-      const reason = found.length === 0 ? '' : ` (the cluster has ${found.map((one) => features[one]).join(', ')})`;
+      const reason = found.length === 0 ? '' : ` (the cluster has ${found.map((feature) => features[feature]).join(', ')})`;
       return applies ? [`${label}: ${title}${reason}`] : [];
     });
   return [...listed('Advisory', advisories), ...listed('Change', changes)];

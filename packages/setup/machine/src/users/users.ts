@@ -58,9 +58,9 @@ export async function createUserSteps(
     throw new ConfigError(
       `--role: the cluster has no ClusterRole "${role}"; use view, edit, admin, cluster-admin or one of your own`,
     );
-  for (const one of namespaces)
-    if (one === '' || !(await exists(client.resource(resourceTypes.namespaces).get(one))))
-      throw new ConfigError(`--namespace: the cluster has no namespace "${one}"; create it first`);
+  for (const granted of namespaces)
+    if (granted === '' || !(await exists(client.resource(resourceTypes.namespaces).get(granted))))
+      throw new ConfigError(`--namespace: the cluster has no namespace "${granted}"; create it first`);
   return [
     {
       title: `Create the ServiceAccount ${namespace}/${name}`,
@@ -132,7 +132,7 @@ function bindingsFor({ name, role, namespaces }: Grant): readonly KubernetesObje
     subjects: [{ kind: 'ServiceAccount', name, namespace }],
   };
   if (namespaces.length === 0) return [{ ...binding, kind: 'ClusterRoleBinding', metadata }];
-  return namespaces.map((one) => ({ ...binding, kind: 'RoleBinding', metadata: { ...metadata, namespace: one } }));
+  return namespaces.map((granted) => ({ ...binding, kind: 'RoleBinding', metadata: { ...metadata, namespace: granted } }));
 }
 
 async function listBindings(client: ApiClient, labelSelector: string): Promise<readonly Binding[]> {
@@ -143,7 +143,8 @@ async function listBindings(client: ApiClient, labelSelector: string): Promise<r
 async function setBindings(client: ApiClient, user: string, wanted: readonly KubernetesObject[]): Promise<void> {
   for (const binding of wanted) await applyObject(client, binding);
   for (const { metadata } of await listBindings(client, `${userLabel}=${user}`)) {
-    if (wanted.some((one) => one.metadata.name === metadata.name && one.metadata.namespace === metadata.namespace)) continue;
+    if (wanted.some((binding) => binding.metadata.name === metadata.name && binding.metadata.namespace === metadata.namespace))
+      continue;
     const type = metadata.namespace === undefined ? resourceTypes.clusterRoleBindings : resourceTypes.roleBindings;
     await client.resource(type).delete(metadata.name, { namespace: metadata.namespace }).catch(ignoreNotFound);
   }

@@ -116,7 +116,7 @@ async function observe(name: string, site: ReplaceSite, run: Run): Promise<Repla
   }
   const names = own.flatMap(({ metadata }) => (isReplicated(claims.get(metadata.name)) ? [] : metadata.name));
   const backups = await site.lastBackups(names);
-  run.hasBegun ||= own.length > 0 || [...members, ...nodes.map(({ metadata }) => metadata)].some((one) => one.name === name);
+  run.hasBegun ||= own.length > 0 || [...members, ...nodes.map(({ metadata }) => metadata)].some((part) => part.name === name);
   const saved = own.filter(({ metadata }) => backups.has(metadata.name));
   await dropVanishedCopies(site, run, { nodes, volumes: saved });
   const restored = new Map([...run.copies].map(([volume, { to }]) => [volume, to]));

@@ -89,7 +89,7 @@ export function volumesOn(name: string, { nodes, volumes }: Inventory): readonly
 export function planReplacement(request: ReplaceRequest, facts: ReplaceFacts, act: ReplaceActions): Plan {
   const { node: name } = request;
   const node = facts.nodes.find(({ metadata }) => metadata.name === name);
-  const member = facts.members.find((one) => one.name === name);
+  const member = facts.members.find((candidate) => candidate.name === name);
   const own = volumesOn(name, facts);
   const addresses = [member?.address ?? [], node?.status?.addresses?.map(({ address }) => address) ?? []].flat();
   if (!facts.hasBegun) return refuse(`there is no node "${name}", and no volume of one`, 'see "kubectl get nodes"');
@@ -107,8 +107,8 @@ export function planReplacement(request: ReplaceRequest, facts: ReplaceFacts, ac
   if (volumes.kind === 'refuse') return volumes;
   const endpoint = planNewEndpoint(name, addresses, facts, act);
   if (endpoint.kind === 'refuse') return endpoint;
-  const others = facts.nodes.filter((one) => one !== node);
-  const behind = others.filter((one) => adoptedRevision(one) < (facts.settings.endpointRevision ?? 0));
+  const others = facts.nodes.filter((other) => other !== node);
+  const behind = others.filter((other) => adoptedRevision(other) < (facts.settings.endpointRevision ?? 0));
   const followers = awaitFollowers('Wait for every machine to adopt the endpoint', behind);
   const pods = facts.pods.filter((pod) => pod.spec.nodeName === name && needsEviction(pod));
   const steps = [
@@ -171,7 +171,9 @@ function planVolumes(
   const claimOf = ({ metadata }: Volume) => facts.claims.get(metadata.name);
   const backupOf = ({ metadata }: Volume) => facts.backups.get(metadata.name);
   const replicated = own.filter((volume) => isReplicated(claimOf(volume)));
-  const kept = own.filter((one) => !replicated.includes(one) && (claimOf(one) !== undefined || !isDeletedWithClaim(one)));
+  const kept = own.filter(
+    (volume) => !replicated.includes(volume) && (claimOf(volume) !== undefined || !isDeletedWithClaim(volume)),
+  );
   const saved = kept.filter((volume) => backupOf(volume) !== undefined);
   const unsaved = kept.filter((volume) => !saved.includes(volume));
   const needed = unsaved.filter((volume) => claimOf(volume) !== undefined);

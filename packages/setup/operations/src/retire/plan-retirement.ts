@@ -91,7 +91,7 @@ const when = (isDue: boolean, planned: PlannedStep) => (isDue ? [planned] : []);
 export function planRetirement(request: RetireRequest, facts: RetireFacts, act: RetireActions): Plan {
   const { node: name } = request;
   const node = facts.nodes.find(({ metadata }) => metadata.name === name);
-  const member = facts.members.find((one) => one.name === name);
+  const member = facts.members.find((candidate) => candidate.name === name);
   const address = member?.address ?? (node && internalAddress(node));
   const held = facts.volumes.filter((volume) => moveOf(volume)?.from === name);
   const isCurrent = (volume: Volume) => {
@@ -113,7 +113,7 @@ export function planRetirement(request: RetireRequest, facts: RetireFacts, act: 
   const hasStopped = node.metadata.annotations?.[retirement.state] === 'stopped';
   const isRunning = (isReady(node) && runsFlotilla(node) && !hasStopped) || facts.apiServers.includes(address);
   const moved = JSON.stringify(
-    Object.fromEntries(movedFrom(name, facts).filter(([one, to]) => facts.directories.has(`${to}/${one}`))),
+    Object.fromEntries(movedFrom(name, facts).filter(([volume, to]) => facts.directories.has(`${to}/${volume}`))),
   );
   const steps = [
     ...release,
@@ -137,7 +137,7 @@ export function planRetirement(request: RetireRequest, facts: RetireFacts, act: 
 function checkCluster(name: string, address: string, node: Node | undefined, facts: RetireFacts): Refusal | undefined {
   const { self, nodes, members, endpoint } = facts;
   if (self === name) return refuse(`run this command on a control plane other than ${name}`, 'if there is none, join one first');
-  if (nodes.some((one) => one.metadata.name === self && isRetired(one)))
+  if (nodes.some((candidate) => candidate.metadata.name === self && isRetired(candidate)))
     return refuse(`${self} is being retired itself`, 'run this command on another control plane');
   const ownAddresses = [address, ...(node?.status?.addresses ?? []).map((entry) => entry.address)];
   if (!isRetired(node) && endpoint.addresses.every((candidate) => ownAddresses.includes(candidate)))
@@ -170,8 +170,8 @@ function planEmptying(
   };
   const losses = [
     ...own
-      .filter((one) => !movable.includes(one))
-      .map((one) => `the volume ${volumeTitle(one)} cannot move, because ${obstacle(one)}`),
+      .filter((volume) => !movable.includes(volume))
+      .map((volume) => `the volume ${volumeTitle(volume)} cannot move, because ${obstacle(volume)}`),
     ...pods
       .filter((pod) => needsEviction(pod) && lacksController(pod) && !isRetired(node))
       .map((pod) => `the pod ${podName(pod)} has no controller that would recreate it`),
@@ -210,11 +210,15 @@ function planEmptying(
       !isCordoned || cordon === undefined || hasNewTarget,
       step('cordon', `Cordon ${name}`, act.mark(node, mark, { unschedulable: true }, hasNewTarget ? basesOf(own, cordon) : [])),
     ),
-    ...unsent.map((one) => step('precopy', `Copy to ${to} while its pods run: ${volumeTitle(one)}`, act.precopy(one, to ?? ''))),
+    ...unsent.map((volume) =>
+      step('precopy', `Copy to ${to} while its pods run: ${volumeTitle(volume)}`, act.precopy(volume, to ?? '')),
+    ),
     ...when(drained.length > 0, step('evict', 'Evict its pods', act.evict(drained))),
     ...when(batch.length > held.length, step('hold', `Keep new pods off ${titles(batch)}`, act.hold(batch, to ?? ''))),
     ...when(stayers.length > 0, step('evict-users', 'Evict the other pods of those volumes', act.evict(stayers))),
-    ...batch.flatMap((one) => when(!isCopied(one), step('copy', `Move to ${to}: ${volumeTitle(one)}`, act.copy(one, to ?? '')))),
+    ...batch.flatMap((volume) =>
+      when(!isCopied(volume), step('copy', `Move to ${to}: ${volumeTitle(volume)}`, act.copy(volume, to ?? ''))),
+    ),
     ...when(batch.length > 0, step('switch', `Use the copies on ${to}`, act.switchOver(batch))),
   ];
   return { kind: 'steps', steps, warnings: losses };

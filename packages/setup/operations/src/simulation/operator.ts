@@ -171,7 +171,8 @@ export class Operator {
     const world = this.#world;
     const { name, disk } = machine;
     const others = [...world.members].filter((member) => member !== machine);
-    if (2 * others.filter(({ isOn }) => isOn).length <= others.length || !world.apiServers.some((one) => one !== machine)) return;
+    if (2 * others.filter(({ isOn }) => isOn).length <= others.length || !world.apiServers.some((server) => server !== machine))
+      return;
     world.note(`${name} is ${how}, and replaced`);
     this.powerOff(machine);
     for (const volume of disk.keys()) {
@@ -196,7 +197,7 @@ export class Operator {
     const app = pick(random, world.apps);
     const node = world.nodes.get(machine.name);
     const start = (command: string) => {
-      const idle = world.apiServers.filter((one) => !this.running.some((other) => other.machine === one));
+      const idle = world.apiServers.filter((server) => !this.running.some((other) => other.machine === server));
       const places = idle.filter(({ name }) => name !== command.split(' ')[2] || random.next() < 0.1);
       if (places.length === 0) return;
       const process = this.run(pick(random, places), command);
@@ -207,7 +208,7 @@ export class Operator {
     const flags = `${pick(random, ['', '', '', ` --to ${pick(random, machines).name}`])}${random.next() < 0.15 ? ' --force' : ''}`;
     const earlier = pick(random, [
       machine.name,
-      ...[...world.nodes.values()].flatMap((one) => (one.spec?.unschedulable ? one.metadata.name : [])),
+      ...[...world.nodes.values()].flatMap((node) => (node.spec?.unschedulable ? node.metadata.name : [])),
     ]);
     const choices: readonly (readonly [weight: number, act: () => unknown])[] = [
       [4, () => start(`flotilla retire ${machine.name}${flags}`)],
@@ -219,8 +220,8 @@ export class Operator {
       [1, () => Object.assign(app, { isProtected: !app.isProtected })],
       [2, () => node && world.put(world.nodes, { ...node, spec: {} }) && world.note(`uncordon ${machine.name}`)],
       [1, () => this.powerOff(machine)],
-      [2, () => machines.map((one) => one.isOn || world.boot(one))],
-      [2, () => machines.map((one) => one.isRetired && one.isOn && this.replace(one, 'reset'))],
+      [2, () => machines.map((machine) => machine.isOn || world.boot(machine))],
+      [2, () => machines.map((machine) => machine.isRetired && machine.isOn && this.replace(machine, 'reset'))],
       [1, () => random.next() < 0.5 && this.replace(machine, pick(random, ['reset', 'lost'] as const))],
       [1, () => this.replace(world.machines.get(earlier) ?? machine, 'lost')],
       [2, () => this.formerMachines.bootAll()],

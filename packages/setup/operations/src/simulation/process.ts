@@ -170,8 +170,8 @@ export class SimProcess {
       get: (name: string) => this.request(() => this.#existing(objects, name)),
       list: ({ fieldSelector = '' } = {}) =>
         this.request(() => ({
-          items: [...objects.values()].filter((one) =>
-            ['', `spec.nodeName=${Object(one).spec?.nodeName}`].includes(fieldSelector),
+          items: [...objects.values()].filter((object) =>
+            ['', `spec.nodeName=${Object(object).spec?.nodeName}`].includes(fieldSelector),
           ),
         })),
       create: (object: KubernetesObject) =>

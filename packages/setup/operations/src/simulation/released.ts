@@ -17,7 +17,9 @@ export async function releasedRetire(world: World, process: SimProcess, name: st
   process.interruption.signal.addEventListener('abort', () => process.meet('kill'));
   if (machine.oldJournal?.command !== command) {
     const inventory = { nodes: (await nodes.list()).items, volumes: [...world.persistentvolumes.values()] };
-    const volumes = inventory.volumes.filter((one) => nodeOf(one, inventory.nodes) === name).map(({ metadata }) => metadata.name);
+    const volumes = inventory.volumes
+      .filter((volume) => nodeOf(volume, inventory.nodes) === name)
+      .map(({ metadata }) => metadata.name);
     const [to] = possibleTargets(name, { wanted: undefined, preferred: undefined }, [], inventory);
     if (!isReady(world.nodes.get(name)) || to === undefined) throw new ConfigError('refused');
     machine.oldJournal = { name: `retire ${name}`, command, step: unknownStep, title: '', volumes, to, done: 0 };
@@ -46,14 +48,14 @@ export async function releasedRetire(world: World, process: SimProcess, name: st
     return { ...volume, metadata: { ...volume.metadata, annotations } };
   };
   const move = async () => {
-    const own = [...world.persistentvolumes.values()].filter((one) => nodeOf(one, [...world.nodes.values()]) === name);
-    const names = own.map(({ metadata }) => metadata.name).filter((one) => volumes.includes(one));
+    const own = [...world.persistentvolumes.values()].filter((volume) => nodeOf(volume, [...world.nodes.values()]) === name);
+    const names = own.map(({ metadata }) => metadata.name).filter((volumeName) => volumes.includes(volumeName));
     await site.update(names, (stored) => stored.map(hold));
     await evict((pod) => own.some((volume) => usesVolume(pod, volume)));
     const copies: ((volume: Volume) => Volume)[] = [];
-    for (const one of names) {
-      await site.discard(to, one);
-      copies.push(await site.copy(one, name, to, new AbortController().signal));
+    for (const volumeName of names) {
+      await site.discard(to, volumeName);
+      copies.push(await site.copy(volumeName, name, to, new AbortController().signal));
     }
     await site.update(names, (stored) => stored.map((volume, i) => copies[i]?.(releasedVolume(volume)) ?? volume));
   };

@@ -35,6 +35,8 @@ function partitionRules(device: string): string {
 }
 
 function interfaceOf(address: string): string {
-  const found = Object.entries(networkInterfaces()).find(([, addresses]) => addresses?.some((one) => one.address === address));
+  const found = Object.entries(networkInterfaces()).find(([, addresses]) =>
+    addresses?.some((entry) => entry.address === address),
+  );
   return defined(found, `the control API listens on ${address}`)[0];
 }

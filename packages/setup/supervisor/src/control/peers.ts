@@ -73,7 +73,9 @@ export class Peers {
    * @returns false if no peer has a host or process of that name
    */
   async forward(kind: 'hosts' | 'processes', name: string, action: string): Promise<boolean> {
-    const owner = this.#peers.find((peer) => (kind === 'hosts' ? [peer] : peer.specs).some((one) => one.name === name));
+    const owner = this.#peers.find((peer) =>
+      (kind === 'hosts' ? [peer] : peer.specs).some((candidate) => candidate.name === name),
+    );
     if (owner === undefined) return false;
     await this.#call(owner, 'POST', `/${kind}/${encodeURIComponent(name)}/${encodeURIComponent(action)}`);
     return true;
