@@ -28,6 +28,7 @@ export { type IndexFunction, type ObjectReader, ObjectStore } from './object-sto
 export { watchOptIn } from './opt-in.js';
 export { OptionalKind, type OptionalKindListeners } from './optional-kind.js';
 export { changesIn, PendingChanges, type Update } from './pending-changes.js';
+export { presentVolumes } from './present-volumes.js';
 export type { Query, RawRequest, RawResponse } from './raw-request.js';
 export { requestUpgrade } from './request-upgrade.js';
 export {

@@ -11,6 +11,7 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import { presentVolumes } from '@flotilla/client';
 import type { ControlPlane } from './access/control-plane.js';
 import { kubeletPath } from './access/nodes.js';
 import { downloadVolumes } from './create/download-volumes.js';
@@ -18,7 +19,7 @@ import type { Reporter } from './reporter.js';
 import { placedVolume, withChanges } from './restore/placement.js';
 import { cancelUpload, discardVolume, uploadVolume } from './restore/upload-volume.js';
 import { extractedSize } from './room/extracted-size.js';
-import { nodeRoom, presentVolumes, volumeSizes } from './room/node-room.js';
+import { nodeRoom, volumeSizes } from './room/node-room.js';
 import { type TransitDisk, transitDisk, withTransit } from './room/transit.js';
 import { NoRoomError } from './write-guard.js';
 

@@ -8,7 +8,7 @@ import {
   StatusError,
   spareSpace,
 } from '@flotilla/api';
-import type { ApiClient } from '@flotilla/client';
+import { type ApiClient, presentVolumes } from '@flotilla/client';
 import { kubeletPath } from '../access/nodes.js';
 import { remoteRoomCheckBytes } from '../limits.js';
 import { NoRoomError } from '../write-guard.js';
@@ -35,12 +35,6 @@ interface Summary {
 
 async function summaryOf(client: Client, node: string): Promise<Summary> {
   return (await client.request<{ node: Summary }>({ method: 'GET', path: kubeletPath(node, 'stats', 'summary') })).node;
-}
-
-/** Those of the volumes that have a directory on the node. */
-export async function presentVolumes(client: Client, node: string, names: readonly string[]): Promise<readonly string[]> {
-  const path = kubeletPath(node, 'volumeBackups', 'plan');
-  return (await client.request<string[][]>({ method: 'POST', path, body: names.map((name) => ({ name })) })).flat();
 }
 
 export async function volumeSizes(client: Client, node: string, names: readonly string[]): Promise<readonly DiskSpace[]> {
