@@ -16,12 +16,16 @@ import { ConfigError } from '@flotilla/process';
 import { ipv6Problem } from '@flotilla/system';
 import { checkSubnets } from '../joining/cluster-settings.js';
 import type { Cidrs } from '../standard-cidrs.js';
-import type { Operation } from '../steps/operation.js';
+import type { Operation, Print } from '../steps/operation.js';
 import { observeRollout, publisher, rollout } from './rollout.js';
+import { type OperationWithSteps, withSteps } from './with-steps.js';
 
 /** Adds IPv6 to a running cluster. */
-export function changeCidrs(state: StateDir, wanted: Cidrs): Operation {
-  return {
+export function changeCidrs(state: StateDir, wanted: Cidrs): Operation;
+/** @deprecated The arguments of release 0.5. Pass `print` only to `runOperation`. */
+export function changeCidrs(state: StateDir, wanted: Cidrs, print: Print): OperationWithSteps;
+export function changeCidrs(state: StateDir, wanted: Cidrs, print?: Print): Operation {
+  const operation: Operation = {
     ...rollout,
     name: 'cidrs',
     command: `flotilla change cidrs --pod-network-cidr ${wanted.podSubnet} --service-cidr ${wanted.serviceSubnet}`,
@@ -32,6 +36,7 @@ export function changeCidrs(state: StateDir, wanted: Cidrs): Operation {
       return planCidrs(wanted, facts, publisher(state));
     },
   };
+  return print === undefined ? operation : withSteps(state, operation, print);
 }
 
 function planCidrs(wanted: Cidrs, { nodes, settings, nowMs }: RolloutFacts, publish: ReturnType<typeof publisher>): Plan {

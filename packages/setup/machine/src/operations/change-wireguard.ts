@@ -14,26 +14,31 @@ import {
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { settingsMap } from '../bootstrap/publish-cluster-config.js';
 import { wireguardKeys, wireguardProgress, wireguardSettingsText } from '../joining/wireguard-settings.js';
-import type { Operation } from '../steps/operation.js';
+import type { Operation, Print } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { observeRollout, rollout } from './rollout.js';
+import { type OperationWithSteps, withSteps } from './with-steps.js';
 
 type Publish = (data: Readonly<Record<string, string | null>>) => Promise<undefined>;
 
 /** Turns WireGuard on or off on every machine. Only the proxies restart. */
-export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined): Operation {
+export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined): Operation;
+/** @deprecated The arguments of release 0.5. Pass `print` only to `runOperation`. */
+export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined, print: Print): OperationWithSteps;
+export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined, print?: Print): Operation {
   const wanted = { enabled, apiPort: loadMachine(state).bindPort ?? 6_443, mtu };
   const checkId = randomUUID();
   const publish: Publish = (data) =>
     withClient(connectAsAdmin(state.pki), async (client) => {
       return void (await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { data }, settingsMap));
     });
-  return {
+  const operation: Operation = {
     ...rollout,
     name: 'wireguard',
     command: `flotilla change wireguard ${enabled ? 'on' : 'off'}${mtu === undefined ? '' : ` --mtu ${mtu}`}`,
     next: async () => planWireguard(wanted, checkId, await observeRollout(state), publish),
   };
+  return print === undefined ? operation : withSteps(state, operation, print);
 }
 
 function planWireguard(

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { StatusError } from '@flotilla/api';
 import { ConfigError, defined, errorMessage } from '@flotilla/base';
+import { presentVolumes } from '@flotilla/client';
 import { hasStoreMember, type StateDir } from '@flotilla/cluster';
 import {
   type Controller,
@@ -16,6 +17,7 @@ import { readyMembers, type StoreMembers, withStore } from '../bootstrap/store-m
 import type { Operation, Print } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { resolveEndpoint } from './change-endpoint.js';
+import { type OperationWithSteps, withSteps } from './with-steps.js';
 
 /** Takes a machine out of the cluster. It deletes no data there. */
 export function retireNode(
@@ -27,8 +29,13 @@ export function retireNode(
  * The arguments of release 0.5. Warnings go to the `print` of `runOperation`, like all other output.
  * @deprecated Pass a `VolumeAccess`, with which a move checks for room first, and can be called off.
  */
-export function retireNode(state: StateDir, request: RetireRequest, moveVolumes: MoveVolumes, print: Print): Operation;
-export function retireNode(state: StateDir, request: RetireRequest, access: VolumeAccess | MoveVolumes): Operation {
+export function retireNode(state: StateDir, request: RetireRequest, moveVolumes: MoveVolumes, print: Print): OperationWithSteps;
+export function retireNode(
+  state: StateDir,
+  request: RetireRequest,
+  access: VolumeAccess | MoveVolumes,
+  print?: Print,
+): Operation {
   const site: MachineSite = {
     self: loadMachine(state).host.name,
     runId: randomUUID(),
@@ -42,12 +49,16 @@ export function retireNode(state: StateDir, request: RetireRequest, access: Volu
     typeof access === 'function'
       ? withCallerMove(state, request, site, access)
       : retireController(request, { ...access, ...site });
-  return { ...controller, isClusterWide: true, needsFollower: true };
+  const operation = { ...controller, isClusterWide: true, needsFollower: true };
+  return print === undefined ? operation : withSteps(state, operation, print);
 }
 
 type MachineSite = Omit<RetireSite, keyof VolumeAccess>;
 
-/** Such a caller passes no client and closes none, so each observation and each step opens its own. They never overlap. */
+/**
+ * A retirement whose volumes the caller's function moves. Such a caller passes no client and closes none, so each
+ * observation and each step opens its own. They never overlap.
+ */
 function withCallerMove(state: StateDir, request: RetireRequest, machine: MachineSite, moveVolumes: MoveVolumes): Controller {
   let client: RetireSite['client'] | undefined;
   const connected = <T>(work: () => Promise<T>): Promise<T> =>
@@ -65,10 +76,7 @@ function withCallerMove(state: StateDir, request: RetireRequest, machine: Machin
     get client() {
       return defined(client, 'a client is open');
     },
-    async present(node, names) {
-      const path = `/api/v1/nodes/${node}/proxy/volumeBackups/plan`;
-      return (await site.client.request<string[][]>({ method: 'POST', path, body: names.map((name) => ({ name })) })).flat();
-    },
+    present: (node, names) => presentVolumes(site.client, node, names),
     copy: refuseHeld,
     discard: refuseHeld,
     update: refuseHeld,
