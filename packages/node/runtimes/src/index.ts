@@ -3,7 +3,16 @@ export { chooseRuntime } from './choose-runtime.js';
 export type { CdiEdits } from './container-devices.js';
 export type { Housekeeping } from './housekeeping.js';
 export { listPids, readStat } from './local/proc.js';
-export { mountHugetlbfs, mountNfs, mountTmpfs, readMounts, shareMountOf, unmountBelow } from './mount-table.js';
+export {
+  type MountPoint,
+  mountHugetlbfs,
+  mountNfs,
+  mountTmpfs,
+  parseMountInfo,
+  readMounts,
+  shareMountOf,
+  unmountBelow,
+} from './mount-table.js';
 export { findLogDirectory } from './pinned/log-directory.js';
 export { type EntryName, PinnedPath } from './pinned/pinned-path.js';
 export { removeEntry, removeTree, walkTree } from './pinned/walk-tree.js';
