@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { linkSync, mkdtempSync, rmSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
@@ -55,4 +56,22 @@ test('the control API keeps the routes and responses that released CLIs use', as
     const [response] = (await once(request({ socketPath, method: 'POST', path }).end(), 'response')) as [IncomingMessage];
     assert.deepEqual([response.statusCode, await json(response)], [status, { message }]);
   }
+});
+
+test('the socket of a supervisor whose backlog is full is replaced only after it has exited', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-control-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const busy = createServer((socket) => socket.destroy()).unref();
+  await once(busy.listen({ path: join(directory, 'busy'), backlog: 1 }), 'listening');
+  // This second name outlasts the server, like the socket of a supervisor that was killed.
+  const socketPath = join(directory, 'socket');
+  linkSync(join(directory, 'busy'), socketPath);
+  const options = { supervisor: {} as Supervisor, checks: async () => [], log: silentLogger };
+  const serve = async () => (await serveControl(socketPath, options)).close();
+
+  // The server accepts none of these until this function yields.
+  for (let i = 0; i < 4; i++) connect(socketPath).on('error', () => {});
+  await assert.rejects(serve(), /already listens/);
+  await once(busy.close(), 'close');
+  await assert.doesNotReject(serve());
 });

@@ -13,7 +13,7 @@ import type { ControlApiOptions } from './control-api.js';
  * @throws ConfigError if another supervisor of the same cluster is listening
  */
 export async function serveControl(socketPath: string, options: ControlApiOptions): Promise<Server> {
-  if (await acceptsConnections(socketPath))
+  if (await hasListener(socketPath))
     throw new ConfigError(`a supervisor already listens on ${socketPath}; run "flotilla down" to stop it`);
   rmSync(socketPath, { force: true });
   const server = createServer(controlListener(options));
@@ -35,13 +35,19 @@ export function controlListener(options: ControlApiOptions): RequestListener {
   };
 }
 
-function acceptsConnections(socketPath: string): Promise<boolean> {
-  return new Promise((resolve) => {
+/** @throws Error if that is unknown. Deleting the socket of a running supervisor would let a second one start beside it. */
+function hasListener(socketPath: string): Promise<boolean> {
+  return new Promise((resolve, reject) => {
     const socket = connect(socketPath);
     socket.once('connect', () => {
       socket.destroy();
       resolve(true);
     });
-    socket.once('error', () => resolve(false));
+    socket.once('error', (error: NodeJS.ErrnoException) => {
+      // EAGAIN means that the listener's backlog is full, as when it is suspended. ECONNRESET means that it has just exited.
+      if (error.code === 'EAGAIN') resolve(true);
+      else if (['ENOENT', 'ENOTSOCK', 'ECONNREFUSED', 'ECONNRESET'].includes(error.code ?? '')) resolve(false);
+      else reject(error);
+    });
   });
 }
