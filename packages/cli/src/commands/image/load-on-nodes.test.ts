@@ -19,8 +19,9 @@ import { systemClock } from '@flotilla/process';
  * Pipes an archive into `image load`, with a fake API server.
  * @param nodes each node's image store ID, or its kubelet's error status. The node `down` is not ready.
  * @param ownNode makes this machine that node; otherwise it is a control plane without a kubelet
+ * @param args another `image` command to run instead
  */
-async function load(t: TestContext, nodes: Readonly<Record<string, string | number>>, ownNode?: string) {
+async function load(t: TestContext, nodes: Readonly<Record<string, string | number>>, ownNode?: string, args = ['load', '-']) {
   const archive = await buffer(imageArchive({ name: 'localhost/app:1', config: {}, files: [{ path: '/a', text: 'a' }] }));
   const uploads: string[] = [];
   const nodeOf = (url = '') => url.split('/')[4] ?? '';
@@ -61,7 +62,7 @@ async function load(t: TestContext, nodes: Readonly<Record<string, string | numb
   );
   const [executable, ...leading] = flotillaCommand;
   return new Promise<{ code: unknown; stdout: string; stderr: string; uploads: string[] }>((resolve) => {
-    execFile(executable, [...leading, 'image', 'load', '--state-dir', dir, '-'], (error, stdout, stderr) =>
+    execFile(executable, [...leading, 'image', ...args, '--state-dir', dir], (error, stdout, stderr) =>
       resolve({ code: error?.code ?? 0, stdout, stderr, uploads: uploads.sort() }),
     ).stdin?.end(archive);
   });
@@ -89,4 +90,12 @@ test('a node whose kubelet is too old loads into its own store, with a warning',
   const { stderr, ...result } = await load(t, { old: 404, b: 'b' }, 'old');
   assert.deepEqual(result, { code: 0, stdout: 'Loaded image: localhost/app:1\n', uploads: [] });
   assert.match(stderr, /Warning: loading only into this machine's image store: old: /);
+});
+
+test('image prune says that there is nothing to prune only if it could look at every node', async (t) => {
+  const complete = await load(t, {}, undefined, ['prune']);
+  assert.deepEqual([complete.code, complete.stdout], [0, 'There are no images to prune.\n'], complete.stderr);
+  const partial = await load(t, { a: 403 }, undefined, ['prune']);
+  assert.deepEqual([partial.code, partial.stdout], [1, '']);
+  assert.match(partial.stderr, /^Error: a: /m);
 });

@@ -20,22 +20,25 @@ export function pruneOnNodes(options: SubcommandOptions): Promise<number> {
     const used = await usedImages(client);
     const dropped = await dropFromCatalog(client, (catalog) => prunedImages(catalog, used, options['all'] === true));
     const remove = dropped.filter(isTaggedImage).map(({ name }) => name);
-    return (await removeEverywhere(client, { remove, pruneExcept: [...used] })).exitCode;
+    const { exitCode, isFound } = await removeEverywhere(client, { remove, pruneExcept: [...used] });
+    const hasRemoved = isFound || dropped.length > 0;
+    if (exitCode === 0) console.log(hasRemoved ? 'Removed the unused images.' : 'There are no images to prune.');
+    return exitCode;
   });
 }
 
 /** Removes images from the catalog and from all nodes. */
 export function removeOnNodes(names: readonly string[], options: SubcommandOptions): Promise<number> {
   return withClient(openCluster(options), async (client) => {
-    let failed = 0;
+    let hasFailed = false;
     for (const name of names) {
       const dropped = await dropFromCatalog(client, (catalog) => removedImages(catalog, name));
       const { exitCode, isFound } = await removeEverywhere(client, { remove: [name] });
-      if (!isFound && dropped.length === 0) console.error(`Error: no such image ${name}`);
-      else if (exitCode === 0) continue;
-      failed = 1;
+      const isUnknown = !isFound && dropped.length === 0;
+      if (isUnknown) console.error(`Error: no such image ${name}`);
+      if (isUnknown || exitCode !== 0) hasFailed = true;
     }
-    return failed;
+    return hasFailed ? 1 : 0;
   });
 }
 

@@ -4,6 +4,8 @@ import { ConfigError } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import type { Subcommand } from '../command.js';
 
+const pastTense = { start: 'Started', stop: 'Stopped', restart: 'Restarted' } as const;
+
 function processCommand(name: 'start' | 'stop' | 'restart', description: string): Subcommand {
   return {
     name,
@@ -16,7 +18,10 @@ function processCommand(name: 'start' | 'stop' | 'restart', description: string)
       const state = new StateDir(String(options['stateDir']));
       if (processes.length === 0) return startAll(state, options['wait'] === true);
       const control = new ControlClient(state);
-      for (const process of processes) await control.act(process, name);
+      for (const process of processes) {
+        await control.act(process, name);
+        console.log(`${pastTense[name]} ${process}.`);
+      }
       return 0;
     },
   };
@@ -27,6 +32,7 @@ async function startAll(state: StateDir, waits: boolean): Promise<number> {
   if (saved === undefined || !isMachine(saved))
     throw new ConfigError('specify process names as shown by "flotilla status"; to start a whole cluster, run "flotilla up"');
   await startMachine(state, saved, waits, console.log);
+  if (waits) console.log('This machine has started.');
   return 0;
 }
 
