@@ -25,7 +25,7 @@ export function addFilenameFlag(command: Command): Command {
 export function runInterruptibly<Input>(
   state: StateDir,
   operation: Parameters<typeof runOperation<Input>>[1],
-  dryRun: boolean,
+  { dryRun }: Pick<OperationFlags, 'dryRun'>,
 ): Promise<void> {
   return interruptible((signal) => runOperation(state, operation, { print: console.log, dryRun, signal }));
 }

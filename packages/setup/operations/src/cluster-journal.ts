@@ -59,6 +59,8 @@ export class ClusterJournal implements Journal {
     }
     // Release 0.6 reads the host from the start of this text.
     const holder = `${this.#host}, process ${this.#pid}: ${command}`;
+    // Two commands can both read a free or expired Lease. Each writes with the version that it read, so the second
+    // gets a conflict, and sees the first as its rival when it tries again.
     await this.#put(lease, holder, unfinishedOperationsIn(lease));
     const state = { is: 'held' as const, holder, onLost, cancelRenewal: () => {} };
     const renewLater = () => {
@@ -84,12 +86,12 @@ export class ClusterJournal implements Journal {
   async unlock(): Promise<void> {
     if (this.#state.is !== 'held') return;
     this.#state.cancelRenewal();
-    await Promise.allSettled([this.#change((entries) => entries, '')]); // Otherwise it expires.
+    await Promise.allSettled([this.#change((entries) => entries, { releasesLock: true })]); // Otherwise it expires.
     this.#state = { is: 'free' };
   }
 
   /** Resolves only while at least half of the lock's time is left, even if this process was suspended meanwhile. */
-  async #change(change: (entries: Entries) => Entries, nextHolder?: ''): Promise<void> {
+  async #change(change: (entries: Entries) => Entries, { releasesLock = false } = {}): Promise<void> {
     for (let state = this.#state; state.is === 'held'; state = this.#state) {
       const startMs = this.#clock.monotonicMs();
       const lease = await this.#get();
@@ -99,8 +101,8 @@ export class ClusterJournal implements Journal {
         throw error;
       }
       try {
-        await this.#put(lease, nextHolder ?? state.holder, change(unfinishedOperationsIn(lease)));
-        if (nextHolder === '' || this.#clock.monotonicMs() - startMs < lockMs / 2) return;
+        await this.#put(lease, releasesLock ? '' : state.holder, change(unfinishedOperationsIn(lease)));
+        if (releasesLock || this.#clock.monotonicMs() - startMs < lockMs / 2) return;
       } catch (error) {
         if (!hasReason(error, 'Conflict')) throw error;
       }

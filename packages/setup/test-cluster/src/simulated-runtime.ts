@@ -33,9 +33,11 @@ export class SimulatedRuntime extends NetworkedHollowRuntime {
     const { containers, initContainers } = pod.spec;
     const spec = {
       ...pod.spec,
-      containers: containers.map((container) => simulated(container, true)),
+      containers: containers.map((container) => simulated(container, { isProbed: true })),
       ...(initContainers && {
-        initContainers: initContainers.map((container) => simulated(container, container.restartPolicy === 'Always')),
+        initContainers: initContainers.map((container) =>
+          simulated(container, { isProbed: container.restartPolicy === 'Always' }),
+        ),
       }),
     };
     return { ...pod, spec };
@@ -67,7 +69,7 @@ export class SimulatedRuntime extends NetworkedHollowRuntime {
   }
 }
 
-function simulated(container: Container, isProbed: boolean): Container {
+function simulated(container: Container, { isProbed }: { readonly isProbed: boolean }): Container {
   const { livenessProbe: _liveness, startupProbe: _startup, lifecycle: _lifecycle, ...rest } = container;
   return isProbed ? { ...rest, readinessProbe } : rest;
 }

@@ -58,7 +58,10 @@ export async function runAlerts(state: StateDir): Promise<void> {
 function isListening(server: string): Promise<boolean> {
   const url = new URL(server);
   return connectTcp({ host: urlHost(url), port: Number(url.port || 443) }, connectTimeoutMs, clock).then(
-    (socket) => socket.destroy().destroyed,
+    (socket) => {
+      socket.destroy();
+      return true;
+    },
     () => false,
   );
 }

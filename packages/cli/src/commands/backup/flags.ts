@@ -61,7 +61,7 @@ export function sourceOf(
   name: string | undefined,
   flags: Flags,
   reporter: Reporter,
-  isForRestore = false,
+  { isForRestore = false } = {},
 ): AsyncIterable<Buffer> {
   const repository = repositoryOf(flags, reporter);
   if (repository === undefined && name === undefined)

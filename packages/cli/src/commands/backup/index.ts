@@ -127,7 +127,7 @@ const restore: Subcommand = {
     if (isFile) await refuseSnapshot(name, flags.selection ?? '');
     const state = stateOf(flags);
     const reporter = consoleReporter();
-    const source = sourceOf(name, flags, reporter, true);
+    const source = sourceOf(name, flags, reporter, { isForRestore: true });
     if (namespace !== undefined) {
       if (otherStateDirs.length > 0)
         throw new ConfigError('--namespace restores into a running cluster; run it on a control plane');

@@ -21,7 +21,7 @@ export const rotateCaCommand: Subcommand = {
     if (options['filename'] !== undefined)
       return runOverSsh(options, ['certs', 'rotate-ca', ...(finish ? ['--finish'] : []), ...(force ? ['--force'] : [])]);
     const state = new StateDir(String(options['stateDir']));
-    await runInterruptibly(state, finish ? finishCaRotation(state, force) : rotateCa(state), dryRun);
+    await runInterruptibly(state, finish ? finishCaRotation(state, force) : rotateCa(state), { dryRun });
     const nextSteps = finish
       ? `The previous keys are no longer trusted. Replace your copies of ${state.kubeconfig}, and create a backup.`
       : `The new keys are in use, and the previous ones are still trusted. Replace your copies of ${state.kubeconfig},\n` +

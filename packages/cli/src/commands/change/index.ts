@@ -82,7 +82,7 @@ const cidrs: Subcommand = {
       'dry-run': dryRun,
     });
     const state = new StateDir(stateDir);
-    if (filename === undefined) await runInterruptibly(state, changeCidrs(state, wanted), dryRun);
+    if (filename === undefined) await runInterruptibly(state, changeCidrs(state, wanted), { dryRun });
     else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, ['change', 'cidrs', ...flags]));
     return 0;
   },

@@ -30,7 +30,7 @@ export const network: Subcommand = {
       filename === undefined ? state.load()?.machine?.bindPort : undefined,
     );
     const flags = forwardedFlags({ 'pod-routing': podRouting, 'dns-port': dnsPort, 'dry-run': dryRun });
-    if (filename === undefined) await runInterruptibly(state, changeNetwork(state, wanted), dryRun);
+    if (filename === undefined) await runInterruptibly(state, changeNetwork(state, wanted), { dryRun });
     else await withRemoteCluster(filename, console.log, (cluster) => runOnControlPlane(cluster, ['change', 'network', ...flags]));
     return 0;
   },

@@ -25,7 +25,7 @@ export const wireguard: Subcommand = {
     if (word === 'off' && mtu !== undefined) throw new ConfigError('--mtu applies only to "on"');
     if (filename === undefined) {
       const state = new StateDir(stateDir);
-      await runInterruptibly(state, changeWireguard(state, word === 'on', mtu), dryRun);
+      await runInterruptibly(state, changeWireguard(state, word === 'on', mtu), { dryRun });
     } else {
       const args = ['change', 'wireguard', word, ...forwardedFlags({ mtu: mtu?.toString(), 'dry-run': dryRun })];
       await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args));

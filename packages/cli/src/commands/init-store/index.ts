@@ -77,7 +77,11 @@ export const initStore: Subcommand = {
       if (saved === undefined) {
         if (flags.join) {
           await others.remove(host);
-          storeHost = { ...storeHost, members: readMembers((await others.expect(host, true)).split(',').map(withoutUrl)) };
+          const isReinstalled = true;
+          storeHost = {
+            ...storeHost,
+            members: readMembers((await others.expect(host, isReinstalled)).split(',').map(withoutUrl)),
+          };
         }
         const { pki, data } = state;
         state.save({ cluster: clusterOfStoreHost(storeHost), specs: storeHostProcesses(storeHost, { pki, data }), storeHost });

@@ -149,10 +149,11 @@ export const init: Subcommand = {
     if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
     checkPreparedRestore(state, { cluster: clusterOf(machine), specs });
     refuseOtherCluster(state, machine);
+    const isFirst = true;
     const checks = [
-      ...machineChecks(state, machine, specs, dryRun, true),
-      await firewallCheck(machine, false),
-      ...storeChecks(state, machine, true),
+      ...machineChecks(state, machine, specs, dryRun, isFirst),
+      await firewallCheck(machine, !isFirst),
+      ...storeChecks(state, machine, isFirst),
       { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, state.load() === undefined) },
     ];
     if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, print);

@@ -137,12 +137,13 @@ export const join: Subcommand = {
       refuseOtherCluster(state, machine, await isRejoining(state, client, info));
       await refuseTakenName(client, host, state);
       const specs = machineProcesses(machine, { pki, data });
+      const isFirst = false;
       await check([
         ...machineChecks(state, machine, specs, dryRun),
         await firewallCheck(machine, state.load() === undefined),
-        ...storeChecks(state, machine, false),
+        ...storeChecks(state, machine, isFirst),
         joinVersionCheck(client, machine),
-        { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, false) },
+        { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, isFirst) },
       ]);
       if (dryRun) {
         print(dryRunReport(state, specs));

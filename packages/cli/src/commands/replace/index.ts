@@ -45,10 +45,10 @@ export const replace: Subcommand = {
     const sourceFlags = resumingFlags(flags);
     return withControlPlane(state, async (plane) => {
       const operation = replaceNode(state, { node, to, withoutBackup }, lostVolumeAccess(plane, sources, reporter), sourceFlags);
-      if (dryRun || !force) await runInterruptibly(state, operation, true);
+      if (dryRun || !force) await runInterruptibly(state, operation, { dryRun: true });
       if (dryRun) return 0;
       if (!force && !(await confirm('[replace] Continue?', 'nothing was changed'))) return 1;
-      await runInterruptibly(state, operation, false);
+      await runInterruptibly(state, operation, { dryRun: false });
       await restoreLostImages(plane, sources, reporter);
       return 0;
     });

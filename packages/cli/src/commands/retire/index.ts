@@ -28,7 +28,7 @@ export const retire: Subcommand = {
     const step = (text: string) => print(`[retire] ${text}`);
     const reporter = { ...consoleReporter(), step, warn: (text: string) => step(`Warning: ${text}`) };
     await withControlPlane(state, (plane) =>
-      runInterruptibly(state, retireNode(state, { node, to, force }, volumeAccess(plane, reporter)), dryRun),
+      runInterruptibly(state, retireNode(state, { node, to, force }, volumeAccess(plane, reporter)), { dryRun }),
     );
     return 0;
   },

@@ -28,7 +28,7 @@ function encrypting(name: 'enable' | 'rotate-keys', description: string): Subcom
       if (options['filename'] !== undefined) return runOverSsh(options, ['secrets-encrypt', name]);
       const state = new StateDir(String(options['stateDir']));
       const dryRun = options['dryRun'] === true;
-      await runInterruptibly(state, encryptSecrets(state, name), dryRun);
+      await runInterruptibly(state, encryptSecrets(state, name), { dryRun });
       if (!dryRun) console.log('All Secrets are encrypted. Backups contain the keys, but store snapshots do not.');
       return 0;
     },
@@ -42,7 +42,7 @@ const importKeys: Subcommand = {
   options: addDryRunFlag,
   async run([file = ''], options) {
     const state = new StateDir(String(options['stateDir']));
-    await runInterruptibly(state, importEncryptionKeys(state, file), options['dryRun'] === true);
+    await runInterruptibly(state, importEncryptionKeys(state, file), { dryRun: options['dryRun'] === true });
     return 0;
   },
 };

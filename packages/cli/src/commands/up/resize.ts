@@ -73,10 +73,10 @@ export async function drain(context: WaitContext, client: ApiClient, names: read
   const schedulable = (await nodes.list()).items.filter(
     ({ metadata, spec }) => names.includes(metadata.name ?? '') && spec?.unschedulable !== true,
   );
-  const cordon = (unschedulable: boolean) =>
+  const setUnschedulable = (unschedulable: boolean) =>
     Promise.all(schedulable.map(({ metadata }) => nodes.patch(metadata.name ?? '', { spec: { unschedulable } })));
   try {
-    await cordon(true);
+    await setUnschedulable(true);
     await refuseDataLoss(client, names);
     await until(`${names.join(', ')} to be drained`, context, async () => {
       const pods = (await podsOn(client, names)).filter(needsEviction);
@@ -93,7 +93,7 @@ export async function drain(context: WaitContext, client: ApiClient, names: read
       return pods.length === 0 ? true : undefined;
     });
   } catch (error) {
-    await cordon(false);
+    await setUnschedulable(false);
     throw error;
   }
 }

@@ -30,7 +30,8 @@ function grantText(binding: KubernetesObject, subject: Subject): string {
 
 /** Reads from one member, because the others are stopped for a restore. */
 async function* objectsIn(registry: Registry): AsyncGenerator<{ readonly key: string; readonly object?: Persisted }> {
-  for await (const entry of registry.entries('', 0, true)) {
+  const serializable = true;
+  for await (const entry of registry.entries('', 0, serializable)) {
     if (!mattersForAccess(entry.key)) yield entry;
     else
       yield await registry.decode(entry).then(

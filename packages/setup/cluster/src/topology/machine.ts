@@ -218,7 +218,9 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     kubelet: [
       ...viaBalancer,
       ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
-      ...(sets(settings.kubeletConfiguration, 'staticPodPath', true) ? [] : [`--pod-manifest-path=${staticPodPath}`]),
+      ...(sets(settings.kubeletConfiguration, 'staticPodPath', { evenEmpty: true })
+        ? []
+        : [`--pod-manifest-path=${staticPodPath}`]),
       `--default-reserved-memory=${reservedMemory[machine.controlPlane ? 'controlPlane' : 'node']}`,
       ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
       ...(machine.externalIp === undefined ? [] : [`--node-external-ip=${machine.externalIp}`]),
@@ -249,7 +251,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
  * Whether a component's configuration sets a string or list field.
  * @param evenEmpty counts an empty value, which otherwise means the default
  */
-function sets(configuration: string | undefined, field: string, evenEmpty = false): boolean {
+function sets(configuration: string | undefined, field: string, { evenEmpty = false } = {}): boolean {
   const value: unknown = JSON.parse(configuration ?? '{}')[field];
   return (typeof value === 'string' || Array.isArray(value)) && (evenEmpty || value.length > 0);
 }

@@ -45,7 +45,8 @@ export function joinControlPlaneSteps(
     const listMembers = async () => (await store.hosts()).map(({ address }) => address);
     const outbound = await outboundProblem(host, addresses, listMembers);
     if (outbound !== undefined || state.load() !== undefined) return outbound;
-    if (await isContactedByStore(host, () => store.expect(host, true))) return undefined;
+    const isReinstalled = true;
+    if (await isContactedByStore(host, () => store.expect(host, isReinstalled))) return undefined;
     // The store admits one learner at a time, so this one would keep other control planes from joining.
     await store.remove(host);
     return inboundProblemText(machine, addresses);

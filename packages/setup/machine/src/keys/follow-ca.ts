@@ -28,7 +28,8 @@ export async function followPublishedCa(state: StateDir, client: ApiClient, { me
   });
   // The kubelet requests new tokens for its pods when it starts. This comes first, because renewing removes the sign that it is due.
   if (certificatesIn(own)[0]?.subject !== signer.subject) await restartComponent(state, 'kubelet');
-  if (!isCurrent) await renewCertificates(state, systemClock.wallMs(), true);
+  const renewsAll = true;
+  if (!isCurrent) await renewCertificates(state, systemClock.wallMs(), renewsAll);
   if (metadata.annotations?.[trustedCasAnnotation] !== id)
     await client.resource(resourceTypes.nodes).patch(node, { metadata: { annotations: { [trustedCasAnnotation]: id } } });
 }

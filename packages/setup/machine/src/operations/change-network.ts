@@ -13,7 +13,8 @@ export function changeNetwork(state: StateDir, wanted: NetworkChange): Operation
   const publish = (next: NetworkSettings) =>
     withClient(connectAsAdmin(state.pki), async (client) => {
       const data = { [networkKey]: networkSettingsText(next) };
-      return void (await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { data }, settingsMap));
+      await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { data }, settingsMap);
+      return undefined;
     });
   return {
     ...rollout,

@@ -30,7 +30,8 @@ export function changeWireguard(state: StateDir, enabled: boolean, mtu: number |
   const checkId = randomUUID();
   const publish: Publish = (data) =>
     withClient(connectAsAdmin(state.pki), async (client) => {
-      return void (await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { data }, settingsMap));
+      await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { data }, settingsMap);
+      return undefined;
     });
   const operation: Operation = {
     ...rollout,

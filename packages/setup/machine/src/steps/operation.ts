@@ -66,7 +66,8 @@ export function controllerOf<Input>(procedure: Procedure<Input>, { dryRun = fals
         title: step.title,
         async run(signal: AbortSignal) {
           await unlessAborted(Promise.resolve(step.run()), signal);
-          return void pending?.shift();
+          pending?.shift();
+          return undefined;
         },
       }));
       return { kind: 'steps', steps, warnings };

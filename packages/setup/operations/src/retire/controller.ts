@@ -189,14 +189,16 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
       async (signal) => {
         const claim = { namespace: spec?.claimRef?.namespace ?? '', name: spec?.claimRef?.name ?? '' };
         await site.precopy?.({ name, claim }, from, to, signal);
-        return void run.precopied.add(name);
+        run.precopied.add(name);
+        return undefined;
       },
     evict: (pods) => async () =>
       wait(`the pods of ${from} to stop: ${(await Promise.all(pods.map((pod) => evict(site.client, pod)))).join(', ')}`),
     hold: (volumes, to) => async (signal) => {
       if (site.callerMove !== undefined) return moveByCaller(site.client, site.callerMove, { volumes, from, to }, signal);
       run.copies.clear();
-      return void (await change(volumes, (volume) => heldVolume(volume, { from, to, run: run.id })));
+      await change(volumes, (volume) => heldVolume(volume, { from, to, run: run.id }));
+      return undefined;
     },
     release: (volumes) => async (_, confirmLock) => {
       if (!(await change(volumes, (volume) => releasedVolume(volume)))) return undefined;
@@ -220,7 +222,8 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
       ({ metadata: { name } }, to) =>
       async (signal, confirmLock) => {
         try {
-          return void run.copies.set(name, await site.copy(name, from, to, signal, confirmLock));
+          run.copies.set(name, await site.copy(name, from, to, signal, confirmLock));
+          return undefined;
         } catch (error) {
           signal.throwIfAborted();
           // Not retried, because the volume's pods would stay down meanwhile.

@@ -40,7 +40,8 @@ export async function withAddOnRuntime(
   if (machine.runtime !== 'auto' || (machine.settings.network ?? formerNetwork).podRouting !== 'direct') return machine;
   const withContainerd: Machine = { ...machine, runtime: `unix://${containerdSocket}` };
   if (before !== undefined) return before.runtime === withContainerd.runtime ? withContainerd : machine;
-  const lacksOnlyPlugins = (await choose()) === 'builtin' && (await choose(undefined, true)) === 'cri';
+  const expectsAddOn = true;
+  const lacksOnlyPlugins = (await choose()) === 'builtin' && (await choose(undefined, expectsAddOn)) === 'cri';
   if (!lacksOnlyPlugins) return machine;
   warn(
     '[runtime] containerd has no CNI plugins; using it anyway, because a cluster with direct pod routing may have a network add-on that installs them. ' +
