@@ -189,10 +189,10 @@ export class Coordinator {
   #withOwnEntry(hosts: readonly HostEntry[], problems: readonly Problem[], timeMs: number): readonly HostEntry[] {
     const { host: name, servers } = this.#deps;
     const entry = { name, server: servers[0], problems, refreshedMs: timeMs };
-    const old = hosts.find((one) => one.name === name);
+    const old = hosts.find((host) => host.name === name);
     const isCurrent = old !== undefined && JSON.stringify({ ...old, refreshedMs: timeMs }) === JSON.stringify(entry);
     if (isCurrent && timeMs - old.refreshedMs < hostEntryMs.refresh) return hosts;
-    return [...hosts.filter((one) => one !== old && timeMs - one.refreshedMs < hostEntryMs.kept), entry];
+    return [...hosts.filter((host) => host !== old && timeMs - host.refreshedMs < hostEntryMs.kept), entry];
   }
 
   /** @param change a host entry does not count as a renewal, or standbys would keep a dead leader's lease alive */

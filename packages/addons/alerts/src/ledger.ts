@@ -76,7 +76,7 @@ export function observe({ timeMs, alerts }: Ledger, observation: Observation, wa
     return isUnknown(alert.problem) ? present : { ...alert, absentMs: alert.absentMs ?? timeMs, until: alert.until ?? wallTime };
   });
   const added = [...problems.values()]
-    .filter(({ key }) => !alerts.some((one) => isActive(one) && one.problem.key === key))
+    .filter(({ key }) => !alerts.some((alert) => isActive(alert) && alert.problem.key === key))
     .map((problem): Alert => ({ problem, state: 'pending', since: wallTime, startMs: timeMs }));
   const all = [...known, ...added];
   const next = all.flatMap((alert) => (problems.has(alert.problem.key) ? promote(alert, all, timeMs) : expire(alert, timeMs)));
@@ -106,13 +106,13 @@ function admitted(alerts: readonly Alert[], problems: readonly Problem[]): reado
   const held = alerts.filter(({ state }) => state !== 'closed').map(({ problem }) => problem);
   const accepted = problems.filter((problem) => {
     const { key, namespace, series } = problem;
-    if (held.some((one) => one.key === key)) return true;
+    if (held.some((other) => other.key === key)) return true;
     if (series !== undefined && held.filter((other) => other.series === series).length >= alertsMax.perSeries) return false;
-    const namespaced = held.filter((one) => one.namespace !== undefined);
+    const namespaced = held.filter((other) => other.namespace !== undefined);
     const hasShare =
       namespace === undefined ||
       (namespaced.length < alertsMax.namespaced &&
-        namespaced.filter((one) => one.namespace === namespace).length < alertsMax.perNamespace);
+        namespaced.filter((other) => other.namespace === namespace).length < alertsMax.perNamespace);
     const hasRoom = hasShare && held.length < alertsMax.total;
     if (hasRoom) held.push(problem);
     return hasRoom;
@@ -134,7 +134,11 @@ function promote(alert: Alert, all: readonly Alert[], timeMs: number): Alert {
   if (inhibitedBy !== undefined) return { ...alert, inhibitedBy };
   if (alert.inhibitedBy !== undefined) return { ...alert, inhibitedBy: undefined, startMs: timeMs };
   if (timeMs - alert.startMs < patienceMs[problem.kind]) return alert;
-  return { ...alert, state: 'firing', isFlapping: all.some((one) => one.state === 'closed' && one.problem.key === problem.key) };
+  return {
+    ...alert,
+    state: 'firing',
+    isFlapping: all.some((other) => other.state === 'closed' && other.problem.key === problem.key),
+  };
 }
 
 function expire(alert: Alert, timeMs: number): readonly Alert[] {
@@ -147,7 +151,7 @@ function expire(alert: Alert, timeMs: number): readonly Alert[] {
 /** A problem that fires again before its end was delivered continues, so that a long outage of the receiver needs no more room. */
 function joinRecurrences(alerts: readonly Alert[]): readonly Alert[] {
   const having = (state: Alert['state'], { problem }: Alert) =>
-    alerts.some((one) => one.state === state && one.problem.key === problem.key);
+    alerts.some((alert) => alert.state === state && alert.problem.key === problem.key);
   return alerts.flatMap((alert): readonly Alert[] => {
     if (alert.state === 'firing' && having('ended', alert)) return [];
     if (alert.state !== 'ended' || !having('firing', alert)) return [alert];
@@ -196,8 +200,9 @@ export function markAttempted({ timeMs, alerts }: Ledger, { started, ended }: Ne
 
 export function markDelivered({ timeMs, alerts }: Ledger, { started, ended }: News): Ledger {
   const mark = (alert: Alert): Alert => {
-    if (started.some((one) => isSame(one, alert))) return { ...alert, announcedMs: timeMs, announcedScope: alert.problem.scope };
-    return ended.some((one) => isSame(one, alert)) ? { ...alert, state: 'closed', closedMs: timeMs } : alert;
+    if (started.some((sent) => isSame(sent, alert)))
+      return { ...alert, announcedMs: timeMs, announcedScope: alert.problem.scope };
+    return ended.some((sent) => isSame(sent, alert)) ? { ...alert, state: 'closed', closedMs: timeMs } : alert;
   };
   return { timeMs, alerts: alerts.map(mark) };
 }

@@ -117,21 +117,21 @@ export function outage(host: string, { cause, evidence, fix }: Pick<Finding, 'ca
 export function observationOf({ findings, warnings = [] }: Report, host: string): Observation {
   const noQuorum = findings.find(({ reason }) => reason === 'NoQuorum');
   if (noQuorum !== undefined) return outage(host, noQuorum);
-  const losses = hostReasons.flatMap((reason) => findings.filter((one) => one.reason === reason));
-  const hostOf = (one: Finding) => one.host ?? one.chain.at(-1)?.name ?? '';
+  const losses = hostReasons.flatMap((reason) => findings.filter((finding) => finding.reason === reason));
+  const hostOf = (finding: Finding) => finding.host ?? finding.chain.at(-1)?.name ?? '';
   const hosts = [...new Set(losses.map(hostOf))];
   // A warning with a finding's reason only sums up those findings.
-  const isNew = ({ reason }: Warning) => !ownReasons.includes(reason) && !findings.some((one) => one.reason === reason);
+  const isNew = ({ reason }: Warning) => !ownReasons.includes(reason) && !findings.some((finding) => finding.reason === reason);
   const causes = warnings.filter(({ reason }) => !symptomReasons.includes(reason));
   return {
     problems: [
       ...hosts.flatMap((name) =>
         hostProblem(
           name,
-          losses.filter((one) => hostOf(one) === name),
+          losses.filter((finding) => hostOf(finding) === name),
         ),
       ),
-      ...findings.filter((one) => !losses.includes(one)).map(findingProblem),
+      ...findings.filter((finding) => !losses.includes(finding)).map(findingProblem),
       ...warningProblems(causes.filter(isNew)),
     ],
     isComplete: true,
@@ -186,7 +186,7 @@ function findingProblem({ id, reason, cause, evidence, fix, chain, affected }: F
 export function warningProblems(warnings: readonly Warning[], host?: string): readonly Problem[] {
   return warnings.map(({ reason, subject, cause, fix }, index) => {
     // The cause is no key, because it has figures that change.
-    const ordinal = warnings.slice(0, index).filter((one) => one.reason === reason).length + 1;
+    const ordinal = warnings.slice(0, index).filter((earlier) => earlier.reason === reason).length + 1;
     const series = `${reason} ${host ?? 'cluster'}`;
     return bounded({
       key: `${series} ${subject ?? ordinal}`,

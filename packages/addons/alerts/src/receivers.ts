@@ -79,7 +79,7 @@ function alertmanagerDelivery(settings: Settings, ledger: Ledger, wallMs: number
   const firing = alerts.filter((alert) => alert.state !== 'pending' && !isOver(alert));
   const resolved = alerts
     .filter((alert) => isOver(alert) && timeMs - (alert.closedMs ?? timeMs) < alertmanagerTimes.resolvedMs)
-    .filter(({ problem }) => !firing.some((one) => one.problem.key === problem.key));
+    .filter(({ problem }) => !firing.some((alert) => alert.problem.key === problem.key));
   const changed = [...news.started, ...news.ended];
   const isBatchDue = isRepeatDue || changed.some(({ rejected }) => rejected === undefined);
   const isDue = (alert: Alert) => {

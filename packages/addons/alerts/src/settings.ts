@@ -24,7 +24,7 @@ export function parseSettings(data: SettingsData): Settings {
   const { webhook: text = '', heartbeat, cluster = 'flotilla', logs = 'false' } = data;
   if (Object.keys(data).some((key) => !keys.includes(key))) throw new ConfigError(`the only settings are ${keys.join(', ')}`);
   const webhook = parseUrl(text, 'webhook');
-  const format = formats.find((one) => one === (data['format'] ?? formatOf(webhook)));
+  const format = formats.find((known) => known === (data['format'] ?? formatOf(webhook)));
   if (format === undefined) throw new ConfigError(`the webhook's format is unknown; set --format to ${formats.join(', ')}`);
   if (format === 'ntfy' && !/\/[\w-]{1,64}$/.test(webhook.pathname))
     throw new ConfigError("an ntfy URL must end with the topic: up to 64 letters, digits, '-' and '_'");

@@ -182,7 +182,8 @@ export class Configuration {
       onIngressChanged(key);
     }
     const after = [...changes.keys()].flatMap((key) => this.#ingresses.get(key) ?? []);
-    const both = <T>(partsOf: (one: KnownIngress) => readonly T[]) => [before.flatMap(partsOf), after.flatMap(partsOf)] as const;
+    const both = <T>(partsOf: (ingress: KnownIngress) => readonly T[]) =>
+      [before.flatMap(partsOf), after.flatMap(partsOf)] as const;
     accessWatches.update(...both(({ compiled }) => (compiled === undefined ? [] : [compiled.annotations.access])));
     certificates.update(...both(({ claims }) => claims));
     this.#declare(new Map([...changes.keys()].map((key) => [key, declaredBy(this.#ingresses.get(key))])), !this.#hasIngresses);
@@ -254,7 +255,7 @@ function declaredBy(known: KnownIngress | undefined): RoutingDeclarations | unde
   const claims =
     compiled === undefined
       ? []
-      : ingressHostClaims(ingress).map((one) => (one.use === 'rules' ? { ...one, clientAuth, solverNamespaces } : one));
+      : ingressHostClaims(ingress).map((claim) => (claim.use === 'rules' ? { ...claim, clientAuth, solverNamespaces } : claim));
   return { uids: [ingress.metadata.uid], rules: compiled?.rules ?? [], claims };
 }
 

@@ -129,10 +129,10 @@ export class IngressReporter {
       // The conditions of a route report the backends that are missing or ExternalNames.
       return report(
         route,
-        found.filter((one) => typeof one !== 'string' && !one.isExternal),
+        found.filter((backend) => typeof backend !== 'string' && !backend.isExternal),
       );
     });
-    this.#planEvents.keepOnly(new Set([...parents.map((one) => report(one)), ...ofRoutes]));
+    this.#planEvents.keepOnly(new Set([...parents.map((parent) => report(parent)), ...ofRoutes]));
   }
 
   #warn(key: string, known: KnownIngress | undefined, configuration: Source): void {
@@ -176,7 +176,7 @@ export class IngressReporter {
     backends: readonly (Backend | string)[],
     problems: readonly string[] = [],
   ): Findings {
-    const of = (kind: HostNotice['kind']) => notices.filter((one) => one.kind === kind).map(({ message }) => message);
+    const of = (kind: HostNotice['kind']) => notices.filter((notice) => notice.kind === kind).map(({ message }) => message);
     const unusable = backends.flatMap((found) => (typeof found === 'string' ? found : (found.problem ?? [])));
     const crossings = backends.flatMap((found) => (typeof found === 'string' ? [] : this.#deps.crossingsOf(found)));
     const [tolerated, refused] = this.#deps.trustsNamespaces() ? [crossings, []] : [[], crossings];

@@ -36,7 +36,7 @@ export class ObjectEvents {
       else this.#recorder.warning(object, reason, text);
     }
     for (const { after, reason, message } of endings) {
-      const hasEnded = after.some((one) => previous[one]) && after.every((one) => !findings[one]);
+      const hasEnded = after.some((earlier) => previous[earlier]) && after.every((earlier) => !findings[earlier]);
       if (hasEnded && 'Rejected' in findings) this.#recorder.normal(object, reason, message);
     }
     if (Object.values(findings).some(Boolean)) this.#last.set(key, { uid, findings, isDue: false });

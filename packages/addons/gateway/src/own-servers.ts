@@ -32,15 +32,15 @@ export class DedicatedServers {
    * @returns false if a port could not be bound
    */
   async update(wanted: readonly DesiredServer[]): Promise<boolean> {
-    const ids = new Map(wanted.map((one) => [socketOf(one), one.entry.id]));
+    const ids = new Map(wanted.map((server) => [socketOf(server), server.entry.id]));
     for (const [port, { id }] of this.#running) if (ids.get(port) !== id) this.#stop(port);
     const problems = new Map<string, string>();
-    for (const one of wanted.filter((each) => !this.#running.has(socketOf(each)))) {
+    for (const server of wanted.filter((each) => !this.#running.has(socketOf(each)))) {
       try {
-        this.#running.set(socketOf(one), { id: one.entry.id, stop: await this.#start(one) });
-        if (this.#isClosed) this.#stop(socketOf(one));
+        this.#running.set(socketOf(server), { id: server.entry.id, stop: await this.#start(server) });
+        if (this.#isClosed) this.#stop(socketOf(server));
       } catch (error) {
-        problems.set(one.entry.id, errorMessage(error));
+        problems.set(server.entry.id, errorMessage(error));
       }
     }
     this.#problems = problems;

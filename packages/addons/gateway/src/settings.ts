@@ -31,12 +31,14 @@ export class Settings {
       if (configMap !== undefined && problems.length > 0) rejected(configMap, problems.join('; '));
       changed();
     };
-    factory
-      .informer(resourceTypes.configMaps, { namespace, fieldSelector: `metadata.name=${name}` })
-      .addHandler({ added: (one) => apply(one), updated: (_before, one) => apply(one), deleted: () => apply() });
+    factory.informer(resourceTypes.configMaps, { namespace, fieldSelector: `metadata.name=${name}` }).addHandler({
+      added: (configMap) => apply(configMap),
+      updated: (_before, configMap) => apply(configMap),
+      deleted: () => apply(),
+    });
     this.namespaces = factory.informer(resourceTypes.namespaces);
-    const matters = (one: Persisted<Namespace>) =>
-      one.metadata.name === namespace || gatewaySharing.allowClusterBackends in (one.metadata.annotations ?? {});
+    const matters = (object: Persisted<Namespace>) =>
+      object.metadata.name === namespace || gatewaySharing.allowClusterBackends in (object.metadata.annotations ?? {});
     const onNamespace = (...versions: Persisted<Namespace>[]) => versions.some(matters) && changed();
     this.namespaces.addHandler({ added: onNamespace, updated: onNamespace, deleted: onNamespace });
   }

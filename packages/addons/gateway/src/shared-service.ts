@@ -39,14 +39,14 @@ export class SharedService {
   /** Whether this port of every node leads to the gateways. */
   servesOnNodes(port: number): boolean {
     const ports = this.#services.get(key)?.spec.ports ?? [];
-    return ports.some((one) => one.nodePort === port || (this.isOnNodes && one.port === port));
+    return ports.some((servicePort) => servicePort.nodePort === port || (this.isOnNodes && servicePort.port === port));
   }
 
   /** Whether this is an address and port of the Service itself. */
   servesAt(address: string, port: number): boolean {
     const service = this.#services.get(key);
     const addresses = [service?.spec.clusterIPs ?? [], service?.spec.externalIPs ?? [], addressesOf(service)].flat();
-    return addresses.includes(address) && service?.spec.ports?.some((one) => one.port === port) === true;
+    return addresses.includes(address) && service?.spec.ports?.some((servicePort) => servicePort.port === port) === true;
   }
 
   nodePort(name: 'http' | 'https'): number | undefined {

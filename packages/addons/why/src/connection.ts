@@ -47,7 +47,7 @@ function pathProblems(view: View, pod: Persisted<Pod>, to: Backend): readonly Fi
   const atServers = [...servers].flatMap(problemsAt);
   const isOnPath = ({ reason, id }: Finding) =>
     reason.startsWith('PodNetwork')
-      ? atServers.some((one) => one.id === id)
+      ? atServers.some((problem) => problem.id === id)
       : ['ForwardingBlocked', 'ServicesUnreachable'].includes(reason);
   return [...problemsAt(pod.spec.nodeName).filter(isOnPath), ...atServers.filter(({ reason }) => reason === 'ForwardingBlocked')];
 }
@@ -66,9 +66,9 @@ function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
   }
   const down = followBackend(view, pod, { namespace: 'kube-system', name: 'kube-dns', port: 53 });
   if (down.length > 0)
-    return down.map((one) => ({
-      ...one,
-      cause: `Cluster DNS is down: ${one.cause}`,
+    return down.map((problem) => ({
+      ...problem,
+      cause: `Cluster DNS is down: ${problem.cause}`,
       fix: { text: 'Check that cluster DNS runs.', command: 'flotilla status' },
     }));
   const servers = (view.list(resourceTypes.endpointSlices, 'kube-system') ?? [])

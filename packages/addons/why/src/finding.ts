@@ -84,18 +84,18 @@ export function asNormal(found: Finding): Finding {
 /** Attributes the findings of a dependency to `object`, by prepending it to their causal chain and their affected objects. */
 export function attributeTo(object: Persisted, findings: readonly Finding[]): readonly Finding[] {
   const own = refOf(object);
-  return group(findings).map((one) => ({ ...one, chain: [own, ...one.chain], affected: [own, ...one.affected] }));
+  return group(findings).map((cause) => ({ ...cause, chain: [own, ...cause.chain], affected: [own, ...cause.affected] }));
 }
 
 /** Merges findings with the same root cause, keeping the longest chain. A problem replaces a normal state. */
 export function group(findings: readonly Finding[]): readonly Finding[] {
   const groups = new Map<string, { longest: Finding; readonly affected: Map<string, ObjectRef> }>();
-  for (const one of findings) {
-    const known = groups.get(one.id) ?? { longest: one, affected: new Map<string, ObjectRef>() };
-    const isAsSerious = isProblem(one) === isProblem(known.longest);
-    if (isAsSerious ? one.chain.length > known.longest.chain.length : isProblem(one)) known.longest = one;
-    for (const ref of one.affected) known.affected.set(refKey(ref), ref);
-    groups.set(one.id, known);
+  for (const current of findings) {
+    const known = groups.get(current.id) ?? { longest: current, affected: new Map<string, ObjectRef>() };
+    const isAsSerious = isProblem(current) === isProblem(known.longest);
+    if (isAsSerious ? current.chain.length > known.longest.chain.length : isProblem(current)) known.longest = current;
+    for (const ref of current.affected) known.affected.set(refKey(ref), ref);
+    groups.set(current.id, known);
   }
   return [...groups.values()].map(({ longest, affected }) => ({ ...longest, affected: [...affected.values()] }));
 }

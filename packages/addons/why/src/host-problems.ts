@@ -20,17 +20,19 @@ export function withHostProblems(report: Report, hosts: readonly HostProblems[])
   let { findings } = report;
   for (const { host, address, clauses } of hosts) {
     const isOfNode = ({ chain }: Finding) => chain.at(-1)?.kind === 'Node' && chain.at(-1)?.name === host;
-    const down = findings.find((one) =>
-      one.chain.at(-1)?.kind === 'ComponentStatus'
-        ? one.cause.includes(`(${address})`)
-        : isOfNode(one) && ['NodeUnreachable', 'KubeletUnreachable'].includes(one.reason),
+    const down = findings.find((other) =>
+      other.chain.at(-1)?.kind === 'ComponentStatus'
+        ? other.cause.includes(`(${address})`)
+        : isOfNode(other) && ['NodeUnreachable', 'KubeletUnreachable'].includes(other.reason),
     );
     // The cast is safe, because the finding only needs a reference to the host.
     const own = processFinding({ apiVersion: '', kind: 'Host', metadata: { name: host } } as Persisted, `host ${host}`, clauses);
     if (down !== undefined) {
       const fix = own.fix.command === 'flotilla status' ? down.fix : own.fix;
-      findings = findings.map((one) => (one === down ? { ...one, evidence: [`${own.cause}.`, ...one.evidence], fix } : one));
-    } else if (!findings.some((one) => one.reason === own.reason && isOfNode(one))) findings = [own, ...findings];
+      findings = findings.map((other) =>
+        other === down ? { ...other, evidence: [`${own.cause}.`, ...other.evidence], fix } : other,
+      );
+    } else if (!findings.some((other) => other.reason === own.reason && isOfNode(other))) findings = [own, ...findings];
   }
   if (findings.length === report.findings.length) return { ...report, findings };
   return { ...report, findings, summary: `${count(findings.length, 'problem')} found.` };

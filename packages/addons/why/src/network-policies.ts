@@ -41,8 +41,8 @@ export function blockingPolicies(
   );
   const isAllowed = rules.some(
     ({ peers, ports }) =>
-      (ports.length === 0 || ports.some((one) => matchesPort(one, port))) &&
-      (peers.length === 0 || peers.some((one) => matchesPeer(view, one, subject.namespace, peer))),
+      (ports.length === 0 || ports.some((allowed) => matchesPort(allowed, port))) &&
+      (peers.length === 0 || peers.some((allowed) => matchesPeer(view, allowed, subject.namespace, peer))),
   );
   return isAllowed ? [] : isolating;
 }

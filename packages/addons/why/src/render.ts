@@ -10,7 +10,7 @@ export type ReportOutput = readonly (string | readonly Readonly<Record<string, s
 /** A report as text. The first line is the first cause, or the summary if nothing is wrong. */
 export function renderReport({ summary, findings, skipped, placement = [] }: Report): ReportOutput {
   const lines = [
-    ...findings.flatMap((one) => [...findingLines(one), '']),
+    ...findings.flatMap((finding) => [...findingLines(finding), '']),
     summary,
     ...skipped.map((reason) => `Not checked: ${reason}`),
   ];

@@ -76,7 +76,7 @@ function commandLine(namespace: string | undefined, args: readonly (string | Fla
 export function closestName(name: string, candidates: readonly string[]): string | undefined {
   const allowed = Math.min(2, Math.floor((name.length + 1) / 4));
   return [...new Set(candidates)]
-    .filter((one) => one !== name && Math.abs(one.length - name.length) <= allowed)
+    .filter((candidate) => candidate !== name && Math.abs(candidate.length - name.length) <= allowed)
     .map((one) => ({ one, distance: editDistance(name.toLowerCase(), one.toLowerCase()) }))
     .filter(({ distance }) => distance <= allowed)
     .sort((a, b) => a.distance - b.distance)[0]?.one;

@@ -89,7 +89,7 @@ export function conditionOf(
   type: string,
   value: 'True' | 'False' | 'Unknown',
 ): Condition | undefined {
-  return status?.conditions?.find((one) => one.type === type && one.status === value);
+  return status?.conditions?.find((condition) => condition.type === type && condition.status === value);
 }
 
 export function secondsSince(view: View, timestamp: string | undefined): number {

@@ -76,7 +76,7 @@ function backupWarnings(view: View): readonly Warning[] {
   const config = view.get(resourceTypes.configMaps, 'kube-system', 'kubeadm-config');
   if (secondsSince(view, config?.metadata.creationTimestamp) < daySeconds) return [];
   const configMaps = view.list(resourceTypes.configMaps, 'kube-system') ?? [];
-  if (configMaps.some((one) => backupScheduleOf(one)?.next !== undefined)) return [];
+  if (configMaps.some((configMap) => backupScheduleOf(configMap)?.next !== undefined)) return [];
   const last = lastCompleteBackup(view);
   const days = Math.floor(secondsSince(view, last) / daySeconds);
   if (last !== undefined && days < backupAgeDaysMax) return [];

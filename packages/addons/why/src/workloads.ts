@@ -12,7 +12,7 @@ export function ownedBy<T extends KubernetesObject>(
   type: ResourceType<T>,
   { metadata }: Persisted,
 ): readonly Persisted<T>[] {
-  return (view.list(type, metadata.namespace) ?? []).filter((one) => controllerOf(one)?.uid === metadata.uid);
+  return (view.list(type, metadata.namespace) ?? []).filter((object) => controllerOf(object)?.uid === metadata.uid);
 }
 
 /** The object that the user has to change to change a pod: its Deployment, its CronJob, or the pod itself. */

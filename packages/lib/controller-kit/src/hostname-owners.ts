@@ -81,7 +81,7 @@ export function withRecordedAge<Claim extends Pick<HostClaim, 'uid' | 'host' | '
   data: Readonly<Record<string, string>> = {},
 ): Claim {
   const start = `${claim.host}\t${claim.use}\t`;
-  const line = data[claim.uid]?.split('\n').find((one) => one.startsWith(start));
+  const line = data[claim.uid]?.split('\n').find((text) => text.startsWith(start));
   return line === undefined ? claim : { ...claim, age: line.slice(start.length) };
 }
 
@@ -139,7 +139,9 @@ export class HostnameOwners<Claim extends HostClaim = HostClaim> {
       (claim) =>
         claim.use !== 'elsewhere' &&
         (isFallback(claim) ||
-          [claim.namespace, claim.source?.namespace, claim.gatewayNamespace].some((one) => one && sharesWith(one))),
+          [claim.namespace, claim.source?.namespace, claim.gatewayNamespace].some(
+            (namespace) => namespace && sharesWith(namespace),
+          )),
     );
     // The holder comes first even if its objects were created again.
     const isHolders = (claim: Claim) => Number(claim.namespace === holder || (claim.gatewayNamespace ?? '') === holder);
@@ -152,7 +154,9 @@ function wildcardOf(host: string): string {
 }
 
 function consents(holder: string, namespace: string, claims: readonly HostClaim[]): boolean {
-  return holder === namespace || claims.some((one) => one.namespace === holder && one.host !== '' && one.admits?.(namespace));
+  return (
+    holder === namespace || claims.some((claim) => claim.namespace === holder && claim.host !== '' && claim.admits?.(namespace))
+  );
 }
 
 /**
@@ -171,7 +175,7 @@ function holderOf(host: string, named: readonly HostClaim[], records: HostnameRe
   const first = records.get(wildcard)?.namespace ?? claims[0]?.namespace;
   if (first === undefined) return undefined;
   const keeps = claims.some(({ namespace, use }) => namespace === first && use === 'listener');
-  const exact = claims.find((one) => one.host === host && consents(first, one.namespace, named));
+  const exact = claims.find((claim) => claim.host === host && consents(first, claim.namespace, named));
   return keeps ? first : (exact?.namespace ?? first);
 }
 
@@ -186,7 +190,7 @@ function decide<Claim extends HostClaim>(oldestFirst: readonly Claim[]): Decisio
   let listeners: Claim[] = [];
   const earlierUsers = new Set<string>();
   const reservedAgainst = (namespace: string) =>
-    earlierUsers.has(namespace) || listeners.some((one) => one.namespace === namespace || one.admits?.(namespace))
+    earlierUsers.has(namespace) || listeners.some((listener) => listener.namespace === namespace || listener.admits?.(namespace))
       ? undefined
       : listeners[0];
   for (const claim of oldestFirst) {
@@ -194,14 +198,17 @@ function decide<Claim extends HostClaim>(oldestFirst: readonly Claim[]): Decisio
     claims.push(claim);
     if (claim.use !== 'listener' || claim.host === '') continue;
     const [first = claim] = listeners;
-    if (first === claim) for (const one of claims) if (specificity(one) >= specificity(claim)) earlierUsers.add(one.namespace);
+    if (first === claim)
+      for (const other of claims) if (specificity(other) >= specificity(claim)) earlierUsers.add(other.namespace);
     if (first.namespace !== claim.namespace || specificity(claim) < specificity(first)) continue;
     listeners = specificity(claim) > specificity(first) ? [claim] : [...listeners, claim];
   }
   const allowed = claims.filter(({ namespace }) => reservedAgainst(namespace) === undefined);
-  const closest = allowed.reduce((most, one) => Math.max(most, specificity(one)), 0);
+  const closest = allowed.reduce((most, other) => Math.max(most, specificity(other)), 0);
   // The wildcard of an Ingress is only a fallback, while that of a listener owns every name below it.
-  const owner = allowed.find((one) => specificity(one) === closest || (one.use === 'listener' && one.host !== ''))?.namespace;
+  const owner = allowed.find(
+    (other) => specificity(other) === closest || (other.use === 'listener' && other.host !== ''),
+  )?.namespace;
   const certificates = allowed.filter(({ use }) => use === 'certificate');
   const certificate =
     certificates.find(({ namespace }) => namespace === owner) ?? certificates.find(({ host }) => host !== '') ?? certificates[0];

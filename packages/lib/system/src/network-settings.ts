@@ -26,7 +26,7 @@ export function networkSettingsText({ podRouting, dnsPort, revision }: NetworkSe
 /** @returns undefined if the text is missing or damaged */
 export function parseNetworkSettings(text = ''): NetworkSettings | undefined {
   const [, routing, port, revision] = /^podRouting=(\w+) dnsPort=([1-9]\d{0,4}) revision=(\d{1,15})$/.exec(text) ?? [];
-  const podRouting = podRoutings.find((one) => one === routing);
+  const podRouting = podRoutings.find((known) => known === routing);
   if (podRouting === undefined || Number(port) > 65_535) return undefined;
   return { podRouting, dnsPort: Number(port), revision: Number(revision) };
 }

@@ -18,7 +18,7 @@ export async function findManifest(
     const chosen = choosePlatform(all, hostPlatform());
     if (chosen === undefined || reads === manifestReadsMax)
       throw new ImageError('NotFound', 'no match for platform in manifest: not found');
-    candidates = all.filter((one) => one !== chosen);
+    candidates = all.filter((other) => other !== chosen);
     found = await read(chosen);
   }
   return found;

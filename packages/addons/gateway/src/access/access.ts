@@ -58,7 +58,7 @@ export function checkConnection(
   if (isClosed === true) throw new LocalReply(503, 'this route is closed: see the events of its Ingress');
   const { url = '' } = request;
   const isChallenge = isChallengePath(url);
-  const required = [...new Set([isChallenge ? undefined : ofHost, clientAuth])].filter((one) => one !== undefined);
+  const required = [...new Set([isChallenge ? undefined : ofHost, clientAuth])].filter((auth) => auth !== undefined);
   if ((requiresHttps === true || required.some(({ mode }) => mode === 'on')) && schemeOf(request) === 'http' && !isChallenge) {
     const [, host, httpPort = '80'] = /^(.*?)(?::(\d+))?$/s.exec(publicHostOf(request)) ?? [];
     const port = deps.httpsPortFor(Number(httpPort));

@@ -50,7 +50,7 @@ export function upgradeExchange(request: IncomingMessage, head: Buffer): Exchang
 export function openTunnel({ request, response, change, options }: Exchange, headers: IncomingHttpHeaders, pod: Duplex): void {
   const { socket: client } = request;
   const fields = headerObject([...responseHeaders(headers, change), 'connection', 'upgrade', 'upgrade', headers.upgrade ?? '']);
-  const lines = Object.entries(fields).flatMap(([name, value]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
+  const lines = Object.entries(fields).flatMap(([name, value]) => [value].flat().map((item) => `${name}: ${item}\r\n`));
   response.statusCode = 101;
   response.detachSocket(client);
   client.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`, 'latin1');

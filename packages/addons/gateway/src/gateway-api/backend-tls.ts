@@ -33,9 +33,9 @@ export function backendTlsOf(validation: BackendValidation, identity: Secret | u
 }
 
 function hasName(certificate: X509Certificate, { type, hostname = '', uri }: SubjectAltName): boolean {
-  if (type === 'URI') return altNamesOf(certificate, 'URI').some((one) => one === uri);
+  if (type === 'URI') return altNamesOf(certificate, 'URI').some((altName) => altName === uri);
   if (hostname.startsWith('*.'))
-    return altNamesOf(certificate, 'DNS').some((one) => one.toLowerCase().endsWith(hostname.slice(1)));
+    return altNamesOf(certificate, 'DNS').some((altName) => altName.toLowerCase().endsWith(hostname.slice(1)));
   return certificate.checkHost(hostname, { subject: 'never', partialWildcards: false }) !== undefined;
 }
 

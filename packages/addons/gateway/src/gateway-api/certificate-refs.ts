@@ -36,7 +36,7 @@ export interface ClientValidation extends CaBundle {
 
 export function frontendValidationOf({ spec }: Gateway, port: number) {
   const frontend = spec.tls?.frontend;
-  return (frontend?.perPort?.find((one) => one.port === port)?.tls ?? frontend?.default)?.validation;
+  return (frontend?.perPort?.find((entry) => entry.port === port)?.tls ?? frontend?.default)?.validation;
 }
 
 /** Resolves references to certificates in Secrets, and to CA certificates in ConfigMaps. */

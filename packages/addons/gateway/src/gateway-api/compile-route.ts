@@ -80,7 +80,7 @@ class RouteCompiler {
     const guarded = <T>(read: () => T) => attempt(this.problems, at, read);
     guarded(() => {
       const { matches = [] } = rule;
-      const read = (one: object) => guarded(() => (this.#isGrpc ? readGrpcMatch : readMatch)(one, this.#compile)) ?? [];
+      const read = (match: object) => guarded(() => (this.#isGrpc ? readGrpcMatch : readMatch)(match, this.#compile)) ?? [];
       for (const match of (matches.length === 0 ? [{}] : matches).flatMap(read)) {
         const prefix = match.pathType === 'Prefix' && matches.length <= 1 ? match.path : undefined;
         const valid = this.problems.has(at) ? undefined : guarded(() => this.#actionOf(rule, prefix));

@@ -33,10 +33,10 @@ export function mergeConditions(
     outdated = [],
   }: { readonly generation?: Condition['observedGeneration']; readonly now: string; readonly outdated?: readonly string[] },
 ): readonly Condition[] {
-  const kept = (old ?? []).filter(({ type }) => !outdated.includes(type) || verdicts.some((one) => one.type === type));
+  const kept = (old ?? []).filter(({ type }) => !outdated.includes(type) || verdicts.some((verdict) => verdict.type === type));
   const made = verdicts.map(({ type, isTrue, reason, message }): Condition => {
     const status = isTrue ? 'True' : 'False';
-    const before = kept.find((one) => one.type === type);
+    const before = kept.find((condition) => condition.type === type);
     const lastTransitionTime = before?.status === status ? before.lastTransitionTime : now;
     return {
       type,
@@ -47,6 +47,6 @@ export function mergeConditions(
       lastTransitionTime,
     };
   });
-  const isNew = ({ type }: Condition) => !kept.some((one) => one.type === type);
-  return [...kept.map((one) => made.find(({ type }) => type === one.type) ?? one), ...made.filter(isNew)];
+  const isNew = ({ type }: Condition) => !kept.some((condition) => condition.type === type);
+  return [...kept.map((condition) => made.find(({ type }) => type === condition.type) ?? condition), ...made.filter(isNew)];
 }

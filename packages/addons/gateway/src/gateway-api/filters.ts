@@ -27,7 +27,7 @@ const headerValue = /^[\t\x20-\x7e\x80-\xff]*$/;
  * @throws RouteProblem
  */
 export function readFilters(filters: readonly RouteFilter[], prefix: string | undefined): Filters {
-  const of = (type: string) => filters.filter((one) => one.type === type);
+  const of = (type: string) => filters.filter((filter) => filter.type === type);
   const known = ['CORS', 'RequestHeaderModifier', 'ResponseHeaderModifier', 'RequestRedirect', 'URLRewrite', 'RequestMirror'];
   for (const { type } of filters) if (!known.includes(type)) throw new RouteProblem(`filters of type ${type} are not supported`);
   for (const type of known.slice(0, -1))

@@ -37,6 +37,6 @@ export class Grants {
  */
 export function isWellFormed({ spec }: Persisted<ReferenceGrant>): boolean {
   return [spec?.from, spec?.to].every(
-    (list) => Array.isArray(list) && list.every((one) => typeof one === 'object' && one !== null),
+    (list) => Array.isArray(list) && list.every((item) => typeof item === 'object' && item !== null),
   );
 }

@@ -42,7 +42,7 @@ export function acceptedByListeners(
   listeners: readonly ValidatedListener[],
   isValid: (listener: ValidatedListener) => boolean,
 ): ConditionDraft {
-  const invalid = listeners.filter((one) => !isValid(one)).map(({ listener }) => listener.name);
+  const invalid = listeners.filter((planned) => !isValid(planned)).map(({ listener }) => listener.name);
   if (invalid.length === 0 && listeners.length > 0) return trueCondition('Accepted');
   const message = listeners.length === 0 ? 'there are no listeners' : `not accepted: ${invalid.join(', ')}`;
   return { type: 'Accepted', isTrue: invalid.length < listeners.length, reason: 'ListenersNotValid', message };

@@ -139,14 +139,14 @@ function selectorProblem(selector: LabelSelector | undefined): string | undefine
 /** Computes `Conflicted`: each connection or request must match exactly one listener. */
 function conflictOf(listener: Listener, rivals: readonly Listener[]): ConditionDraft {
   const schemeOf = ({ protocol }: Listener) => protocols.get(protocol)?.scheme;
-  const sharesSocket = (one: Listener) =>
-    one.port === listener.port && protocols.has(one.protocol) && (one.protocol === 'UDP') === (listener.protocol === 'UDP');
-  const others = protocols.has(listener.protocol) ? rivals.filter((one) => one !== listener && sharesSocket(one)) : [];
+  const sharesSocket = (rival: Listener) =>
+    rival.port === listener.port && protocols.has(rival.protocol) && (rival.protocol === 'UDP') === (listener.protocol === 'UDP');
+  const others = protocols.has(listener.protocol) ? rivals.filter((rival) => rival !== listener && sharesSocket(rival)) : [];
   const conflicted = (reason: string, message: string) => ({ type: 'Conflicted', isTrue: true, reason, message });
-  const other = others.find((one) => schemeOf(one) !== schemeOf(listener));
+  const other = others.find((rival) => schemeOf(rival) !== schemeOf(listener));
   if (other !== undefined) return conflicted('ProtocolConflict', `listener ${other.name} has another protocol on this port`);
   const hostname = hostnameOf(listener);
-  const same = others.find((one) => hostnameOf(one) === hostname);
+  const same = others.find((rival) => hostnameOf(rival) === hostname);
   if (same !== undefined) return conflicted('HostnameConflict', `listener ${same.name} has the same port and hostname`);
   return falseCondition('Conflicted', 'NoConflicts', '');
 }

@@ -80,7 +80,7 @@ export class DedicatedAddresses {
     const service = this.#deps.services.get(key);
     const addresses = addressesOf(service);
     const failure = [this.#writer.problemOf(gateway.metadata.uid), ...entries.map(({ id }) => this.#servers.problemOf(id))].find(
-      (one) => one !== undefined,
+      (problem) => problem !== undefined,
     );
     if (failure !== undefined) return { addresses, problem: failure };
     const ready = this.#deps.slices.get(key)?.ports ?? [];
@@ -114,7 +114,7 @@ export class DedicatedAddresses {
     const isListening = await this.#servers.update(wanted);
     const isWritten = await this.#writer.write(plan, signal);
     this.#cancelRetry?.();
-    const isDone = isListening && isWritten && !plan.gateways.some((one) => this.#awaitsAddress(one));
+    const isDone = isListening && isWritten && !plan.gateways.some((planned) => this.#awaitsAddress(planned));
     if (!isDone && !signal.aborted) this.#cancelRetry = clock.after(retryMs, () => this.request());
     this.#deps.synced();
   }

@@ -58,12 +58,13 @@ export class Placer {
     // An upgrade must not move a Gateway or open more ports, so it stays as it is until its spec changes.
     const isSettled = recordedPlacement(gateway) === 'Distinct' && !isEdited(gateway);
     const isDistinct =
-      this.#fits(gateway, listeners) && !listeners.some((one) => this.#overlaps(one, isSettled ? undefined : namespace));
+      this.#fits(gateway, listeners) &&
+      !listeners.some((listener) => this.#overlaps(listener, isSettled ? undefined : namespace));
     const isPinned = wanted === 'shared' || recordedPlacement(gateway) === 'Merged';
     if (!isDistinct && !isPinned) return 'OwnService';
     const placement = !isDistinct ? 'Merged' : isPinned || isSettled ? 'Distinct' : this.#placeDistinct(gateway);
     if (placement !== 'OwnService')
-      this.#shared.push(...listeners.map((one) => ({ ...one, hostname: hostnameOf(one), namespace })));
+      this.#shared.push(...listeners.map((listener) => ({ ...listener, hostname: hostnameOf(listener), namespace })));
     return placement;
   }
 
@@ -83,7 +84,7 @@ export class Placer {
     const { listeners: all = [], addresses = [], allowedListeners } = gateway.spec;
     if (addresses.some(({ value = '' }) => value !== '')) return 'Distinct'; // it requests the Ingress address
     const listeners = all.filter(({ protocol }) => protocols.has(protocol));
-    const others = listeners.filter((one) => !canShare(gateway, one));
+    const others = listeners.filter((listener) => !canShare(gateway, listener));
     if (others.some(usesSharedPort) || (others.length > 0 && others.length === listeners.length)) return 'OwnService';
     const mayHaveOtherPorts = others.length > 0 || (allowedListeners?.namespaces?.from ?? 'None') !== 'None';
     return mayHaveOtherPorts || this.#deps.hasOnlyNodePorts ? 'SharedAndOwn' : 'Distinct';
@@ -142,7 +143,7 @@ function isEdited(gateway: Gateway): boolean {
 
 function recordOf({ status }: Gateway): Condition | undefined {
   // Check the type, because the installed CRD may not validate the status.
-  return Array.isArray(status?.conditions) ? status.conditions.find((one) => one?.type === conditionType) : undefined;
+  return Array.isArray(status?.conditions) ? status.conditions.find((condition) => condition?.type === conditionType) : undefined;
 }
 
 export function placementCondition(placement: Placement, serviceName: string): ConditionDraft {

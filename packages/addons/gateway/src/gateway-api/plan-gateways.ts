@@ -11,13 +11,17 @@ import { classCondition } from './rejections.js';
 export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
   const planner = new Planner(new Grants(objects.grants), deps);
   const classes = objects.classes.filter(({ spec }) => spec?.controllerName === controllerName);
-  const accepted = new Map(classes.filter((one) => classCondition(one).isTrue).map((one) => [one.metadata.name, one]));
+  const accepted = new Map(
+    classes
+      .filter((gatewayClass) => classCondition(gatewayClass).isTrue)
+      .map((gatewayClass) => [gatewayClass.metadata.name, gatewayClass]),
+  );
   const malformed = new Map<Persisted, string>();
   for (const grant of objects.grants) if (!isWellFormed(grant)) malformed.set(grant, 'from and to must be lists of objects');
   // Record a malformed object and continue, because the installed CRD may lack the official schema and accept anything.
   const attempt = (object: Persisted, lists: readonly unknown[], add: () => void) => {
     try {
-      if (!lists.every((one) => one === undefined || Array.isArray(one))) throw new TypeError('a list field has another type');
+      if (!lists.every((list) => list === undefined || Array.isArray(list))) throw new TypeError('a list field has another type');
       add();
     } catch (error) {
       malformed.set(object, errorMessage(error));

@@ -98,7 +98,7 @@ export class Planner {
       // A route that is not accepted has rules too. They respond with 500, so that its requests reach no other route.
       if (kind === 'HTTPRoute' || kind === 'GRPCRoute')
         this.rules.push(...routeRules(kind, route, compiled.parts, attachments, planned));
-      const doubts = [...compiled.doubts, ...attachments.flatMap((one) => this.#addStream(compiled, one))];
+      const doubts = [...compiled.doubts, ...attachments.flatMap((attachment) => this.#addStream(compiled, attachment))];
       return { parentRef, attached, compiled: { ...compiled, doubts } };
     });
     this.routes.push({ kind, route, parents });
@@ -127,7 +127,7 @@ export class Planner {
       this.ports.addListener(listener);
       planned.allListeners.push(listener);
       planned.entries.push(
-        ...listener.entries.filter((one) => !isSharedEntry(one.id) && !planned.entries.some(({ id }) => id === one.id)),
+        ...listener.entries.filter((entry) => !isSharedEntry(entry.id) && !planned.entries.some(({ id }) => id === entry.id)),
       );
     }
   }

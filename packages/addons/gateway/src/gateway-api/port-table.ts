@@ -36,8 +36,8 @@ export class PortTable {
 
   /** Any programmed HTTPS listener of a port. They all verify clients in the same way. */
   httpsListener(entryId: string): ValidatedListener | undefined {
-    for (const one of this.#listeners.get(entryId)?.values() ?? [])
-      if (one.isProgrammed && one.listener.protocol === 'HTTPS') return one;
+    for (const listener of this.#listeners.get(entryId)?.values() ?? [])
+      if (listener.isProgrammed && listener.listener.protocol === 'HTTPS') return listener;
     return undefined;
   }
 }

@@ -30,7 +30,9 @@ export function actionOf(
     missingCode: 500,
     ...(redirect !== undefined && { redirect }),
     ...(cors !== undefined && { cors }),
-    ...(mirrors.length > 0 && { mirrors: mirrors.map((one) => mirrorOf(one, withChange(resolve(one.backendRef), change))) }),
+    ...(mirrors.length > 0 && {
+      mirrors: mirrors.map((mirror) => mirrorOf(mirror, withChange(resolve(mirror.backendRef), change))),
+    }),
     ...(timeoutMs !== undefined && { timeoutMs }),
   };
 }

@@ -31,9 +31,9 @@ function problemsText({ problems }: CompiledRoute): string {
 }
 
 function resolvedOf({ destinations }: CompiledRoute, backends: Pick<Backends, 'find'>): ConditionDraft {
-  const missing = destinations.flatMap((one) => {
+  const missing = destinations.flatMap((destination) => {
     // A BackendTLSPolicy reports its problems in its own status.
-    const found = resolveBackend({ ...one, tlsFor: undefined }, backends);
+    const found = resolveBackend({ ...destination, tlsFor: undefined }, backends);
     return 'reason' in found ? found : [];
   });
   const [first] = missing;

@@ -42,13 +42,13 @@ function readPath(
 }
 
 export function headerTests(matches: readonly ValueMatch[], compile: CompilePattern): readonly ValueTest[] {
-  const lowered = matches.map((one) => ({ ...one, name: one.name.toLowerCase() }));
+  const lowered = matches.map((match) => ({ ...match, name: match.name.toLowerCase() }));
   return valueTests(lowered, compile);
 }
 
 /** Compiles header or query parameter matches. If a name repeats, only the first entry counts. */
 export function valueTests(matches: readonly ValueMatch[], compile: CompilePattern): readonly ValueTest[] {
-  const firsts = matches.filter(({ name }, i) => matches.findIndex((one) => one.name === name) === i);
+  const firsts = matches.filter(({ name }, i) => matches.findIndex((match) => match.name === name) === i);
   return firsts.map(({ type = 'Exact', name, value }) => {
     if (type === expression) return { name, isValue: compiled(value, compile) };
     if (type !== 'Exact') throw new RouteProblem(`matches of type ${type} are not supported`);

@@ -31,17 +31,17 @@ export function routeRules(
   );
   for (const { server, hostname, hosts } of served) {
     const narrower = allListeners.filter(
-      (one) => one.hostname !== hostname && covers(hostname, one.hostname) && one.entries.some(({ id }) => id === server),
+      (other) => other.hostname !== hostname && covers(hostname, other.hostname) && other.entries.some(({ id }) => id === server),
     );
     for (const host of hosts) {
-      if (narrower.some((one) => covers(one.hostname, host))) continue;
-      const others = narrower.map((one) => one.hostname).filter((one) => covers(host, one));
+      if (narrower.some((other) => covers(other.hostname, host))) continue;
+      const others = narrower.map((other) => other.hostname).filter((other) => covers(host, other));
       const site = { server, host, others };
       sites.set(JSON.stringify(site), site);
     }
   }
   return [...sites.values()].flatMap(({ server, host, others }) => {
-    const isForHost = others.length > 0 && { isForHost: (asked: string) => !others.some((one) => covers(one, asked)) };
+    const isForHost = others.length > 0 && { isForHost: (asked: string) => !others.some((other) => covers(other, asked)) };
     return parts.map(
       (part): Rule => ({ ...part, owner, server, host, gatewayNamespace: gateway.metadata.namespace, ...isForHost }),
     );

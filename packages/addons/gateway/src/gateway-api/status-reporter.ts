@@ -34,17 +34,23 @@ export class StatusReporter {
     const { clock, kinds, backends, ownAddresses } = this.#deps;
     const now = timestamp(clock.wallMs());
     for (const [object, cause] of malformed) this.#warn(object, `the object is malformed and is not served: ${cause}`);
-    for (const one of classes) await this.#write(kinds.classes, one, (latest) => classStatus(latest, now), signal);
-    for (const one of gateways) {
-      const reachability = ownAddresses.reachabilityOf(one, this.#deps.addresses());
-      await this.#write(kinds.gateways, one.gateway, (latest) => gatewayStatus(one, reachability, latest, now), signal);
-      for (const child of one.listenerSets)
+    for (const gatewayClass of classes)
+      await this.#write(kinds.classes, gatewayClass, (latest) => classStatus(latest, now), signal);
+    for (const planned of gateways) {
+      const reachability = ownAddresses.reachabilityOf(planned, this.#deps.addresses());
+      await this.#write(kinds.gateways, planned.gateway, (latest) => gatewayStatus(planned, reachability, latest, now), signal);
+      for (const child of planned.listenerSets)
         await this.#write(kinds.listenerSets, child.set, (latest) => listenerSetStatus(child, reachability, latest, now), signal);
     }
-    for (const one of routes)
-      await this.#write(kinds.routes[one.kind], one.route, (latest) => routeStatus(one, backends, latest, now), signal);
-    for (const one of policies)
-      await this.#write(kinds.policies, one.policy, (latest) => policyStatus(one, backends, latest, now), signal);
+    for (const planned of routes)
+      await this.#write(
+        kinds.routes[planned.kind],
+        planned.route,
+        (latest) => routeStatus(planned, backends, latest, now),
+        signal,
+      );
+    for (const planned of policies)
+      await this.#write(kinds.policies, planned.policy, (latest) => policyStatus(planned, backends, latest, now), signal);
   }
 
   /** Emits a Warning event once per object version. */

@@ -84,7 +84,10 @@ export function routeStatus(
   { status, metadata }: HTTPRoute,
   now: string,
 ): HTTPRoute['status'] {
-  const next = planned.parents.map((one) => ({ ref: { parentRef: one.parentRef }, verdicts: routeConditions(one, backends) }));
+  const next = planned.parents.map((parent) => ({
+    ref: { parentRef: parent.parentRef },
+    verdicts: routeConditions(parent, backends),
+  }));
   const when = { generation: metadata.generation, now, outdated: ['PartiallyInvalid'] };
   const parents = replaceOwn('parentRef', status?.parents ?? [], next, when);
   return parents === undefined ? status : { ...status, parents };
@@ -100,7 +103,7 @@ export function policyStatus(
   const verdicts = policyConditions(planned, backends);
   const next = [...planned.ancestors]
     .sort((a, b) => compareText(keyOf(a), keyOf(b)))
-    .slice(0, statusItemsMax - before.filter((one) => one.controllerName !== controllerName).length)
+    .slice(0, statusItemsMax - before.filter((entry) => entry.controllerName !== controllerName).length)
     .map(({ metadata: { namespace = '', name } }) => ({
       ref: { ancestorRef: { group: apiGroup, kind: 'Gateway', namespace, name } },
       verdicts,
@@ -115,7 +118,11 @@ function listenerStatuses(
   when: When,
 ): readonly ListenerStatus[] {
   return listeners.map(({ listener: { name }, kinds, verdicts }) => {
-    const conditions = mergeConditions(before?.find((one) => one.name === name)?.conditions, verdicts, when);
+    const conditions = mergeConditions(
+      before?.find((listenerStatus) => listenerStatus.name === name)?.conditions,
+      verdicts,
+      when,
+    );
     return { name, supportedKinds: kinds, attachedRoutes: attachedRoutes.get(name) ?? 0, conditions };
   });
 }
@@ -130,10 +137,10 @@ function replaceOwn<Field extends string>(
   wanted: readonly { readonly ref: Readonly<Record<Field, ParentRef>>; readonly verdicts: readonly ConditionDraft[] }[],
   when: When,
 ): readonly ReferenceStatus<Field>[] | undefined {
-  const own = before.filter((one) => one.controllerName === controllerName);
+  const own = before.filter((entry) => entry.controllerName === controllerName);
   const next = wanted.map(({ ref, verdicts }) => {
-    const old = own.find((one) => equalJson(one[field], ref[field]));
+    const old = own.find((entry) => equalJson(entry[field], ref[field]));
     return { ...ref, controllerName, conditions: mergeConditions(old?.conditions, verdicts, when) };
   });
-  return equalJson(own, next) ? undefined : [...before.filter((one) => !own.includes(one)), ...next];
+  return equalJson(own, next) ? undefined : [...before.filter((entry) => !own.includes(entry)), ...next];
 }

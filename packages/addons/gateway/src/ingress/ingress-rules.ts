@@ -100,13 +100,13 @@ export function compileIngress(
         ];
   const rules = hosts.flatMap(({ host: name = '', http }): readonly Rule[] => {
     const host = name.toLowerCase();
-    const paths = (http?.paths ?? []).map((one) => ({
+    const paths = (http?.paths ?? []).map((httpPath) => ({
       owner,
       canary,
-      declaredPath: one.path || '/',
-      isPassthrough: mayPassThrough(host) && (one.path || '/') === '/',
+      declaredPath: httpPath.path || '/',
+      isPassthrough: mayPassThrough(host) && (httpPath.path || '/') === '/',
       ...hostPart(host),
-      ...pathRule(host, one),
+      ...pathRule(host, httpPath),
     }));
     const root: Rule[] =
       appRoot === undefined

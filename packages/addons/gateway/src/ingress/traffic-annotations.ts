@@ -26,7 +26,7 @@ export function readCors(reader: AnnotationReader): Cors | undefined {
   const credentials = !reader.has('cors-allow-credentials') || reader.take('cors-allow-credentials', parseBoolean) === true;
   return {
     isOrigin: (origin) =>
-      isPublic || [origin, origin.replace(/\/\/[\w-]+\./, '//*.')].some((one) => origins.includes(one.toLowerCase())),
+      isPublic || [origin, origin.replace(/\/\/[\w-]+\./, '//*.')].some((spelling) => origins.includes(spelling.toLowerCase())),
     // The origin is echoed, so credentials would let every site read a user's responses. Browsers refuse them with `*` too.
     credentials: credentials && !isPublic,
     methods: list('cors-allow-methods', 'GET, PUT, POST, DELETE, PATCH, OPTIONS'),

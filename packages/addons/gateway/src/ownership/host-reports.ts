@@ -37,12 +37,12 @@ export function fallbackProblem(rule: Rule, all: () => readonly Rule[], owners: 
   const complete = new Set(rules.filter(({ path, match }) => path === '' && match === undefined).map(({ host }) => host));
   const { host } =
     rules.find(
-      ({ host: one }) =>
-        one.endsWith(rule.host.slice(1)) &&
-        one !== rule.host &&
-        !complete.has(one) &&
-        rule.isForHost?.(one) !== false &&
-        !namespaces.some(owners.of(one).sharesWith),
+      ({ host: covered }) =>
+        covered.endsWith(rule.host.slice(1)) &&
+        covered !== rule.host &&
+        !complete.has(covered) &&
+        rule.isForHost?.(covered) !== false &&
+        !namespaces.some(owners.of(covered).sharesWith),
     ) ?? {};
   return (
     host &&

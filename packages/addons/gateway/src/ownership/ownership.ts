@@ -104,7 +104,7 @@ export class Ownership {
     });
     const [lost, gained] = [before.flatMap(({ claims }) => claims), after.flatMap(({ claims }) => claims)];
     for (const owners of [this.#trusting, this.#consenting]) owners.update(lost, gained);
-    this.#clientAuthCount += gained.filter((one) => one.clientAuth).length - lost.filter((one) => one.clientAuth).length;
+    this.#clientAuthCount += gained.filter((claim) => claim.clientAuth).length - lost.filter((claim) => claim.clientAuth).length;
     const affected = this.#sharingHostsWith([...[...lost, ...gained].map(({ host }) => host), ...this.#adoptHostnames()]);
     return { removed: before.flatMap(({ rules }) => rules), added: after.flatMap(({ rules }) => rules), affected };
   }
@@ -155,8 +155,8 @@ export class Ownership {
     if (this.#clientAuthCount === 0) return undefined;
     const { owner, claims } = this.#owners.of(host);
     const own = claims.filter(({ namespace, use }) => namespace === owner && use === 'rules');
-    const closest = own.find((one) => one.host === host) ?? own.toSorted((a, b) => b.host.length - a.host.length)[0];
-    return own.find((one) => one.host === closest?.host && one.clientAuth)?.clientAuth;
+    const closest = own.find((claim) => claim.host === host) ?? own.toSorted((a, b) => b.host.length - a.host.length)[0];
+    return own.find((claim) => claim.host === closest?.host && claim.clientAuth)?.clientAuth;
   }
 
   /** Describes the claims of a source that others have made first, or have made too. */

@@ -13,12 +13,18 @@ export function planClaims({ gateways, routes }: Plan, labelsOf: LabelsOf): read
   const reservations = new Map<object, HostClaim>();
   const claims: HostClaim[] = [];
   for (const { gateway, allListeners } of gateways) {
-    for (const one of allListeners.filter(({ isAccepted }) => isAccepted)) {
-      const use = one.entries.some(({ id }) => isSharedEntry(id)) ? 'listener' : 'elsewhere';
-      const claim = { ...hostClaim('Gateway', gateway, one.hostname, use), ...madeBy(one.parent.kind, one.parent) };
-      const allowed = one.listener.allowedRoutes?.namespaces ?? {};
-      reservations.set(one, { ...claim, admits: (namespace) => allowsNamespace(allowed, one.parent, namespace, labelsOf) });
-      if (use === 'listener' && one.listener.protocol === 'HTTPS') claims.push({ ...claim, use: 'certificate' });
+    for (const listener of allListeners.filter(({ isAccepted }) => isAccepted)) {
+      const use = listener.entries.some(({ id }) => isSharedEntry(id)) ? 'listener' : 'elsewhere';
+      const claim = {
+        ...hostClaim('Gateway', gateway, listener.hostname, use),
+        ...madeBy(listener.parent.kind, listener.parent),
+      };
+      const allowed = listener.listener.allowedRoutes?.namespaces ?? {};
+      reservations.set(listener, {
+        ...claim,
+        admits: (namespace) => allowsNamespace(allowed, listener.parent, namespace, labelsOf),
+      });
+      if (use === 'listener' && listener.listener.protocol === 'HTTPS') claims.push({ ...claim, use: 'certificate' });
     }
   }
   for (const { kind, route, parents } of routes) {

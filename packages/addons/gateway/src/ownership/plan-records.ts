@@ -47,7 +47,9 @@ export function planRecords(facts: RecordFacts): Record<string, string | null> {
   for (const host of fresh.sort((a, b) => Number(a.startsWith('*')) - Number(b.startsWith('*')))) {
     const namespace = holderOf(host);
     if (namespace === undefined || !used.has(`${host} ${namespace}`)) continue;
-    const wouldTake = host.startsWith('*') && skipped.some((one) => one.endsWith(host.slice(1)) && holderOf(one) !== namespace);
+    const wouldTake =
+      host.startsWith('*') &&
+      skipped.some((skippedHost) => skippedHost.endsWith(host.slice(1)) && holderOf(skippedHost) !== namespace);
     if (!wouldTake && count(host, namespace)) changes.set(hostnameKey(host), namespace);
     else skipped.push(host);
   }

@@ -70,7 +70,7 @@ export class ClaimAges {
 
   #overlapping(host: string): readonly string[] {
     if (host === '') return [''];
-    const narrower = host.startsWith('*') ? [...this.#byHost.keys()].filter((one) => one.endsWith(host.slice(1))) : [];
+    const narrower = host.startsWith('*') ? [...this.#byHost.keys()].filter((other) => other.endsWith(host.slice(1))) : [];
     return [...namesMatching(host), ...narrower].filter(Boolean);
   }
 

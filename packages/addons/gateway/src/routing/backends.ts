@@ -74,8 +74,9 @@ export class Backends {
     if (service === undefined) return `service "${key}" not found`;
     const { spec } = service;
     const { namespace = '' } = service.metadata;
-    const matching = spec.ports?.filter((one) => (typeof wanted === 'string' ? one.name : one.port) === wanted) ?? [];
-    const port = matching.find((one) => (one.protocol ?? 'TCP') === protocol) ?? matching[0];
+    const matching =
+      spec.ports?.filter((servicePort) => (typeof wanted === 'string' ? servicePort.name : servicePort.port) === wanted) ?? [];
+    const port = matching.find((servicePort) => (servicePort.protocol ?? 'TCP') === protocol) ?? matching[0];
     const number = port?.port ?? wanted;
     // An ExternalName is not cached, because it may depend on another Service.
     if (spec.type === 'ExternalName' && typeof number === 'number') {
@@ -88,13 +89,15 @@ export class Backends {
     const secondary = Object.keys(spec.selector ?? {}).length > 0 ? spec.ipFamilies?.[1] : undefined;
     const slices = this.#slices.byIndex(serviceIndex, key).filter(({ addressType }) => addressType !== secondary);
     const all = slices.flatMap((slice) => this.#endpointsOf(slice, portName));
-    const problem = all.find((one) => typeof one === 'string') ?? unmatchedPortName(key, slices, portName);
+    const problem = all.find((result) => typeof result === 'string') ?? unmatchedPortName(key, slices, portName);
     const named = slices
       .filter(({ addressType }) => addressType === 'FQDN')
       .flatMap((slice) => this.#endpointsOf(slice, portName));
     const found = {
-      endpoints: all.filter((one) => typeof one !== 'string'),
-      hosts: named.flatMap((one) => (typeof one === 'string' ? [] : { subject: `service "${key}"`, namespace, endpoint: one })),
+      endpoints: all.filter((result) => typeof result !== 'string'),
+      hosts: named.flatMap((result) =>
+        typeof result === 'string' ? [] : { subject: `service "${key}"`, namespace, endpoint: result },
+      ),
       portName,
       isHttp2: http2Protocols.includes(port.appProtocol ?? ''),
       isExternal: false,
@@ -152,7 +155,7 @@ export class Backends {
       return [isPod ? { ...endpoint, node } : endpoint];
     });
     if (hasInvalidPort(slice)) found.push('has a port that is not between 1 and 65535');
-    return found.map((one) => (typeof one === 'string' ? `EndpointSlice "${slice.metadata.name}" ${one}` : one));
+    return found.map((result) => (typeof result === 'string' ? `EndpointSlice "${slice.metadata.name}" ${result}` : result));
   }
 }
 

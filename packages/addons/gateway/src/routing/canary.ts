@@ -32,7 +32,8 @@ export function withCanary(
   const requested = requestedBy(request, canary.canary);
   if (requested !== undefined) return requested ? other : main;
   // Sessions stay where they are, until the rollout is finished or undone.
-  const pinned = share > 0 && share < 1 ? [other, main].find((one) => affinity?.pinned(request, endpointsOf(one))) : undefined;
+  const pinned =
+    share > 0 && share < 1 ? [other, main].find((candidate) => affinity?.pinned(request, endpointsOf(candidate))) : undefined;
   return pinned ?? (isDue() ? other : main);
 }
 

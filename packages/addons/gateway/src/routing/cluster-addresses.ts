@@ -86,7 +86,7 @@ export class ClusterAddresses {
 /** Covers the addresses that a Node does not report, such as those of other interfaces and a virtual IP. */
 function isOwnAddress(address: string): boolean {
   return Object.values(networkInterfaces()).some((all) =>
-    all?.some((one) => !one.internal && standardForm(one.address) === address),
+    all?.some((own) => !own.internal && standardForm(own.address) === address),
   );
 }
 

@@ -135,8 +135,8 @@ function setOrDelete<T>(map: Map<string, readonly T[]>, key: string, items: read
 /** Returns the main rules, each with its oldest canary. */
 function attachCanaries(all: readonly Rule[], report: Report): readonly Rule[] {
   const rules = all.filter(({ canary }) => canary === undefined);
-  for (const canary of all.filter((one) => one.canary !== undefined)) {
-    const at = rules.findIndex((one) => isCanaryOf(canary, one));
+  for (const canary of all.filter((rule) => rule.canary !== undefined)) {
+    const at = rules.findIndex((rule) => isCanaryOf(canary, rule));
     const main = rules[at];
     if (main === undefined) report(canary, 'is not served: a canary needs a main Ingress with the same namespace, host and path');
     else if (main.action.canary !== undefined) report(canary, `already has the canary "${main.action.canary.owner.name}"`);

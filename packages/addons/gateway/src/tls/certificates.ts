@@ -98,8 +98,9 @@ export class Certificates {
   find(host: string, namespaces?: readonly string[]): ServerCertificate | undefined {
     const claims = [...namesMatching(host.toLowerCase())].flatMap((name) => this.#claimsOf(name));
     let unlisted: ServerCertificate | undefined;
-    for (const { secret: key, isUnlisted } of namespaces?.flatMap((one) => claims.filter(({ namespace }) => namespace === one)) ??
-      claims) {
+    for (const { secret: key, isUnlisted } of namespaces?.flatMap((owner) =>
+      claims.filter(({ namespace }) => namespace === owner),
+    ) ?? claims) {
       const secret = this.#secret(key);
       const made = secret && this.#make(key, secret);
       if (made?.certificate === undefined) continue;

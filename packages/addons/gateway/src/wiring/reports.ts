@@ -106,7 +106,7 @@ function createIngressReporter({ cluster, backends, audit, routes, servers }: Re
       [
         basicAuth && accessWatches.hasSynced(basicAuth.secret) && servers.passwords.problemOf(basicAuth),
         clientAuth && accessWatches.hasSynced(clientAuth.secret) && servers.clientCertificates.trustOf(clientAuth),
-      ].filter((one) => typeof one === 'string'),
+      ].filter((problem) => typeof problem === 'string'),
     crossingsOf: (backend) => audit.problemsOf(backend),
     trustsNamespaces: cluster.trustsNamespaces,
     addresses: shared.addresses,

@@ -52,7 +52,7 @@ export function compileRoutes(cluster: Cluster, publishAddresses: readonly strin
       get hasOnlyNodePorts() {
         return shared.hasOnlyNodePorts;
       },
-      hasService: (one) => isExclusive(services.get(serviceKeyOf(one))),
+      hasService: (gateway) => isExclusive(services.get(serviceKeyOf(gateway))),
     },
     accessWatches: cluster.accessWatches,
     onIngressChanged: (key) => events.emit('ingressChanged', key),

@@ -4,7 +4,7 @@ import type { View } from '../view.js';
 
 function failure({ status }: Node, reason: string): NodeCondition | undefined {
   return status?.conditions?.find(
-    (one) => one.type === probeConditions.kubelet && one.status === 'True' && one.reason === reason,
+    (condition) => condition.type === probeConditions.kubelet && condition.status === 'True' && condition.reason === reason,
   );
 }
 

@@ -59,7 +59,7 @@ function networkOverlap(view: View, node: Persisted<Node>): readonly Finding[] {
   const overlap = events.find(({ reason }) => reason === 'NetworkOverlap');
   if (overlap === undefined || secondsSince(view, eventTime(overlap)) > notEnforcedSeconds) return [];
   const isResolved = events.some(
-    (one) => one.reason === 'NetworkOverlapResolved' && Date.parse(eventTime(one)) >= Date.parse(eventTime(overlap)),
+    (event) => event.reason === 'NetworkOverlapResolved' && Date.parse(eventTime(event)) >= Date.parse(eventTime(overlap)),
   );
   if (isResolved) return [];
   return [

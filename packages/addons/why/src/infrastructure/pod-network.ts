@@ -102,7 +102,7 @@ function linksAround(name: string, links: readonly BrokenLink[]): readonly Broke
     for (const [a, b] of [ends, [ends[1], ends[0]]] as const)
       neighbours.set(a.metadata.name, [...(neighbours.get(a.metadata.name) ?? []), b.metadata.name]);
   const reached = new Set([name]);
-  for (const one of reached) for (const other of neighbours.get(one) ?? []) reached.add(other);
+  for (const member of reached) for (const other of neighbours.get(member) ?? []) reached.add(other);
   return links.filter(({ ends }) => reached.has(ends[0].metadata.name));
 }
 
@@ -115,12 +115,12 @@ function describe(links: readonly BrokenLink[], { reason, effect, fix }: (typeof
   if (subject === undefined) return [];
   const others = listText(nodes.filter((node) => node !== culprit).map(({ metadata }) => metadata.name));
   const reports = new Set(links.map(({ ends, result }) => `${ends[0].metadata.name}: ${result.message}`));
-  const one = finding(subject, {
+  const problem = finding(subject, {
     reason,
     cause: `${effect} between ${culprit ? `node ${culprit.metadata.name} and the other nodes` : `nodes ${others}`}`,
     evidence: [...reports].slice(0, 2),
     fix: `${fix} This checks a node's own firewall:`,
     command: 'sudo flotilla doctor',
   });
-  return { ...one, affected: (culprit ? [culprit] : nodes).map(refOf) };
+  return { ...problem, affected: (culprit ? [culprit] : nodes).map(refOf) };
 }

@@ -66,13 +66,14 @@ function sharedProblem(
 ): readonly Finding[] {
   const result = resultOf(node);
   if (result === undefined) return [];
-  const nodes = (view.list(resourceTypes.nodes) ?? [node]).filter((one) => resultOf(one) !== undefined);
+  const nodes = (view.list(resourceTypes.nodes) ?? [node]).filter((peer) => resultOf(peer) !== undefined);
   const names = `${nodes.length === 1 ? 'node' : 'nodes'} ${listText(nodes.map(({ metadata }) => metadata.name))}`;
   return [{ ...finding(node, { ...parts(names), evidence: [result.message], scope: 'nodes' }), affected: nodes.map(refOf) }];
 }
 
 function serviceProblem(view: View, node: Persisted<Node>): readonly Finding[] {
-  const resultOf = (one: Node) => [currentProbeResult(one, probeConditions.service)].find((result) => result?.status === 'True');
+  const resultOf = (peer: Node) =>
+    [currentProbeResult(peer, probeConditions.service)].find((result) => result?.status === 'True');
   return sharedProblem(view, node, resultOf, (names) => ({
     reason: 'ServicesUnreachable',
     cause: `Pods on ${names} cannot reach the Service of cluster DNS`,
@@ -83,11 +84,11 @@ function serviceProblem(view: View, node: Persisted<Node>): readonly Finding[] {
 
 /** A node that has never resolved an outside name may be offline by design, unless other nodes resolve them. */
 function upstreamProblem(view: View, node: Persisted<Node>): readonly Finding[] {
-  const upstreamOf = (one: Node) => currentProbeResult(one, probeConditions.upstreamDns);
+  const upstreamOf = (peer: Node) => currentProbeResult(peer, probeConditions.upstreamDns);
   if (upstreamOf(node)?.status !== 'True' && upstreamOf(node)?.reason !== 'NeverResolved') return [];
-  const isOnline = view.list(resourceTypes.nodes)?.some((one) => upstreamOf(one)?.status === 'False');
-  const resultOf = (one: Node) =>
-    [upstreamOf(one)].find((result) => result?.status === 'True' || (isOnline && result?.reason === 'NeverResolved'));
+  const isOnline = view.list(resourceTypes.nodes)?.some((peer) => upstreamOf(peer)?.status === 'False');
+  const resultOf = (peer: Node) =>
+    [upstreamOf(peer)].find((result) => result?.status === 'True' || (isOnline && result?.reason === 'NeverResolved'));
   return sharedProblem(view, node, resultOf, (names) => ({
     reason: 'UpstreamDnsDown',
     cause: `Pods on ${names} resolve no outside names: the upstream resolvers fail`,

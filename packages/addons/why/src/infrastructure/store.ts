@@ -86,7 +86,7 @@ function voterProblems(view: View): readonly Finding[] {
   const isInconclusive = probed.every(({ error }) => error !== undefined);
   const members = isInconclusive ? probed.map((member) => ({ ...member, error: undefined })) : probed;
   const apiServers = readyAddresses(view, 'default', 'kubernetes') ?? [];
-  const isStacked = apiServers.length > 0 && apiServers.every((one) => members.some(({ address }) => address === one));
+  const isStacked = apiServers.length > 0 && apiServers.every((server) => members.some(({ address }) => address === server));
   return members.flatMap(({ status, name, title, address, error }) => {
     // Each API server numbers the ComponentStatuses in its own order.
     const report = (parts: Parameters<typeof finding>[1]) => ({ ...finding(status, { ...parts, scope: title }), host: name });

@@ -40,7 +40,9 @@ export function canReach(node: Node, { spec }: Volume): boolean {
 
 /** The volumes whose data is on the node's own disks. */
 export function volumesOn(view: View, node: Node): readonly Volume[] {
-  return (view.list(resourceTypes.persistentVolumes) ?? []).filter((one) => one.spec?.local !== undefined && canReach(node, one));
+  return (view.list(resourceTypes.persistentVolumes) ?? []).filter(
+    (volume) => volume.spec?.local !== undefined && canReach(node, volume),
+  );
 }
 
 /** Why a pod cannot be scheduled: it needs a volume that only drained, lost or deleted nodes can reach. */

@@ -25,7 +25,7 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
   const { deployments, statefulSets, replicaSets, replicationControllers } = resourceTypes;
   const types = [deployments, statefulSets, replicaSets, replicationControllers];
   // The cast is safe, because all of these kinds have replicas and a pod template.
-  const type = types.find((one) => one.kind === kind) as ResourceType<ReplicatedWorkload> | undefined;
+  const type = types.find((candidate) => candidate.kind === kind) as ResourceType<ReplicatedWorkload> | undefined;
   const target = type && view.get(type, metadata.namespace, name);
   if (type !== undefined && target === null) {
     const cause = `${kind} "${name}", the target of ${title}, does not exist${didYouMean(name, namesOf(view, type, metadata.namespace))}`;

@@ -12,7 +12,7 @@ export interface Backend {
 }
 
 export function servicePortOf({ spec }: Service, port: Backend['port']): ServicePort | undefined {
-  return spec.ports?.find((one) => port === undefined || one.port === port || one.name === port);
+  return spec.ports?.find((servicePort) => port === undefined || servicePort.port === port || servicePort.name === port);
 }
 
 /** Follows a reference to a Service port, from an Ingress, an HTTPRoute or a client pod. */
@@ -43,7 +43,9 @@ export function followBackend(view: View, from: Persisted, { namespace, name, po
   if (servicePort !== undefined) return attributeTo(from, backendProblems(view, service, [servicePort]));
   if (service.spec.type === 'ExternalName' || service.spec.clusterIP === 'None')
     return attributeTo(from, backendProblems(view, service, []));
-  const ports = (service.spec.ports ?? []).map((one) => (one.name ? `${one.port} (${one.name})` : one.port));
+  const ports = (service.spec.ports ?? []).map((candidate) =>
+    candidate.name ? `${candidate.port} (${candidate.name})` : candidate.port,
+  );
   return [
     finding(from, {
       reason: 'MissingServicePort',

@@ -10,7 +10,7 @@ const builtIn = /^(foregroundDeletion|orphan|kubernetes\.io\/pvc?-protection|res
 /** Reports the finalizers that block the deletion of an object of any kind. */
 export function stuckFinalizers(view: View, object: Persisted): readonly Finding[] {
   const { name, deletionTimestamp, finalizers = [] } = object.metadata;
-  const stuck = finalizers.filter((one) => !builtIn.test(one));
+  const stuck = finalizers.filter((finalizer) => !builtIn.test(finalizer));
   if (stuck.length === 0 || secondsSince(view, deletionTimestamp) < controllerGraceSeconds) return [];
   // A provisioner's finalizer waits for the volume's claim, and removing it would leave the data behind.
   if (finalizers.includes('kubernetes.io/pv-protection')) return [];
@@ -27,7 +27,7 @@ export function stuckFinalizers(view: View, object: Persisted): readonly Finding
       cause: `${object.kind} ${name} cannot be deleted: no controller has removed its finalizer ${listText(stuck)}`,
       evidence: [`Deletion was requested for ${deletionTimestamp}.`],
       fix: 'Start the controller that owns the finalizer. If it is gone for good, remove the finalizer, which skips its cleanup.',
-      command: patchCommand(object, { metadata: { finalizers: finalizers.filter((one) => builtIn.test(one)) } }),
+      command: patchCommand(object, { metadata: { finalizers: finalizers.filter((finalizer) => builtIn.test(finalizer)) } }),
     }),
   ];
 }
@@ -55,7 +55,7 @@ export function analyseNamespace(view: View, namespace: Persisted<Namespace>): A
 }
 
 function typeOf(view: View, group: string, plural: string): ResourceType | undefined {
-  const known = Object.values(resourceTypes).find((one) => one.group === group && one.plural === plural);
+  const known = Object.values(resourceTypes).find((type) => type.group === group && type.plural === plural);
   if (known !== undefined) return known as ResourceType; // The cast is safe, because callers read only the objects' metadata.
   const spec = view.get(resourceTypes.customResourceDefinitions, undefined, `${plural}.${group}`)?.spec;
   const version = spec?.versions.find(({ served }) => served)?.name;

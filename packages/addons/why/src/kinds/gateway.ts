@@ -70,7 +70,7 @@ export function analyseGatewayObject(view: View, object: Persisted<GatewayObject
           : found,
       );
     }),
-    ...ancestors.flatMap((one) => failures(subject, one)),
+    ...ancestors.flatMap((ancestor) => failures(subject, ancestor)),
   ];
   const ofObject = failures(subject, own, ['Accepted', 'ResolvedRefs', 'Programmed']).filter(
     ({ reason }) => parts.length === 0 || !summaryReasons.includes(reason),

@@ -21,8 +21,8 @@ export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysi
         view.get(resourceTypes.secrets, namespace, secretName) || certificateProblems(view, ingress, secretName).length > 0,
     )
     .map((secretName) => `secret "${namespace}/${secretName}" not found`);
-  const backends = services.flatMap((one) =>
-    followBackend(view, ingress, { namespace, name: one.name, port: one.port?.number ?? one.port?.name }),
+  const backends = services.flatMap((service) =>
+    followBackend(view, ingress, { namespace, name: service.name, port: service.port?.number ?? service.port?.name }),
   );
   const findings = [...wrongClass(view, ingress), ...backends, ...certificates];
   return {

@@ -34,8 +34,8 @@ export function analyseRoute(view: View, route: Persisted<Route>): Analysis {
     .filter(({ kind = 'Service' }) => kind === 'Service');
   const findings = [
     ...(route.spec?.parentRefs ?? []).flatMap((parent) => missingParent(view, route, parent)),
-    ...backends.flatMap((one) =>
-      followBackend(view, route, { namespace: one.namespace ?? namespace, name: one.name, port: one.port }),
+    ...backends.flatMap((backend) =>
+      followBackend(view, route, { namespace: backend.namespace ?? namespace, name: backend.name, port: backend.port }),
     ),
   ];
   const rejections = (route.status?.parents ?? []).flatMap((status) =>
@@ -53,7 +53,7 @@ export function analyseRoute(view: View, route: Persisted<Route>): Analysis {
 
 function missingParent(view: View, route: Persisted<Route>, parent: Reference): readonly Finding[] {
   const { kind = 'Gateway', name, namespace = route.metadata.namespace ?? '' } = parent;
-  const type = [gateways, listenerSets].find((one) => one.kind === kind);
+  const type = [gateways, listenerSets].find((candidate) => candidate.kind === kind);
   if (type === undefined) return [];
   const gateway = view.get(type, namespace, name);
   if (gateway === null) {

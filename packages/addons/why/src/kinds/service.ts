@@ -159,7 +159,7 @@ function nearestPod(selector: Readonly<Record<string, string>>, pods: readonly P
       if (labels.includes(label)) return { label, score: 2 };
       const [key, value = ''] = label.split('=');
       const typo = closestName(value, [pod.metadata.labels?.[key ?? ''] ?? '']);
-      const near = typo === undefined ? labels.find((one) => one.endsWith(`=${value}`)) : `${key}=${typo}`;
+      const near = typo === undefined ? labels.find((candidate) => candidate.endsWith(`=${value}`)) : `${key}=${typo}`;
       return near === undefined ? [] : { label: near, score: 1 };
     });
     return {
@@ -174,7 +174,7 @@ function nearestPod(selector: Readonly<Record<string, string>>, pods: readonly P
 export function containerPorts({ spec }: Pod, protocol = 'TCP') {
   return [...spec.containers, ...(spec.initContainers ?? [])]
     .flatMap(({ ports = [] }) => ports)
-    .filter((one) => (one.protocol ?? 'TCP') === protocol);
+    .filter((port) => (port.protocol ?? 'TCP') === protocol);
 }
 
 /** @returns undefined for a name that the pod does not define */

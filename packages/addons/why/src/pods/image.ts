@@ -64,7 +64,7 @@ export function imageProblem(
   const loaded = (node?.status?.images ?? []).flatMap(({ names = [] }) => names.map(shortName));
   if (imagePullPolicy === 'Always' && loaded.includes(shortName(image))) {
     const template = { spec: { template: { spec: { containers: [{ name, imagePullPolicy: 'IfNotPresent' }] } } } };
-    const isPatchable = workload.kind !== 'CronJob' && pod.spec.containers.some((one) => one.name === name);
+    const isPatchable = workload.kind !== 'CronJob' && pod.spec.containers.some((container) => container.name === name);
     return finding(pod, {
       ...common,
       reason: 'PullPolicyAlways',
@@ -75,7 +75,7 @@ export function imageProblem(
     });
   }
   const absent = (pod.spec.imagePullSecrets ?? []).filter(
-    (one) => view.get(resourceTypes.secrets, namespace, one.name ?? '') === null,
+    (secret) => view.get(resourceTypes.secrets, namespace, secret.name ?? '') === null,
   );
   const credentials = [
     flag('--docker-server', 'REGISTRY'),
@@ -88,7 +88,7 @@ export function imageProblem(
     cause: `Image "${image}" cannot be pulled: ${detail}`,
     evidence: [
       ...common.evidence,
-      ...absent.map((one) => `The imagePullSecret "${one.name}" does not exist.`),
+      ...absent.map((secret) => `The imagePullSecret "${secret.name}" does not exist.`),
       ...copies.evidence,
     ],
     ...(/unauthorized|denied|\b40[13]\b|credentials/i.test(error)

@@ -50,8 +50,12 @@ function referencesOf({ spec }: Pod): readonly Reference[] {
   return [
     ...[...(spec.initContainers ?? []), ...spec.containers].flatMap(({ name, envFrom = [], env = [] }) => [
       ...envFrom.flatMap(({ secretRef, configMapRef }) => both(secretRef, configMapRef, `envFrom of container ${name}`)),
-      ...env.flatMap((one) =>
-        both(one.valueFrom?.secretKeyRef, one.valueFrom?.configMapKeyRef, `variable ${one.name} of container ${name}`),
+      ...env.flatMap((variable) =>
+        both(
+          variable.valueFrom?.secretKeyRef,
+          variable.valueFrom?.configMapKeyRef,
+          `variable ${variable.name} of container ${name}`,
+        ),
       ),
     ]),
     ...(spec.volumes ?? []).flatMap(({ name, secret, configMap, projected }) => [

@@ -39,8 +39,8 @@ export function allocationProblems(view: View, pod: Persisted<Pod>): readonly Fi
     ...claims.flatMap((claim) => unattached(pod, claim)),
   ];
   if (known.length > 0) return known;
-  const resources = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].flatMap((one) =>
-    Object.keys(one.resources?.requests ?? {}),
+  const resources = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].flatMap((container) =>
+    Object.keys(container.resources?.requests ?? {}),
   );
   if (unallocated.length === 0 && !resources.some((name) => hasDeviceClass(view, name))) return [];
   const isSelected = ({ metadata }: Node) =>
@@ -147,7 +147,7 @@ function missingClasses(view: View, pod: Persisted<Pod>, { metadata, spec }: Cla
 /** The devices that their driver must attach before the pod is bound. */
 function unattached(pod: Persisted<Pod>, claim: Claim): readonly Finding[] {
   return (claim.status?.allocation?.devices?.results ?? []).flatMap((result) => {
-    const conditions = claim.status?.devices?.find((one) => deviceKeyOf(one) === deviceKeyOf(result))?.conditions ?? [];
+    const conditions = claim.status?.devices?.find((device) => deviceKeyOf(device) === deviceKeyOf(result))?.conditions ?? [];
     const unmet = (result.bindingConditions ?? []).filter(
       (wanted) => !conditions.some(({ type, status }) => type === wanted && status === 'True'),
     );

@@ -96,7 +96,7 @@ function nodeSelectorOf(chosen: readonly Choice[], { metadata: { name = '' } }: 
   if (terms.length === 0) return undefined;
   const merged = (field: 'matchExpressions' | 'matchFields') => {
     const all = terms.flatMap((term) => term[field] ?? []);
-    return all.length > 0 && { [field]: all.filter((one, index) => all.findIndex((other) => equalJson(one, other)) === index) };
+    return all.length > 0 && { [field]: all.filter((item, index) => all.findIndex((other) => equalJson(item, other)) === index) };
   };
   return { nodeSelectorTerms: [{ ...merged('matchExpressions'), ...merged('matchFields') }] };
 }

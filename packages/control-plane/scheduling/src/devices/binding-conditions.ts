@@ -10,7 +10,7 @@ export function bindingOf({ metadata, status }: ResourceClaim, nowMs: number, ti
   let awaited: string | undefined;
   for (const result of status?.allocation?.devices?.results ?? []) {
     const key = deviceKeyOf(result);
-    const reported = status?.devices?.find((one) => deviceKeyOf(one) === key && one.shareID === result.shareID);
+    const reported = status?.devices?.find((device) => deviceKeyOf(device) === key && device.shareID === result.shareID);
     const met = (reported?.conditions ?? []).filter((condition) => condition.status === 'True');
     const failure = met.find(({ type }) => result.bindingFailureConditions?.includes(type));
     if (failure !== undefined)

@@ -45,7 +45,7 @@ export class DeviceUsage {
     let free = this.#freeCounters.get(pool);
     if (free === undefined) {
       const left = new Map(pool.counters);
-      for (const offer of pool.offers.filter((one) => this.isUsed(one)))
+      for (const offer of pool.offers.filter((candidate) => this.isUsed(candidate)))
         for (const [counter, amount] of offer.counters) left.set(counter, (left.get(counter) ?? 0n) - amount);
       free = left;
       this.#freeCounters.set(pool, free);

@@ -70,7 +70,7 @@ export class Inventory {
         pool ??= new Pool(spec.driver, spec.pool.name, newest.sort(byName));
         return pool;
       };
-      const nodeName = (newest.every((one) => one.spec.nodeName === spec.nodeName) && spec.nodeName) || '';
+      const nodeName = (newest.every((slice) => slice.spec.nodeName === spec.nodeName) && spec.nodeName) || '';
       const neighbors = this.#pools.get(nodeName) ?? [];
       neighbors.push(read);
       this.#pools.set(nodeName, neighbors);

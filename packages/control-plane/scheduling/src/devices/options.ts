@@ -61,7 +61,7 @@ export function optionsOf(claims: readonly ResourceClaim[], offers: readonly Off
     (claim.spec.devices?.requests ?? []).map(({ name: request, exactly, firstAvailable = [] }): readonly Option[] => {
       const ways =
         exactly === undefined
-          ? firstAvailable.map((one) => [`${request}/${one.name}`, one] as const)
+          ? firstAvailable.map((subrequest) => [`${request}/${subrequest.name}`, subrequest] as const)
           : [[request, exactly] as const];
       return ways.map(([name, wanted]) => {
         const deviceClass = state.classes.find(({ metadata }) => metadata.name === wanted.deviceClassName);
@@ -150,7 +150,8 @@ function roundedAmount(request: string | undefined, { value, requestPolicy = {} 
 function obstacleOf({ wanted, constraints }: Subject, offer: Offer, values: readonly string[], usage: DeviceUsage) {
   if (offer.pool.problem !== undefined) return offer.pool.problem;
   const taint = offer.device.taints?.find(
-    (one) => one.effect !== 'None' && !wanted.tolerations?.some((toleration) => toleratesDeviceTaint(toleration, one)),
+    (candidate) =>
+      candidate.effect !== 'None' && !wanted.tolerations?.some((toleration) => toleratesDeviceTaint(toleration, candidate)),
   );
   if (taint !== undefined) return `untolerated taint ${taint.key}:${taint.effect}`;
   const lacking = constraints[values.indexOf('')];
@@ -170,6 +171,6 @@ export function attributeNameOf({ matchAttribute, distinctAttribute = '' }: Devi
 function attributeOf({ device: { attributes = {} }, pool }: Offer, constraint: DeviceConstraint): string {
   const name = attributeNameOf(constraint);
   const short = name.startsWith(`${pool.driver}/`) ? name.slice(pool.driver.length + 1) : name;
-  const key = [name, short].find((one) => Object.hasOwn(attributes, one));
+  const key = [name, short].find((spelling) => Object.hasOwn(attributes, spelling));
   return key === undefined ? '' : Object.entries(attributes[key] ?? {}).join();
 }

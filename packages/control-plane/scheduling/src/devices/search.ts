@@ -102,7 +102,7 @@ function hasRoom({ option, candidate: { offer, consumed } }: Choice, chosen: rea
   }
   if (offer.counters.size === 0 || usage.isUsed(offer)) return true;
   const opened = [...new Set(consumers.map((other) => other.offer))].filter(
-    (one) => one.pool === offer.pool && !usage.isUsed(one),
+    (other) => other.pool === offer.pool && !usage.isUsed(other),
   );
   const total = (name: string, own: bigint) => opened.reduce((sum, other) => sum + (other.counters.get(name) ?? 0n), own);
   return [...offer.counters].every(([name, amount]) => total(name, amount) <= usage.freeCounter(offer.pool, name));

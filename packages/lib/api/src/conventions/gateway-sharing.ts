@@ -19,5 +19,5 @@ export const gatewaySharing = {
 
 /** Whether the value of `shareHosts` or `allowNamespaces` includes a namespace. */
 export function listsNamespace(value: string | undefined, namespace: string): boolean {
-  return (value ?? '').split(/[\s,]+/).some((one) => one === '*' || one === namespace);
+  return (value ?? '').split(/[\s,]+/).some((entry) => entry === '*' || entry === namespace);
 }

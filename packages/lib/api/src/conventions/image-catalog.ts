@@ -48,7 +48,9 @@ export function parseImageCatalog(data: Readonly<Record<string, string>> = {}): 
 function parseImage(line: string): readonly LoadedImage[] {
   try {
     const image: LoadedImage = JSON.parse(line);
-    const hasValidBlobs = Object.entries(image.blobs).every(([one, size]) => digestPattern.test(one) && Number.isInteger(size));
+    const hasValidBlobs = Object.entries(image.blobs).every(
+      ([blobDigest, size]) => digestPattern.test(blobDigest) && Number.isInteger(size),
+    );
     return typeof image.name === 'string' && Object.hasOwn(image.blobs, image.digest) && hasValidBlobs ? [image] : [];
   } catch {
     return [];

@@ -23,8 +23,8 @@ export const nodeProbeConditions: readonly string[] = Object.values(probeConditi
  * did not include the condition, as after a downgrade. No clocks are compared.
  */
 export function currentProbeResult({ status }: Node, type: string): NodeCondition | undefined {
-  const result = status?.conditions?.find((one) => one.type === type);
-  const ready = result && status?.conditions?.find((one) => one.type === 'Ready');
+  const result = status?.conditions?.find((condition) => condition.type === type);
+  const ready = result && status?.conditions?.find((condition) => condition.type === 'Ready');
   return ready?.status === 'True' && ready.lastHeartbeatTime === result?.lastHeartbeatTime ? result : undefined;
 }
 

@@ -83,7 +83,9 @@ function validateExtendedClaim(
   if (status === undefined) return [];
   const { requestMappings: mappings = [], resourceClaimName: claim = '' } = status;
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
-  const repeats = repeated(mappings.map((one) => JSON.stringify([one.containerName, one.resourceName, one.requestName])));
+  const repeats = repeated(
+    mappings.map((mapping) => JSON.stringify([mapping.containerName, mapping.resourceName, mapping.requestName])),
+  );
   const errors = mappings.flatMap(({ containerName = '', resourceName = '', requestName = '' }, index) => {
     const at = `${field}.requestMappings[${index}]`;
     const container = containers.find(({ name }) => name === containerName);

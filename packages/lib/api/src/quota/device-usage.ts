@@ -57,13 +57,13 @@ function countsByClass({ spec }: ResourceClaim): ReadonlyMap<string, bigint> {
 
 /** Any user can create a claim that poses as a pod's, so only one claim per pod counts as paid for. */
 function podThatPaid(claim: ResourceClaim, context: ClaimContext): Pod | undefined {
-  const ownerOf = (one: ResourceClaim) =>
-    isExtendedResourceClaim(one) ? one.metadata.ownerReferences?.find(({ controller }) => controller) : undefined;
+  const ownerOf = (candidate: ResourceClaim) =>
+    isExtendedResourceClaim(candidate) ? candidate.metadata.ownerReferences?.find(({ controller }) => controller) : undefined;
   const owner = ownerOf(claim);
   const pod = owner && context.pod(owner.name);
   if (pod === undefined || pod.metadata.uid !== owner?.uid) return undefined;
   const ageOf = ({ metadata }: ResourceClaim) => `${metadata.creationTimestamp} ${metadata.name}`;
-  const owned = () => context.claims().filter((one) => ownerOf(one)?.uid === owner?.uid);
+  const owned = () => context.claims().filter((candidate) => ownerOf(candidate)?.uid === owner?.uid);
   const name =
     pod.status?.extendedResourceClaimStatus?.resourceClaimName ??
     (owned().sort((a, b) => compareText(ageOf(a), ageOf(b)))[0] ?? claim).metadata.name;

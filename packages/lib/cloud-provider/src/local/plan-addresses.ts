@@ -53,16 +53,16 @@ function assignFrom(
   const mayJoin = (address: string, service: Service) =>
     isShared ||
     address === requestedIp(service) ||
-    [...namespaces.get(address)].every((one) => one === service.metadata.namespace);
+    [...namespaces.get(address)].every((namespace) => namespace === service.metadata.namespace);
   const take = (candidates: readonly string[], service: Service) => {
-    const address = candidates.find((one) => isWanted(one, service) && isFree(one, service));
+    const address = candidates.find((candidate) => isWanted(candidate, service) && isFree(candidate, service));
     if (address === undefined) return;
     assigned.set(service, address);
     namespaces.add(address, service.metadata.namespace);
     for (const place of placesOf(address, service)) taken.add(place);
   };
   const sorted = services.toSorted(byAge);
-  const ordered = [...sorted.filter(isUnchanged), ...sorted.filter((one) => !isUnchanged(one))];
+  const ordered = [...sorted.filter(isUnchanged), ...sorted.filter((service) => !isUnchanged(service))];
   for (const service of ordered)
     take(
       addressesOf(service).filter((address) => pool.includes(address)),

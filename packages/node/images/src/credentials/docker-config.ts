@@ -31,7 +31,9 @@ export async function dockerCredentials(
     const path = join(dir, 'config.json');
     try {
       const { auths = {}, credsStore, credHelpers } = parseSecretJson<DockerConfig>(await readFile(path, 'utf8'), 'the file');
-      found.push(...credentialsFor(image, [JSON.stringify({ auths })]).filter((one) => Object.keys(one).length > 0));
+      found.push(
+        ...credentialsFor(image, [JSON.stringify({ auths })]).filter((credential) => Object.keys(credential).length > 0),
+      );
       const helper = credHelpers?.[server] ?? credsStore;
       if (helper) found.push(...(await fromHelper(`docker-credential-${helper}`, server, env)));
     } catch (error) {

@@ -41,7 +41,7 @@ export async function ensureBuiltinImages(store: ImageStore): Promise<readonly S
  * Returns the built-in image that a reference names, with any tag, for import into a CRI runtime.
  */
 export async function findBuiltinImage(reference: string): Promise<LocalImage | undefined> {
-  const program = Object.keys(ownPrograms).find((one) => parseReference(reference).repository === `docker.io/flotilla/${one}`);
+  const program = Object.keys(ownPrograms).find((name) => parseReference(reference).repository === `docker.io/flotilla/${name}`);
   return program === undefined ? undefined : { ...(await ownImage(program)), name: reference };
 }
 

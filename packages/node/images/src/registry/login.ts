@@ -51,7 +51,7 @@ async function fetchToken(
   const isExchange = credentials.identityToken !== undefined;
   if (!isExchange) {
     if (service !== undefined) url.searchParams.set('service', service);
-    for (const one of scope.split(' ')) url.searchParams.append('scope', one);
+    for (const item of scope.split(' ')) url.searchParams.append('scope', item);
   }
   const authorization = basicAuthorization(credentials);
   const form = {

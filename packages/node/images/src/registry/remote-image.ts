@@ -143,8 +143,8 @@ async function* attemptsAt({ domain, path }: Reference, { settings, credentials 
       continue;
     }
     const { host } = new URL(endpoint.url);
-    for (const one of [...(await nodeCredentials(host, path, settings)), {}])
-      yield { endpoint, credentials: one, host: settings.hosts?.[host] === undefined ? domain : host };
+    for (const credential of [...(await nodeCredentials(host, path, settings)), {}])
+      yield { endpoint, credentials: credential, host: settings.hosts?.[host] === undefined ? domain : host };
   }
 }
 

@@ -101,7 +101,7 @@ export class ImageIndex {
       const otherTags = image.repoTags.filter((tag) => tag !== name);
       const isLast = name === undefined || names.length === 1 || (otherTags.length === 0 && image.repoTags.length > 0);
       const untagged = isLast ? names : [name];
-      for (const one of untagged) await this.records.removeName(one);
+      for (const reference of untagged) await this.records.removeName(reference);
       if (!isLast) return { untagged };
       await this.records.removeImage(image.id);
       await this.pulls.forget(image.id);

@@ -78,9 +78,9 @@ export class ImageStore {
     if (own !== undefined) return own;
     await this.#index.layers.sweep();
     let failure: unknown;
-    for (const one of credentials.length === 0 ? [{}] : credentials) {
+    for (const credential of credentials.length === 0 ? [{}] : credentials) {
       try {
-        return await this.#pull(reference, one, signal, onProgress);
+        return await this.#pull(reference, credential, signal, onProgress);
       } catch (error) {
         signal?.throwIfAborted();
         failure = withContext(`failed to pull and unpack image "${reference.name}"`, error);

@@ -15,18 +15,19 @@ export interface RunningContainer {
  * those in its mount namespace or session, and their descendants.
  */
 export function processesOf({ id, pid, ownRoot }: RunningContainer): readonly number[] {
-  const all = listPids().flatMap((one) => readStat(one) ?? []);
-  let members = all.filter((one) => unlessGone(() => readFileSync(`/proc/${one.pid}/cgroup`, 'utf8'))?.includes(id));
+  const all = listPids().flatMap((listedPid) => readStat(listedPid) ?? []);
+  let members = all.filter((stat) => unlessGone(() => readFileSync(`/proc/${stat.pid}/cgroup`, 'utf8'))?.includes(id));
   if (members.length === 0 && pid !== undefined) {
-    const scopeOf = (one: number) => (ownRoot ? unlessGone(() => readlinkSync(`/proc/${one}/ns/mnt`)) : readStat(one)?.sessionId);
+    const scopeOf = (otherPid: number) =>
+      ownRoot ? unlessGone(() => readlinkSync(`/proc/${otherPid}/ns/mnt`)) : readStat(otherPid)?.sessionId;
     const scope = scopeOf(pid);
     // Never match on the mount namespace or session of the kubelet or PID 1: a privileged container can enter
     // the host's mount namespace.
     const isPrivate = ![undefined, scopeOf(process.pid), scopeOf(1)].includes(scope);
-    members = all.filter((one) => one.pid === pid || (isPrivate && scopeOf(one.pid) === scope));
+    members = all.filter((stat) => stat.pid === pid || (isPrivate && scopeOf(stat.pid) === scope));
   }
-  const memberPids = new Set(members.map((one) => one.pid));
-  const found = new Set(members.filter(({ parentPid }) => !memberPids.has(parentPid)).map((one) => one.pid));
+  const memberPids = new Set(members.map((member) => member.pid));
+  const found = new Set(members.filter(({ parentPid }) => !memberPids.has(parentPid)).map((member) => member.pid));
   for (const parent of found) {
     for (const child of all) if (child.parentPid === parent) found.add(child.pid);
   }

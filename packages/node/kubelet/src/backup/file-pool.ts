@@ -39,7 +39,7 @@ export class FilePool {
       try {
         const found = await settled(batch.map((file) => pins.open(file)));
         await this.#copy(
-          found.flatMap((one) => one ?? []),
+          found.flatMap((source) => source ?? []),
           signal,
         );
       } finally {

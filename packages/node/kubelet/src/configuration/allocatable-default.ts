@@ -27,7 +27,7 @@ export function isUsedRootDir(rootDir: string): boolean {
  */
 export function keepsReservationsUnenforced(rootDir: string, fields: Readonly<Record<string, unknown>>): boolean {
   const reserves = [fields['systemReserved'], fields['kubeReserved']].some(
-    (one) => isRecord(one) && ('memory' in one || 'pid' in one),
+    (reserved) => isRecord(reserved) && ('memory' in reserved || 'pid' in reserved),
   );
   return reserves && !fields['enforceNodeAllocatable'] && isUsedRootDir(rootDir) && !pathExists(join(rootDir, enforcementMarker));
 }
@@ -55,7 +55,8 @@ export function defaultReservedMemory(
 ): string | undefined {
   if (!/^\d+([KMG]i|[kMG])?$/.test(quantity))
     throw new ConfigError(`--default-reserved-memory: invalid quantity "${quantity}", want one such as 512Mi`);
-  if ([fields['systemReserved'], fields['kubeReserved']].some((one) => isRecord(one) && 'memory' in one)) return undefined;
+  if ([fields['systemReserved'], fields['kubeReserved']].some((reserved) => isRecord(reserved) && 'memory' in reserved))
+    return undefined;
   const marker = join(rootDir, reservationMarker);
   if (isUsedRootDir(rootDir) && !pathExists(marker)) {
     warn(

@@ -58,8 +58,8 @@ function isReservedMemory(value: unknown): boolean {
 function isLogging(value: unknown): boolean {
   if (!isRecord(value)) return false;
   const { format = '', verbosity = 0, flushFrequency = 0, vmodule = [] } = value;
-  const isModule = (one: unknown) =>
-    isRecord(one) && /^[^=,]+$/.test(String(one['filePattern'] ?? '')) && isBetween(one['verbosity'] ?? 0, 0);
+  const isModule = (entry: unknown) =>
+    isRecord(entry) && /^[^=,]+$/.test(String(entry['filePattern'] ?? '')) && isBetween(entry['verbosity'] ?? 0, 0);
   const modules = Array.isArray(vmodule) && vmodule.every(isModule) && (vmodule.length === 0 || format !== 'json');
   const flushMs = isText(flushFrequency) ? parsed(parseGoDuration, flushFrequency) : Number(flushFrequency);
   return oneOf('text', 'json').accepts(format) && isBetween(verbosity, 0) && flushMs >= 0 && modules;

@@ -12,7 +12,7 @@ export async function deviceConfig(
   runtime: Pick<ContainerRuntime, 'ownRoot'>,
 ): Promise<DeviceConfig> {
   const merged = (field: 'envs' | 'annotations') =>
-    Object.fromEntries(allocations.toReversed().flatMap((one) => Object.entries(one[field])));
+    Object.fromEntries(allocations.toReversed().flatMap((allocation) => Object.entries(allocation[field])));
   const annotations = merged('annotations');
   const cdiNames = [...new Set(allocations.flatMap(({ cdiDevices }) => cdiDevices.map(({ name }) => name)))];
   const annotated = Object.entries(annotations).flatMap(([key, names]) =>
@@ -23,15 +23,15 @@ export async function deviceConfig(
   if (!runtime.ownRoot && (allNames.length > 0 || nodes.some(({ hostPath, containerPath }) => hostPath !== containerPath)))
     throw new Error('cannot add a device to a plain process; use the built-in runtime or containerd');
   // A plugin names the paths that it sees through its hostPath volumes.
-  const locate = async <T extends { readonly hostPath: string }>(one: T) => ({
-    ...one,
-    hostPath: await hostPaths.locateHostPath(one.hostPath),
+  const locate = async <T extends { readonly hostPath: string }>(entry: T) => ({
+    ...entry,
+    hostPath: await hostPaths.locateHostPath(entry.hostPath),
   });
   const resolveCdi = async () => {
     if (allNames.length === 0) return [];
     const { readCdiEdits } = await import('./cdi-specs.js'); // Lazy: most nodes need no YAML parser.
     const edits = await readCdiEdits(allNames, [...new Set([await hostPaths.locate('/run/cdi'), '/run/cdi', '/etc/cdi'])]);
-    return Promise.all(edits.map((one) => withLocatedFiles(one, hostPaths)));
+    return Promise.all(edits.map((edit) => withLocatedFiles(edit, hostPaths)));
   };
   return {
     envs: Object.entries(merged('envs')).map(([name, value]) => ({ name, value })),
@@ -47,8 +47,8 @@ async function withLocatedFiles(edits: CdiEdits, hostPaths: HostPaths): Promise<
     return existsSync(located) ? located : path;
   };
   const { mounts, hooks, deviceNodes } = edits;
-  const withHostPath = async <T extends { readonly hostPath?: string }>(one: T): Promise<T> =>
-    one.hostPath === undefined ? one : { ...one, hostPath: await locate(one.hostPath) };
+  const withHostPath = async <T extends { readonly hostPath?: string }>(entry: T): Promise<T> =>
+    entry.hostPath === undefined ? entry : { ...entry, hostPath: await locate(entry.hostPath) };
   return {
     ...edits,
     ...(mounts && { mounts: await Promise.all(mounts.map(withHostPath)) }),

@@ -53,7 +53,8 @@ export class DeviceAllocator {
     const assignments = this.#deps.state.assignmentsOf(podUid(pod), name);
     const preStart = async ({ resource, ids }: Assignment) =>
       this.#pluginOf(resource).grpc.call(devicePlugin.preStart, { ids }, call);
-    for (const one of assignments) if (this.#needsPreStart(one)) await preStart(one).catch(failed('prepare', one.resource));
+    for (const assignment of assignments)
+      if (this.#needsPreStart(assignment)) await preStart(assignment).catch(failed('prepare', assignment.resource));
     return assignments.map(({ allocation }) => allocation);
   }
 
@@ -68,9 +69,10 @@ export class DeviceAllocator {
     const isHealthy = ({ ids }: Assignment) => ids.every((id) => healthy.has(id));
     if (isRestart && isHealthy(previous)) return;
 
-    const others = (await this.#held(resource)).filter((one) => one !== previous);
-    const canShare = (one: Assignment) => one.podUid === uid && !runTogether(pod, one.container, container.name);
-    const taken = new Set(others.flatMap((one) => (canShare(one) ? [] : one.ids)));
+    const others = (await this.#held(resource)).filter((assignment) => assignment !== previous);
+    const canShare = (assignment: Assignment) =>
+      assignment.podUid === uid && !runTogether(pod, assignment.container, container.name);
+    const taken = new Set(others.flatMap((assignment) => (canShare(assignment) ? [] : assignment.ids)));
     const available = [...healthy].filter((id) => !taken.has(id));
     // The pod's own devices come first, so that it holds no more than the scheduler counts for it.
     const own = new Set([...(previous?.ids ?? []), ...others.filter(canShare).flatMap(({ ids }) => ids)]);
@@ -83,8 +85,8 @@ export class DeviceAllocator {
     if (allocation === undefined) throw new Error('its device plugin returned an empty response');
     state.update({
       assignments: [
-        ...state.assignments.filter((one) => one.resource !== resource),
-        ...others.filter((one) => !canShare(one) || isHealthy(one)),
+        ...state.assignments.filter((assignment) => assignment.resource !== resource),
+        ...others.filter((assignment) => !canShare(assignment) || isHealthy(assignment)),
         { podUid: uid, container: container.name, resource, ids, sandboxId, allocation, needsPreStart: plugin.needsPreStart },
       ],
     });
@@ -93,10 +95,10 @@ export class DeviceAllocator {
   /** Returns a container's assignment. One that was made ahead of the sandbox belongs to that sandbox from now on. */
   #assignmentIn(sandboxId: string, uid: string, container: string, resource: string): Assignment | undefined {
     const { state } = this.#deps;
-    const found = state.assignmentsOf(uid, container).find((one) => one.resource === resource);
+    const found = state.assignmentsOf(uid, container).find((assignment) => assignment.resource === resource);
     if (found?.sandboxId !== this.#nextSandbox || sandboxId === this.#nextSandbox) return found;
     const bound = { ...found, sandboxId };
-    state.update({ assignments: state.assignments.map((one) => (one === found ? bound : one)) });
+    state.update({ assignments: state.assignments.map((assignment) => (assignment === found ? bound : assignment)) });
     return bound;
   }
 
@@ -109,11 +111,14 @@ export class DeviceAllocator {
     const active = new Set(activePods().map(podUid));
     const runs = async (uid: string) => {
       const { sandboxes, containers } = await runtime.podStatus(uid);
-      return [...sandboxes, ...containers].some((one) => one.state === 'SANDBOX_READY' || one.state === 'CONTAINER_RUNNING');
+      return [...sandboxes, ...containers].some(
+        (status) => status.state === 'SANDBOX_READY' || status.state === 'CONTAINER_RUNNING',
+      );
     };
     const held: Assignment[] = [];
-    for (const one of state.assignments)
-      if (one.resource === resource && (active.has(one.podUid) || (await runs(one.podUid)))) held.push(one);
+    for (const assignment of state.assignments)
+      if (assignment.resource === resource && (active.has(assignment.podUid) || (await runs(assignment.podUid))))
+        held.push(assignment);
     return held;
   }
 

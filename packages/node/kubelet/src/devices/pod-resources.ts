@@ -35,7 +35,7 @@ export function podResourcesServer({ state, plugins, claims, metrics, activePods
       claims: claims.claimsOf(pod, container).map(({ claim, devices }) => ({
         name: claim.name,
         namespace: claim.namespace,
-        devices: devices.map((one) => ({ ...one, cdiDevices: one.cdiNames.map((name) => ({ name })) })),
+        devices: devices.map((device) => ({ ...device, cdiDevices: device.cdiNames.map((name) => ({ name })) })),
       })),
     })),
   });
@@ -47,7 +47,7 @@ export function podResourcesServer({ state, plugins, claims, metrics, activePods
     .on(podResourcesLister.list, () => list('v1'))
     .on(podResourcesLister.listAlpha, () => list('v1alpha1'))
     .on(podResourcesLister.get, ({ name, namespace }) => {
-      const pod = list('v1').pods.find((one) => one.name === name && one.namespace === namespace);
+      const pod = list('v1').pods.find((candidate) => candidate.name === name && candidate.namespace === namespace);
       if (pod === undefined) throw new Error(`pod ${name} in namespace ${namespace} not found`);
       return { pod };
     })

@@ -61,12 +61,12 @@ export function chooseVictim({
   const filling = claims.filter(({ fillsDisk }) => fillsDisk);
   const oversized = claims.filter(({ excess }) => excess >= largest).sort((a, b) => b.excess - a.excess);
   for (const { podUids, message } of [...filling, ...oversized]) {
-    const pod = ranked.find((one) => podUids.includes(podUid(one)));
+    const pod = ranked.find((candidate) => podUids.includes(podUid(candidate)));
     if (pod !== undefined) return { pod, message };
   }
   // While the cause is unknown, any claim may be it. If the disk keeps filling, the cause becomes known.
   const blamed = claims.reduce((sum, { fillsDisk, excess, used }) => sum + (fillsDisk === false ? excess : used), 0);
   const isExplained = blamed >= significant && available + blamed >= least;
-  const pod = ranked.find((one) => !isExplained || usageOf(one) >= significant);
+  const pod = ranked.find((candidate) => !isExplained || usageOf(candidate) >= significant);
   return pod && { pod, message: '' };
 }

@@ -99,7 +99,9 @@ export class EvictionManager {
     for (const [threshold, { available, margin }] of this.#futile)
       if (Math.abs((seen.observations.get(threshold.signal)?.available ?? 0) - available) >= margin)
         this.#futile.delete(threshold);
-    const act = [pressure.act, ...pressure.state.acting].find((one) => one !== undefined && !this.#futile.has(one));
+    const act = [pressure.act, ...pressure.state.acting].find(
+      (candidate) => candidate !== undefined && !this.#futile.has(candidate),
+    );
     if (act === undefined) return false;
     const { resource } = signals[act.signal];
     log.warn({ resource, signal: act.signal }, 'an eviction threshold is exceeded');
@@ -144,7 +146,7 @@ export class EvictionManager {
     const used = await uses(running, resource, disk);
     // Measuring disk usage takes seconds, in which the pressure may end.
     if (isRelieved([threshold], (await readSignals()).observations)) return false;
-    const ranked = rankForEviction(running, resource, used).filter((one) => !isCritical(one));
+    const ranked = rankForEviction(running, resource, used).filter((candidate) => !isCritical(candidate));
     if (ranked.length === 0) {
       log.warn({ resource }, 'eviction thresholds are exceeded, but no pod can be evicted');
       return false;
@@ -166,7 +168,8 @@ export class EvictionManager {
   }
 
   #setConditions(conditions: ReadonlySet<PressureCondition>): void {
-    const same = conditions.size === this.#conditions.size && [...conditions].every((one) => this.#conditions.has(one));
+    const same =
+      conditions.size === this.#conditions.size && [...conditions].every((condition) => this.#conditions.has(condition));
     this.#conditions = conditions;
     if (!same) this.#options.onChange();
   }

@@ -94,7 +94,9 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
       void volumeUsage.refresh(machine, true).then(() => measured.abort());
       await sleepUnlessAborted(clock, volumeMeasuring.waitMs, measured.signal);
       const fillers = volumeUsage.growth[resource].fillers(least);
-      return volumeUsage.volumes.flatMap((one) => claimUsage(one, volumeUsage.usersOf(one), resource, machine, fillers) ?? []);
+      return volumeUsage.volumes.flatMap(
+        (volume) => claimUsage(volume, volumeUsage.usersOf(volume), resource, machine, fillers) ?? [],
+      );
     },
     storageExcesses: async (pods) =>
       settings.localStorageCapacityIsolation ? podsOverStorageLimit({ runtime, volumesDirOf, logsDirOf }, pods) : [],

@@ -108,14 +108,14 @@ export class LoadedImages {
     const dropped = (await records.all()).filter(({ name, isPushed }) => isPushed && isStale(name) && !name.includes('@'));
     const untagged = before.filter(
       ({ id, ref, names }) =>
-        id !== undefined && isStale(id) && isStale(ref) && names.every((one) => one.includes('@') && isStale(one)),
+        id !== undefined && isStale(id) && isStale(ref) && names.every((name) => name.includes('@') && isStale(name)),
     );
     for (const image of [...remove, ...dropped.map(({ name }) => name), ...untagged.flatMap(({ id }) => id ?? [])])
       await runtime.removeImage({ image, command: [] });
     await this.#collect(catalog, 0);
     const after = await runtime.listImages();
     const gone = (of: (image: Image) => readonly string[]) =>
-      before.flatMap(of).filter((one) => !after.flatMap(of).includes(one));
+      before.flatMap(of).filter((value) => !after.flatMap(of).includes(value));
     return { untagged: gone(({ names }) => names), deleted: gone(({ id, ref }) => [id ?? ref]) };
   }
 

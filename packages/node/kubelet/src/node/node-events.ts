@@ -41,7 +41,7 @@ export function nodeEvents(before: Node, after: Node): readonly NodeEvent[] {
 function probeEvents(before: Node, after: Node): readonly NodeEvent[] {
   return (after.status?.conditions ?? []).flatMap(({ type, status, reason = '', message = '' }): NodeEvent | [] => {
     if (!nodeProbeConditions.includes(type)) return [];
-    const old = before.status?.conditions?.find((one) => one.type === type);
+    const old = before.status?.conditions?.find((condition) => condition.type === type);
     if (status === 'True' && old?.message !== message) return { type: 'Warning', reason: type, message };
     return status === 'False' && old?.status === 'True' ? { type: 'Normal', reason, message } : [];
   });

@@ -7,8 +7,8 @@ import { markBuiltInNetwork, type NodeProbeResult, type PodPath } from '@flotill
 /** The conditions for the node's probes. One that the Node has, but for which there is no result now, becomes Unknown. */
 export function probeResultConditions(results: readonly NodeProbeResult[], old: NodeStatus | undefined): NodeProbeResult[] {
   return nodeProbeConditions.flatMap((type): NodeProbeResult | [] => {
-    const result = results.find((one) => one.type === type);
-    if (result !== undefined || !old?.conditions?.some((one) => one.type === type)) return result ?? [];
+    const result = results.find((candidate) => candidate.type === type);
+    if (result !== undefined || !old?.conditions?.some((condition) => condition.type === type)) return result ?? [];
     return { type, status: 'Unknown', reason: 'NoRecentResult', message: 'This probe is not running.' };
   });
 }

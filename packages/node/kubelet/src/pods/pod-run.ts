@@ -111,7 +111,7 @@ export class PodRun {
     if (this.#activity.kind !== 'starting') return runtime;
     const hooked = this.#activity.starts.filter(({ container }) => container.lifecycle?.postStart !== undefined);
     const isHidden = (name: string, attempt: number) =>
-      hooked.some((one) => one.container.name === name && one.attempt === attempt);
+      hooked.some((hook) => hook.container.name === name && hook.attempt === attempt);
     return { ...runtime, containers: runtime.containers.filter(({ name, attempt }) => !isHidden(name, attempt)) };
   }
 
@@ -181,7 +181,7 @@ export class PodRun {
     await this.#kill(pod, runtime, kills);
     if (next.restartAll) {
       const ids = runtime.containers
-        .filter(({ name }) => containersOf(pod.spec).some((one) => one.name === name))
+        .filter(({ name }) => containersOf(pod.spec).some((container) => container.name === name))
         .map(({ id }) => id);
       this.#decideRestarts(pod, runtime, ids, 'all');
     }
@@ -194,7 +194,7 @@ export class PodRun {
     await this.#owner.reporter.report(); // Report the status before stopping containers, because the grace period may be long.
     if (this.#isInterrupted) return;
     const hasNewImage = ({ status }: ContainerToKill) =>
-      containersOf(pod.spec).some((one) => one.name === status.name && specHashOf(one) !== status.specHash);
+      containersOf(pod.spec).some((container) => container.name === status.name && specHashOf(container) !== status.specHash);
     if (kills.length > 0 && kills.every(hasNewImage)) this.#beginReplacement();
     const stops = kills.map(({ status, message, graceSeconds }) => {
       const ms = graceSeconds === undefined ? graceMs(pod) : durationMs(graceSeconds);

@@ -125,7 +125,7 @@ export class VolumeUsage {
     for (const name of pathExists(this.#dir) ? readdirSync(this.#dir) : []) {
       const path = join(this.#dir, name);
       const used = { usedBytes: await directoryBytes(path), inodesUsed: await directoryInodes(path) };
-      const ref = this.#inUse().find((one) => one.path === path)?.pvcRef;
+      const ref = this.#inUse().find((volume) => volume.path === path)?.pvcRef;
       const object: Persisted<PersistentVolumeClaim> | undefined =
         ref && canAsk ? await this.#options.getClaim(ref.namespace, ref.name).catch(() => undefined) : undefined;
       // While the API is down, the saved sizes apply, and one timeout is enough.

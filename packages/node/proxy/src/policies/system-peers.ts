@@ -68,7 +68,10 @@ export function allowedListeners(peers: readonly SystemPeer[], ports: readonly N
   const covers = ({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, listener: Listener) => {
     if (protocol !== listener.protocol) return false;
     if (typeof port === 'string') return port === listener.name;
-    return port === undefined || [listener.port, listener.alias ?? -1].some((one) => one >= port && one <= (endPort ?? port));
+    return (
+      port === undefined ||
+      [listener.port, listener.alias ?? -1].some((listening) => listening >= port && listening <= (endPort ?? port))
+    );
   };
   return peers
     .flatMap(({ listeners }) => listeners)

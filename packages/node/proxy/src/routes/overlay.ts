@@ -114,7 +114,7 @@ export class Overlay {
   async #bringUp(local: Ip, addresses: readonly Ip[]): Promise<readonly Ip[]> {
     const links: readonly Link[] = JSON.parse((await this.#run('ip', ['-j', '-d', 'address', 'show'])) || '[]');
     const found = links.find(({ ifname }) => ifname === device);
-    const uplink = links.find(({ ifname, addr_info }) => ifname !== 'lo' && addr_info.some((one) => one.local === local));
+    const uplink = links.find(({ ifname, addr_info }) => ifname !== 'lo' && addr_info.some((address) => address.local === local));
     const allowed = uplink === undefined ? (found?.mtu ?? internetMtu - vxlan.overheadBytes) : uplink.mtu - vxlan.overheadBytes;
     // IPv6 needs its minimum, so on a smaller path the outer packets are fragmented.
     const mtu = Math.max(allowed, addresses.every(isIpv4) ? 0 : wireguard.mtuRange.min);
@@ -122,7 +122,9 @@ export class Overlay {
     // An earlier release bound the tunnel to an interface, which limits its MTU, and takes it along when it is deleted.
     const isUsable = source === local && found?.address === tunnelMac(local) && (boundTo === undefined || found.mtu === mtu);
     const link = isUsable ? found : undefined;
-    const present = (link?.addr_info ?? []).flatMap((one) => (one.scope === 'global' ? (parseIp(one.local) ?? []) : []));
+    const present = (link?.addr_info ?? []).flatMap((address) =>
+      address.scope === 'global' ? (parseIp(address.local) ?? []) : [],
+    );
     const add = safe`link add ${device} address ${tunnelMac(local)} type vxlan id ${safeInteger(tunnelId)} local ${local} dstport ${portOf(vxlan.port)} nolearning`;
     await this.#batch('ip', [
       ...(found !== undefined && link === undefined ? [safe`link del ${device}`] : []),

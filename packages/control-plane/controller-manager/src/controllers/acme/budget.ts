@@ -27,7 +27,7 @@ export interface BudgetFacts {
 
 /** As at Let's Encrypt, an order for the very hostnames of an earlier certificate is a renewal. */
 export function isRenewal(placed: readonly PlacedOrder[], { server, hosts }: Pick<PlacedOrder, 'server' | 'hosts'>): boolean {
-  return placed.some((one) => one.server === server && one.hosts === hosts && !one.failed);
+  return placed.some((order) => order.server === server && order.hosts === hosts && !order.failed);
 }
 
 /** Renewals are counted apart from new orders, so that those cannot hold them back. */
@@ -54,7 +54,7 @@ export function supplyRefusal(order: PlacedOrder, facts: BudgetFacts): AcmeError
     refusal(order, fresh, accountOrders, `the cluster's account may place ${accountOrders.count} new orders in three hours`),
     ...order.domains.map((domain) => domainRefusal(order, domain, issued, facts)),
   ];
-  return refusals.filter((one) => one !== undefined).sort((a, b) => b.retryAtMs - a.retryAtMs)[0];
+  return refusals.filter((candidate) => candidate !== undefined).sort((a, b) => b.retryAtMs - a.retryAtMs)[0];
 }
 
 function refusal(
@@ -75,7 +75,7 @@ function domainRefusal(
   { certificatesPerDomain: supply, isShared }: BudgetFacts,
 ): AcmeError | undefined {
   const spent = issued.filter(({ domains }) => domains.includes(domain));
-  const ownOf = (orders: readonly PlacedOrder[]) => orders.filter((one) => one.namespace === namespace).length;
+  const ownOf = (orders: readonly PlacedOrder[]) => orders.filter((other) => other.namespace === namespace).length;
   const isAlone = ownOf(spent) === spent.length && !isShared(domain);
   const fits = (orders: readonly PlacedOrder[]) =>
     isAlone ? orders.length < supply * (1 - domainReserve) : ownOf(orders) < supply - orders.length;

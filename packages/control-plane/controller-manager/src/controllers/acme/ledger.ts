@@ -55,7 +55,9 @@ function parseOrders({ data }: ConfigMap): readonly PlacedOrder[] {
 
 /** After a week, only the last certificate for each set of hostnames matters: it makes the next order a renewal. */
 function stillCounting(placed: readonly PlacedOrder[], nowMs: number): readonly PlacedOrder[] {
-  const last = new Set(new Map(placed.filter(({ failed }) => !failed).map((one) => [one.server + one.hosts, one])).values());
+  const last = new Set(
+    new Map(placed.filter(({ failed }) => !failed).map((order) => [order.server + order.hosts, order])).values(),
+  );
   const keptMs = (order: PlacedOrder) => (order.failed ? accountOrders.windowMs : last.has(order) ? renewalMemoryMs : weekMs);
   return placed.filter((order) => order.atMs + keptMs(order) > nowMs);
 }
@@ -65,8 +67,8 @@ function withinSize(placed: readonly PlacedOrder[]): readonly string[] {
   const lines = placed.map((order) => ({ owner: order.namespace, text: JSON.stringify(order) }));
   const bytes = new Map<string, number>();
   for (const { owner, text } of lines) bytes.set(owner, (bytes.get(owner) ?? 0) + text.length + 1);
-  while ([...bytes.values()].reduce((sum, one) => sum + one, 0) > ledgerBytesMax) {
-    const [largest, size] = [...bytes].reduce((most, one) => (one[1] > most[1] ? one : most));
+  while ([...bytes.values()].reduce((sum, count) => sum + count, 0) > ledgerBytesMax) {
+    const [largest, size] = [...bytes].reduce((most, entry) => (entry[1] > most[1] ? entry : most));
     const [dropped] = lines.splice(
       lines.findIndex(({ owner }) => owner === largest),
       1,

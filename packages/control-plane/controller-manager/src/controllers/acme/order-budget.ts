@@ -64,7 +64,7 @@ export class OrderBudget {
       return [...placed, order];
     });
     const isThis = ({ atMs, hosts }: PlacedOrder) => atMs === key.atMs && hosts === key.hosts;
-    return () => ledger.update((placed) => placed.map((one) => (isThis(one) ? { ...one, failed: true } : one)));
+    return () => ledger.update((placed) => placed.map((other) => (isThis(other) ? { ...other, failed: true } : other)));
   }
 
   /** The certificates from before the ledger, so that their next orders are renewals. */

@@ -50,7 +50,7 @@ function problemOf(namespace: string, hosts: readonly string[], owners: Hostname
   for (const host of hosts) {
     if (host.startsWith('*')) return new AcmeError('UnsupportedHostname', `${host} is a wildcard, which HTTP-01 cannot validate`);
     const { owner, holder = namespace, claims } = owners.of(host);
-    if (holder !== namespace && !claims.some((one) => one.namespace === namespace && one.gatewayNamespace === holder)) {
+    if (holder !== namespace && !claims.some((claim) => claim.namespace === namespace && claim.gatewayNamespace === holder)) {
       const reassign = `an administrator can reassign it with: ${assignHostCommand(host, namespace)}`;
       return new AcmeError('HostnameNotOwned', `${host} belongs to another namespace, "${holder}"; ${reassign}`);
     }

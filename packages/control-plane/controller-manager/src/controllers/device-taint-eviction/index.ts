@@ -84,14 +84,19 @@ function taintsOf({ device }: DeviceRequestAllocationResult, pool: readonly Reso
   const newest = Math.max(...pool.map(({ spec }) => Number(spec.pool.generation ?? 0)));
   return pool
     .flatMap(({ spec }) => (Number(spec.pool.generation ?? 0) === newest ? (spec.devices ?? []) : []))
-    .flatMap((one) => (one.name === device ? (one.taints ?? []) : []))
+    .flatMap((listed) => (listed.name === device ? (listed.taints ?? []) : []))
     .filter(({ effect }) => effect === 'NoExecute');
 }
 
 /** As in Kubernetes, only a toleration that names the NoExecute effect defers an eviction. */
 function evictionTimeMs(taint: DeviceTaint, { tolerations = [] }: DeviceRequestAllocationResult): number {
-  const matching = tolerations.filter((one) => one.effect === 'NoExecute' && toleratesDeviceTaint(one, taint));
+  const matching = tolerations.filter(
+    (toleration) => toleration.effect === 'NoExecute' && toleratesDeviceTaint(toleration, taint),
+  );
   if (matching.length === 0) return 0;
   if (matching.some(({ tolerationSeconds }) => tolerationSeconds === undefined)) return Number.POSITIVE_INFINITY;
-  return (Date.parse(taint.timeAdded ?? '') || 0) + 1_000 * Math.min(...matching.map((one) => Number(one.tolerationSeconds)));
+  return (
+    (Date.parse(taint.timeAdded ?? '') || 0) +
+    1_000 * Math.min(...matching.map((toleration) => Number(toleration.tolerationSeconds)))
+  );
 }

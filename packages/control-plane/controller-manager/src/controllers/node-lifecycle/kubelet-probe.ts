@@ -71,7 +71,7 @@ export class KubeletProbe {
   async #write(node: Persisted<Node>, result: Result, signal: AbortSignal): Promise<void> {
     const { nodeClient, recorder, clock } = this.#deps;
     const type = probeConditions.kubelet;
-    const old = node.status?.conditions?.find((one) => one.type === type);
+    const old = node.status?.conditions?.find((condition) => condition.type === type);
     const isSameTime = result.lastHeartbeatTime === undefined || result.lastHeartbeatTime === old?.lastHeartbeatTime;
     if (old?.status === result.status && old.message === result.message && isSameTime) return;
     const now = timestamp(clock.wallMs());

@@ -27,7 +27,7 @@ export async function syncClaim(seen: Persisted<ResourceClaim>, deps: ClaimSyncD
   if (gone.size > 0 || (mustFree && seen.status?.allocation !== undefined))
     claim = await api.updateStatus({ ...claim, status: mustFree ? {} : { ...claim.status, reservedFor } }, { signal });
   if (mustFree) {
-    const metadata = { ...claim.metadata, finalizers: finalizers.filter((one) => one !== draNames.finalizer) };
+    const metadata = { ...claim.metadata, finalizers: finalizers.filter((finalizer) => finalizer !== draNames.finalizer) };
     await api.update({ ...claim, metadata }, { signal });
   }
   // The garbage collector deletes the claims of a deleted pod, but a finished pod may stay for long.

@@ -46,9 +46,9 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
       if (typeof claims === 'string' || devices === undefined || deviceState === undefined)
         return { rejection: rejection(String(claims)) };
       const problem =
-        [pod, ...claims].some((one) => devices.isBusy(one)) || devices.extendedClaimsOf(pod).length > 0
+        [pod, ...claims].some((object) => devices.isBusy(object)) || devices.extendedClaimsOf(pod).length > 0
           ? 'a resourceclaim of the pod is being allocated or released'
-          : claims.map((claim) => claimProblem(pod, claim, devices)).find((one) => one !== undefined);
+          : claims.map((claim) => claimProblem(pod, claim, devices)).find((text) => text !== undefined);
       if (problem !== undefined) return { rejection: rejection(problem) };
       latest = new Attempt(pod, claims, devices, deviceState, limits);
       return void state.write(attemptKey, latest);
@@ -62,7 +62,8 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
       // A claim's devices are chosen again if they hold the pod back and no other pod uses them.
       const releasable = [...(state.read(attemptKey)?.hindrances ?? [])].filter(
         (claim) =>
-          isReservedFor(claim, pod) || (hasFinalizer(claim) && !claim.status?.reservedFor?.some((one) => one.uid !== uid)),
+          isReservedFor(claim, pod) ||
+          (hasFinalizer(claim) && !claim.status?.reservedFor?.some((consumer) => consumer.uid !== uid)),
       );
       for (const claim of leftovers) devices?.release(pod, claim, true);
       for (const claim of releasable) devices?.release(pod, claim, false);
@@ -83,7 +84,7 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
       const { allocations } = found;
       state.write(assumedKey, new Map([...allocations].map(([claim, result]) => [claim, devices.assume(pod, claim, result)])));
       const all = [...allocations.values(), ...attempt.claims.map(({ status }) => status?.allocation)];
-      if (all.some((one) => one?.devices?.results?.some(({ bindingConditions }) => bindingConditions?.length)))
+      if (all.some((allocation) => allocation?.devices?.results?.some(({ bindingConditions }) => bindingConditions?.length)))
         state.write(slowPreBindKey, true);
       return undefined;
     },
@@ -120,7 +121,7 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
 /** Rates how early the allocated subrequests come in their `firstAvailable` lists. */
 function preferenceOf({ spec }: ResourceClaim, results: readonly { readonly request: string }[]): number {
   const places = (spec.devices?.requests ?? []).map(({ name, firstAvailable = [] }) =>
-    firstAvailable.findIndex((one) => results.some(({ request }) => request === `${name}/${one.name}`)),
+    firstAvailable.findIndex((subrequest) => results.some(({ request }) => request === `${name}/${subrequest.name}`)),
   );
   return places.reduce((sum, place) => sum + (place < 0 ? 0 : subrequestsMax - place), 0);
 }

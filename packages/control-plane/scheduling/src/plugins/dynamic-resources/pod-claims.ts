@@ -43,7 +43,7 @@ export function claimProblem(pod: Pod, claim: Claim, devices: ClusterDevices): s
   }
   for (const { name, exactly, firstAvailable = [] } of spec.devices?.requests ?? []) {
     const missing = (exactly === undefined ? firstAvailable : [exactly]).find(
-      ({ deviceClassName }) => !devices.classes?.some((one) => one.metadata.name === deviceClassName),
+      ({ deviceClassName }) => !devices.classes?.some((deviceClass) => deviceClass.metadata.name === deviceClassName),
     );
     if (missing !== undefined)
       return `request ${name} of resourceclaim ${metadata.name}: device class ${missing.deviceClassName} does not exist`;

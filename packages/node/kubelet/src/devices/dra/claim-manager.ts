@@ -89,7 +89,10 @@ export class ClaimManager {
     return (container?.resources?.claims ?? []).flatMap((use) => {
       const claim = this.#heldBy(pod, this.#resolve(pod, use).name);
       const byId = new Map(
-        (claim === undefined ? [] : devicesOf(claim, [use.request])).map((one) => [one.cdiNames[0] ?? deviceKeyOf(one), one]),
+        (claim === undefined ? [] : devicesOf(claim, [use.request])).map((device) => [
+          device.cdiNames[0] ?? deviceKeyOf(device),
+          device,
+        ]),
       );
       const resources = [...byId].map(([resourceID, device]) => ({ resourceID, ...this.#drivers.healthOf(deviceKeyOf(device)) }));
       return resources.length === 0 ? [] : { name: `claim:${use.name}${use.request ? `/${use.request}` : ''}`, resources };
@@ -107,7 +110,7 @@ export class ClaimManager {
   async #read(pod: Pod, name: string, signal: AbortSignal): Promise<HeldClaim> {
     const { namespace = '' } = pod.metadata;
     const claim = await this.#client.resource(resourceTypes.resourceClaims).get(name, { namespace, signal });
-    const isGenerated = podClaimsOf(pod).some((one) => one.name === name && one.template !== undefined);
+    const isGenerated = podClaimsOf(pod).some((podClaim) => podClaim.name === name && podClaim.template !== undefined);
     if (isGenerated && controllerOf(claim)?.uid !== podUid(pod))
       throw new Error(`ResourceClaim ${name} was not created for this pod`);
     if (claim.status?.allocation === undefined) throw new Error(`ResourceClaim ${name} is not allocated`);
@@ -143,14 +146,14 @@ export class ClaimManager {
   }
 
   async #release(uid: string, holder: string): Promise<void> {
-    const claim = this.#checkpoint.claims.find((one) => one.uid === uid);
+    const claim = this.#checkpoint.claims.find((prepared) => prepared.uid === uid);
     if (claim === undefined) return;
     const podUids = claim.podUids.filter((other) => other !== holder);
     if (podUids.length > 0) return void this.#save({ ...claim, podUids });
     this.#confirmed.delete(uid);
     for (const driver of claim.drivers)
       await this.#drivers.unprepare(driver, claim).catch(failed('NodeUnprepareResources', claim, driver));
-    this.#checkpoint.update({ claims: this.#checkpoint.claims.filter((one) => one.uid !== uid) });
+    this.#checkpoint.update({ claims: this.#checkpoint.claims.filter((prepared) => prepared.uid !== uid) });
   }
 
   #save(claim: HeldClaim): HeldClaim {

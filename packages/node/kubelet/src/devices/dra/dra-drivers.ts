@@ -97,7 +97,9 @@ export class DraDrivers {
   /** @param key see `deviceKeyOf` */
   healthOf(key: string): Health {
     const nowMs = this.#deps.client.clock.monotonicMs();
-    const report = this.#instances.map(({ reports }) => reports.get(key)).find((one) => one !== undefined && one.untilMs > nowMs);
+    const report = this.#instances
+      .map(({ reports }) => reports.get(key))
+      .find((candidate) => candidate !== undefined && candidate.untilMs > nowMs);
     return report?.health ?? { health: 'Unknown' };
   }
 

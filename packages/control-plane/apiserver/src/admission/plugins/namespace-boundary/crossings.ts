@@ -37,9 +37,9 @@ export function crossingOf(request: AdmissionRequest, foreignOwner: ForeignOwner
   if (changesApiService(request))
     return 'change the Service "kubernetes" or its endpoints, because all pods reach the API through it';
   if (object === undefined) return undefined;
-  const referencesIn = (one: KubernetesObject) => [
-    ...outsideReferences(definition, one, foreignOwner),
-    ...inStatus(request, one),
+  const referencesIn = (version: KubernetesObject) => [
+    ...outsideReferences(definition, version, foreignOwner),
+    ...inStatus(request, version),
   ];
   const wanted = referencesIn(object);
   if (wanted.length === 0) return undefined;

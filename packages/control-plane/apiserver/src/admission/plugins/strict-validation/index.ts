@@ -22,7 +22,7 @@ export function strictValidation(): AdmissionPlugin {
       // The status of a CRD has no strict rules, and its schemas may be large.
       if (object === undefined || (request.subresource === 'status' && definition.group === 'apiextensions.k8s.io')) return;
       const found: [LegacyBehavior, readonly FieldError[]][] = [[lenientValidation, strictErrors(definition, object, old)]];
-      for (const rule of portabilityRules.filter((one) => one.appliesTo(definition))) {
+      for (const rule of portabilityRules.filter((candidate) => candidate.appliesTo(definition))) {
         const errors = rule.errors(object, definition);
         // An update may keep a stored error, even at another position of a list.
         const stored = errors.length === 0 || old === undefined ? [] : rule.errors(old, definition);

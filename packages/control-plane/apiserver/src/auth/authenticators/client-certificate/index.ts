@@ -23,9 +23,9 @@ export function clientCertificateAuthenticator(
     const certificate = peerCertificate(socket);
     if (certificate === 'none') return undefined;
     if (certificate === 'invalid' || certificate.commonName === '') throw statusErrors.unauthorized();
-    const one = { user: userOf(certificate), certificate, isRevoked: () => !isSignedByClientCa(certificate) };
-    users.set(socket, one);
-    return one;
+    const identity = { user: userOf(certificate), certificate, isRevoked: () => !isSignedByClientCa(certificate) };
+    users.set(socket, identity);
+    return identity;
   };
   return {
     name: 'x509',
