@@ -1,5 +1,6 @@
 import { HostActions, ProcessActions, UndoButton, useLab } from './lab.js';
 import { processState } from './map-model.js';
+import { TableHead } from './table-head.js';
 
 /** The fault injection view: a table of the cluster's processes, with their restart counts and memory usage. */
 export function LabView() {
@@ -33,15 +34,7 @@ export function LabView() {
         <>
           <h2>Processes</h2>
           <table>
-            <thead>
-              <tr>
-                {['Name', 'State', 'Role', 'Restarts', 'Memory', 'Faults'].map((title) => (
-                  <th key={title} scope="col">
-                    {title}
-                  </th>
-                ))}
-              </tr>
-            </thead>
+            <TableHead titles={['Name', 'State', 'Role', 'Restarts', 'Memory', 'Faults']} />
             <tbody>
               {lab.processes.map((process) => (
                 <tr key={process.name} class={processState(process) === 'healthy' ? '' : 'wrong'}>

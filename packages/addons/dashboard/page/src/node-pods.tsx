@@ -1,6 +1,7 @@
 import { compareText } from '@flotilla/base';
 import type { Resource } from './resources.js';
 import { Link, objectPath } from './routing.js';
+import { TableHead } from './table-head.js';
 import type { Row } from './table-rows.js';
 import { useLiveTable } from './use-live-table.js';
 
@@ -20,15 +21,7 @@ export function NodePods({ pods, nodeName }: { readonly pods: Resource; readonly
       {loaded.value && onNode.length === 0 && <p class="quiet">This node has no pods.</p>}
       {onNode.length > 0 && (
         <table>
-          <thead>
-            <tr>
-              {['Namespace', 'Name', ...shownColumns].map((title) => (
-                <th key={title} scope="col">
-                  {title}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <TableHead titles={['Namespace', 'Name', ...shownColumns]} />
           <tbody>
             {onNode.map((row) => {
               const { uid, namespace, name } = row.object.metadata;

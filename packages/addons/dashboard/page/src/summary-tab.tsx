@@ -10,6 +10,7 @@ import { Ports } from './pod-ports.js';
 import { type Relation, type Relations, relationsOf } from './relations.js';
 import type { Resource } from './resources.js';
 import { Link, objectPath } from './routing.js';
+import { TableHead } from './table-head.js';
 import { NodeUsage, PodUsage } from './usage.js';
 import { Why } from './why.js';
 import { WorkloadImages } from './workload-images.js';
@@ -118,15 +119,7 @@ function Containers({ pod }: { readonly pod: KubeObject }) {
     <section>
       <h2>Containers</h2>
       <table>
-        <thead>
-          <tr>
-            {['Name', 'State', 'Restarts', 'Last exit', 'Image'].map((title) => (
-              <th key={title} scope="col">
-                {title}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead titles={['Name', 'State', 'Restarts', 'Last exit', 'Image']} />
         <tbody>
           {statuses.map(({ name, image, ready, restartCount, state = {}, lastState = {} }) => {
             const [word = 'waiting'] = Object.keys(state);

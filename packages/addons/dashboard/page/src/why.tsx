@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import type { KubeObject } from './api.js';
 import { countText, type Resource, resourceOfKind } from './resources.js';
 import { Link, objectPath } from './routing.js';
+import { TableHead } from './table-head.js';
 import { usePoll } from './use-poll.js';
 
 /** The diagnosis is polled at this interval, because a problem's cause may be in another object, which is not watched. */
@@ -114,13 +115,7 @@ function Placement({ nodes, skipped }: { readonly nodes: readonly NodePlacement[
     return <p class="quiet">{skipped.length > 0 ? `Not checked: ${skipped.at(-1)}` : 'No node is considered for this pod.'}</p>;
   return (
     <table>
-      <thead>
-        <tr>
-          <th scope="col">Node</th>
-          <th scope="col">Score</th>
-          <th scope="col">Details</th>
-        </tr>
-      </thead>
+      <TableHead titles={['Node', 'Score', 'Details']} />
       <tbody>
         {nodes.map(({ node, obstacles, scores }) => (
           <tr key={node}>
