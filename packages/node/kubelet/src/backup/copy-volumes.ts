@@ -32,7 +32,7 @@ export function copyVolumes(
         const directory = requireDirectory(deps, volume);
         const tar = mayChange(deps, volume)
           ? await packLiveVolume(directory, stream.signal)
-          : await packPausedVolume(directory, () => packVolume(directory, false), stream.signal);
+          : await packPausedVolume(directory, () => packVolume(directory, { mayChange: false }), stream.signal);
         await stream.send(volume, tar);
       }
     });
@@ -60,10 +60,11 @@ async function sendStaged(deps: VolumeBackupDeps, stream: CopyStream): Promise<s
     if (isHindered)
       noteLongPause(deps, stream, 'for a whole local copy, because the file system is not ext4, XFS, btrfs or F2FS');
     for (const { volume, capture, tree } of trees)
-      await whileRoomLasts(stream, signal, () => stream.send(volume, packVolume(tree, false), capture));
+      await whileRoomLasts(stream, signal, () => stream.send(volume, packVolume(tree, { mayChange: false }), capture));
   };
   try {
-    return void (await withPrecopies(deps, stream, send));
+    await withPrecopies(deps, stream, send);
+    return undefined;
   } catch (error) {
     if (!canFallBack) throw error;
     stream.signal.throwIfAborted();

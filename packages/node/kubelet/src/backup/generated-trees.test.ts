@@ -136,7 +136,7 @@ test('a generated tree is restored as it was, except for what the backup or the 
     await PinnedPath.openSync(source).use((dir) => fill(dir, 1, seededRandom(seed), { entries: 25 }, join(source, 'linked')));
     const original = [...(await PinnedPath.openSync(source).use(describeTree))];
 
-    const tar = packVolume(source, false);
+    const tar = packVolume(source, { mayChange: false });
     const archive = await buffer(tar.stdout);
     const { failure, messages, isPartial } = await tar.ended;
     const leftOut = original.filter(([path]) => path.length > pathBytesMax && path.lastIndexOf('/') <= pathBytesMax);

@@ -25,7 +25,7 @@ export class IncrementalCopies {
     return CopyStream.respond(this.#deps, { volumes: [volume], output, takesNotes: true }, (stream) =>
       withPrecopies(this.#deps, stream, async ({ stages, signal }) => {
         for (const { copy } of stages) {
-          await whileRoomLasts(stream, signal, () => stream.send(volume, packVolume(copy.pool.directory, false)));
+          await whileRoomLasts(stream, signal, () => stream.send(volume, packVolume(copy.pool.directory, { mayChange: false })));
           this.#bases.set(volume.name, { id, keys: copy.pool.keys });
         }
       }),
@@ -45,7 +45,7 @@ export class IncrementalCopies {
             const files = await listFiles(directory, stream.signal);
             const links = linksOf(files.filter(({ key }) => base?.id === id && base.keys.has(key)));
             await stream.write(encodeLinks(links));
-            return packWithout(directory, links, scratch, false);
+            return packWithout(directory, links, scratch, { mayChange: false });
           };
           await stream.send(volume, await packPausedVolume(directory, pack, stream.signal));
         }),

@@ -103,7 +103,7 @@ export class LiveVolume {
 export function packLiveVolume(directory: string, signal: AbortSignal): Promise<Tar> {
   return packAndCheck(
     LiveVolume.list(directory, signal),
-    () => packVolume(directory, true),
+    () => packVolume(directory, { mayChange: true }),
     (live, result) => live.check(result, [], signal),
   );
 }

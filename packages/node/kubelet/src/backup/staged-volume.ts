@@ -3,6 +3,7 @@ import { copyFile, mkdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { runningMarginShare } from '@flotilla/api';
 import { type Clock, sleep } from '@flotilla/base';
 import { removeTree } from '@flotilla/runtimes';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
@@ -98,7 +99,7 @@ export class StagedVolume {
     const { signal } = this.#deps;
     if (mayChange) return this.#captureLive();
     const before = await namesVersion(this.#volume, signal);
-    const copy = await this.#copy(await listFiles(this.#volume, signal), false);
+    const copy = await this.#copy(await listFiles(this.#volume, signal), { mayChange: false });
     if (before === (await namesVersion(this.#volume, signal))) return copy;
     // The next copy has every unchanged file, but is not of one moment.
     await rm(this.#rest);
@@ -110,7 +111,7 @@ export class StagedVolume {
     const { signal } = this.#deps;
     for (let attempt = 1; ; attempt++) {
       const live = await LiveVolume.list(this.#volume, signal);
-      const copy = await this.#copy(live.files, true);
+      const copy = await this.#copy(live.files, { mayChange: true });
       const checked = await live.check(copy, copy.links, signal);
       // A merged directory lacks no file, so the last attempts are kept for copies that do.
       const needsRetry = checked.isPartial || (checked.mayBeMerged && attempt < captureAttemptsMax / 2);
@@ -124,15 +125,15 @@ export class StagedVolume {
     return `${await this.pool.progress()} ${this.#archivedBytes}`;
   }
 
-  async #copy(files: readonly FileVersion[], mayChange: boolean): Promise<Capture> {
+  async #copy(files: readonly FileVersion[], { mayChange }: { readonly mayChange: boolean }): Promise<Capture> {
     const { signal, thresholds } = this.#deps;
     const missing = this.#missing(files);
-    const check = () => requireRoom(this.#directory, thresholds, this.spaceFor(missing), 0.5);
+    const check = () => requireRoom(this.#directory, thresholds, this.spaceFor(missing), runningMarginShare);
     // Deleting takes time, so outdated copies stay unless their space is needed.
     await check().catch(() => this.pool.retain(files).then(check));
     await this.pool.add(missing, signal);
     const links = linksOf(files.filter(({ key }) => this.pool.keys.has(key)));
-    const tar = await packWithout(this.#volume, links, this.#directory, mayChange);
+    const tar = await packWithout(this.#volume, links, this.#directory, { mayChange });
     return { ...(await finish(tar, this.#transfer(tar.stdout, createWriteStream(this.#rest)), signal)), links };
   }
 
@@ -143,7 +144,7 @@ export class StagedVolume {
     await mkdir(tree, { mode: 0o700 });
     await linkFiles(this.pool.directory, tree, links);
     await removeTree(this.pool.directory);
-    await requireRoom(this.#directory, thresholds, { bytes: (await stat(this.#rest)).size, files: 0 }, 0.5);
+    await requireRoom(this.#directory, thresholds, { bytes: (await stat(this.#rest)).size, files: 0 }, runningMarginShare);
     const tar = unpackVolume(tree);
     tar.stdout.resume();
     const { messages } = await finish(tar, this.#transfer(createReadStream(this.#rest), tar.stdin), signal);
@@ -170,10 +171,15 @@ export class StagedVolume {
 }
 
 /** Archives a volume without the given files. */
-export async function packWithout(volume: string, links: readonly Link[], scratch: string, mayChange: boolean): Promise<Tar> {
+export async function packWithout(
+  volume: string,
+  links: readonly Link[],
+  scratch: string,
+  { mayChange }: { readonly mayChange: boolean },
+): Promise<Tar> {
   const exclusions = join(scratch, 'exclusions');
   await writeFile(exclusions, links.map(([, path]) => `./${path}\n`).join(''), 'latin1');
-  return packVolume(volume, mayChange, exclusions);
+  return packVolume(volume, { mayChange, exclusions });
 }
 
 async function finish(tar: Tar, transfer: Promise<void>, signal: AbortSignal): Promise<TarResult> {

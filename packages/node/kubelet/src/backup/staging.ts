@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BackupVolume } from '@flotilla/api';
+import { type BackupVolume, noSpace, runningMarginShare } from '@flotilla/api';
 import { errorMessage, sleepUnlessAborted } from '@flotilla/base';
 import { removeTree } from '@flotilla/runtimes';
 import type { CopyStream } from './copy-stream.js';
@@ -49,7 +49,7 @@ export function withPrecopies<T>(deps: VolumeBackupDeps, stream: CopyStream, wor
     const stages: Stage[] = [];
     const watch = async () => {
       for (let seen = ''; !signal.aborted; await sleepUnlessAborted(clock, roomPollMs, signal)) {
-        await requireRoom(directory, thresholds, { bytes: 0, files: 0 }, 0.5);
+        await requireRoom(directory, thresholds, noSpace, runningMarginShare);
         const progress = String(await Promise.all(stages.map(({ copy }) => copy.progress())));
         if (progress !== seen) hold.idleMs = 0;
         seen = progress;

@@ -42,13 +42,18 @@ const permanentErrors = [
   /^tar: \w*setxattrat: Cannot set /,
 ];
 
+interface PackOptions {
+  /** Whether files may change or vanish meanwhile. The archive can then lack moved files; see `LiveVolume`. */
+  readonly mayChange: boolean;
+  /** A file with the paths to leave out, one on each line. */
+  readonly exclusions?: string;
+}
+
 /**
  * Archives a directory. GNU tar opens each entry relative to its parent's descriptor and with
  * `O_NOFOLLOW`, so a running container cannot redirect it with a symlink.
- * @param mayChange whether files may change or vanish meanwhile. The archive can then lack moved files; see `LiveVolume`.
- * @param exclusions a file with the paths to leave out, one on each line
  */
-export function packVolume(directory: string, mayChange: boolean, exclusions?: string): Tar {
+export function packVolume(directory: string, { mayChange, exclusions }: PackOptions): Tar {
   const index: TarIndex = new Map();
   const args = [
     `--directory=${directory}`,

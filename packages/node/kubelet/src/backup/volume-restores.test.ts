@@ -29,7 +29,7 @@ function setUp(t: TestContext, thresholds: readonly Threshold[] = []) {
   t.after(() => restores.close().then(() => rmSync(rootDir, { recursive: true })));
   const sh = (script: string) => execSync(`set -e; ${script}`, { cwd: rootDir, stdio: 'pipe' });
   sh('mkdir source outside; echo confidential >outside/secret');
-  const pack = () => buffer(packVolume(join(rootDir, 'source'), false).stdout);
+  const pack = () => buffer(packVolume(join(rootDir, 'source'), { mayChange: false }).stdout);
   const restore = async (archive: Buffer, sent = archive, options: VolumeUploadOptions = {}) => {
     const existing = await restores.begin('pv', sha256Of(archive), undefined, options);
     if (existing !== undefined) return existing;
@@ -81,7 +81,7 @@ test(
     sh('mkdir source/mount volume-restores; head -c 40K /dev/urandom >source/file');
     sh('for path in source/mount volume-restores; do mount -t tmpfs -o size=32k none $path; done');
     try {
-      const tar = packVolume(join(rootDir, 'source'), false);
+      const tar = packVolume(join(rootDir, 'source'), { mayChange: false });
       tar.stdout.resume();
       const { messages, isPartial } = await tar.ended;
       assert.match(messages.join('\n'), /mount.*different filesystem.*\n.*socket ignored/);

@@ -1,6 +1,7 @@
 import { hasReason, isReady, matchesLabelSelector, type Pod, resourceTypes, type Service } from '@flotilla/api';
 import { type Cancel, type Clock, type Logger, sleepUnlessAborted, withDeadline } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
+import { keepsLegacy } from '@flotilla/controller-kit';
 import type { StopDeadline } from '@flotilla/runtimes';
 import { trafficDrain } from '../limits.js';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -85,10 +86,10 @@ export class TrafficDrain {
   async #readSetting(limit: AbortSignal): Promise<void> {
     const { client, clock, log } = this.#deps;
     try {
-      const { metadata } = await withDeadline(clock, trafficDrain.requestTimeoutMs, limit, (signal) =>
+      const kubeSystem = await withDeadline(clock, trafficDrain.requestTimeoutMs, limit, (signal) =>
         client.resource(resourceTypes.namespaces).get('kube-system', { signal }),
       );
-      this.#isEnabled = metadata.annotations?.['legacy.flotilla.local/kubernetes-timing'] !== 'true';
+      this.#isEnabled = !keepsLegacy(kubeSystem, 'kubernetes-timing');
     } catch (error) {
       // The API servers of Kubernetes and of Flotilla 0.6 do not let a node read the Namespace.
       if (hasReason(error, 'Forbidden', 'NotFound')) this.#isEnabled = false;

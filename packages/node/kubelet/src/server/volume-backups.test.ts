@@ -45,7 +45,7 @@ test('copies and restores volumes by name, and rejects paths', async (t) => {
   const { rootDir, post } = setUp(t);
   assert.equal((await post('/volumeBackups/plan', [{ name: 'old' }])).body, '[["old"]]');
   assert.match((await post('/volumeBackups/copy', [{ name: 'old' }])).body, /content/);
-  const archive = await buffer(packVolume(join(rootDir, 'volumes/old'), false).stdout);
+  const archive = await buffer(packVolume(join(rootDir, 'volumes/old'), { mayChange: false }).stdout);
   await post('/volumeRestores/new/begin', { sha256: createHash('sha256').update(archive).digest('hex') });
   await post('/volumeRestores/new/append', archive, 'application/octet-stream');
   const { path } = (await post('/volumeRestores/new/commit', {})).json();

@@ -149,7 +149,10 @@ export class ClaimManager {
     const claim = this.#checkpoint.claims.find((prepared) => prepared.uid === uid);
     if (claim === undefined) return;
     const podUids = claim.podUids.filter((other) => other !== holder);
-    if (podUids.length > 0) return void this.#save({ ...claim, podUids });
+    if (podUids.length > 0) {
+      this.#save({ ...claim, podUids });
+      return;
+    }
     this.#confirmed.delete(uid);
     for (const driver of claim.drivers)
       await this.#drivers.unprepare(driver, claim).catch(failed('NodeUnprepareResources', claim, driver));
