@@ -77,9 +77,9 @@ export function closestName(name: string, candidates: readonly string[]): string
   const allowed = Math.min(2, Math.floor((name.length + 1) / 4));
   return [...new Set(candidates)]
     .filter((candidate) => candidate !== name && Math.abs(candidate.length - name.length) <= allowed)
-    .map((one) => ({ one, distance: editDistance(name.toLowerCase(), one.toLowerCase()) }))
+    .map((candidate) => ({ candidate, distance: editDistance(name.toLowerCase(), candidate.toLowerCase()) }))
     .filter(({ distance }) => distance <= allowed)
-    .sort((a, b) => a.distance - b.distance)[0]?.one;
+    .sort((a, b) => a.distance - b.distance)[0]?.candidate;
 }
 
 export function didYouMean(name: string, candidates: readonly string[]): string {

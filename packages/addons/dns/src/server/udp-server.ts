@@ -42,9 +42,13 @@ export async function serveUdp(
   if (!isWildcard) return server;
   const specific = new Map<string, DnsServer>();
   const follow = async () => {
-    const wanted = listAddresses().filter((one) => isIPv6(address) || !isIPv6(one));
-    for (const [one, socket] of specific) if (!wanted.includes(one) && specific.delete(one)) await socket.close();
-    for (const one of wanted) if (!specific.has(one)) specific.set(one, await open(one));
+    const wanted = listAddresses().filter((ip) => isIPv6(address) || !isIPv6(ip));
+    for (const [ip, socket] of specific) {
+      if (wanted.includes(ip)) continue;
+      specific.delete(ip);
+      await socket.close();
+    }
+    for (const ip of wanted) if (!specific.has(ip)) specific.set(ip, await open(ip));
   };
   const report = (err: unknown) => log.debug({ err }, "failed to bind one of the host's addresses; retrying");
   let following = follow().catch(report);

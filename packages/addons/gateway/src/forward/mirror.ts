@@ -62,7 +62,7 @@ export class Mirrors {
     body: Buffer,
   ): Promise<void> {
     const attempts = this.#dialer.attempts(this.#roundRobin, endpoints, {
-      open: (endpoint) => this.#connections.take({ endpoint, tls }, connectTimeoutMs, true),
+      open: (endpoint) => this.#connections.take({ endpoint, tls }, connectTimeoutMs, /* mayReuse */ true),
       isCancelled: () => this.#isClosed,
     });
     let connection: PodConnection | undefined;

@@ -62,8 +62,10 @@ export class GatewayKinds {
   /** Waits up to `firstListsMs` for the informers, so that failing lists do not block Ingresses. */
   async synced(signal: AbortSignal): Promise<void> {
     const limit = AbortSignal.any([signal, AbortSignal.timeout(firstListsMs)]);
-    // The CRD informers sync first, and then start the informers of their resources.
-    for (const _ of ['definitions', 'objects']) await this.#factory.synced(limit).catch(() => {}); // `synced` rejects only on abort
+    const waitForInformers = () => this.#factory.synced(limit).catch(() => {}); // `synced` rejects only on abort
+    await waitForInformers();
+    // The CRD informers have now started the informers of their resources, which must sync too.
+    await waitForInformers();
   }
 
   objects(): GatewayObjects {

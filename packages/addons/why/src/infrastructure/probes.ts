@@ -72,8 +72,10 @@ function sharedProblem(
 }
 
 function serviceProblem(view: View, node: Persisted<Node>): readonly Finding[] {
-  const resultOf = (peer: Node) =>
-    [currentProbeResult(peer, probeConditions.service)].find((result) => result?.status === 'True');
+  const resultOf = (peer: Node) => {
+    const result = currentProbeResult(peer, probeConditions.service);
+    return result?.status === 'True' ? result : undefined;
+  };
   return sharedProblem(view, node, resultOf, (names) => ({
     reason: 'ServicesUnreachable',
     cause: `Pods on ${names} cannot reach the Service of cluster DNS`,
@@ -87,8 +89,11 @@ function upstreamProblem(view: View, node: Persisted<Node>): readonly Finding[] 
   const upstreamOf = (peer: Node) => currentProbeResult(peer, probeConditions.upstreamDns);
   if (upstreamOf(node)?.status !== 'True' && upstreamOf(node)?.reason !== 'NeverResolved') return [];
   const isOnline = view.list(resourceTypes.nodes)?.some((peer) => upstreamOf(peer)?.status === 'False');
-  const resultOf = (peer: Node) =>
-    [upstreamOf(peer)].find((result) => result?.status === 'True' || (isOnline && result?.reason === 'NeverResolved'));
+  const resultOf = (peer: Node) => {
+    const result = upstreamOf(peer);
+    const isFailing = result?.status === 'True' || (isOnline && result?.reason === 'NeverResolved');
+    return isFailing ? result : undefined;
+  };
   return sharedProblem(view, node, resultOf, (names) => ({
     reason: 'UpstreamDnsDown',
     cause: `Pods on ${names} resolve no outside names: the upstream resolvers fail`,

@@ -65,7 +65,7 @@ export class LogFile {
     this.#onError = onError;
     mkdirSync(dirname(options.path), { recursive: true });
     this.#open();
-    this.#cleanUpBackups(true);
+    this.#cleanUpBackups({ isStart: true });
   }
 
   write(line: string): void {
@@ -137,7 +137,7 @@ export class LogFile {
       .catch((error: unknown) => this.#onError(error, 0));
   }
 
-  #cleanUpBackups(isStart = false): void {
+  #cleanUpBackups({ isStart = false } = {}): void {
     try {
       this.#removeOld(this.#options, isStart);
     } catch (error) {

@@ -33,7 +33,8 @@ export function effectivePriority(
   scripts: readonly { readonly weight: number; readonly passes: boolean | undefined }[],
 ): number | undefined {
   if (scripts.some(({ weight, passes }) => passes === undefined || (weight === 0 && !passes))) return undefined;
-  const sum = scripts.reduce((total, { weight, passes }) => total + (weight > 0 === passes ? weight : 0), base);
+  const counted = scripts.filter(({ weight, passes }) => (passes ? weight > 0 : weight < 0));
+  const sum = counted.reduce((total, { weight }) => total + weight, base);
   return Math.min(254, Math.max(1, sum));
 }
 

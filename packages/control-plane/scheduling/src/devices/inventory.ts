@@ -123,5 +123,9 @@ function problemOf(slices: readonly ResourceSlice[], { offers, counters }: Pool)
 
 function firstRepeated(names: readonly string[]): string | undefined {
   const seen = new Set<string>();
-  return names.find((name) => seen.size === seen.add(name).size);
+  for (const name of names) {
+    if (seen.has(name)) return name;
+    seen.add(name);
+  }
+  return undefined;
 }

@@ -70,7 +70,9 @@ export async function listImageBlobs(source: BlobSource, top: Buffer, isPartial 
       if (found === undefined) throw new ImageError('NotFound', `the blob ${digest} is missing`);
       if (found !== size) throw new ImageError('InvalidArgument', `the blob ${digest} has ${found} bytes, not ${size}`);
       blobs[digest] = size;
-      if (isIndex && documents.push(await readDocumentBlob(source, digest)) > imageManifestsMax)
+      if (!isIndex) continue;
+      documents.push(await readDocumentBlob(source, digest));
+      if (documents.length > imageManifestsMax)
         throw new ImageError('InvalidArgument', `the image has more than ${imageManifestsMax} manifests`);
     }
   }

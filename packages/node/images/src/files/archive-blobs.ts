@@ -39,7 +39,7 @@ export class ArchiveBlobs implements BlobSource {
       const isSaved = 'Config' in entry;
       const manifest = isSaved ? await this.#manifestOf(entry) : await readDocumentBlob(this, entry.digest);
       const names = isSaved ? (entry.RepoTags ?? []).map((name) => parseReference(name).name) : namesOf(entry).slice(0, 1);
-      images.push({ names, digest: digestOf(manifest), blobs: await listImageBlobs(this, manifest, true) });
+      images.push({ names, digest: digestOf(manifest), blobs: await listImageBlobs(this, manifest, /* isPartial */ true) });
     }
     return images;
   }

@@ -91,7 +91,7 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
     async claims(resource, least) {
       const machine = await deps.readMachine(rootDir);
       const measured = new AbortController();
-      void volumeUsage.refresh(machine, true).then(() => measured.abort());
+      void volumeUsage.refresh(machine, /* isUrgent */ true).then(() => measured.abort());
       await sleepUnlessAborted(clock, volumeMeasuring.waitMs, measured.signal);
       const fillers = volumeUsage.growth[resource].fillers(least);
       return volumeUsage.volumes.flatMap(

@@ -43,12 +43,12 @@ export class ApiConfigSource implements ConfigSource {
 
   /** @returns undefined when there is no such object */
   readonly secretObject = (namespace: string, name: string): Promise<Secret | undefined> =>
-    this.#secrets.read(namespace, name, false);
+    this.#secrets.read(namespace, name, /* trustsWatch */ false);
 
   /** A source for the periodic refresh of volumes. It sends no request for a watched object that has not changed. */
   readonly watched: ConfigSource = {
-    configMap: (namespace, name) => this.configMap(namespace, name, true),
-    secret: (namespace, name) => this.secret(namespace, name, true),
+    configMap: (namespace, name) => this.configMap(namespace, name, /* trustsWatch */ true),
+    secret: (namespace, name) => this.secret(namespace, name, /* trustsWatch */ true),
   };
 
   /** Watches the pod's ConfigMaps and Secrets until `release`. Call it at every sync, which retries the reads that failed. */

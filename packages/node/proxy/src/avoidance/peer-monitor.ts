@@ -117,7 +117,7 @@ export class PeerMonitor {
 
   #checkPeer({ peer, pods, host }: Watched): void {
     const checkHost = () => {
-      if (peer.host !== undefined && !this.#deps.hostsSharePodPath) void this.#check(host, peer.host, true);
+      if (peer.host !== undefined && !this.#deps.hostsSharePodPath) void this.#check(host, peer.host, /* isCorroborated */ true);
     };
     // A host that returns with its pods must not stay marked until their next fault.
     if (host.isAvoided && (pods.isAvoided || host.silentChecks === 0)) checkHost();

@@ -32,9 +32,10 @@ export function isRenewal(placed: readonly PlacedOrder[], { server, hosts }: Pic
 
 /** Renewals are counted apart from new orders, so that those cannot hold them back. */
 export function hourlyRefusal(order: PlacedOrder, placed: readonly PlacedOrder[]): AcmeError | undefined {
-  const isNew = order.domains.length > 0;
-  const own = placed.filter(({ namespace, domains }) => namespace === order.namespace && domains.length > 0 === isNew);
-  const message = `a namespace may place ${namespaceOrders.count} ${isNew ? 'new orders' : 'renewals'} per hour`;
+  const kindOf = ({ domains }: PlacedOrder) => (domains.length > 0 ? 'new orders' : 'renewals');
+  const kind = kindOf(order);
+  const own = placed.filter((other) => other.namespace === order.namespace && kindOf(other) === kind);
+  const message = `a namespace may place ${namespaceOrders.count} ${kind} per hour`;
   return refusal(order, own, namespaceOrders, message);
 }
 

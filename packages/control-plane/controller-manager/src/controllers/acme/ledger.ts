@@ -55,10 +55,13 @@ function parseOrders({ data }: ConfigMap): readonly PlacedOrder[] {
 
 /** After a week, only the last certificate for each set of hostnames matters: it makes the next order a renewal. */
 function stillCounting(placed: readonly PlacedOrder[], nowMs: number): readonly PlacedOrder[] {
-  const last = new Set(
-    new Map(placed.filter(({ failed }) => !failed).map((order) => [order.server + order.hosts, order])).values(),
-  );
-  const keptMs = (order: PlacedOrder) => (order.failed ? accountOrders.windowMs : last.has(order) ? renewalMemoryMs : weekMs);
+  const lastByHosts = new Map<string, PlacedOrder>();
+  for (const order of placed) if (!order.failed) lastByHosts.set(order.server + order.hosts, order);
+  const last = new Set(lastByHosts.values());
+  const keptMs = (order: PlacedOrder) => {
+    if (order.failed) return accountOrders.windowMs;
+    return last.has(order) ? renewalMemoryMs : weekMs;
+  };
   return placed.filter((order) => order.atMs + keptMs(order) > nowMs);
 }
 

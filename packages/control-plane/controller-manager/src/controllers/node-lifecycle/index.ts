@@ -108,7 +108,10 @@ export const nodeLifecycleController: Controller = {
       leases,
       connects: (address, timeoutMs) =>
         connectTcp(address, timeoutMs, clock).then(
-          (socket) => socket.destroy().destroyed,
+          (socket) => {
+            socket.destroy();
+            return true;
+          },
           () => false,
         ),
     });

@@ -39,7 +39,10 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
     preFilter(state, { pod }, snapshot) {
       if (needsDevices(pod, devices) === false) return 'skip';
       // Preemption repeats the filters many times within a cycle. It frees no devices, so the results and the budget carry over.
-      if (snapshot.basis !== undefined && latest?.pod === pod) return void state.write(attemptKey, latest);
+      if (snapshot.basis !== undefined && latest?.pod === pod) {
+        state.write(attemptKey, latest);
+        return undefined;
+      }
       latest = undefined;
       const claims = readClaims(pod, devices);
       const deviceState = devices?.state;
@@ -51,7 +54,8 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
           : claims.map((claim) => claimProblem(pod, claim, devices)).find((text) => text !== undefined);
       if (problem !== undefined) return { rejection: rejection(problem) };
       latest = new Attempt(pod, claims, devices, deviceState, limits);
-      return void state.write(attemptKey, latest);
+      state.write(attemptKey, latest);
+      return undefined;
     },
     filter(state, _pod, { node }) {
       const result = node && state.read(attemptKey)?.on(node);
@@ -65,8 +69,8 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
           isReservedFor(claim, pod) ||
           (hasFinalizer(claim) && !claim.status?.reservedFor?.some((consumer) => consumer.uid !== uid)),
       );
-      for (const claim of leftovers) devices?.release(pod, claim, true);
-      for (const claim of releasable) devices?.release(pod, claim, false);
+      for (const claim of leftovers) devices?.release(pod, claim, /* isDisposable */ true);
+      for (const claim of releasable) devices?.release(pod, claim, /* isDisposable */ false);
       return leftovers.length + releasable.length === 0
         ? undefined
         : { message: 'releasing a ResourceClaim to allocate it again' };

@@ -56,9 +56,10 @@ function validateFailureRule(
   if (onExitCodes !== undefined) errors.push(...validateExitCodes(onExitCodes, names, `${at}.onExitCodes`));
   if (patterns.length > patternsMax) errors.push(tooMany(`${at}.onPodConditions`, patterns.length, patternsMax));
   errors.push(...patterns.flatMap((pattern, index) => validatePattern(pattern, `${at}.onPodConditions[${index}]`)));
-  const codes = onExitCodes !== undefined;
-  if (codes !== patterns.length > 0) return errors;
-  const why = codes
+  const hasCodes = onExitCodes !== undefined;
+  const hasPatterns = patterns.length > 0;
+  if (hasCodes !== hasPatterns) return errors;
+  const why = hasCodes
     ? 'specifying both OnExitCodes and OnPodConditions is not supported'
     : 'specifying one of OnExitCodes and OnPodConditions is required';
   return [...errors, invalidWithoutValue(at, why)];

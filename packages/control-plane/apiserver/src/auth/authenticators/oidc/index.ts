@@ -61,7 +61,7 @@ export function oidcAuthenticator(options: OidcOptions, tools: OidcTools): OidcA
   // The verified ID token names the endpoint, so the endpoint may name any issuer.
   const fetchClaims = async (endpoint: string, accessToken: string | undefined) => {
     const jwt = await (await keysOf(url)).get(endpoint, (text) => text.trim(), accessToken);
-    return verify(jwt, String(unverifiedPart(jwt, 1)?.['iss']));
+    return verify(jwt, String(unverifiedPart(jwt, 'payload')?.['iss']));
   };
   return {
     name: 'oidc',
@@ -69,7 +69,7 @@ export function oidcAuthenticator(options: OidcOptions, tools: OidcTools): OidcA
       await (await keysOf(url)).refresh();
     },
     async authenticateToken(token): Promise<TokenIdentity | undefined> {
-      const issuer = unverifiedPart(token, 1)?.['iss'];
+      const issuer = unverifiedPart(token, 'payload')?.['iss'];
       if (!namesOf(url).some((name) => name === issuer)) return undefined;
       try {
         const { claims, ...notes } = await withDistributedGroups(
@@ -115,7 +115,7 @@ async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audi
  */
 async function signingKey(token: string, keys: IssuerKeys, algorithms: readonly string[]): Promise<JWK> {
   const { compactVerify } = await import('jose');
-  const id = unverifiedPart(token, 0)?.['kid'];
+  const id = unverifiedPart(token, 'header')?.['kid'];
   const find = async () => {
     for (const key of await keys.candidates(id)) {
       const isValid = await compactVerify(token, key, { algorithms: [...algorithms] }).then(

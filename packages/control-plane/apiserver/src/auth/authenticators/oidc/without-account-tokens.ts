@@ -9,7 +9,7 @@ export function withoutAccountTokens(oidc: TokenAuthenticator, accountIssuers: r
   return {
     name: oidc.name,
     async authenticateToken(token, audiences) {
-      const claims = unverifiedPart(token, 1);
+      const claims = unverifiedPart(token, 'payload');
       const hasAccountIssuer = accountIssuers.some((issuer) => issuer === claims?.['iss']);
       if (hasAccountIssuer && claims?.['kubernetes.io'] !== undefined) return undefined;
       return oidc.authenticateToken(token, audiences);

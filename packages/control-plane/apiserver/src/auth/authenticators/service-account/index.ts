@@ -30,7 +30,7 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
   return {
     name: 'service-account',
     async authenticateToken(token, wanted) {
-      const issuer = unverifiedPart(token, 1)?.['iss'];
+      const issuer = unverifiedPart(token, 'payload')?.['iss'];
       if (typeof issuer !== 'string') return undefined;
       if (issuer !== legacyIssuer && !options.issuers.includes(issuer)) return undefined;
       const verified = await verifySignature(token, keysFor(token, options.keys()));
@@ -118,7 +118,7 @@ function extraOf({ pod, node }: BoundClaims, payload: JWTPayload): UserInfo['ext
 }
 
 function keysFor(token: string, all: readonly TokenKey[]): readonly TokenKey[] {
-  const id = unverifiedPart(token, 0)?.['kid'];
+  const id = unverifiedPart(token, 'header')?.['kid'];
   const key = all.find((one) => one.id === id);
   return key === undefined ? all : [key];
 }
