@@ -14,6 +14,8 @@ import { createReports } from './wiring/reports.js';
 import { compileRoutes } from './wiring/routes.js';
 import { createServers } from './wiring/servers.js';
 
+export type { Options };
+
 export const daemon = defineDaemon<Options>({
   name: 'gateway',
   description: 'Runs the Ingress and Gateway API controller, which routes HTTP requests to pods by host and path',

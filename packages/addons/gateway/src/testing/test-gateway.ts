@@ -18,8 +18,7 @@ import { createMetrics } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import { eventually } from '@flotilla/testing';
 import { WebSocketServer } from 'ws';
-import { daemon } from '../main.js';
-import type { Options } from '../options.js';
+import { daemon, type Options } from '../main.js';
 
 export interface Answer {
   readonly code: number | undefined;
