@@ -1,7 +1,7 @@
-import { createReadStream, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { createReadStream, readdirSync, rmSync, statSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { ConfigError, ignoreCodes } from '@flotilla/base';
+import { ConfigError, hasCode, ignoreCodes } from '@flotilla/base';
 import { pathExists } from '@flotilla/system';
 import { type Sink, sinkOf } from '../archive/archive-writer.js';
 import { type BackupOutline, isPartial } from '../archive/format.js';
@@ -56,13 +56,22 @@ async function replace(path: string, unfinished: string, isNewPartial: boolean, 
 
 /** Returns `STEM.PID.partial`, and deletes the paths of that form which killed processes have left. */
 function temporaryPath(stem: string): string {
-  const isRunning = (pid: number) => pid !== process.pid && existsSync(`/proc/${pid}`);
+  const isRunning = (pid: number) => pid !== process.pid && processExists(pid);
   const prefix = `${basename(stem)}.`;
   for (const name of namesIn(dirname(stem))) {
     const pid = name.startsWith(prefix) ? /^(\d+)\.partial$/.exec(name.slice(prefix.length))?.[1] : undefined;
     if (pid !== undefined && !isRunning(Number(pid))) rmSync(join(dirname(stem), name), { recursive: true, force: true });
   }
   return `${stem}.${process.pid}.partial`;
+}
+
+/** Probes with signal 0, because a /proc that is mounted with `hidepid` omits the processes of other users. */
+function processExists(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return !hasCode(error, 'ESRCH');
+  }
 }
 
 function namesIn(directory: string): readonly string[] {

@@ -36,6 +36,16 @@ test('a backup deletes the temporary file of a killed one, but not of a running 
   assert.deepEqual(readdirSync(directory), kept);
 });
 
+test("a backup keeps the temporary file of another user's process that /proc hides", async (t) => {
+  const directory = temporaryDirectory(t);
+  writeFileSync(join(directory, 'backup.99999999.partial'), '');
+  t.mock.method(process, 'kill', () => {
+    throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' });
+  });
+  await fileDestination(join(directory, 'backup'), silentReporter).save(writing('whole'), '');
+  assert.deepEqual(readdirSync(directory), ['backup', 'backup.99999999.partial']);
+});
+
 test('a repository needs a password, and S3 an explicit endpoint and credentials', () => {
   const environment = { RESTIC_PASSWORD: 'secret' };
   assert.throws(() => repositorySettings('/backups', undefined, {}), /needs a password/);
