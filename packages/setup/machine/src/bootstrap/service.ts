@@ -59,7 +59,6 @@ export function removePodCgroups(): void {
   if (status !== 0) console.error(`Warning: failed to remove ${top}; it disappears at the next boot. ${stderr}`);
 }
 
-/** Whether the machine was booted with systemd, by the test of sd_booted(3). */
 /**
  * Starts this machine's processes, and enables them at boot. Without systemd, they run in the
  * background until the next boot.
