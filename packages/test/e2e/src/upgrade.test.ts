@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, fileRequires, isolatedNetwork, program } from '@flotilla/testing';
+import { eventually, fileRequires, isolatedNetwork, program, releaseRun, requires } from '@flotilla/testing';
 import { output } from './harness/command.js';
 import { DatabaseClient } from './harness/database-client.js';
 import { writeImageArchive } from './harness/image-archive.js';
@@ -142,6 +142,23 @@ describe(`a control plane and a node of release ${release} are upgraded`, () => 
   test('no request to the site fails while the node is upgraded', () => upgrade('node'));
 
   test('on the upgraded node, a new pod gets the loaded image, the Secret and a Service', () => newPodWorks('upgraded'));
+
+  test('the node stays Ready while an upgrade outlasts its grace period', requires(releaseRun), async () => {
+    const readySince = () =>
+      sh('cp', `kubectl get node node -o 'jsonpath={..conditions[?(@.type=="Ready")].lastTransitionTime}'`);
+    const before = await readySince();
+    await sh(
+      'node',
+      `kubelet() { pgrep -of 'main[.]js kubelet'; }
+      old=$(kubelet)
+      flotilla upgrade apply &
+      until new=$(kubelet) && [ $new != $old ]; do sleep 0.05; done
+      kill -STOP $new; sleep 45; kill -CONT $new
+      wait $!`,
+    );
+    assert.deepEqual(await client.takeFailures(), []);
+    assert.equal(await readySince(), before);
+  });
 
   test('no acknowledged write to the API or the volume is lost', async () => {
     await Promise.all([client.stop(), writer.stop()]);

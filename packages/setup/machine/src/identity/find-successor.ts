@@ -4,10 +4,11 @@ import { type Host, type Machine, placeOf, type SavedCluster, type StateDir } fr
 import { type MachineIdentity, type NameFacts, successorOf } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { hasAddress } from '../bootstrap/address-change.js';
-import { connect, kubeletConnection, withClient } from '../bootstrap/api-clients.js';
+import { connect, withClient } from '../bootstrap/api-clients.js';
 import { readyMembers, withStore } from '../bootstrap/store-members.js';
 import { successorCheckMs } from '../limits.js';
 import { addressOf, storeMemberOf } from './local-member.js';
+import { kubeletConnectionWithPeers } from './peer-connection.js';
 
 export function identityOf(saved: SavedCluster, host: Host): MachineIdentity {
   return { ...host, machineId: saved.machine?.id, memberId: ownMemberId(saved, host) };
@@ -37,7 +38,7 @@ export async function findSuccessor(
   const self = identityOf(saved, host);
   const peers = storeMemberOf(saved)?.peerAddresses ?? [];
   const [node, store] = await Promise.allSettled([
-    machine && readNode(state, saved, machine, peers, withinMs),
+    machine && readNode(state, saved, machine, withinMs),
     readStore(state, self, peers, withinMs),
   ]);
   return successorOf(self, {
@@ -50,14 +51,12 @@ export async function findSuccessor(
 /** Also queries the other control planes, because the API server of one whose member was removed does not work. */
 async function readNode(
   state: StateDir,
-  { cluster }: SavedCluster,
+  saved: SavedCluster,
   machine: Machine,
-  peers: readonly string[],
   withinMs: number,
 ): Promise<Persisted<Node> | undefined> {
-  const connection = await kubeletConnection(state, machine);
-  const servers = [...connection.servers, ...peers.map((address) => `https://${address}:${cluster.apiPort}`)];
-  return firstResponse(servers, withinMs, (server, signal) =>
+  const connection = await kubeletConnectionWithPeers(state, saved, machine);
+  return firstResponse(connection.servers, withinMs, (server, signal) =>
     withClient(connect({ ...connection, servers: [server] }), (client) =>
       client.resource(resourceTypes.nodes).get(machine.host.name, { signal }).catch(ignoreNotFound),
     ),

@@ -26,6 +26,7 @@ import { readyMembers } from '../bootstrap/store-members.js';
 import { runStoreCommand, storeMemberOf } from '../identity/local-member.js';
 import { nodeWaitMs } from '../limits.js';
 import type { NamedStep, Print } from '../steps/operation.js';
+import { withHeartbeats } from '../upgrade/heartbeats.js';
 import { waitForReportedVersion } from '../upgrade/machine-versions.js';
 import { waitFor } from '../wait-for.js';
 import { outageWarning } from './outage.js';
@@ -62,15 +63,17 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
       async run() {
         // Print the progress line first, because stopping the unit blocks the event loop.
         console.error(`${progressPrefix}Stopping the processes of this machine`);
-        await withProgress(() => 'Stopping processes', stopForUpgrade(state));
+        await withHeartbeats(state, saved, () => withProgress(() => 'Stopping processes', stopForUpgrade(state)));
       },
     },
     {
       id: 'start',
       title: 'Start the daemons',
       async run() {
-        print(`[upgrade] Processes run by ${await startService(state)}`);
-        await waitForHealthyProcesses(state);
+        await withHeartbeats(state, saved, async () => {
+          print(`[upgrade] Processes run by ${await startService(state)}`);
+          await waitForHealthyProcesses(state);
+        });
         await predecessorsReplaced(state);
       },
     },

@@ -1,0 +1,18 @@
+import type { ConnectionConfig } from '@flotilla/client';
+import type { Machine, SavedCluster, StateDir } from '@flotilla/cluster';
+import { kubeletConnection } from '../bootstrap/api-clients.js';
+import { storeMemberOf } from './local-member.js';
+
+/** The kubelet's connection. On a control plane, it also has the other control planes, for when the local API server is down. */
+export async function kubeletConnectionWithPeers(
+  state: StateDir,
+  saved: SavedCluster,
+  machine: Machine,
+): Promise<ConnectionConfig> {
+  const connection = await kubeletConnection(state, machine);
+  const peers = storeMemberOf(saved)?.peerAddresses ?? [];
+  return {
+    ...connection,
+    servers: [...connection.servers, ...peers.map((address) => `https://${address}:${saved.cluster.apiPort}`)],
+  };
+}
