@@ -7,6 +7,7 @@ export {
   type Fields,
   fixed64,
   flag,
+  int32,
   integer,
   integers,
   Message,
