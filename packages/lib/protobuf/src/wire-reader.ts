@@ -60,18 +60,22 @@ export class WireReader {
 
   /** A signed 64-bit integer: a number if that is exact, otherwise a bigint. */
   safeInteger(): number | bigint {
-    const long = this.#varint();
-    const value = toNumber(long);
-    return Number.isSafeInteger(value) ? value : toBigInt(long);
+    return toSafeInteger(this.#varint());
   }
 
-  /** The values of a repeated integer field, packed or not. */
+  /** The values of a repeated integer field, packed or not. Beyond 2^53 they lose precision: see `safeIntegers`. */
   integers(): number[] {
-    if (this.type === wireTypes.varint) return [this.integer()];
-    // The cast is safe, because protobufjs returns Longs if the `long` package is installed, and it always
-    // is.
-    const longs = this.#read(wireTypes.bytes, (reader) => reader.int64s()) as protobuf.Long[];
-    return longs.map(toNumber);
+    return this.#varints().map(toNumber);
+  }
+
+  /** Like `int32`, for a repeated field, packed or not. */
+  int32s(): number[] {
+    return this.#varints().map(({ low }) => low | 0);
+  }
+
+  /** Like `safeInteger`, for a repeated field, packed or not. */
+  safeIntegers(): (number | bigint)[] {
+    return this.#varints().map(toSafeInteger);
   }
 
   double(): number {
@@ -105,6 +109,12 @@ export class WireReader {
     return this.#read(wireTypes.varint, readInt64);
   }
 
+  #varints(): protobuf.Long[] {
+    if (this.type === wireTypes.varint) return [this.#varint()];
+    // The cast is safe, because protobufjs returns Longs if the `long` package is installed, and it always is.
+    return this.#read(wireTypes.bytes, (reader) => reader.int64s()) as protobuf.Long[];
+  }
+
   #read<T>(type: number, read: (reader: protobuf.BufferReader) => T): T {
     if (this.type !== type) throw new WireError(`wrong wire type ${this.type} for field ${this.number}`, { code: 'wrong-type' });
     try {
@@ -122,6 +132,11 @@ const readString = (reader: protobuf.BufferReader): string => reader.string();
 
 function toNumber({ high, low }: protobuf.Long): number {
   return high * 2 ** 32 + (low >>> 0);
+}
+
+function toSafeInteger(long: protobuf.Long): number | bigint {
+  const value = toNumber(long);
+  return Number.isSafeInteger(value) ? value : toBigInt(long);
 }
 
 function toBigInt({ high, low }: protobuf.Long): bigint {

@@ -101,6 +101,15 @@ test('accepts what other protobuf encoders write: packed integers and split mess
   assert.deepEqual(decode('ScaleSpec', integer(1, 2 ** 32 - 1)), { replicas: -1 });
 });
 
+test('a packed int64 stays exact, and a packed int32 is truncated to 32 bits', () => {
+  const packed = Buffer.from('8180808080808010' + 'ffffffff0f', 'hex'); // 2^53 + 1 and 2^32 - 1
+  assert.deepEqual(decode('PodSecurityContext', field(4, packed)), { supplementalGroups: [2n ** 53n + 1n, 2 ** 32 - 1] });
+  assert.deepEqual(decode('PodFailurePolicyOnExitCodesRequirement', field(2, 'In'), field(3, packed)), {
+    operator: 'In',
+    values: [1, -1],
+  });
+});
+
 test('limits the nesting of schemas and of raw JSON', () => {
   let schema = field(5, 'string');
   for (let level = 0; level < bodyDepthMax; level++) schema = field(28, schema);

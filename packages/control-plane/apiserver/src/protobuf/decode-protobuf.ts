@@ -1,5 +1,5 @@
 import { isRecord, setOwnProperty } from '@flotilla/api';
-import { WireError, WireReader, wireTypes } from '@flotilla/protobuf';
+import { WireError, WireReader } from '@flotilla/protobuf';
 import { checkDepth, readIntOrString, readQuantity, readRawJson, readTime } from './decode-wrappers.js';
 import type { Envelope } from './envelope.js';
 import { type FieldType, type Message, type MessageField, messageOf, type SchemaUnion } from './messages.js';
@@ -62,8 +62,8 @@ function readField(target: Fields, reader: WireReader, { name, type, omitsZero }
  * may pack several integers into it.
  */
 function readItems(list: unknown[], reader: WireReader, of: FieldType, depth: number): unknown[] {
-  const isPacked = reader.type === wireTypes.bytes && (of.type === 'int32' || of.type === 'int64');
-  if (isPacked) for (const item of reader.integers()) list.push(item);
+  if (of.type === 'int32') for (const item of reader.int32s()) list.push(item);
+  else if (of.type === 'int64') for (const item of reader.safeIntegers()) list.push(item);
   else list.push(readValue(reader, of, depth));
   return list;
 }

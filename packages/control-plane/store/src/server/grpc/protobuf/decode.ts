@@ -43,7 +43,7 @@ function readField(reader: WireReader, field: Field, into: Record<string, unknow
   }
   into[name] ??= [];
   const list = into[name] as unknown[]; // The cast is safe, because a repeated field is always stored as an array.
-  if (type.kind === 'enum') for (const value of reader.integers()) list.push(value | 0);
+  if (type.kind === 'enum') for (const value of reader.int32s()) list.push(value);
   else list.push(readValue(reader, field, undefined, depth));
 }
 
