@@ -2,13 +2,24 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { systemClock, systemRandom } from '@flotilla/process';
+import { GrpcError, statusNumbers } from '@flotilla/protobuf/grpc-wire';
 import { openNative } from '@flotilla/store-client';
 import { openEtcd } from '@flotilla/store-client/etcd';
 import { recordingTracer } from '@flotilla/tracing/testing';
 import { serveForTest } from '../testing/serve-for-test.js';
+import { tracedCall } from './traced-call.js';
 
 const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
 const key = new Uint8Array([97]);
+
+test('a span records the status code of a gRPC error, and Internal for an unexpected error', async () => {
+  const { tracer, spans } = recordingTracer(0);
+  const parent = `00-${traceId}-00f067aa0ba902b7-01`;
+  for (const error of [new GrpcError('NotFound', 'unknown service'), new Error('unexpected')])
+    await assert.rejects(tracedCall(tracer, 'grpc.health.v1.Health/Check', parent, () => Promise.reject(error)));
+  const codes = spans.map((span) => span.attributes['rpc.grpc.status_code']);
+  assert.deepEqual(codes, [statusNumbers.NotFound, statusNumbers.Internal]);
+});
 
 for (const [name, open] of [
   ['native', openNative],

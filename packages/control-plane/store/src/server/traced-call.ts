@@ -1,7 +1,6 @@
-import { isStoreError } from '@flotilla/mvcc';
 import { statusNumbers } from '@flotilla/protobuf/grpc-wire';
 import type { Tracer } from '@flotilla/tracing';
-import { grpcCode } from './etcd/errors.js';
+import { grpcCodeOf } from './etcd/errors.js';
 
 /**
  * Runs a call inside a span if tracing is enabled.
@@ -22,7 +21,7 @@ export function tracedCall<T>(
       span.set({ 'rpc.grpc.status_code': statusNumbers.OK });
       return answer;
     } catch (error) {
-      span.set({ 'rpc.grpc.status_code': isStoreError(error) ? grpcCode(error.code) : statusNumbers.Internal });
+      span.set({ 'rpc.grpc.status_code': grpcCodeOf(error) });
       throw error;
     }
   });

@@ -1,10 +1,9 @@
-import { isStoreError } from '@flotilla/mvcc';
 import { statusNumbers } from '@flotilla/protobuf/grpc-wire';
 import type { CallCounts, CallMetrics } from '../call-metrics.js';
 import { tracedCall } from '../traced-call.js';
 import type { Operation, StreamOperation } from './call.js';
 import { type StreamCall, streamCalls, type UnaryCall, unaryCalls } from './calls.js';
-import { grpcCode } from './errors.js';
+import { grpcCodeOf } from './errors.js';
 
 /** Returns all served RPCs wrapped with metrics and tracing. The front ends dispatch to these. */
 export function countedCalls(metrics: CallMetrics): {
@@ -35,7 +34,7 @@ function counted(operation: Operation, counts: CallCounts): Operation {
       counts.ended(statusNumbers.OK);
       return response;
     } catch (error) {
-      counts.ended(codeOf(error));
+      counts.ended(grpcCodeOf(error));
       throw error;
     }
   };
@@ -65,7 +64,7 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
           sink.end();
         },
         fail(error) {
-          end(codeOf(error));
+          end(grpcCodeOf(error));
           sink.fail(error);
         },
       },
@@ -84,8 +83,4 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
       },
     };
   };
-}
-
-function codeOf(error: unknown): number {
-  return isStoreError(error) ? grpcCode(error.code) : statusNumbers.Internal;
 }

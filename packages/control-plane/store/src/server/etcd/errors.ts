@@ -1,4 +1,4 @@
-import type { StoreError, StoreErrorCode } from '@flotilla/mvcc';
+import { isStoreError, type StoreError, type StoreErrorCode } from '@flotilla/mvcc';
 import { GrpcError, type StatusCode, statusNumbers } from '@flotilla/protobuf/grpc-wire';
 
 /** Maps store errors to the gRPC codes that etcd uses for them (`rpctypes/error.go`). */
@@ -27,6 +27,12 @@ const codes: Readonly<Record<StoreErrorCode, StatusCode>> = {
 
 export function grpcCode(code: StoreErrorCode): number {
   return statusNumbers[codes[code]];
+}
+
+/** The status code that a gRPC client receives when its call fails with `error`. */
+export function grpcCodeOf(error: unknown): number {
+  if (isStoreError(error)) return grpcCode(error.code);
+  return error instanceof GrpcError ? statusNumbers[error.code] : statusNumbers.Internal;
 }
 
 /** Formats an error as grpc-go does. etcd uses this form in a watch's `cancel_reason`. */

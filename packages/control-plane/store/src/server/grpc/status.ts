@@ -1,7 +1,7 @@
 import { errorMessage, type Logger } from '@flotilla/base';
 import { isStoreError } from '@flotilla/mvcc';
-import { encodeStatusMessage, GrpcError, statusNumbers } from '@flotilla/protobuf/grpc-wire';
-import { grpcCode } from '../etcd/errors.js';
+import { encodeStatusMessage, GrpcError } from '@flotilla/protobuf/grpc-wire';
+import { grpcCodeOf } from '../etcd/errors.js';
 import { encodeHeaders } from './http2/hpack-encoder.js';
 
 /** An HTTP-level error, for a request that is not valid gRPC. */
@@ -50,8 +50,6 @@ function statusHeaders(error: unknown, log: Logger): readonly (readonly [string,
 
 /** Returns the gRPC status code of an error. Unexpected errors are logged. */
 function codeOf(error: unknown, log: Logger): number {
-  if (isStoreError(error)) return grpcCode(error.code);
-  if (error instanceof GrpcError) return statusNumbers[error.code];
-  log.error({ err: error }, 'gRPC request failed unexpectedly');
-  return statusNumbers.Internal;
+  if (!isStoreError(error) && !(error instanceof GrpcError)) log.error({ err: error }, 'gRPC request failed unexpectedly');
+  return grpcCodeOf(error);
 }
