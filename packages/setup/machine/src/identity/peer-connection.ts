@@ -11,8 +11,7 @@ export async function kubeletConnectionWithPeers(
 ): Promise<ConnectionConfig> {
   const connection = await kubeletConnection(state, machine);
   const peers = storeMemberOf(saved)?.peerAddresses ?? [];
-  return {
-    ...connection,
-    servers: [...connection.servers, ...peers.map((address) => `https://${address}:${saved.cluster.apiPort}`)],
-  };
+  const servers = [...connection.servers, ...peers.map((address) => `https://${address}:${saved.cluster.apiPort}`)];
+  // A client reloads its connection from `source` every minute, and would otherwise lose the peers.
+  return { ...connection, servers, ...(connection.source && { source: { ...connection.source, servers } }) };
 }
