@@ -1,3 +1,4 @@
+// @test bundle
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { microTimeText, resourceTypes } from '@flotilla/api';
