@@ -40,6 +40,6 @@ export function saveMachine(state: StateDir, machine: Machine): void {
 
 /** Stops the supervisor and its daemons. Pods keep running. */
 export async function stopDaemons(state: StateDir): Promise<void> {
-  stopService();
+  await stopService();
   await stopProcesses(state);
 }

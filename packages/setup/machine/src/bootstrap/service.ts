@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { flotillaCommand, type StateDir } from '@flotilla/cluster';
@@ -99,10 +99,16 @@ export function saveProxyVariables(stateDir: string, environment: NodeJS.Process
 
 /**
  * Stops the unit until the next start or boot. Without systemd, the caller must stop the
- * supervisor.
+ * supervisor. Stopping can take a minute, during which an upgrade must keep sending heartbeats, so it does not block.
  */
-export function stopService(): void {
-  if (hasSystemd() && pathExists(unitFile)) systemctl('stop', unit);
+export async function stopService(): Promise<void> {
+  if (!hasSystemd() || !pathExists(unitFile)) return;
+  await new Promise<void>((resolve, reject) => {
+    execFile('systemctl', ['stop', unit], (error, _stdout, stderr) => {
+      if (error === null) resolve();
+      else reject(new ConfigError(`systemctl stop ${unit} failed: ${stderr.trim() || error.message}`));
+    });
+  });
 }
 
 /** Stops, disables and deletes the systemd unit, if there is one. */

@@ -32,7 +32,7 @@ export async function stopCluster(state: StateDir, { force = false, remove = fal
       // Terminate the pods explicitly, because on a machine set up by `init` or `join`, stopping the
       // supervisor leaves them running.
       await control.terminatePods();
-      stopService();
+      await stopService();
     }
     const stopped = await stopProcesses(state);
     if (saved?.cluster.bridge !== undefined) await new Namespaces(state.hosts).end(systemClock);

@@ -61,7 +61,6 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
       title: 'Stop the daemons',
       warning: () => outageWarning(state),
       async run() {
-        // Print the progress line first, because stopping the unit blocks the event loop.
         console.error(`${progressPrefix}Stopping the processes of this machine`);
         await withHeartbeats(state, saved, () => withProgress(() => 'Stopping processes', stopForUpgrade(state)));
       },

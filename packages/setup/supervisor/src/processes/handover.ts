@@ -34,14 +34,14 @@ export function hasPredecessor(state: PidDirectory, { name }: ProcessSpec): bool
 export async function stopAllBut(
   state: StateDir,
   kept: readonly ProcessSpec[],
-  preventRestart: () => void,
+  preventRestart: () => unknown,
   clock: Clock,
 ): Promise<void> {
   for (const { name } of kept) if (isRunning(state, name)) renameSync(pidFile(state, name), pidFile(state, name + suffix));
   const supervisor = state.loadSupervisor();
   // A supervisor of any release stops all its processes on SIGTERM.
   if (supervisor !== undefined) signalProcess(supervisor, 'SIGKILL');
-  preventRestart();
+  await preventRestart();
   while (supervisor !== undefined && isAlive(supervisor)) await sleep(clock, stageProbeIntervalMs);
   await Promise.all(kept.map(releaseTraffic));
   const stageOf = new Map(state.load()?.specs.map(({ name, stage }) => [name, stage]));
