@@ -14,7 +14,7 @@ import { ticksPerSecond } from './harness/process-usage.js';
 import type { Report } from './harness/report.js';
 import type { Figures } from './harness/rounds.js';
 
-const scenarios = { clone: measureClone, up: (tree: string) => measureUp(tree, 'scripts/flotilla', 'up'), edit: measureEdit };
+const starts = { clone: measureClone, up: measureBuilt };
 const editedModule = 'packages/node/kubelet/src/pod-model/admission';
 
 interface Flags {
@@ -25,7 +25,7 @@ interface Flags {
 
 export const benchWaiting: Command = benchmark('waiting', compare)
   .description('What a user waits for: the first "scripts/up" of a clone, "up" from a built tree, and a unit test after an edit')
-  .addOption(namesOption('only', 'scenarios', Object.keys(scenarios)))
+  .addOption(namesOption('only', 'scenarios', [...Object.keys(starts), 'edit']))
   .addOption(roundsOption())
   .option('--baseline <directory>', 'a checkout of another version, to compare with')
   .addHelpText(
@@ -36,10 +36,20 @@ export const benchWaiting: Command = benchmark('waiting', compare)
 async function compare({ only, rounds, baseline }: Flags, report: Report): Promise<void> {
   const trees: Record<string, string> = { flotilla: await installClone(checkout) };
   if (baseline !== undefined) trees['baseline'] = await installClone(resolve(baseline));
-  for (const [name, measure] of Object.entries(scenarios).filter(([one]) => only.includes(one))) {
-    report.startSection(name);
-    if (name !== 'clone') for (const tree of Object.values(trees)) await runIn(tree, 'scripts/build');
-    await report.addTable(trees, rounds, measure);
+  // Both kinds of start take turns in one table, because a machine's speed drifts by more than the build costs.
+  const subjects: Record<string, () => Promise<Figures>> = {};
+  for (const [name, measure] of Object.entries(starts)) {
+    if (!only.includes(name)) continue;
+    for (const [build, tree] of Object.entries(trees)) subjects[`${build}, ${name}`] = () => measure(tree);
+  }
+  if (Object.keys(subjects).length > 0) {
+    report.startSection('start');
+    await report.addTable(subjects, rounds, (measure) => measure());
+  }
+  if (only.includes('edit')) {
+    report.startSection('edit');
+    for (const tree of Object.values(trees)) await runIn(tree, 'scripts/build');
+    await report.addTable(trees, rounds, measureEdit);
   }
 }
 
@@ -62,6 +72,11 @@ async function measureClone(tree: string): Promise<Figures> {
   const built = untracked.split('\0').filter((path) => !/^$|^\.tools\/|node_modules\/$/.test(path));
   for (const path of [...built, 'node_modules/.flotilla-built']) rmSync(join(tree, path), { recursive: true, force: true });
   return measureUp(tree, 'scripts/up');
+}
+
+async function measureBuilt(tree: string): Promise<Figures> {
+  await runIn(tree, 'scripts/build');
+  return measureUp(tree, 'scripts/flotilla', 'up');
 }
 
 /** Times a command that starts a new cluster with the default settings. */
