@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAllFiles, findProgram, onHostNetwork } from '@flotilla/testing';
@@ -111,7 +111,7 @@ async function startWithBuildCache(): Promise<DockerEngine> {
 /** Imports a local replacement for the public busybox image. */
 async function importBusybox(project: ComposeProject): Promise<void> {
   const bin = join(project.directory, '.busybox/bin');
-  cpSync(findProgram('busybox')!, join(bin, 'busybox'), { dereference: true });
+  cpSync(realpathSync(findProgram('busybox')!), join(bin, 'busybox'));
   for (const applet of ['sh', 'httpd']) symlinkSync('busybox', join(bin, applet));
   await project.shell('tar -C .busybox -c . | docker import - busybox:1.37');
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@flotilla/testing';
@@ -97,7 +97,7 @@ export class SystemdHost {
 
   /** Copies a file or directory of this machine into a container. */
   copy(source: string, target: string): void {
-    cpSync(source, join(this.#root, target), { recursive: true, dereference: true });
+    cpSync(realpathSync(source), join(this.#root, target), { recursive: true, dereference: true });
   }
 
   /** Switches the host on and waits for SSH. */

@@ -1,7 +1,7 @@
 // @test tier=release cluster=small timeout=60m
 
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { flotillaVersion } from '@flotilla/process';
@@ -24,7 +24,7 @@ for (const major of [10, 11, 12])
     const env = { PATH: `${directory}/node_modules/.bin:${dirname(process.execPath)}:${process.env['PATH']}` };
     const sh = (script: string) => output('sh', ['-ec', script, checkout], { cwd: directory, env, timeoutMs });
     // Any small executable stands in for the Node.js of the archive.
-    cpSync('/bin/sh', join(directory, 'small/bin/node'), { dereference: true });
+    await sh('install -D /bin/sh small/bin/node');
     await sh('node "$0/packages/setup/machine/dist/distribution/main.js" --node small');
     const tarball = `flotilla-${flotillaVersion}.tgz`;
     assert.ok(readdirSync(join(directory, 'dist')).includes(tarball));
