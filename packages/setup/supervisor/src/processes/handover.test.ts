@@ -27,6 +27,13 @@ const gateway: ProcessSpec = {
   stage: 0,
 };
 
+test('the stop fails if the service manager cannot be kept from restarting the supervisor', async (t) => {
+  const state = new StateDir(mkdtempSync(join(tmpdir(), 'handover-')));
+  t.after(() => rmSync(state.root, { recursive: true }));
+  const preventRestart = () => Promise.reject(new Error('systemctl failed'));
+  await assert.rejects(stopAllBut(state, [], preventRestart, systemClock), /systemctl failed/);
+});
+
 test('a kept gateway outlives its supervisor until a stop or a takeover, during which requests wait', async (t) => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'handover-')));
   t.after(() => rmSync(state.root, { recursive: true }));
