@@ -36,7 +36,7 @@ test('a cluster gets the pages of the releases that it has not had', () => {
 test('advisories come first, and only those about what the cluster has', () => {
   assert.doesNotMatch(notes('0.5.0'), /Paths that skip a login|Resource claims/);
   assert.equal(
-    notes('0.5.0', { present: new Set(['sites']) }).split('\n')[1],
+    notes('0.5.0', { present: new Set(['sites']) }, '0.6.0').split('\n')[1],
     '  Advisory: Paths that skip a login (the cluster has Ingresses or Gateways)',
   );
 });
@@ -62,7 +62,7 @@ test('the switches that an upgrade will turn on say how to opt in, and whether t
 
 test('once a control plane is upgraded, notes stay for the other machines, and switches follow their annotations', () => {
   const machines = [machine('control plane', '0.6.0'), machine('control plane', '0.5.0')];
-  const printed = notes('', { machines, kept: new Set(['named-escalate', 'exec-with-get']) });
+  const printed = notes('', { machines, kept: new Set(['named-escalate', 'exec-with-get']) }, '0.6.0');
   assert.match(printed, /Advisory: Revoked access/);
   assert.deepEqual(printed.match(/(?<=Legacy switch )[\w-]+/g), ['named-escalate', 'exec-with-get']);
 });
