@@ -34,6 +34,11 @@ describe('docker compose up', () => {
     output(kubectlBinaries().at(-1)!.path, ['--kubeconfig', kubeconfig(), ...args], { timeoutMs: 150_000 });
   const flotilla = (...args: string[]): Promise<string> => compose('exec', '-T', 'control-plane-1', 'flotilla', ...args);
   const write = (file: string, text: string): void => project.write(file, text);
+  /** The engine is shared, and also has the volumes of other projects. */
+  const ownVolumes = async (prefix: string): Promise<string[]> => {
+    const { name } = JSON.parse(await compose('config', '--format=json'));
+    return (await project.docker('volume', 'ls', '--quiet', `--filter=name=^${name}_${prefix}`)).trim().split('\n');
+  };
 
   before(async () => {
     project = await useComposeProject();
@@ -241,7 +246,7 @@ describe('docker compose up', () => {
     const uid = (): Promise<string> => kubectl('get', 'ingress', 'myapp', '-o', 'jsonpath={.metadata.uid}');
     const original = await uid();
     await compose('down');
-    const perHost = (await project.docker('volume', 'ls', '--quiet', '--filter=name=^flotilla.*_pki-')).trim().split('\n');
+    const perHost = await ownVolumes('pki-');
     assert.equal(perHost.length, 10);
     await project.docker('volume', 'rm', ...perHost);
     await compose('up', '-d', '--wait');
@@ -253,8 +258,7 @@ describe('docker compose up', () => {
     const uid = (): Promise<string> => kubectl('get', 'ingress', 'myapp', '-o', 'jsonpath={.metadata.uid}');
     const original = await uid();
     await compose('down');
-    const volumes = await project.docker('volume', 'ls', '--quiet', '--filter=name=^flotilla.*_control-plane-2$');
-    await project.docker('volume', 'rm', volumes.trim());
+    await project.docker('volume', 'rm', ...(await ownVolumes('control-plane-2')));
     await compose('up', '-d', '--wait');
     assert.equal(await uid(), original);
     await eventually(async () =>
