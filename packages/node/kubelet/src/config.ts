@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { isRecord, type Taint } from '@flotilla/api';
 import { errorMessage, parseSubnet, type Subnet } from '@flotilla/base';
 import { ConfigError, hasCloudController, requiredFlag, tlsPolicy } from '@flotilla/process';
-import { defaultReservedMemory, reservesMemoryPerPod } from './configuration/allocatable-default.js';
+import { defaultReservedMemory } from './configuration/allocatable-default.js';
 import { type CertificateSettings, certificateSettings } from './configuration/certificate-settings.js';
 import { configurationProblems } from './configuration/configuration-problems.js';
 import { isDerivedSignal, readThresholds, type Threshold } from './configuration/eviction-thresholds.js';
@@ -43,8 +43,6 @@ export interface KubeletConfig {
   readonly nodeLabels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
   readonly maxPods: number;
-  /** Whether memory is reserved for each pod, in addition to `kubeReserved`. */
-  readonly reservesPerPod?: boolean;
   readonly nodeStatusUpdateMs: number;
   readonly imageCatalog: string | undefined;
   readonly hostRoutes: boolean;
@@ -95,7 +93,7 @@ export interface GivenConfiguration {
 
 /** @throws ConfigError naming the invalid flag or configuration field */
 export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}): KubeletConfig {
-  const { settings, effective, fields, reservesPerPod } = resolveSettings(flags, given);
+  const { settings, effective, fields } = resolveSettings(flags, given);
   const { runtime, criSocket } = runtimeAt(settings.containerRuntimeEndpoint);
   for (const server of settings.clusterDNS)
     if (isIP(server) === 0) throw new ConfigError(`--cluster-dns: "${server}" is not an IP address`);
@@ -127,7 +125,6 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
     nodeLabels,
     taints: settings.registerWithTaints,
     maxPods: maxPodsOf(settings),
-    reservesPerPod,
     nodeStatusUpdateMs: settings.nodeStatusUpdateFrequency,
     imageCatalog: flags.imageCatalog === undefined ? undefined : resolve(flags.imageCatalog),
     hostRoutes: flags.podNetwork === 'host-routes',
@@ -168,14 +165,13 @@ function resolveSettings(
   let fields = withFieldFlags({ ...members, ...fieldsFromFlags(flags, isGiven) }, flags);
   const { defaultReservedMemory: quantity, rootDir } = flags;
   const memory = quantity && defaultReservedMemory(fields, { quantity, memoryBytes: totalmem(), rootDir, warn: warnOfLegacy });
-  const reservesPerPod = Boolean(memory) && reservesMemoryPerPod({ rootDir, warn: warnOfLegacy });
   const reserved = fields['kubeReserved'] ?? {};
   if (memory && isRecord(reserved)) fields = { ...fields, kubeReserved: { ...reserved, memory } };
   try {
     const resolved = resolveConfiguration(kubeletConfiguration, fields);
     const ineffective = [...resolved.ineffective, ...ineffectiveValues(resolved.settings)];
     if (ineffective.length > 0) warn?.(ineffective);
-    return { ...resolved, fields, reservesPerPod };
+    return { ...resolved, fields };
   } catch (error) {
     throw new ConfigError(`--config: ${errorMessage(error)}`);
   }

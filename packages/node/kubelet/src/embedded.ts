@@ -21,7 +21,7 @@ export interface EmbeddedKubeletOptions {
   readonly disk: HollowDisk;
   /** `KubeletConfiguration` fields. */
   readonly configuration?: Readonly<Record<string, unknown>>;
-  /** Whether the memory reservation grows with the number of pods. */
+  /** @deprecated The memory reservation is fixed. Set `kubeReserved` in `configuration`. */
   readonly reservesPerPod?: boolean;
   /** Aborts when the machine is about to shut down. */
   readonly hostShutdown?: AbortSignal;
@@ -29,10 +29,11 @@ export interface EmbeddedKubeletOptions {
 
 /** Runs a kubelet without a server, with the client's clock, randomness and log, until the signal aborts. */
 export function runEmbeddedKubelet(client: ApiClient, options: EmbeddedKubeletOptions, signal: AbortSignal): Promise<void> {
-  const { name, address, rootDir, runtime, disk, configuration, reservesPerPod = false } = options;
+  const { name, address, rootDir, runtime, disk, configuration } = options;
   const { clock, random, log } = client;
+  if (options.reservesPerPod) log.warn({}, 'reservesPerPod has no effect; set kubeReserved to reserve more memory');
   const node = { name, address, folder: rootDir, tls: { cert: '-', key: '-' } };
-  const config = { ...hollowConfig(node, { enableServer: false, ...configuration }), resolvConf: '', reservesPerPod };
+  const config = { ...hollowConfig(node, { enableServer: false, ...configuration }), resolvConf: '' };
   return new Kubelet(config, {
     client,
     runtime,

@@ -20,7 +20,6 @@ import type { NodeAgent } from './node/node-agent.js';
 import type { Readiness } from './node/node-object.js';
 import { allowNetworkProbes, watchProbeResults } from './node/node-probes.js';
 import { PodCidr, usablePodCidrs } from './node/pod-cidr.js';
-import { reservedForPods } from './node/reserved.js';
 import { RuntimeMonitor } from './node/runtime-monitor.js';
 import { realHost } from './node-host.js';
 import { podUid } from './pod-model/pod-state.js';
@@ -106,7 +105,6 @@ export class Kubelet {
       pressures: () => this.#eviction.conditions,
       capabilities: () => this.#monitor.capabilities,
       volumesInUse: () => this.#storage.csi.volumesInUse(),
-      reservedForPods: () => reservedForPods(config, this.#workers.active().length),
       withDevices: (status) => this.#devices.withCapacity(status),
     });
     recordNodeEvents(context, this.#nodes);

@@ -105,7 +105,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     listFlag(command, 'eviction-hard', 'hard eviction thresholds, such as memory.available<100Mi,nodefs.available<10%');
     command.option(
       '--default-reserved-memory <quantity>',
-      'kubeReserved memory if the configuration reserves none: at most a third of the memory, plus 32Mi for every ten pods',
+      'kubeReserved memory if the configuration reserves none; at most a third of the memory',
     );
     durationFlag(command, 'ended-logs-max-age', 'how long to keep the logs of deleted containers', '24h');
     integerFlag(command, 'ended-logs-max-mib', 'maximum size in MiB of the logs of deleted containers; 0 keeps none', 256, {

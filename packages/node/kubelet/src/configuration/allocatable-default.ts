@@ -8,8 +8,6 @@ import { pathExists } from '@flotilla/system';
 export const enforcementMarker = 'enforce-allocatable';
 /** With this marker, `--default-reserved-memory` applies. */
 export const reservationMarker = 'reserve-memory';
-/** With this marker, the default reservation grows with the number of pods. */
-export const podReservationMarker = 'reserve-pod-memory';
 /** With this marker, a `hostPath` PersistentVolume that has mount options is not mounted. */
 export const mountOptionsMarker = 'check-mount-options';
 
@@ -65,14 +63,4 @@ export function defaultReservedMemory(
     return undefined;
   }
   return `${Math.floor(Math.min(quantityValue(quantity), memoryBytes * reservedFractionMax) / 2 ** 20)}Mi`;
-}
-
-/** Whether the default reservation grows with the number of pods. An upgraded node must opt in, because its pods may not fit. */
-export function reservesMemoryPerPod({ rootDir, warn }: Pick<DefaultReservation, 'rootDir' | 'warn'>): boolean {
-  const marker = join(rootDir, podReservationMarker);
-  if (!isUsedRootDir(rootDir) || pathExists(marker)) return true;
-  warn(
-    `this node keeps a behavior of an earlier release: its memory reservation does not grow with the number of pods. To disable it, run "touch ${marker}" and restart the kubelet`,
-  );
-  return false;
 }

@@ -2,13 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import { pathExists } from '@flotilla/system';
-import {
-  enforcementMarker,
-  isUsedRootDir,
-  mountOptionsMarker,
-  podReservationMarker,
-  reservationMarker,
-} from './allocatable-default.js';
+import { enforcementMarker, isUsedRootDir, mountOptionsMarker, reservationMarker } from './allocatable-default.js';
 import type { KubeletSettings } from './kubelet-configuration.js';
 import { strictValidationMarker } from './strict-validation.js';
 
@@ -68,14 +62,7 @@ export function predatesVerification(rootDir: string): boolean {
 export function markNewNode(rootDir: string): void {
   if (isUsedRootDir(rootDir)) return;
   mkdirSync(rootDir, { recursive: true, mode: 0o750 });
-  for (const marker of [
-    verificationMarker,
-    enforcementMarker,
-    mountOptionsMarker,
-    reservationMarker,
-    podReservationMarker,
-    strictValidationMarker,
-  ])
+  for (const marker of [verificationMarker, enforcementMarker, mountOptionsMarker, reservationMarker, strictValidationMarker])
     writeFileSync(join(rootDir, marker), '');
 }
 

@@ -3,19 +3,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { kinds, type Node, quantityValue } from '@flotilla/api';
 import type { AllPodsLimits } from '@flotilla/runtimes';
-import {
-  defaultReservedMemory,
-  keepsReservationsUnenforced,
-  reservesMemoryPerPod,
-} from '../configuration/allocatable-default.js';
+import { defaultReservedMemory, keepsReservationsUnenforced } from '../configuration/allocatable-default.js';
 import { withFieldFlags } from '../configuration/field-flags.js';
 import { markNewNode } from '../configuration/image-pulls.js';
-import type { Machine } from '../node/machine.js';
 import { eventOf, isReady } from '../testing/node-objects.js';
 import { isGone, scripted, spec, virtualNode } from '../testing/virtual-node.js';
-import { AllocatableEnforcer } from './allocatable.js';
 
 const gibi = 2 ** 30;
 /** Leaves 10 GiB of the fake machine's 16 GiB, and 32,000 PIDs. */
@@ -83,68 +76,4 @@ test('the default reservation fits a small machine, yields to a configured one, 
   assert.equal(reserved(8 * gibi), undefined);
   writeFileSync(/"touch (.*)"/.exec(warnings.join())![1]!, '');
   assert.equal(reserved(8 * gibi), '768Mi');
-});
-
-for (const reservesPerPod of [true, false]) {
-  test(`ten pods ${reservesPerPod ? 'lower' : 'with a fixed reservation keep'} the allocatable memory and the limit, and a pod that fitted is admitted`, async (t) => {
-    const node = await virtualNode(t, reservations, { reservesPerPod });
-    let limit: number | undefined;
-    const limitAllPods = async ({ memoryBytes }: AllPodsLimits) => {
-      limit = memoryBytes;
-    };
-    await node.restart(() => Object.assign(node.runtime, { limitAllPods }));
-    await node.api.sleep(30_000);
-    const allocatable = () => quantityValue((node.api.storage.list(kinds.nodes)[0] as Node).status!.allocatable!['memory']!);
-    const before = allocatable();
-    for (let index = 0; index < 10; index++) node.addPod(`p${index}`, spec([scripted('main')]));
-    await node.api.sleep(30_000);
-    const reserved = reservesPerPod ? 32 * 2 ** 20 : 0;
-    assert.deepEqual([allocatable(), limit], [before - reserved, 10 * gibi - reserved]);
-    node.addPod('large', spec([{ ...scripted('main'), resources: { requests: { memory: String(before) } } }]));
-    await node.untilPod('large', isReady);
-  });
-}
-
-test('a growing reservation lowers the limit only after evictions have made room below it', async (t) => {
-  const mebi = 2 ** 20;
-  const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-allocatable-'));
-  t.after(() => rmSync(rootDir, { recursive: true }));
-  let usedMebi = 920;
-  let limitMebi = 0;
-  const enforcer = new AllocatableEnforcer({
-    settings: { enforceNodeAllocatable: ['pods'], systemReserved: {}, kubeReserved: { memory: '1Gi' } },
-    thresholds: [{ signal: 'memory.available', least: { value: 100 * mebi }, hard: true, graceMs: 0, minimumReclaim: undefined }],
-    rootDir,
-    runtime: {
-      containerStats: async () => new Map(),
-      allPodsMemoryBytes: async () => usedMebi * mebi,
-      async limitAllPods({ memoryBytes = 0 }) {
-        limitMebi = memoryBytes / mebi;
-      },
-    },
-    recordNodeEvent: (_reason, message) => assert.fail(message),
-  });
-  const machine = { memoryBytes: 2 * gibi, pidsMax: 1_000 } as Machine;
-  await enforcer.check(machine, 0);
-  const signal = await enforcer.check(machine, 96 * mebi);
-  assert.deepEqual([signal?.available, limitMebi], [8 * mebi, 1_024]);
-  usedMebi = 800;
-  await enforcer.check(machine, 96 * mebi);
-  assert.equal(limitMebi, 928);
-  usedMebi = 920;
-  await enforcer.check(machine, 64 * mebi);
-  assert.equal(limitMebi, 960, 'a higher limit applies under pressure too');
-});
-
-test('an upgraded node reserves no memory per pod until it opts in', (t) => {
-  const dir = mkdtempSync(join(tmpdir(), 'flotilla-allocatable-'));
-  t.after(() => rmSync(dir, { recursive: true }));
-  markNewNode(join(dir, 'new'));
-  for (const name of ['new', 'old']) mkdirSync(join(dir, name, 'pods'), { recursive: true });
-  const warnings: string[] = [];
-  const reserves = (name: string) =>
-    reservesMemoryPerPod({ rootDir: join(dir, name), warn: (message) => warnings.push(message) });
-  assert.deepEqual([reserves('new'), reserves('old')], [true, false]);
-  writeFileSync(/"touch (.*)"/.exec(warnings.join())![1]!, '');
-  assert.equal(reserves('old'), true);
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import type { AllPodsLimits, ContainerRuntime } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
-import { absoluteAmount, type Threshold } from '../configuration/eviction-thresholds.js';
+import type { Threshold } from '../configuration/eviction-thresholds.js';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
 import type { Machine } from '../node/machine.js';
 import { reservedOf } from '../node/reserved.js';
@@ -11,7 +11,6 @@ import type { Observation } from './pressure.js';
 
 interface AllocatableOptions {
   readonly settings: Pick<KubeletSettings, 'enforceNodeAllocatable' | 'systemReserved' | 'kubeReserved'>;
-  readonly thresholds: readonly Threshold[];
   readonly rootDir: string;
   readonly runtime: Pick<ContainerRuntime, 'limitAllPods' | 'allPodsMemoryBytes' | 'containerStats'>;
   recordNodeEvent(reason: string, message: string): void;
@@ -19,49 +18,35 @@ interface AllocatableOptions {
 
 /** Applies the hard memory threshold to the pods' own limit too, so that one is evicted before the kernel kills any. */
 export function withAllocatableThreshold(thresholds: readonly Threshold[]): readonly Threshold[] {
-  const memory = hardMemoryThreshold(thresholds);
+  const memory = thresholds.find(({ hard, signal }) => hard && signal === 'memory.available');
   return memory === undefined ? thresholds : [...thresholds, { ...memory, signal: 'allocatableMemory.available' }];
-}
-
-function hardMemoryThreshold(thresholds: readonly Threshold[]): Threshold | undefined {
-  return thresholds.find(({ hard, signal }) => hard && signal === 'memory.available');
 }
 
 /** Keeps all pods together out of the memory and PIDs that `systemReserved` and `kubeReserved` set aside. */
 export class AllocatableEnforcer {
   readonly #options: AllocatableOptions;
-  #applied: AllPodsLimits | undefined;
+  #isApplied = false;
 
   constructor(options: AllocatableOptions) {
     this.#options = options;
   }
 
   /**
-   * Limits the cgroup of all pods, if its limit has changed. Never rejects, so that the other eviction signals still count.
-   * @param reservedForPods the bytes that are reserved in addition to the configured ones
+   * Limits the cgroup of all pods, unless that is done. Never rejects, so that the other eviction signals still count.
    * @returns the signal `allocatableMemory.available`; undefined if no memory is reserved, or its usage is unknown
    */
-  async check(machine: Machine, reservedForPods: number): Promise<Observation | undefined> {
-    const capacity = this.#limitOf('memory', machine.memoryBytes - reservedForPods);
+  async check(machine: Machine): Promise<Observation | undefined> {
+    const capacity = this.#limitOf('memory', machine.memoryBytes);
     let observation: Observation | undefined;
     try {
       if (capacity !== undefined) observation = { capacity, available: Math.max(0, capacity - (await this.#usedBytes())) };
-      if (this.#shouldApply(observation))
+      // Evictions must make room first: with a limit below the usage, the kernel would kill pods of any priority.
+      if (!this.#isApplied && observation?.available !== 0)
         await this.#apply({ memoryBytes: capacity, pids: this.#limitOf('pid', machine.pidsMax) });
     } catch (error) {
       this.#options.recordNodeEvent('FailedNodeAllocatableEnforcement', errorMessage(error));
     }
     return observation;
-  }
-
-  /** Evictions must make room first: with a limit at or below the usage, the kernel would kill pods of any priority. */
-  #shouldApply(wanted: Observation | undefined): boolean {
-    const current = this.#applied?.memoryBytes;
-    if (wanted === undefined) return this.#applied === undefined || current !== undefined;
-    if (current === undefined) return wanted.available > 0;
-    if (wanted.capacity >= current) return wanted.capacity > current;
-    const threshold = hardMemoryThreshold(this.#options.thresholds);
-    return wanted.available > (threshold === undefined ? 0 : absoluteAmount(threshold.least, wanted.capacity));
   }
 
   #limitOf(resource: string, capacity: number): number | undefined {
@@ -85,6 +70,6 @@ export class AllocatableEnforcer {
     if (isLimited) writeFileSync(marker, '');
     if (pathExists(marker)) await runtime.limitAllPods?.(limits);
     if (!isLimited) rmSync(marker, { force: true });
-    this.#applied = limits;
+    this.#isApplied = true;
   }
 }

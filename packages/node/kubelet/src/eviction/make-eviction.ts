@@ -11,7 +11,6 @@ import { volumeMeasuring } from '../limits.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
 import { PodLogs } from '../logs/pod-logs.js';
 import type { Machine } from '../node/machine.js';
-import { reservedForPods } from '../node/reserved.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { PodWorkers } from '../pods/pod-workers.js';
 import type { VolumeUsage } from '../volumes/volume-usage.js';
@@ -57,7 +56,7 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
     const node = deps.node();
     if (node !== undefined) recorder.warning(node, reason, message);
   };
-  const allocatable = new AllocatableEnforcer({ thresholds: config.thresholds, settings, rootDir, runtime, recordNodeEvent });
+  const allocatable = new AllocatableEnforcer({ settings, rootDir, runtime, recordNodeEvent });
   const evictions = new Counter({
     name: 'kubelet_evictions',
     help: 'Evicted pods, by the signal or storage limit that caused it',
@@ -83,8 +82,7 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
       const [imageDir, layerDir] = directories ?? [];
       const machine = await deps.readMachine(rootDir);
       void volumeUsage.refresh(machine, manager.conditions.has('DiskPressure'));
-      const allocatableMemory = await allocatable.check(machine, reservedForPods(config, deps.workers().active().length));
-      return readSignals({ machine, rootDir, imageDir, layerDir, allocatableMemory });
+      return readSignals({ machine, rootDir, imageDir, layerDir, allocatableMemory: await allocatable.check(machine) });
     },
     pods: () => deps.workers().active(),
     uses: (pods, resource, disk) => measurePodUsage({ runtime, clock, foldersOf }, pods, resource, disk),

@@ -14,7 +14,6 @@ import {
   type Readiness,
   statusKey,
 } from './node-object.js';
-import { withLessAllocatableMemory } from './reserved.js';
 import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
 export interface NodeAgentOptions {
@@ -38,8 +37,6 @@ export interface NodeAgentOptions {
   /** The node's active pressure conditions. */
   pressures(): ReadonlySet<PressureCondition>;
   probeResults?(): readonly NodeProbeResult[];
-  /** The bytes of memory that are reserved for the current number of pods. */
-  reservedForPods?(): number;
   /** Attached volumes that must not be detached. */
   volumesInUse(): readonly string[];
   /** Sets the capacity and allocatable amounts of the device plugins' resources. */
@@ -74,7 +71,6 @@ export class NodeAgent {
     this.#options = options;
   }
 
-  /** The allocatable resources of the node without pods. */
   get allocatable(): Readonly<Record<string, string>> {
     return this.#allocatable;
   }
@@ -192,8 +188,7 @@ export class NodeAgent {
     const machine = await (this.#options.readMachine ?? readMachine)(rootDir);
     const status = nodeStatus(facts, machine, { ...state, probeResults: this.#options.probeResults?.() }, old, clock.wallMs());
     this.#allocatable = status.allocatable ?? {};
-    const reported = withLessAllocatableMemory(status, this.#options.reservedForPods?.() ?? 0);
-    return { ...(this.#options.withDevices?.(reported) ?? reported), volumesInUse: volumesInUse() };
+    return { ...(this.#options.withDevices?.(status) ?? status), volumesInUse: volumesInUse() };
   }
 
   async #renewLease(): Promise<void> {

@@ -10,7 +10,7 @@ import type { KubeletContext } from './kubelet-context.js';
 /** The parts of the Node's status that other components provide. */
 type StatusSources = Pick<
   ConstructorParameters<typeof NodeAgent>[0],
-  'informer' | 'readiness' | 'pressures' | 'capabilities' | 'volumesInUse' | 'withDevices' | 'reservedForPods'
+  'informer' | 'readiness' | 'pressures' | 'capabilities' | 'volumesInUse' | 'withDevices'
 >;
 
 export function createNodeAgent(context: KubeletContext, sources: StatusSources): NodeAgent {

@@ -1,4 +1,4 @@
-import { type Node, resourceTypes } from '@flotilla/api';
+import { resourceTypes } from '@flotilla/api';
 import type { BackupHolds } from '../backup/backup-holds.js';
 import type { DeviceManager } from '../devices/device-manager.js';
 import { pressureRejection } from '../eviction/admit.js';
@@ -10,7 +10,6 @@ import { podStartCounter } from '../metrics/pod-starts.js';
 import { podTimes } from '../metrics/pod-times.js';
 import { terminationCounter } from '../metrics/terminations.js';
 import type { NodeAgent } from '../node/node-agent.js';
-import { withoutPodReservation } from '../node/reserved.js';
 import type { RuntimeMonitor } from '../node/runtime-monitor.js';
 import type { podEvents } from '../pods/api-events.js';
 import { deletePod } from '../pods/delete-pod.js';
@@ -89,9 +88,6 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     services,
     nodeAllocatable: () => parts.agent.allocatable,
   });
-  // Admission ignores the memory that is reserved per pod. Otherwise the scheduler could bind pods that fit, the first of them
-  // would lower the allocatable memory, and the last would be rejected; or a running pod would be, after a reboot.
-  const forAdmission = (node: Node) => (config.reservesPerPod ? withoutPodReservation(node, config) : node);
   return new PodWorkers({
     runtime,
     clock,
@@ -115,11 +111,8 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     times: podTimes(metrics),
     traces: parts.traces,
     resyncMs: settings.syncFrequency,
-    node: () => {
-      const node = context.node();
-      return node && forAdmission(node);
-    },
-    fetchNode: () => client.resource(resourceTypes.nodes).get(config.nodeName).then(forAdmission),
+    node: context.node,
+    fetchNode: () => client.resource(resourceTypes.nodes).get(config.nodeName),
     ruleRefusal: (pod) =>
       (parts.shutdown.hasBegun ? shutdownRejection : undefined) ??
       pressureRejection(pod, parts.eviction.conditions) ??

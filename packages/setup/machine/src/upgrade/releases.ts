@@ -36,7 +36,7 @@ export const releases: readonly Release[] = [
     name: '0.7',
     advisories: { 'Backups that lack files': ['volumes'] },
     changes: { 'Moves and restores need room': ['volumes'], 'Partial backups': [], 'Replaced machines': [] },
-    nodeSwitches: ['reserve-pod-memory'],
+    nodeSwitches: [],
   },
   {
     name: '0.6',

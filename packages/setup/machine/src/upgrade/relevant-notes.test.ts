@@ -72,7 +72,7 @@ test('the advisory on credentials stays after the upgrade, until its role is rep
 });
 
 test("a node's missing opt-in files are named", () => {
-  const nodeFiles = new Set(['verify-image-credentials', 'check-mount-options', 'strict-validation', 'reserve-pod-memory']);
+  const nodeFiles = new Set(['verify-image-credentials', 'check-mount-options', 'strict-validation']);
   assert.equal(
     notes(flotillaVersion, { kubelet: kubeletWith(nodeFiles) }),
     `${checkoutRoot}/packages/docs/releases/0.6.md\n  On each node: reserve-memory\n    To opt in: touch '/my data/reserve-memory' && flotilla restart kubelet`,
