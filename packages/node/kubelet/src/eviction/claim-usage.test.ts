@@ -53,3 +53,26 @@ test('a kubelet that starts on a full disk evicts no pod until it sees which cla
   assert.deepEqual(evictedAfter([600, 320, 1]), []);
   assert.deepEqual(evictedAfter([600, 320, 1], [600, 335, 1]), ['uploads']);
 });
+
+test('a claim that wrote last is not evicted if scratch files free enough', () => {
+  assert.deepEqual(evictedAfter([0, 0, 840], [70, 0, 840]), ['scratch']);
+});
+
+for (const [title, usages, expected] of [
+  ['a pod that frees enough goes before a larger one of a later rank', { low: 20, high: 500, writer: 0 }, 'low'],
+  ['a pod of an earlier rank that frees too little is spared', { writer: 1, scratch: 500 }, 'scratch'],
+  ['small pods go if they free enough together', { a: 8, b: 7, c: 5, writer: 0 }, 'a'],
+  ["the claim's pod goes if all pods together free too little", { a: 12, b: 7, writer: 0 }, 'writer'],
+] as const) {
+  test(`beside an oversized claim that grows, ${title}`, () => {
+    const usageByUid = new Map<string | undefined, number>(Object.entries(usages));
+    const victim = chooseVictim({
+      ranked: Object.keys(usages).map((uid) => ({ metadata: { uid } }) as Pod),
+      claims: [{ used: 700, excess: 600, fillsDisk: true, podUids: ['writer'], message: '' }],
+      usageOf: ({ metadata }) => usageByUid.get(metadata.uid) ?? 0,
+      available: least - 20,
+      least,
+    });
+    assert.equal(victim?.pod.metadata.uid, expected);
+  });
+}

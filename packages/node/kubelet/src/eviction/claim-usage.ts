@@ -44,18 +44,36 @@ interface DiskShortage {
   readonly least: number;
 }
 
+interface Victim {
+  readonly pod: Pod;
+  readonly message: string;
+}
+
+/** Chooses the pod to evict. An eviction frees nothing of a claim, so claims count only if no evictions can end the shortage. */
+export function chooseVictim(shortage: DiskShortage): Victim | undefined {
+  const { ranked, claims, usageOf } = shortage;
+  if (claims.length === 0) return ranked[0] && { pod: ranked[0], message: '' };
+
+  // The largest may be enough, which spares a pod that ranks before it but has its data in a claim.
+  const [largest] = podsThatEndShortage(shortage).toSorted((a, b) => usageOf(b) - usageOf(a));
+  return largest === undefined ? chooseToStopGrowth(shortage) : { pod: largest, message: '' };
+}
+
+/** The pods that Kubernetes would evict until the shortage ends. Empty if evicting all pods would not end it. */
+function podsThatEndShortage({ ranked, usageOf, available, least }: DiskShortage): readonly Pod[] {
+  let freed = 0;
+  for (const [index, pod] of ranked.entries()) {
+    freed += usageOf(pod);
+    if (available + freed >= least) return ranked.slice(0, index + 1);
+  }
+  return [];
+}
+
 /**
- * Chooses the pod to evict. The pods of a claim that fills the disk go first, then those of an oversized claim, unless another
- * pod has taken more. That stops the volume's growth but frees none of it, so if such claims account for the shortage, pods
- * that hold little are spared.
+ * The pods of a claim that fills the disk go first, then those of an oversized claim, unless another pod has taken more.
+ * If such claims account for the shortage, pods that hold little are spared.
  */
-export function chooseVictim({
-  ranked,
-  claims,
-  usageOf,
-  available,
-  least,
-}: DiskShortage): { readonly pod: Pod; readonly message: string } | undefined {
+function chooseToStopGrowth({ ranked, claims, usageOf, available, least }: DiskShortage): Victim | undefined {
   const significant = least * significantFraction;
   const largest = Math.max(significant, ...ranked.map(usageOf));
   const filling = claims.filter(({ fillsDisk }) => fillsDisk);
