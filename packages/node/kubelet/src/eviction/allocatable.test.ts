@@ -77,3 +77,12 @@ test('the default reservation fits a small machine, yields to a configured one, 
   writeFileSync(/"touch (.*)"/.exec(warnings.join())![1]!, '');
   assert.equal(reserved(8 * gibi), '768Mi');
 });
+
+test('added pods leave the allocatable memory unchanged, even with the deprecated reservesPerPod', async (t) => {
+  const node = await virtualNode(t, reservations, { reservesPerPod: true });
+  const allocatable = () => node.node()!.status!.allocatable!['memory'];
+  const before = allocatable();
+  for (let index = 0; index < 11; index++) node.addPod(`p${index}`, spec([scripted('main')]));
+  await node.api.sleep(30_000);
+  assert.equal(allocatable(), before);
+});

@@ -28,7 +28,7 @@ export interface VirtualNode extends NodeObjects {
 export async function virtualNode(
   t: TestContext,
   configuration: Readonly<Record<string, unknown>> = {},
-  { hasCheckpoints = false, hasTraffic = true } = {},
+  { hasCheckpoints = false, hasTraffic = true, reservesPerPod = false } = {},
 ): Promise<VirtualNode> {
   const api = FakeCluster.onVirtualTime();
   const client = api.client();
@@ -41,6 +41,7 @@ export async function virtualNode(
     disk: new HollowDisk(),
     configuration,
     hasTraffic,
+    reservesPerPod,
     hostShutdown: hostShutdown.signal,
   };
   const start = () => {
