@@ -9,6 +9,10 @@ export const imagePullBackoff = { initialMs: 10_000, maxMs: 300_000 } as const;
 export const nodeImagesMs = 30_000;
 export const nodeImageNamesMax = 5;
 export const leaseRenewMs = 10_000;
+/** The least time between the starts of a failed Lease renewal and of the next. */
+export const leaseRetryMs = 1_000;
+/** While a Lease renewal has no response, an additional attempt starts this often, and replaces the previous one. */
+export const leaseHedgeMs = 2_000;
 /**
  * The timeout of a node heartbeat request. As in Kubernetes it equals the heartbeat interval, so that a
  * request to an unresponsive API server fails before the node is marked unreachable.
@@ -41,6 +45,8 @@ export const trafficDrain = {
   marginMs: 2_000,
   /** Bounds the whole wait, so that pods stop even while no controller manager runs. */
   waitMsMax: 10_000,
+  /** A stopping node gives up if the API does not respond for this long, which allows for one lost request. */
+  apiWaitMs: 5_000,
   /** The rest of the grace period is the application's. */
   graceShareMax: 1 / 3,
 } as const;

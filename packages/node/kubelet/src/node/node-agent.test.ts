@@ -89,13 +89,14 @@ test('times out a hung Lease renewal, then rereads the Node and restores its Rea
   await until(() => clock.pending === 2);
   answers = false;
   await renew();
-  clock.advance(heartbeatTimeoutMs);
-  await until(() => given === 1 && clock.pending === 2);
   const conditions = shown?.status?.conditions?.map((one) => ({ ...one, status: 'Unknown' as const })) ?? [];
   shown = { ...shown, status: { ...shown?.status, conditions } } as Node;
   answers = true;
-  clock.advance(leaseRenewMs);
-  await until(() => readyOf(shown?.status) === 'True');
+  clock.advance(heartbeatTimeoutMs);
+  await until(() => {
+    clock.advance(0);
+    return readyOf(shown?.status) === 'True';
+  });
   assert.equal(given, 1);
   stop.abort();
 });

@@ -1,10 +1,11 @@
-import { type ContainerImage, hasReason, type Lease, microTimeText, type Node, type NodeStatus } from '@flotilla/api';
-import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { type ContainerImage, hasReason, type Lease, type Node, type NodeStatus } from '@flotilla/api';
+import { backoffMs, type Clock, type Logger, type Random, sleep, sleepUnlessAborted } from '@flotilla/base';
 import type { Informer, ResourceClient } from '@flotilla/client';
 import type { NodeProbeResult } from '@flotilla/system';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
-import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
+import { heartbeatTimeoutMs } from '../limits.js';
 import { readMachine } from './machine.js';
+import { NodeLease } from './node-lease.js';
 import {
   type NodeProperties,
   newNode,
@@ -45,7 +46,6 @@ export interface NodeAgentOptions {
 
 type StringMap = Readonly<Record<string, string>>;
 
-const leaseNamespace = 'kube-node-lease';
 const registerRetry = { baseMs: 200, maxMs: 2_000 } as const;
 
 /**
@@ -57,12 +57,9 @@ export class NodeAgent {
   #node: Node | undefined;
   #sentKey = '';
   #sentAtMs = Number.NEGATIVE_INFINITY;
-  #lease: Lease | undefined;
-  #renewedAtMs = Number.POSITIVE_INFINITY;
   /** True if the Node must be read from the API because the informer's cache may be outdated, as after missed heartbeats. */
   #mustRereadNode = false;
   #allocatable: Readonly<Record<string, string>> = {};
-  readonly #cancels = new Map<string, Cancel>();
   #reporting: Promise<void> | undefined;
   #isStale = false;
   #isDeleted = false;
@@ -91,12 +88,11 @@ export class NodeAgent {
         await sleep(clock, backoffMs(failures, registerRetry, random), signal);
       }
     }
-    signal.addEventListener('abort', () => this.#stop(), { once: true });
     log.info({ node: this.#options.facts.name }, 'node registered');
     await onRegistered(this.#node);
     if (signal.aborted) return;
-    this.#every('lease', leaseRenewMs, signal, () => this.#renewLease());
-    this.#every('status', this.#options.statusIntervalMs, signal, () => this.report());
+    void this.#keepLease(signal);
+    void this.#reportPeriodically(signal);
   }
 
   /**
@@ -191,27 +187,17 @@ export class NodeAgent {
     return { ...(this.#options.withDevices?.(status) ?? status), volumesInUse: volumesInUse() };
   }
 
-  async #renewLease(): Promise<void> {
-    const { leases, facts, clock, log } = this.#options;
-    if (this.#isDeleted) return;
-    const renewTime = microTimeText(clock.wallMs());
-    const lease = this.#lease;
-    try {
-      this.#lease = await this.#soon((signal) =>
-        lease === undefined
-          ? this.#createLease(renewTime, signal)
-          : leases.update({ ...lease, spec: { ...lease.spec, renewTime } }, { signal }),
-      );
-      const nowMs = clock.monotonicMs();
-      const wasSilent = nowMs - this.#renewedAtMs > 1.5 * leaseRenewMs;
-      this.#renewedAtMs = nowMs;
-      if (!wasSilent) return;
-      this.#mustRereadNode = true;
-      void this.report();
-    } catch (error) {
-      this.#lease = undefined; // The Lease may have been modified or deleted, so reread it at the next renewal.
-      log.warn({ err: error, node: facts.name }, 'failed to renew the node lease');
-    }
+  #keepLease(signal: AbortSignal): Promise<void> {
+    return new NodeLease({
+      ...this.#options,
+      nodeName: this.#options.facts.name,
+      nodeUid: () => this.#node?.metadata.uid,
+      isNodeDeleted: () => this.#isDeleted,
+      onRecovered: () => {
+        this.#mustRereadNode = true;
+        void this.report();
+      },
+    }).run(signal);
   }
 
   /**
@@ -230,37 +216,12 @@ export class NodeAgent {
     }
   }
 
-  async #createLease(renewTime: string, signal: AbortSignal): Promise<Lease> {
-    const { leases, facts, leaseDurationSeconds } = this.#options;
-    const spec = { holderIdentity: facts.name, leaseDurationSeconds, renewTime };
-    const owner = this.#node?.metadata.uid;
-    const ownerReferences = owner === undefined ? [] : [{ apiVersion: 'v1', kind: 'Node', name: facts.name, uid: owner }];
-    const metadata = { name: facts.name, namespace: leaseNamespace, ownerReferences };
-    try {
-      return await leases.create({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec }, { signal });
-    } catch (error) {
-      if (!hasReason(error, 'AlreadyExists')) throw error;
+  /** Jitter spreads the nodes' requests. */
+  async #reportPeriodically(signal: AbortSignal): Promise<void> {
+    const { clock, random, statusIntervalMs } = this.#options;
+    while (!signal.aborted) {
+      await this.report();
+      await sleepUnlessAborted(clock, statusIntervalMs * (1 + 0.04 * random.next()), signal);
     }
-    const existing = await leases.get(facts.name, { namespace: leaseNamespace, signal });
-    return leases.update({ ...existing, spec: { ...existing.spec, ...spec } }, { signal });
-  }
-
-  /**
-   * Runs `work` now and then periodically, never overlapping. Jitter spreads the nodes' requests.
-   */
-  #every(name: string, intervalMs: number, signal: AbortSignal, work: () => Promise<void>): void {
-    const tick = async () => {
-      await work();
-      if (signal.aborted) return;
-      this.#cancels.set(
-        name,
-        this.#options.clock.after(intervalMs * (1 + 0.04 * this.#options.random.next()), () => void tick()),
-      );
-    };
-    void tick();
-  }
-
-  #stop(): void {
-    for (const cancel of this.#cancels.values()) cancel();
   }
 }
