@@ -29,6 +29,7 @@ import type { PodWorkers } from './pods/pod-workers.js';
 import { ProbeManager } from './probes/probe-manager.js';
 import { serve } from './serve.js';
 import { NodeShutdown } from './shutdown/node-shutdown.js';
+import { ServiceWithdrawal } from './shutdown/service-withdrawal.js';
 import type { StatusWriter } from './status/status-writer.js';
 import { PodTraces } from './tracing/pod-traces.js';
 import { tracedRuntime } from './tracing/traced-runtime.js';
@@ -112,7 +113,14 @@ export class Kubelet {
     this.#devices = host.openDevices({ config, client, runtime, clock, log, metrics, workers, onChange });
     this.#storage = openStorage(context, this.#devices);
     this.#statuses = createStatusWriter(context, traces);
-    this.#shutdown = new NodeShutdown({ ...context, backupHolds: this.#backupHolds, statuses: this.#statuses });
+    const withdrawal = new ServiceWithdrawal({
+      ...deps,
+      nodeName,
+      services: () => (deps.hasTraffic === false ? [] : this.#sources.services.list()),
+      pods: () => this.#workers.active(),
+      onChange: () => this.#wakePods(),
+    });
+    this.#shutdown = new NodeShutdown({ ...context, backupHolds: this.#backupHolds, statuses: this.#statuses, withdrawal });
     this.#probes = new ProbeManager({
       runtime,
       clock,
@@ -154,6 +162,7 @@ export class Kubelet {
       statuses: this.#statuses,
       storage: this.#storage,
       traces,
+      withdrawal,
     });
     this.#sources = new PodSources({
       ...deps,

@@ -75,6 +75,7 @@ export class PodReporter {
       startTimeMs: this.startTimeMs,
       nowMs: clock.wallMs(),
       terminated,
+      isWithdrawn: this.#deps.isWithdrawn(pod),
       finished: terminated && 'outcome' in state ? state.outcome : undefined,
       resizes: run?.resizer.conditions ?? [],
       actuatedSpec: run?.resizer.actuatedSpec ?? pod.spec,

@@ -42,6 +42,8 @@ export interface PodWorkerDeps {
   readonly starter: PodStarter;
   /** Undefined if the node's pods get no connections. */
   readonly traffic: TrafficDrain | undefined;
+  /** Whether the pod must leave its Services, because the node is about to stop it. */
+  isWithdrawn(pod: Pod): boolean;
   /** Undefined if the kubelet is configured to watch no ConfigMaps and Secrets. */
   readonly configWatches?: Pick<ApiConfigSource, 'watch' | 'release'> | undefined;
   readonly backoff: RestartBackoff;

@@ -246,7 +246,7 @@ export class PodWorker {
     const { events, probes, runtimePod, released } = this.#deps;
     const uid = podUid(this.#pod);
     state.stop = ContainerStop.ofPod(this.#deps, this.#pod, runtime, this.#graceMs(state), async (deadline) => {
-      // Only a deletion withdraws a pod from its Services while it still runs.
+      // An eviction cannot wait, and a node that shuts down has waited already.
       if (isTerminating(this.#pod) && state.outcome === undefined) await this.#deps.traffic?.wait(this.#pod, deadline);
     });
     const cancelReport = this.#deps.clock.after(slowStartMs, () => this.#reporter.reportInBackground());

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { kinds, type PodSpec, type Service } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import { until } from '@flotilla/testing';
-import { eventOf, isReady, requestDeletion } from '../testing/node-objects.js';
+import { eventOf, isReady, nodeName, requestDeletion } from '../testing/node-objects.js';
 import { scripted, spec, virtualNode } from '../testing/virtual-node.js';
 
 const labels = { app: 'web' };
@@ -228,7 +228,48 @@ test('a container that fails its liveness probe does not wait', async (t) => {
   assert.ok(seconds <= 1, `SIGTERM came after ${seconds} s`);
 });
 
-test('a pod that the node terminates without a deletion does not wait', async (t) => {
+/** Lists ready endpoints of the Service `web` on these nodes. */
+function serveFrom({ node }: Site, ...nodes: readonly string[]): void {
+  const subsets = [{ addresses: nodes.map((name, index) => ({ ip: `10.244.${index}.2`, nodeName: name })) }];
+  const metadata = { name: 'web', namespace: 'default' };
+  node.api.storage.put(kinds.endpoints, { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets });
+}
+
+test('at shutdown, a pod becomes unready, and gets SIGTERM 2 s after it has left its Service', async (t) => {
   const web = await site(t);
-  assert.equal(await web.secondsToSigterm(web.node.shutDown), 0);
+  serveFrom(web, nodeName, 'other');
+  const seconds = await web.secondsToSigterm(async () => {
+    web.node.shutDown();
+    web.clock.after(2_900, () => serveFrom(web, 'other'));
+    await web.node.untilPod('p', (pod) => !isReady(pod));
+    assert.equal(web.node.running(web.pod).length, 1);
+  });
+  assert.equal(seconds, 5);
 });
+
+test('at shutdown, a pod returns to a Service that the other nodes have left too', async (t) => {
+  const web = await site(t, { containers: [scripted('main', { termMs: null })] });
+  serveFrom(web, nodeName, 'other');
+  web.node.shutDown();
+  await web.node.untilPod('p', (pod) => !isReady(pod));
+  serveFrom(web);
+  await web.node.untilPod('p', isReady);
+  assert.equal(web.node.running(web.pod).length, 1);
+});
+
+const shutdownWaits: readonly (readonly [reason: string, seconds: number, arrange: (web: Site) => unknown])[] = [
+  ['no other node serves its Service', 0, (web) => serveFrom(web, nodeName)],
+  ['no Service selects it', 0, (web) => web.putService('web', { selector: { app: 'other' } })],
+  ["the cluster keeps Kubernetes' timing", 0, (web) => web.annotate(kubernetesTiming)],
+  ['the API is down', 5, ({ node }) => Object.assign(node.api, { fault: () => unavailable })],
+  ['it stays an endpoint of one of its Services', 10, (web) => web.putService('without-endpoints')],
+];
+
+for (const [reason, seconds, arrange] of shutdownWaits) {
+  test(`at shutdown, a pod waits ${seconds} s if ${reason}`, async (t) => {
+    const web = await site(t);
+    serveFrom(web, nodeName, 'other');
+    arrange(web);
+    assert.equal(await web.secondsToSigterm(web.node.shutDown), seconds);
+  });
+}

@@ -47,7 +47,7 @@ export class TrafficDrain {
     const startMs = clock.monotonicMs();
     const leftMs = () => startMs + waitLimitMs(deadline.atMs - startMs) - clock.monotonicMs();
     if (!isReady(pod) || leftMs() <= 0) return;
-    const services = this.#deps.services().filter((service) => withdrawsOnDeletion(service, pod));
+    const services = this.#deps.services().filter((service) => canLeaveService(service, pod));
     if (services.length === 0) return;
 
     const limit = new AbortController();
@@ -86,14 +86,11 @@ export class TrafficDrain {
   async #readSetting(limit: AbortSignal): Promise<void> {
     const { client, clock, log } = this.#deps;
     try {
-      const kubeSystem = await withDeadline(clock, trafficDrain.requestTimeoutMs, limit, (signal) =>
-        client.resource(resourceTypes.namespaces).get('kube-system', { signal }),
+      this.#isEnabled = await withDeadline(clock, trafficDrain.requestTimeoutMs, limit, (signal) =>
+        readDrainSetting(client, signal),
       );
-      this.#isEnabled = !keepsLegacy(kubeSystem, 'kubernetes-timing');
     } catch (error) {
-      // The API servers of Kubernetes and of Flotilla 0.6 do not let a node read the Namespace.
-      if (hasReason(error, 'Forbidden', 'NotFound')) this.#isEnabled = false;
-      else if (!limit.aborted)
+      if (!limit.aborted)
         log.warn({ err: error, waits: this.#isEnabled }, 'failed to read whether deleted pods wait for their traffic to stop');
     }
   }
@@ -116,16 +113,27 @@ export class TrafficDrain {
   }
 }
 
+/** Whether the cluster lets pods wait for their traffic to stop. */
+export async function readDrainSetting(client: ApiClient, signal: AbortSignal): Promise<boolean> {
+  try {
+    return !keepsLegacy(await client.resource(resourceTypes.namespaces).get('kube-system', { signal }), 'kubernetes-timing');
+  } catch (error) {
+    // The API servers of Kubernetes and of Flotilla 0.6 do not let a node read the Namespace.
+    if (hasReason(error, 'Forbidden', 'NotFound')) return false;
+    throw error;
+  }
+}
+
 /** Leaves the application most of its grace period, and at least `graceMsMin`, so that the wait never postpones SIGKILL. */
 function waitLimitMs(graceMs: number): number {
   return Math.min(trafficDrain.waitMsMax, graceMs * trafficDrain.graceShareMax, graceMs - graceMsMin);
 }
 
 /**
- * Whether the Service routes to the pod, and stops when the pod is deleted. Headless Services count, because a
+ * Whether the Service routes to the pod, and stops when the pod is deleted or not ready. Headless Services count, because a
  * gateway routes to their endpoints too. With `publishNotReadyAddresses`, a pod is an endpoint until it has stopped.
  */
-function withdrawsOnDeletion({ metadata, spec }: Service, pod: Pod): boolean {
+export function canLeaveService({ metadata, spec }: Service, pod: Pod): boolean {
   const { selector = {}, type, publishNotReadyAddresses } = spec;
   if (metadata.namespace !== pod.metadata.namespace || type === 'ExternalName' || publishNotReadyAddresses === true) return false;
   return Object.keys(selector).length > 0 && matchesLabelSelector({ matchLabels: selector }, pod.metadata.labels);

@@ -10,6 +10,7 @@ import type { PodWorkers } from '../pods/pod-workers.js';
 import { reportProgress } from '../pods/termination-progress.js';
 import type { StatusWriter } from '../status/status-writer.js';
 import { hasShutdownGrace, planShutdown } from './plan-shutdown.js';
+import type { ServiceWithdrawal } from './service-withdrawal.js';
 import { shutDownPods } from './shutdown.js';
 
 interface NodeShutdownDeps {
@@ -17,6 +18,7 @@ interface NodeShutdownDeps {
   readonly host: Pick<NodeHost, 'isShuttingDown'>;
   readonly backupHolds: BackupHolds;
   readonly statuses: StatusWriter;
+  readonly withdrawal: ServiceWithdrawal;
   workers(): PodWorkers;
   /** Reports the Node's status. */
   report(): Promise<void>;
@@ -48,9 +50,11 @@ export class NodeShutdown {
 
   /** See `Kubelet.terminatePods`. */
   async terminatePods(): Promise<void> {
-    const { config, host, backupHolds, statuses, workers, clock, log, signal } = this.#deps;
+    const { config, host, backupHolds, statuses, withdrawal, workers, clock, log, signal } = this.#deps;
     backupHolds.abort();
     if (hasShutdownGrace(config.settings) && host.isShuttingDown()) await this.shutDown();
+    await withdrawal.run();
+
     const pods = await workers().halt();
     log.info({ pods: pods.length }, 'terminating all pods');
     await reportProgress(config.rootDir, pods, log);
@@ -59,11 +63,13 @@ export class NodeShutdown {
   }
 
   async #run(): Promise<void> {
-    const { config, backupHolds, workers, report, clock, log, signal } = this.#deps;
+    const { config, backupHolds, withdrawal, workers, report, clock, log, signal } = this.#deps;
     backupHolds.abort();
     const groups = planShutdown(config.settings, workers().active());
     log.warn({ groups: groups.length }, 'the node is shutting down');
     await Promise.race([report(), sleepUnlessAborted(clock, lastStatusTimeoutMs, signal)]);
+    if (groups.length > 0) await withdrawal.run();
+
     const terminate = (pod: Pod, termination: Termination) => workers().terminate(pod, termination);
     const stopped = shutDownPods(groups, { clock, log, terminate });
     const graceSeconds = groups.reduce((sum, group) => sum + group.graceSeconds, 0);

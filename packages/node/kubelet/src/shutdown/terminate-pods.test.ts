@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { kinds } from '@flotilla/api';
 import { until } from '@flotilla/testing';
+import { isReady, nodeName } from '../testing/node-objects.js';
 import { loseStore, testNode } from '../testing/test-node.js';
 
 for (const hasApi of [true, false]) {
@@ -59,3 +61,29 @@ for (const hasApi of [true, false]) {
     assert.equal(lines()[6], 'init');
   });
 }
+
+test('without a shutdown grace period, a pod also leaves its Service before it stops', async (t) => {
+  const node = await testNode(t);
+  const { storage } = node.api;
+  const labels = { app: 'web' };
+  const metadata = { name: 'web', namespace: 'default' };
+  const serveFrom = (...nodes: readonly string[]) => {
+    const subsets = [{ addresses: nodes.map((name, index) => ({ ip: `10.244.${index}.2`, nodeName: name })) }];
+    storage.put(kinds.endpoints, { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets });
+  };
+  storage.put(kinds.namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'kube-system' }, spec: {} });
+  storage.put(kinds.services, { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: labels } });
+  serveFrom(nodeName, 'other');
+  await node.start();
+  await until(() => node.node() !== undefined);
+  const pod = node.addPod('web', { hostNetwork: true, containers: [{ name: 'main', image: 'host', command: ['sleep', '600'] }] });
+  storage.put(kinds.pods, { ...pod, metadata: { ...pod.metadata, labels } });
+  await node.untilPod('web', isReady);
+
+  const terminated = node.terminatePods();
+  const { status } = await node.untilPod('web', (current) => !isReady(current));
+  serveFrom('other');
+  await terminated;
+  assert.equal(status?.conditions?.find(({ type }) => type === 'Ready')?.reason, 'NodeShutdown');
+  assert.ok(status?.containerStatuses?.[0]?.state?.running);
+});

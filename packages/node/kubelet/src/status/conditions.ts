@@ -19,6 +19,8 @@ export interface ConditionsInput {
   readonly nowMs: number;
   /** The message of the `DisruptionTarget` condition, if the node terminated the pod. */
   readonly disruption: string | undefined;
+  /** True if the node is about to stop the pod, which is then not ready even if its containers are. */
+  readonly isWithdrawn?: boolean | undefined;
   readonly resizes: readonly ResizeCondition[];
 }
 
@@ -105,8 +107,9 @@ function containersReadyVerdict({ pod, phase, containerStatuses, initContainerSt
     : { status: 'False', reason: 'ContainersNotReady', message: `containers with unready status: [${names(unready)}]` };
 }
 
-function readyVerdict({ pod }: ConditionsInput, containersReady: Verdict): Verdict {
+function readyVerdict({ pod, isWithdrawn }: ConditionsInput, containersReady: Verdict): Verdict {
   if (containersReady.status === 'False') return containersReady;
+  if (isWithdrawn) return { status: 'False', reason: 'NodeShutdown', message: 'the node is shutting down' };
   const gates = (pod.spec.readinessGates ?? []).map(({ conditionType }) => conditionType);
   const statusOf = (type: string) => pod.status?.conditions?.find((condition) => condition.type === type)?.status;
   const missing = gates.filter((gate) => statusOf(gate) !== 'True');

@@ -34,6 +34,8 @@ export interface PodStatusInput extends ContainerStatusInput {
    * containers' exit codes.
    */
   readonly finished: TerminalPhase | undefined;
+  /** True if the node is about to stop the pod, which is then not ready even if its containers are. */
+  readonly isWithdrawn?: boolean | undefined;
   readonly resizes: readonly ResizeCondition[];
   /** The pod spec as of the last in-place resize that was fully applied. */
   readonly actuatedSpec: PodSpec;
@@ -88,6 +90,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     initContainerStatuses,
     nowMs: input.nowMs,
     resizes: input.terminated ? [] : input.resizes,
+    isWithdrawn: input.isWithdrawn,
     disruption: input.finished?.disruption,
   });
   const allocatedResources = podRequests(pod.spec);

@@ -212,6 +212,7 @@ export class WorkerRig {
       devices: undefined,
       resourceClaims: undefined,
       starter: { start, featuresOf: ignore, forget: ignore },
+      isWithdrawn: () => false,
       traffic: undefined,
       configWatches: undefined,
       backoff,

@@ -19,6 +19,7 @@ import { sysctlRejection } from '../pods/sysctls.js';
 import { TrafficDrain } from '../pods/traffic-drain.js';
 import type { ProbeManager } from '../probes/probe-manager.js';
 import type { NodeShutdown } from '../shutdown/node-shutdown.js';
+import type { ServiceWithdrawal } from '../shutdown/service-withdrawal.js';
 import { shutdownRejection } from '../shutdown/shutdown.js';
 import { StatusWriter } from '../status/status-writer.js';
 import type { PodTraces } from '../tracing/pod-traces.js';
@@ -37,6 +38,7 @@ interface WorkerParts {
   readonly monitor: RuntimeMonitor;
   readonly probes: ProbeManager;
   readonly shutdown: NodeShutdown;
+  readonly withdrawal: ServiceWithdrawal;
   readonly statuses: StatusWriter;
   readonly storage: Storage;
   readonly traces: PodTraces | undefined;
@@ -101,6 +103,7 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     withTerminationMessages: host.withTerminationMessages,
     devices,
     starter,
+    isWithdrawn: (pod) => parts.withdrawal.includes(pod),
     traffic: context.hasTraffic === false ? undefined : new TrafficDrain({ client, clock, events, log, signal, services }),
     configWatches,
     backoff,
