@@ -8,7 +8,7 @@ import { benchmark } from '../harness/benchmark.js';
 import { baselineOption, bundlesOf } from '../harness/builds.js';
 import { enterNamespaces } from '../harness/namespaces.js';
 import type { Report } from '../harness/report.js';
-import { type Durations, events } from './events.js';
+import { type Durations, events, machineOnlyEvents } from './events.js';
 import { type Network, networks, startMachines } from './on-machines.js';
 import { startCompose, startLocal } from './on-one-host.js';
 import { keepAliveTiers, Site } from './site.js';
@@ -45,6 +45,9 @@ async function measure(options: Options, report: Report, command: Command): Prom
   if (isGiven('networks') && options.kind !== 'machines') command.error('--networks applies only to --kind=machines');
   if (isGiven('builds') && options.builds.includes('baseline') && options.baseline === undefined)
     command.error('--builds: name the checkout of the baseline with --baseline');
+  const selected = options.events.filter((event) => options.kind === 'machines' || !machineOnlyEvents.includes(event));
+  if (isGiven('events') && selected.length < options.events.length)
+    command.error(`--events: ${machineOnlyEvents.join(' and ')} apply only to --kind=machines`);
 
   await enterNamespaces();
   const builds = Object.entries(bundlesOf(options.baseline)).filter(([build]) => options.builds.includes(build));
@@ -55,7 +58,7 @@ async function measure(options: Options, report: Report, command: Command): Prom
         const cluster = await start(resolve(bundle, '../../../..'));
         const site = new Site(cluster, openClient(await loadKubeconfig(cluster.kubeconfig, { servers: [cluster.apiServer] })));
         await site.deploy(keepAliveTiers[options.keepAlive]);
-        for (const event of options.events) await scoped(() => runTrial(site, event, options, report));
+        for (const event of selected) await scoped(() => runTrial(site, event, options, report));
       });
 }
 

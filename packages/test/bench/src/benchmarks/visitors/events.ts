@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { defined } from '@flotilla/base';
 import { dropPackets, podPathMatches, stopDropping } from '@flotilla/e2e/harness/packet-faults.js';
 import { isServing, pollMs, replicas, type Site, tiers } from './site.js';
 import type { HostProcess, Repair } from './site-cluster.js';
@@ -29,13 +30,34 @@ const repetitions = 3;
 const aftermathMs = 20_000;
 /** With the age of the last heartbeat and the kubelet's start, this stays below the node's grace period of 40 s. */
 const daemonsStoppedMs = 25_000;
+/** How long a rebooting machine is off. */
+const bootMs = 10_000;
+const pauseMs = 25_000;
 const lossPercent = 5;
 const busyLoopsPerCore = 2;
+
+export const machineOnlyEvents: readonly string[] = ['reboot', 'pause'];
 
 /** What can happen to a site. Each function returns when the visitors have watched long enough. */
 export const events: Readonly<Record<string, SiteEvent>> = {
   'power-cut': async (context) => watchLoss(context, await context.site.cluster.powerOffVictim()),
   partition: async (context) => watchLoss(context, await context.site.cluster.partitionVictim()),
+
+  async reboot({ site }) {
+    const repair = defined(await site.cluster.shutDownVictim?.(), 'the victim is a machine');
+    await sleep(bootMs);
+    return { repair };
+  },
+
+  async pause({ site }) {
+    const repair = defined(await site.cluster.pauseVictim?.(), 'the victim is a machine');
+    await sleep(pauseMs);
+    await repair();
+    await site.healthyProcesses();
+    await sleep(aftermathMs);
+    await site.settled();
+    return {};
+  },
 
   async 'pod-path'({ site, faultSeconds }) {
     const { nodes, shell } = site.cluster;
@@ -135,7 +157,8 @@ async function timeReplacement(site: Site, limitSeconds: number): Promise<number
   while (seconds() < limitSeconds) {
     const pods = await site.pods().catch(() => []); // the store may be electing a leader
     const elsewhere = pods.filter((pod) => isServing(pod) && pod.spec.nodeName !== site.cluster.nodes[0]);
-    if (elsewhere.length === replicas * tiers.length) return seconds();
+    const countOf = (tier: string) => elsewhere.filter(({ metadata }) => metadata.labels?.['tier'] === tier).length;
+    if (tiers.every((tier) => countOf(tier) >= replicas)) return seconds();
     await sleep(pollMs);
   }
   return Number.NaN;

@@ -4,6 +4,7 @@ import { eventually } from '@flotilla/testing';
 import { managed } from '../../support/cleanup.js';
 import { pollMs, settleMs } from './site.js';
 import { namesOf, parseStatus, type SiteCluster } from './site-cluster.js';
+import { suspendTree } from './suspend-tree.js';
 
 export const networks = ['vxlan', 'wireguard'] as const;
 export type Network = (typeof networks)[number];
@@ -55,6 +56,18 @@ export async function startMachines(checkout: string, network: Network): Promise
     async partitionVictim() {
       await machines.split(victim);
       return () => machines.split();
+    },
+    async shutDownVictim() {
+      await shell(victim, 'flotilla down');
+      return cluster.powerOffVictim();
+    },
+    async pauseVictim() {
+      const reconnect = await cluster.partitionVictim();
+      const resume = suspendTree(machines.pid(victim));
+      return () => {
+        resume();
+        return reconnect();
+      };
     },
     async powerOffVictim() {
       const mac = JSON.parse(await shell(victim, 'ip -json link show eth0'))[0].address;

@@ -27,6 +27,10 @@ export interface SiteCluster {
   promoteVictim?(): Promise<void>;
   partitionVictim(): Promise<Repair>;
   powerOffVictim(): Promise<Repair>;
+  /** Stops the pods and the daemons in order, then powers off. Only machines have it. */
+  shutDownVictim?(): Promise<Repair>;
+  /** Suspends all processes and drops all packets, as a hypervisor's pause does. Only machines have it. */
+  pauseVictim?(): Promise<Repair>;
 }
 
 export function parseStatus(json: string): readonly HostProcess[] {

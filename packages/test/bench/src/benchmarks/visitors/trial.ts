@@ -34,7 +34,11 @@ export async function runTrial(site: Site, event: string, durations: Durations, 
     const results = await collect();
     const before = pods;
     pods = await eventually('the API responds', () => site.pods(), settleMs, pollMs);
-    const ofPods = { 'new pods': countNew(before, pods), 'replaced after, s': replacedAfterSeconds };
+    const ofPods = {
+      'new pods': countNew(before, pods),
+      'deleted pods': countNew(pods, before),
+      'replaced after, s': replacedAfterSeconds,
+    };
     for (const { name, visits } of results) {
       report.add({ measure, subject: name, figures: { ...visitFigures(visits), ...ofPods } });
       for (const outage of describeOutages(visits, startMs)) report.note(`    ${outage}`);
