@@ -76,3 +76,16 @@ test('enabling the shared secret on one host at a time, in any order, keeps exac
     }
   }
 });
+
+test('a resigned holder releases the virtual IP to a successor without the shared secret', () => {
+  const [own, other] = [new Network(), new Network()];
+  own.start(1, 'key');
+  other.start(2, undefined);
+  own.run();
+  other.run();
+  const holder = own.hosts.get(1)!;
+  holder.tick(false, 5_000, true);
+  assert.equal(holder.router.role, 'resigned');
+  holder.receive(...other.recorded[0]!, 5_000);
+  assert.equal(holder.router.role, 'fault');
+});

@@ -41,8 +41,8 @@ export class Election {
     if (this.#authenticator !== undefined) effects.send(this.#authenticator.hello());
   }
 
-  tick(isHealthy: boolean, nowMs: number): void {
-    this.#perform(this.router.healthy(isHealthy, nowMs));
+  tick(isHealthy: boolean, nowMs: number, awaitsSuccessor = false): void {
+    this.#perform(this.router.healthy(isHealthy, nowMs, awaitsSuccessor));
     const actions = this.router.tick(nowMs);
     this.#perform(actions);
     if (actions.length === 0 || !this.#wasContested) return;
@@ -56,7 +56,11 @@ export class Election {
     if (sender === this.#settings.address) return;
     const opened = this.#authenticator === undefined ? { payload: packet } : this.#authenticator.open(packet, sender);
     if (opened === undefined) {
-      if (this.#decode(packet, sender) === undefined || sender === this.#lastAuthenticated) return;
+      const claim = this.#decode(packet, sender);
+      if (claim === undefined) return;
+      // A host that has resigned accepts any successor, because one without the secret has no advertisement to yield to.
+      if (this.router.role === 'resigned') this.#perform(this.router.onAdvertisement(claim, nowMs));
+      if (sender === this.#lastAuthenticated) return;
       this.#wasContested = true;
       this.#effects.distrusted(sender);
       return;

@@ -29,9 +29,9 @@ class Network {
     }
   }
 
-  fit(index: number, fit: boolean): void {
+  fit(index: number, fit: boolean, awaitsSuccessor = false): void {
     const host = this.hosts[index]!;
-    this.#deliver(host, host.act(host.router.healthy(fit, this.nowMs)));
+    this.#deliver(host, host.act(host.router.healthy(fit, this.nowMs, awaitsSuccessor)));
   }
 
   holders(): readonly number[] {
@@ -105,6 +105,49 @@ describe('the virtual IP', () => {
     network.hosts[0]!.cut = false;
     network.run(600);
     assert.deepEqual(network.holders(), [0]);
+  });
+
+  test('stays with its holder while no host is healthy, and moves to the first that recovers', () => {
+    const network = started([150, 100, 50], { preempt: false });
+    for (const i of network.hosts.keys()) network.fit(i, false, true);
+    network.run(60_000);
+    assert.deepEqual(network.holders(), [0]);
+    network.fit(2, true);
+    network.run(2_000);
+    assert.deepEqual(network.holders(), [2]);
+  });
+
+  test('leaves a holder that awaits a successor within 400 ms if another host is healthy', () => {
+    const network = started([150, 100, 50]);
+    network.fit(0, false, true);
+    network.run(400);
+    assert.deepEqual(network.holders(), [1]);
+  });
+
+  test('does not move if all hosts recover together', () => {
+    const network = started([100, 100]);
+    for (const fit of [false, true]) for (const i of [1, 0]) network.fit(i, fit, true);
+    network.run(5_000);
+    assert.deepEqual(network.holders(), [0]);
+  });
+
+  test('is released by a resigned holder that stops', () => {
+    const network = started([100]);
+    network.fit(0, false, true);
+    network.fit(0, false);
+    assert.deepEqual(network.holders(), []);
+  });
+
+  test('is announced again when a resigned holder returns from a partition', (t) => {
+    const network = started([150, 100]);
+    network.hosts[0]!.cut = true;
+    network.fit(0, false, true);
+    network.run(5_000);
+    const { mock } = t.mock.method(network.hosts[1]!, 'act');
+    network.hosts[0]!.cut = false;
+    network.run(600);
+    assert.deepEqual(network.holders(), [1]);
+    assert.ok(mock.calls.some(({ arguments: [actions] }) => actions.includes('announce')));
   });
 
   test('does not fail back without preemption', () => {

@@ -1,5 +1,8 @@
-/** The VRRP state. `fault`: unhealthy, and so never master, even if it is the only host. */
-export type Role = 'fault' | 'backup' | 'master';
+/**
+ * The VRRP state. `fault`: unhealthy, and so never master, even if it is the only host. `resigned`, which VRRP lacks: a former
+ * master that advertises nothing, but keeps the virtual IP until another host has it.
+ */
+export type Role = 'fault' | 'backup' | 'master' | 'resigned';
 
 export interface RouterSettings {
   /** 1 to 254. The healthy host with the highest priority becomes master. */
@@ -53,18 +56,29 @@ export class VirtualRouter {
     return this.#dueMs;
   }
 
-  /** Updates this host's health. An unhealthy master resigns. */
-  healthy(fit: boolean, nowMs: number): readonly Action[] {
-    if (fit === (this.#role !== 'fault')) return [];
+  /**
+   * Updates this host's health. An unhealthy master resigns.
+   * @param awaitsSuccessor whether an unhealthy host keeps the virtual IP until another host advertises it
+   */
+  healthy(fit: boolean, nowMs: number, awaitsSuccessor = false): readonly Action[] {
     const was = this.#role;
-    if (fit) return this.#wait(nowMs, this.#settings.intervalMs);
-    this.#role = 'fault';
+    if (fit && was === 'resigned') return this.#advertise(nowMs);
+    if (fit) return was === 'fault' ? this.#wait(nowMs, this.#settings.intervalMs) : [];
+
+    const hasAddress = was === 'master' || was === 'resigned';
+    this.#role = hasAddress && awaitsSuccessor ? 'resigned' : 'fault';
     this.#dueMs = Number.POSITIVE_INFINITY;
-    return was === 'master' ? ['resign', 'leave'] : [];
+
+    const actions: Action[] = was === 'master' ? ['resign'] : [];
+    if (hasAddress && !awaitsSuccessor) actions.push('leave');
+    return actions;
   }
 
   tick(nowMs: number): readonly Action[] {
-    if (nowMs < this.#dueMs) return [];
+    return nowMs < this.#dueMs ? [] : this.#advertise(nowMs);
+  }
+
+  #advertise(nowMs: number): readonly Action[] {
     const was = this.#role;
     this.#role = 'master';
     this.#dueMs = nowMs + this.#settings.intervalMs;
@@ -73,8 +87,13 @@ export class VirtualRouter {
 
   onAdvertisement(other: Advertisement, nowMs: number): readonly Action[] {
     if (this.#role === 'fault') return [];
+    if (this.#role === 'resigned') {
+      if (other.priority === 0) return [];
+      this.#role = 'fault';
+      // This host may have answered ARP requests until now. Resigning again makes the master correct those entries.
+      return ['leave', 'resign'];
+    }
     if (this.#role === 'master') {
-      if (other.priority === 0) return ['advertise'];
       // Of two masters, the one that remains resends gratuitous ARP, because ARP caches may point to the other.
       return this.#yieldsTo(other) ? ['leave', ...this.#wait(nowMs, other.intervalMs)] : ['advertise', 'announce'];
     }

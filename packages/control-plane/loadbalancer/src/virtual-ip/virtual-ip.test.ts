@@ -8,19 +8,20 @@ import { networkInterfaces } from 'node:os';
 import type { TestContext } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { eventually, fileRequires, isolatedNetwork, privileged, program } from '@flotilla/testing';
-import { decodeMessage } from './message.js';
+import { decodeMessage, encodeMessage } from './message.js';
 import { VirtualIp } from './virtual-ip.js';
 
 const { test } = fileRequires(privileged, isolatedNetwork, program('ip'));
 const address = '192.0.2.10';
 const sh = (command: string) => execSync(command, { encoding: 'utf8' });
+const isHeld = () => sh('ip address show dev vip0').includes(address);
 const createLink = () =>
   sh(
     'ip link add name vip0 type veth peer name vip1; ip address add 192.0.2.1/24 dev vip0; ip link set vip0 up; ip link set vip1 up',
   );
 
 /** @returns a function that runs the balancer's clock until a condition holds */
-async function start(context: TestContext, peers: readonly string[], ipOptions: readonly string[]) {
+async function start(context: TestContext, peers: readonly string[], ipOptions: readonly string[], isHealthy = () => true) {
   createLink();
   await eventually('the link is up', () => 'vip0' in networkInterfaces());
   const clock = new ManualClock();
@@ -38,7 +39,7 @@ async function start(context: TestContext, peers: readonly string[], ipOptions: 
       peers,
       scripts: [],
     },
-    { clock, log: silentLogger, isHealthy: () => true },
+    { clock, log: silentLogger, isHealthy },
   );
   context.after(async () => {
     await virtualIp.close();
@@ -53,7 +54,6 @@ async function start(context: TestContext, peers: readonly string[], ipOptions: 
 
 test('restores a removed virtual IP, and rejoins the multicast group after the link is recreated', async (context) => {
   const runUntil = await start(context, [], ['label', 'vip0:1']);
-  const isHeld = () => sh('ip address show dev vip0').includes(address);
   await runUntil('the address is taken', isHeld);
   sh(`ip address del ${address}/32 dev vip0`);
   await runUntil('the address is restored', isHeld);
@@ -71,4 +71,24 @@ test('the master resigns if it cannot add the virtual IP', async (context) => {
   const runUntil = await start(context, ['127.0.0.1'], ['no-such-option']);
   await runUntil('it resigns', () => priorities.has(0));
   assert.deepEqual([...priorities], [100, 0]);
+});
+
+test('a master without a healthy backend releases the virtual IP only to a successor', async (context) => {
+  const peer = createSocket('udp4').bind(8_682, '127.0.0.1');
+  context.after(() => peer.close());
+  await once(peer, 'listening');
+  let resignations = 0;
+  peer.on('message', (packet, sender) => {
+    if (decodeMessage(packet, sender.address)?.priority === 0) resignations++;
+  });
+  let isHealthy = true;
+  const runUntil = await start(context, ['127.0.0.1'], [], () => isHealthy);
+  await runUntil('the address is taken', isHeld);
+
+  isHealthy = false;
+  await runUntil('it resigns', () => resignations === 1);
+  assert.ok(isHeld());
+
+  peer.send(encodeMessage({ routerId: 1, priority: 50, intervalMs: 500, virtualAddress: address }), 8_682, '192.0.2.1');
+  await runUntil('it hands the address over', () => resignations === 2 && !isHeld());
 });

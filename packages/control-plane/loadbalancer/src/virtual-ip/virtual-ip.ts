@@ -118,7 +118,10 @@ export class VirtualIp {
     const { clock, isHealthy } = this.#options;
     const priority = effectivePriority(this.#options.priority, this.#scripts);
     if (priority !== undefined) this.#election.router.priority = priority;
-    this.#election.tick(priority !== undefined && this.#nowMs >= this.#standDownUntilMs && isHealthy(), this.#nowMs);
+    // Without a healthy backend, the address stays until another host takes it. All backends fail together when the store
+    // has no quorum, and the address may also serve sites, which need no API.
+    const mayHoldAddress = priority !== undefined && this.#nowMs >= this.#standDownUntilMs;
+    this.#election.tick(mayHoldAddress && isHealthy(), this.#nowMs, mayHoldAddress);
     if (this.#nowMs >= this.#verifyAtMs) this.#verify();
     this.#cancel = clock.after(Math.max(1, Math.min(healthPollMs, this.#election.router.dueMs - this.#nowMs)), () =>
       this.#poll(),
