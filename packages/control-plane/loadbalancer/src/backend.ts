@@ -5,8 +5,8 @@ import { type ServerOptions, serverDefaults } from './server-options.js';
 export type BackendState = 'unknown' | 'up' | 'down';
 
 /**
- * The result of a health check. `unready`: the server responds, but with a failing status or a
- * certificate that does not verify. `unreachable`: the connection was refused, reset or timed out.
+ * The result of a health check. `unready`: the server refuses the connection, or responds with a failing status or a
+ * certificate that does not verify. `unreachable`: the connection was reset, timed out or had no route.
  */
 export interface CheckResult {
   readonly outcome: 'ok' | 'unready' | 'unreachable';

@@ -70,17 +70,25 @@ test('a backend that was never up is checked often at first', async (t) => {
   assert.equal(backend.everUp, true);
 });
 
-test('marks a stopped server dead after consecutive unreachable checks', async (t) => {
+test('marks a server dead after consecutive checks without a response', async (t) => {
   const { backend, checker, clock, next, server } = await start(t, 'the server');
   await next(() => checker.run());
   assert.equal(backend.state, 'up');
   server.closeAllConnections();
-  server.close();
-  await once(server, 'close');
+  server.on('connection', (socket) => socket.destroy());
   await next(() => clock.advance(2_000));
   assert.equal(backend.dead, false);
   await next(() => clock.advance(500));
   assert.equal(backend.dead, true);
+});
+
+test('a server that has stopped listening is down but not dead, so that it can finish its requests', async (t) => {
+  const { backend, checker, next, server } = await start(t, 'the server');
+  await next(() => checker.run());
+  server.closeAllConnections();
+  await once(server.close(), 'close');
+  for (let i = 0; i < 4; i++) await next(() => checker.run());
+  assert.deepEqual([backend.state, backend.dead], ['down', false]);
 });
 
 test('a backend with a certificate from an untrusted CA counts as unready, not unreachable', async (t) => {

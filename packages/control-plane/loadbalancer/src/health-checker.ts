@@ -1,6 +1,6 @@
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
-import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, hasCode, type Logger } from '@flotilla/base';
 import { Client, requestWith } from '@flotilla/http';
 import type { Backend, CheckResult, Transition } from './backend.js';
 import { checkBodyBytesMax, startupChecks, transitionSpeedup } from './limits.js';
@@ -138,7 +138,9 @@ export class HealthChecker {
       const passes = statuses.some(([min, max]) => statusCode >= min && statusCode <= max);
       return result(passes ? 'ok' : 'unready', `${statusCode} ${statusText}`.trim());
     } catch (error) {
-      return result(isCertificateProblem(error) ? 'unready' : 'unreachable', errorMessage(error));
+      // A server that shuts down gracefully refuses new connections while it finishes the open ones.
+      const hasResponded = hasCode(error, 'ECONNREFUSED') || isCertificateProblem(error);
+      return result(hasResponded ? 'unready' : 'unreachable', errorMessage(error));
     }
   }
 
