@@ -35,3 +35,17 @@ test("waits for the host's resolv.conf, which may appear with its network", asyn
   writeFileSync(join(folder, 'resolv.conf'), 'nameserver 192.0.2.2\n');
   await eventually('it is used', () => forwarder.servers[0]?.host === '192.0.2.2');
 });
+
+test('keeps the upstream servers while resolv.conf names none', async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-dns-'));
+  const resolvConf = join(directory, 'resolv.conf');
+  writeFileSync(resolvConf, 'nameserver 192.0.2.1\n');
+  const forwarder: { servers: readonly ServerAddress[] } = { servers: [] };
+  const warn = context.mock.fn();
+  context.after(syncUpstreams(forwarder, undefined, resolvConf, { ...silentLogger, warn }));
+  context.after(() => rmSync(directory, { recursive: true }));
+
+  writeFileSync(resolvConf, '# No DNS servers known.\n');
+  await eventually('the change is noticed', () => warn.mock.callCount() > 0);
+  assert.deepEqual(forwarder.servers, [{ host: '192.0.2.1', port: 53 }]);
+});

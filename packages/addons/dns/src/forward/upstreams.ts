@@ -19,6 +19,12 @@ export function syncUpstreams(
   isHostFile = false,
 ): () => void {
   const use = (servers: readonly ServerAddress[]) => {
+    // The file is empty while it is being rewritten, and a network manager empties it while a link is down.
+    if (servers.length === 0 && forwarder.servers.length > 0) {
+      log.warn({ resolvConf }, 'resolv.conf has no nameserver; keeping the previous upstream servers');
+      return;
+    }
+
     forwarder.servers = servers;
     if (servers.length > 0) log.info({ servers: servers.map(serverAddressText) }, 'upstream servers');
     else
