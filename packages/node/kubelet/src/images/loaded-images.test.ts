@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type ImageCatalog, type LoadedImage, type Pod, withLoadedImages } from '@flotilla/api';
+import { type ImageCatalog, type LoadedImage, type Pod, parseImageCatalog, withLoadedImages } from '@flotilla/api';
 import { silentLogger as log, seededRandom } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { type BlobImage, BlobStore, digestOf, LoadRecords, PullRecords } from '@flotilla/images';
@@ -65,7 +65,8 @@ async function startNode(t: TestContext, peers?: readonly string[]) {
     },
   };
   const cluster = { catalog: { images: [], unused: [], peers: peers ?? [await startPeer(t)] } as ImageCatalog };
-  const blobs = new BlobStore(dir, clock);
+  const blobClock = { ...clock };
+  const blobs = new BlobStore(dir, blobClock);
   const client = { transport: { connection: { ca: ca.pair.cert } } } as ApiClient; // Only the connection is read.
   const pulls = new PullRecords(dir);
   const loaded = new LoadedImages({
@@ -97,7 +98,7 @@ async function startNode(t: TestContext, peers?: readonly string[]) {
     });
     return puller.ensure({ metadata: { uid: 'u' }, spec: {} } as Pod, { spec: { image: name, command: [] }, policy });
   };
-  return { ids, cluster, blobs, loaded, add, startPod };
+  return { ids, cluster, blobs, blobClock, loaded, add, startPod };
 }
 
 test('a pod starts with a loaded image that only another node has', async (t) => {
@@ -165,4 +166,22 @@ test('pruning removes replaced images, except those that containers run', async 
   node.cluster.catalog = { ...node.cluster.catalog, images: [build('3')] };
   const { deleted } = await node.loaded.remove({ remove: [], pruneExcept: [build('2').id] });
   assert.deepEqual(deleted, [build('1').id]);
+});
+
+test('blobs are deleted when the catalog drops their image, but not while the catalog is missing', async (t) => {
+  const node = await startNode(t);
+  const image = build('1', { isPushed: true });
+  node.add(image);
+  await node.loaded.load([name]);
+  const { catalog } = node.cluster;
+  const tomorrowMs = clock.wallMs() + 86_400_000;
+  node.blobClock.wallMs = () => tomorrowMs;
+
+  node.cluster.catalog = parseImageCatalog(undefined);
+  await node.loaded.sync();
+  assert.notEqual(await node.blobs.sizeOf(image.id), undefined);
+
+  node.cluster.catalog = { ...catalog, images: [] };
+  await node.loaded.sync();
+  assert.equal(await node.blobs.sizeOf(image.id), undefined);
 });

@@ -131,7 +131,11 @@ export class LoadedImages {
   async sync(): Promise<void> {
     const catalog = await this.#tryCatalog();
     if (catalog === undefined) return;
-    await this.#collect(catalog);
+
+    // A catalog that exists lists the nodes. A deleted one can be restored, but the blobs may be the images' only copies.
+    const isMissing = catalog.images.length === 0 && catalog.peers.length === 0;
+    await this.#collect(catalog, isMissing ? Number.POSITIVE_INFINITY : undefined);
+
     for (const image of catalog.images) {
       try {
         if (image.isPushed !== true && (await this.#find(image.name)) !== undefined)
