@@ -14,6 +14,7 @@ import { eventually, until } from '@flotilla/testing';
 import { TestServer, tlsOf } from '../testing/api-servers.js';
 import { alicePair, type KeyPair, serverPair, testCa } from '../testing/certificates.js';
 import { testFile } from '../testing/files.js';
+import { WebhookServer } from '../testing/webhook-server.js';
 
 const core = '/api/v1/namespaces/default';
 const bindings = '/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings';
@@ -133,6 +134,27 @@ describe('open sessions', { concurrency: true }, () => {
     await remove(`${bindings}/alice`);
     await until(() => !own.isOpen && !impersonating.isOpen);
     assert.equal(other.isOpen, true);
+  });
+
+  test('an impersonating session outlasts a failure of the authorization webhook, but not its denial', async (t) => {
+    const hook = await WebhookServer.start();
+    t.after(() => hook.close());
+    hook.reset(() => '{"status":{"allowed":true}}');
+    const { open } = await start(
+      t,
+      '--authorization-mode=RBAC,Webhook',
+      `--authorization-webhook-config-file=${testFile('sessions-webhook.conf', hook.kubeconfig('/'))}`,
+      '--authorization-webhook-cache-authorized-ttl=1ms',
+    );
+    const session = await open(watch, { 'impersonate-user': 'ben' }, alicePair);
+
+    hook.reset(() => '404 not found');
+    const checks = () => hook.reviews.filter(({ spec }) => spec.resourceAttributes?.verb === 'impersonate').length;
+    await eventually('a second check has begun', () => checks() >= 2 || !session.isOpen);
+    assert.equal(session.isOpen, true);
+
+    hook.reset(() => '{"status":{"allowed":false}}');
+    await eventually('it has ended', () => !session.isOpen);
   });
 
   test("dropping the old CA and signing key ends the old credentials' watches", async (t) => {

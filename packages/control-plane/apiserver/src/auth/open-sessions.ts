@@ -77,12 +77,24 @@ export class OpenSessions {
     return verdict === 'allow' || error !== undefined ? undefined : 'its user has lost the permission';
   }
 
+  /** True also if an authorizer failed. `impersonate` reports that as Forbidden, but it revokes nothing. */
   async #mayImpersonate(exchange: Exchange, requester: UserInfo): Promise<boolean> {
+    const { authorizer, constrainedImpersonation } = this.#options;
+    let hasFailed = false;
+    const observed: Authorizer = {
+      ...authorizer,
+      async authorize(attributes) {
+        const decision = await authorizer.authorize(attributes);
+        hasFailed ||= decision.error !== undefined;
+        return decision;
+      },
+    };
+
     try {
-      await impersonate(exchange, this.#options.authorizer, this.#options.constrainedImpersonation, requester);
+      await impersonate(exchange, observed, constrainedImpersonation, requester);
       return true;
     } catch (error) {
-      if (hasReason(error, 'Forbidden')) return false;
+      if (hasReason(error, 'Forbidden')) return hasFailed;
       throw error;
     }
   }
