@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@flotilla/base';
 
-/** How long a half-closed connection stays open without traffic in either direction. */
-const halfClosedQuietMs = 30_000;
+const defaultHalfClosedQuietMs = 30_000;
 
 /** A pair of relayed sockets. */
 export interface SocketRelay {
@@ -17,12 +16,14 @@ export interface SocketRelay {
  * forwarded as a FIN, so half-closed streams work. An error or abort is forwarded as a RST, so the
  * peer cannot mistake a truncated stream for a complete one. Both sockets must have been created
  * with `allowHalfOpen`.
+ * @param halfClosedQuietMs how long a half-closed connection stays open without traffic in either direction
  */
 export function relaySockets(
   client: Socket,
   backend: Socket,
   clock: Clock,
   onClosed: (relayed: SocketRelay) => void,
+  halfClosedQuietMs: number = defaultHalfClosedQuietMs,
 ): SocketRelay {
   const relayed: SocketRelay = {
     get bytesFromClient() {

@@ -7,6 +7,9 @@ import { TargetPicker } from './endpoint-picker.js';
 import type { PortDeps, RulePort } from './rule-port.js';
 import { isAdmitted } from './source-ranges.js';
 
+/** How long a client that has half-closed may wait for its reply: as long as conntrack allows in nftables mode. */
+const halfClosedQuietMs = 3_600_000;
+
 /** Listens on one Service address and relays each connection to an endpoint. */
 export class TcpPort implements RulePort {
   readonly #deps: PortDeps;
@@ -105,7 +108,8 @@ export class TcpPort implements RulePort {
 
   #join(client: Socket, upstream: Socket, target: Target): void {
     upstream.setKeepAlive(true, keepAliveDelayMs);
-    const connection = relaySockets(client, upstream, this.#deps.clock, (closed) => this.#connections.delete(closed));
+    const onClosed = (closed: SocketRelay) => this.#connections.delete(closed);
+    const connection = relaySockets(client, upstream, this.#deps.clock, onClosed, halfClosedQuietMs);
     this.#connections.set(connection, targetKey(target));
   }
 }

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { seededRandom, silentLogger } from '@flotilla/base';
+import { type Clock, ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { targetKey } from '../../plan/rule.js';
 import { type ContractNetwork, testDataPlane, testRule } from '../../testing/data-plane-contract.js';
@@ -10,9 +13,9 @@ import { UserspaceDataPlane } from './userspace.js';
 const service = '127.72.0.1';
 const backend = '127.72.0.2';
 
-async function start(t: TestContext): Promise<ContractNetwork> {
+async function start(t: TestContext, clock: Clock = systemClock): Promise<ContractNetwork> {
   const claim = { held: true, close: () => {} };
-  const plane = new UserspaceDataPlane({ clock: systemClock, random: seededRandom(1), log: silentLogger, claim });
+  const plane = new UserspaceDataPlane({ clock, random: seededRandom(1), log: silentLogger, claim });
   const sockets = new Sockets();
   t.after(async () => {
     await plane.close();
@@ -86,4 +89,19 @@ test('Service addresses whose endpoints form a forwarding loop are reported and 
   );
   await assert.rejects(clients.ask(service, 18_031), { code: 'ECONNREFUSED' });
   assert.equal(await clients.ask(service, 18_034), 'fine');
+});
+
+test('a client that has half-closed gets a reply that takes ten minutes', async (t) => {
+  const clock = new ManualClock();
+  const { plane } = await start(t, clock);
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    socket.resume().once('end', () => {
+      clock.advance(600_000);
+      socket.end('reply');
+    });
+  });
+  await once(server.listen(0, backend), 'listening');
+  t.after(() => void server.close());
+  await plane.apply([testRule(service, 18_039, [target(backend, (server.address() as AddressInfo).port)])]);
+  assert.equal(await text(connect(18_039, service).end('request')), 'reply');
 });
