@@ -30,6 +30,8 @@ export const streamsByDefault = 100;
 export const sessionMemoryMebibytes = 64;
 /** Idle timeout of an HTTP/2 connection, as in Kubernetes. */
 export const idleSessionMs = 90_000;
+/** Silence before TCP keepalive probes a client, as in Kubernetes. Node.js gives up 10 s later, so this is the outage that a session survives. */
+export const tcpKeepAliveMs = 180_000;
 /** How long a client may leave the HTTP/2 RST_STREAM frame of a failed response unread before its connection is closed. */
 export const resetWaitMs = 5_000;
 /** The maximum length of a request's path and query. Longer requests get 414. */

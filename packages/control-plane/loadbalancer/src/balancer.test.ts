@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Server, Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
@@ -249,4 +249,15 @@ test('keeps connections to a dead backend until another backend is up', async (t
   check(backends[1]!, 'ok');
   check(backends[0]!, 'unreachable');
   assert.equal((await reset)[0].code, 'ECONNRESET');
+});
+
+test('a client may be silent for minutes before TCP keepalive probes it', async (t) => {
+  const { mock } = t.mock.method(Socket.prototype, 'setKeepAlive');
+  const server = await startServer(t, (socket) => socket.write('hello'));
+  const { port } = await startBalancer(t, [server.port]);
+  const socket = await open(port);
+  await once(socket, 'data');
+  const ofClient = mock.calls.find((call) => (call.this as Socket).localPort === port);
+  socket.destroy();
+  assert.deepEqual(ofClient?.arguments, [true, 180_000]);
 });

@@ -5,7 +5,7 @@ import { abortSocket, connectTcp, relaySockets } from '@flotilla/system';
 import type { Backend, Transition } from './backend.js';
 import type { Timeouts } from './backend-section.js';
 import { ConnectionQueue } from './connection-queue.js';
-import { connectTimeoutMs as defaultConnectTimeoutMs, keepAliveDelayMs } from './limits.js';
+import { clientKeepAliveDelayMs, connectTimeoutMs as defaultConnectTimeoutMs, keepAliveDelayMs } from './limits.js';
 import type { Pool } from './pool.js';
 
 export interface Listener {
@@ -104,7 +104,7 @@ export class Balancer {
   #accept(client: Socket): void {
     this.totals.accepted++;
     this.#clients.add(client);
-    client.setKeepAlive(true, keepAliveDelayMs);
+    client.setKeepAlive(true, clientKeepAliveDelayMs);
     // Ignore client errors, such as a disconnect while the backend is being dialed. The `close` handler
     // cleans up.
     const ignore = () => {};

@@ -1,7 +1,9 @@
 /** Backend connect timeout, long enough for one SYN retransmission on a lossy network. */
 export const connectTimeoutMs = 3_000;
-/** TCP keepalive delay, to detect peers that vanished without a FIN or RST. */
+/** TCP keepalive delay, to detect backends that vanished without a FIN or RST. */
 export const keepAliveDelayMs = 15_000;
+/** The same for clients. Node.js gives up 10 s after the first probe, so a short delay would end exec sessions in a brief outage. */
+export const clientKeepAliveDelayMs = 180_000;
 /** Divides the check interval while a backend is changing state, unless `fastinter` is set. */
 export const transitionSpeedup = 4;
 /** A backend that was never up is checked often for ten seconds, to speed up cluster startup. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect, type Server, type Socket } from 'node:net';
+import { connect, type Server, Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import { ManualClock, silentLogger } from '@flotilla/base';
@@ -54,4 +54,10 @@ test('a rejected client reads its response, and is disconnected if it stays', as
   assert.match(String(await once(secure, 'data')), /^HTTP\/1.1 400 /);
   assert.ok(!accepted.destroyed);
   await Promise.all([once(accepted, 'close'), clock.advance(lingerMs)]);
+});
+
+test('a client may be silent for three minutes before TCP keepalive probes it', async (t) => {
+  const { mock } = t.mock.method(Socket.prototype, 'setKeepAlive');
+  const { accepted } = await connection(t);
+  assert.deepEqual(mock.calls.find((call) => call.this === accepted)?.arguments, [true, 180_000]);
 });

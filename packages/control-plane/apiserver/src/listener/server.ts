@@ -29,6 +29,7 @@ import {
   lingerMs,
   requestBodyTimeoutMs,
   shutdownDrainMs,
+  tcpKeepAliveMs,
   urlBytesMax,
 } from '../limits.js';
 import { createHttp2Server, type Http2Options, type Http2Server } from './http2.js';
@@ -143,7 +144,7 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
   for (const material of [options.tls, ...options.moreAuthorities]) material.onChange(renew);
   server.on('connection', (socket: Socket) => {
     socket.setNoDelay(true);
-    socket.setKeepAlive(true, 30_000); // detects watch clients whose host is down
+    socket.setKeepAlive(true, tcpKeepAliveMs);
   });
   divertHttp2(server, (socket) => http2.take(socket));
   bufferTlsInput(server);
