@@ -49,11 +49,27 @@ export class RevisionWaiters {
   }
 
   reached(revision: number): void {
+    const waiting = this.#waiters.size;
     for (const waiter of this.#waiters) if (waiter.revision <= revision) waiter.resolve();
+    if (this.#waiters.size < waiting) this.#resetBackoff();
+  }
+
+  /**
+   * The backoff is for a store that does not respond. If it outlasted a response, the next read would wait for the timer, and so
+   * double the delay of the read after it.
+   */
+  #resetBackoff(): void {
+    this.#retry?.();
+    this.#retry = undefined;
+    if (this.#waiters.size > 0) this.#retryAfter(progressRetryMinMs);
   }
 
   #pollProgress(delayMs: number): void {
     this.#requestProgress();
+    this.#retryAfter(delayMs);
+  }
+
+  #retryAfter(delayMs: number): void {
     this.#retry = this.#clock.after(delayMs, () => {
       this.#retry = undefined;
       if (this.#waiters.size > 0) this.#pollProgress(Math.min(delayMs * 2, progressRetryMaxMs));
