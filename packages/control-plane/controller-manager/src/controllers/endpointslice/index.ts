@@ -1,10 +1,10 @@
 import { type Endpoints, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { byNodeName, keyOf, namespaceIndex, nodeNameIndex } from '@flotilla/client';
+import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { changed, combineRunnables, type EventHandler, ownKey, type Runnable } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from '../../controller.js';
 import { ContentionLimiter } from './contention.js';
 import { wantsHints, ZoneHints } from './hints.js';
-import { selects } from './plan.js';
+import { byLabel, bySelector, labelIndex, selectorIndex, servicesSelecting } from './label-indexes.js';
 import { byService, type EndpointDeps, reconcile, serviceIndex } from './reconcile.js';
 import { zoneOf } from './topology.js';
 import { TriggerTimes } from './trigger-times.js';
@@ -46,12 +46,10 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
   const endpoints = informers.informer(resourceTypes.endpoints);
   slices.addIndex(serviceIndex, byService);
   pods.addIndex(nodeNameIndex, byNodeName);
+  pods.addIndex(labelIndex, byLabel);
+  services.addIndex(selectorIndex, bySelector);
 
-  const servicesOf = (pod: Persisted<Pod>) =>
-    services
-      .byIndex(namespaceIndex, pod.metadata.namespace ?? '')
-      .filter((service) => selects(service, pod))
-      .map(keyOf);
+  const servicesOf = (pod: Persisted<Pod>) => servicesSelecting(pod, services).map(keyOf);
   const servicesOn = ({ metadata }: Persisted<Node>) => pods.byIndex(nodeNameIndex, metadata.name).flatMap(servicesOf);
   const hinted = () => services.list().filter(wantsHints).map(keyOf);
   // A node change affects the Services with pods on that node, and those whose topology hints

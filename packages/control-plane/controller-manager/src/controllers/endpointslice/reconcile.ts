@@ -9,11 +9,12 @@ import {
   StatusError,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { joinKey, namespaceIndex, type ObjectReader, type ResourceClient, splitKey } from '@flotilla/client';
+import { joinKey, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, isNamespaceTerminating, type ReconcileResult, tryEach } from '@flotilla/controller-kit';
 import { endpointsObject, isControllerManaged, isUpToDate } from './endpoints.js';
 import type { ZoneHints } from './hints.js';
-import { type EndpointGroup, isManaged, onExistingNodes, planEndpoints, selects } from './plan.js';
+import { podsSelectedBy } from './label-indexes.js';
+import { type EndpointGroup, isManaged, onExistingNodes, planEndpoints } from './plan.js';
 import { isManagedSlice, planSlices, serviceNameLabel } from './slices.js';
 import { zoneOf } from './topology.js';
 import type { TriggerTimes } from './trigger-times.js';
@@ -61,7 +62,7 @@ export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSi
   if (!isManaged(service)) await deleteInherited(key, deps, signal);
   deps.abandoned.delete(key);
   if (!isManaged(service)) return done;
-  const pods = deps.pods.byIndex(namespaceIndex, splitKey(key).namespace).filter((pod) => selects(service, pod));
+  const pods = podsSelectedBy(service, deps.pods);
   const triggerTime = deps.triggerTimes.next(key, service, pods);
   const groups = planEndpoints(service, pods, (node) => zoneOf(deps.nodes.get(node)));
   const sync = deps.writes === 'slices' ? syncSlices : syncEndpoints;
