@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { kinds } from '@flotilla/api';
 import { defined } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
 import { output } from '@flotilla/e2e/harness/command.js';
 import type { Command } from 'commander';
 import { integerOption, namesOption, roundsOption } from '../../options.js';
@@ -19,7 +21,7 @@ const factor = 10;
 const warmUpPairs = 3;
 /** The processes count as idle once they use less than this share of a core for a second. */
 const idleShare = 0.05;
-const idleWaitMsMax = 60_000;
+const idleWaitMsMax = 120_000;
 
 interface Flags {
   readonly only: readonly string[];
@@ -66,10 +68,16 @@ async function atSize(scenario: Scenario, bundle: string, size: number, pairs: n
   defer(() => server.stop());
   const client = server.client();
   await createBenchNamespace(client);
-  await scenario.populate(client, size);
+
+  if (!scenario.startsEmpty) await scenario.populate(client, size);
   const pids = new Map(scenario.daemons.map((command) => [command[0] ?? '', server.startComponent(command).pid]));
   pids.set('apiserver', defined(server.pids[0], 'the API server runs'));
-  await untilIdle([...pids.values()]);
+  await untilIdle(client, [...pids.values()]);
+  if (scenario.startsEmpty) {
+    await scenario.populate(client, size);
+    await untilIdle(client, [...pids.values()]);
+  }
+
   const figures = { ...(await scenario.memory?.(client, pids)) };
   for (const [title, change] of Object.entries(scenario.changes)) {
     let index = 0;
@@ -80,7 +88,10 @@ async function atSize(scenario: Scenario, bundle: string, size: number, pairs: n
       }
     };
     for (let i = 0; i < warmUpPairs; i++) await changeTwice();
+
+    const revision = await storeRevision(client);
     for (const [name, ms] of await cpuMsPerCall(pids, pairs, changeTwice)) figures[`${title}: ${name}, ms`] = ms / 2;
+    figures[`${title}: writes`] = ((await storeRevision(client)) - revision) / (2 * pairs);
   }
   return figures;
 }
@@ -113,12 +124,19 @@ async function cpuMsPerCall(
   );
 }
 
-async function untilIdle(pids: readonly number[]): Promise<void> {
+/** A backlog of sequential writes can use little CPU time, so the store's revision must stand still too. */
+async function untilIdle(client: ApiClient, pids: readonly number[]): Promise<void> {
   const cpuMs = () => pids.reduce((sum, pid) => sum + treeCpuMs(pid), 0);
   for (let waitedMs = 0; waitedMs < idleWaitMsMax; waitedMs += 1_000) {
+    const revision = await storeRevision(client);
     const beforeMs = cpuMs();
     await sleep(1_000);
-    if (cpuMs() - beforeMs < idleShare * 1_000) return;
+    if (cpuMs() - beforeMs < idleShare * 1_000 && (await storeRevision(client)) === revision) return;
   }
   throw new Error(`the daemons were still busy after ${idleWaitMsMax} ms; check their warnings above`);
+}
+
+async function storeRevision(client: ApiClient): Promise<number> {
+  const { metadata } = await client.resource(kinds.namespaces).list();
+  return Number(metadata.resourceVersion);
 }

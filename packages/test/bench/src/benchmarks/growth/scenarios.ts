@@ -16,6 +16,8 @@ export interface Scenario {
   readonly daemons: readonly (readonly string[])[];
   /** The pause after each change. It exceeds the daemons' batching delays, so that each change is handled separately. */
   readonly pauseMs: number;
+  /** Starts the daemons before the objects exist. */
+  readonly startsEmpty?: boolean;
   populate(client: ApiClient, size: number): Promise<unknown>;
   /** @param pids by daemon name */
   memory?(client: ApiClient, pids: ReadonlyMap<string, number>): Promise<Record<string, number>>;
@@ -119,6 +121,28 @@ const services: Scenario = {
   },
 };
 
+/** Each Service selects one group of pods. */
+const pods: Scenario = {
+  usualSize: 250,
+  unit: 'pods',
+  // The other controllers would delete the pods, whose nodes have no kubelet.
+  daemons: [[...controllerManager, '--controllers=endpointslice,endpoint']],
+  pauseMs: 100,
+  async populate(client, size) {
+    for (const name of ['node-1', 'node-2'])
+      await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {} });
+    await each(size, (i) => startPeer(client, i));
+    await each(size / network.podsPerPolicy, (i) => {
+      const service = network.benchService(i);
+      return client.resource(kinds.services).create({ ...service, spec: { ...service.spec, selector: { group: `g${i}` } } });
+    });
+  },
+  changes: {
+    'a pod joins or leaves a Service': (client, index) =>
+      client.resource(kinds.pods).patch('peer-1', { metadata: { labels: { group: index % 2 === 0 ? 'none' : 'g0' } } }, merge),
+  },
+};
+
 /** Five CRDs share an API group. */
 function definition(index: number): CustomResourceDefinition {
   const group = `g${Math.floor(index / 5)}.example.com`;
@@ -169,6 +193,8 @@ const ingresses: Scenario = {
   unit: 'Ingresses',
   daemons: [gateway],
   pauseMs: 600,
+  // A new gateway slowly emits an event for each older Ingress, which would count as the cost of the changes.
+  startsEmpty: true,
   async populate(client, size) {
     const spec = { controller: 'flotilla.local/gateway' };
     await client
@@ -186,4 +212,4 @@ const ingresses: Scenario = {
   },
 };
 
-export const scenarios: Readonly<Record<string, Scenario>> = { policies, secrets, services, crds, ingresses };
+export const scenarios: Readonly<Record<string, Scenario>> = { policies, secrets, services, pods, crds, ingresses };
