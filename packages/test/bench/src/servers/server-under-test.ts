@@ -99,7 +99,8 @@ export class ServerUnderTest {
 
   /** Starts a component of the same build as a client of this server; `command` is its name and flags. */
   startComponent(command: readonly string[]): Daemon {
-    return new Daemon(process.execPath, [this.bundle, ...command, `--kubeconfig=${this.kubeconfig}`, '--log-level=warn']);
+    const args = [...nodeFlags(command[0]), this.bundle, ...command, `--kubeconfig=${this.kubeconfig}`, '--log-level=warn'];
+    return new Daemon(process.execPath, args, { env: mallocSettings });
   }
 
   get caFiles(): Pick<TestPair, 'certFile' | 'keyFile'> {

@@ -3,6 +3,7 @@ import { Resolver } from 'node:dns/promises';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { mallocSettings, nodeFlags } from '@flotilla/supervisor';
 import { eventually, flotillaBundle } from '@flotilla/testing';
 import { Daemon } from '../../support/daemon.js';
 import type { Target } from './specs.js';
@@ -19,8 +20,8 @@ export function isInstalled(coredns: string): boolean {
  */
 export function startOurs(cluster: TestCluster, address: string, upstream: string): Promise<Target> {
   const flags = [`--kubeconfig=${cluster.kubeconfig}`, `--bind-address=${address}`, `--port=${port}`, `--upstream=${upstream}`];
-  const program = flotillaBundle;
-  return start('flotilla', process.execPath, [program, 'dns', ...flags], address, cluster);
+  const args = [...nodeFlags('dns'), flotillaBundle, 'dns', ...flags];
+  return start('flotilla', process.execPath, args, address, cluster, mallocSettings);
 }
 
 /** CoreDNS as kubeadm sets it up. */
@@ -54,8 +55,9 @@ async function start(
   args: readonly string[],
   address: string,
   cluster: TestCluster,
+  env: Readonly<Record<string, string>> = {},
 ): Promise<Target> {
-  const { pid } = new Daemon(program, args, { log: join(cluster.stateDir, 'logs', `bench-${name}.log`) });
+  const { pid } = new Daemon(program, args, { env, log: join(cluster.stateDir, 'logs', `bench-${name}.log`) });
   const resolver = new Resolver({ timeout: 500, tries: 1 });
   resolver.setServers([`${address}:${port}`]);
   await eventually(`${name} answers`, () => resolver.resolve4('kubernetes.default.svc.cluster.local'));
