@@ -1,5 +1,5 @@
 import { silentLogger } from '@flotilla/base';
-import { ApiClient, type ConnectionConfig } from '@flotilla/client';
+import { ApiClient, type ConnectionConfig, type RawRequest } from '@flotilla/client';
 import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
 import { type HollowNodeSettings, hollowConfig } from '../hollow/hollow-config.js';
 import { HollowRuntime } from '../hollow/hollow-runtime.js';
@@ -7,8 +7,17 @@ import { Kubelet } from '../kubelet.js';
 
 export interface HollowNodeOptions extends HollowNodeSettings {
   readonly connection: ConnectionConfig;
+  /** Sends no events, which are most of the writes of a pod's start. */
+  readonly dropsEvents?: boolean | undefined;
   /** Called once the node has joined the cluster. */
   onStarted(): void;
+}
+
+class EventDroppingClient extends ApiClient {
+  override async requestText(request: RawRequest): Promise<string> {
+    const isEvent = /^\/api\/v1\/namespaces\/[^/]+\/events\b/.test(request.path);
+    return isEvent ? '{}' : super.requestText(request);
+  }
 }
 
 /** Runs a real kubelet with its own API client on a fake runtime, until the signal aborts. */
@@ -17,7 +26,8 @@ export async function runHollowNode(options: HollowNodeOptions, signal: AbortSig
   const clock = systemClock;
   const random = systemRandom;
   const log = silentLogger;
-  const client = new ApiClient({ connection, clock, random, log, userAgent: 'hollow-kubelet' });
+  const Client = options.dropsEvents ? EventDroppingClient : ApiClient;
+  const client = new Client({ connection, clock, random, log, userAgent: 'hollow-kubelet' });
   const config = hollowConfig(options);
   const runtime = new HollowRuntime(options.onStarted);
   try {

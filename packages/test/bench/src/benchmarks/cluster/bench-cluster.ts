@@ -6,18 +6,21 @@ import type { Command } from 'commander';
 import { integerOption, namesOption } from '../../options.js';
 import { startLocalCluster } from '../../servers/local-cluster.js';
 import { scoped } from '../../support/cleanup.js';
+import { each } from '../../support/each.js';
 import { type Polling, pollUntil } from '../../support/poll.js';
 import { benchmark } from '../harness/benchmark.js';
 import { meterCpu, processUsage } from '../harness/process-usage.js';
+import { type Progress, showProgress } from '../harness/progress.js';
 import type { Report } from '../harness/report.js';
 import { mebibyte } from '../harness/units.js';
-import { deployHollowPods, startHollowNodes } from './hollow-process.js';
+import { deployHollowPods, fillHollowNode, startHollowNodes } from './hollow-process.js';
 
-/** Pods are created in Deployments of this size. */
-const podsPerDeployment = 1_000;
+const fillingNodesMax = 32;
 /** Time for the work triggered by the last pods to finish. */
-const settleMs = 60_000;
+const settleMs = 20_000;
 const restMs = 60_000;
+/** Each poll lists all nodes, which takes CPU time from those that are joining. */
+const nodesPollMs = 3_000;
 
 interface Flags extends Readonly<Record<'startNodes' | 'startPods' | 'restNodes' | 'restPods', number>> {
   readonly only: readonly string[];
@@ -33,7 +36,7 @@ export const benchCluster: Command = benchmark('cluster', measure)
 
 async function measure({ only, startNodes, startPods, restNodes, restPods }: Flags, report: Report): Promise<void> {
   if (only.includes('start')) await scoped(async () => benchStart(await startCluster(startNodes), startPods, report));
-  if (only.includes('rest')) await scoped(async () => benchRest(await startCluster(restNodes), restPods, report));
+  if (only.includes('rest')) await scoped(() => benchRest(restNodes, restPods, report));
 }
 
 interface HollowCluster {
@@ -41,9 +44,10 @@ interface HollowCluster {
   readonly client: ApiClient;
   readonly polling: Polling;
   readonly pids: ReadonlyMap<string, number>;
+  readonly progress: Progress;
 }
 
-async function startCluster(nodes: number): Promise<HollowCluster> {
+async function startCluster(nodes: number, { dropsEvents = false } = {}): Promise<HollowCluster> {
   const componentArgs = ['controller-manager:--node-cidr-mask-size=28']; // otherwise only 256 nodes get a pod CIDR
   const cluster = await startLocalCluster({ controlPlanes: 1, nodes: 1, bare: true, componentArgs });
   const client = await cluster.client();
@@ -52,22 +56,31 @@ async function startCluster(nodes: number): Promise<HollowCluster> {
   const { items: real } = await client.resource(kinds.nodes).list();
   for (const { metadata } of real) await client.resource(kinds.nodes).patch(metadata.name, { spec: { unschedulable: true } });
   const ca = { certFile: join(cluster.stateDir, 'pki/ca.crt'), keyFile: join(cluster.stateDir, 'pki/ca.key') };
-  const hollow = startHollowNodes({ ca, server: `https://${server}`, count: nodes });
+  const hollow = startHollowNodes({ ca, server: `https://${server}`, count: nodes, dropsEvents });
   const counted = ['store', 'apiserver', 'controller-manager', 'scheduler'];
   const components = processes.filter(({ component }) => counted.includes(component));
   const pids = new Map(components.map(({ component, pid }) => [component, pid])).set('hollow nodes', hollow.pid);
   const polling = { pollMs: 250, timeoutMs: 1_200_000, daemons: [hollow] };
+
+  const progress = showProgress(pids, 'starting the nodes');
   const areReady = async () => {
     const { items } = await client.resource(kinds.nodes).list();
     const isReady = ({ status }: (typeof items)[number]) =>
       status?.conditions?.some(({ type, status: state }) => type === 'Ready' && state === 'True') === true;
-    return items.filter(isReady).length > nodes;
+    const ready = items.filter(isReady).length - real.length;
+    progress.step = `${ready} of ${nodes} nodes are ready`;
+    return ready >= nodes;
   };
-  await pollUntil('all nodes are ready', areReady, polling);
-  return { subject: `${nodes} nodes`, client, polling, pids };
+  await pollUntil('all nodes are ready', areReady, { ...polling, pollMs: nodesPollMs });
+  return { subject: `${nodes} nodes`, client, polling, pids, progress };
 }
 
-async function benchStart({ subject, client, polling, pids }: HollowCluster, pods: number, report: Report): Promise<void> {
+async function benchStart(
+  { subject, client, polling, pids, progress }: HollowCluster,
+  pods: number,
+  report: Report,
+): Promise<void> {
+  progress.step = `starting ${pods} pods`;
   const used = meterCpu(pids);
   const beganMs = performance.now();
   await deployHollowPods(client, 'web', pods, polling);
@@ -76,10 +89,22 @@ async function benchStart({ subject, client, polling, pids }: HollowCluster, pod
   report.add({ measure: `${pods} pods until Running`, subject, figures: { seconds, ...cpu } });
 }
 
-async function benchRest({ subject, client, polling, pids }: HollowCluster, pods: number, report: Report): Promise<void> {
-  for (let made = 0; made < pods; made += podsPerDeployment)
-    await deployHollowPods(client, `web-${made / podsPerDeployment}`, Math.min(podsPerDeployment, pods - made), polling);
+/** Bound pods without events take two writes each instead of seven. An idle cluster has no events either, since they expire. */
+async function benchRest(nodes: number, pods: number, report: Report): Promise<void> {
+  const { subject, client, polling, pids, progress } = await startCluster(nodes, { dropsEvents: true });
+  let running = 0;
+  const fill = async (node: number) => {
+    const count = Math.ceil((pods - node) / nodes);
+    await fillHollowNode(client, `hollow-${node}`, count, polling);
+    running += count;
+    progress.step = `${running} of ${pods} pods run`;
+  };
+  await each(nodes, fill, fillingNodesMax);
+
+  progress.step = `settling for ${settleMs / 1_000} s`;
   await sleep(settleMs);
+
+  progress.step = `measuring for ${restMs / 1_000} s`;
   const used = meterCpu(pids);
   await sleep(restMs);
   const percent = used().map(([name, ms]) => [name, (ms * 100) / restMs]);

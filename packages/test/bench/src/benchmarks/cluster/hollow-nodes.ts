@@ -15,6 +15,7 @@ export interface HollowNodesSpec {
   /** The number in the name of the first node; 0 by default. */
   readonly first?: number;
   readonly count: number;
+  readonly dropsEvents?: boolean;
 }
 
 const address = '127.0.0.1';
@@ -26,8 +27,6 @@ const joiningMax = 10;
 
 /** This program runs many hollow kubelets in one process until it is stopped. */
 const spec = JSON.parse(process.argv[2] ?? '') as HollowNodesSpec;
-const stop = new AbortController();
-setMaxListeners(0, stop.signal); // every node adds abort listeners
 const folder = mkdtempSync(join(tmpdir(), 'flotilla-hollow-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 const authority = new TestAuthority();
@@ -45,12 +44,15 @@ for (let i = 0; i < spec.count; i++) {
     Date.now(),
   );
   const connection = { servers: [spec.server], ca, ...credentials };
+  const settings = { name, connection, address, tls: { cert, key }, folder, dropsEvents: spec.dropsEvents };
+  // Each node has its own signal, because adding or removing a listener scans all listeners of that signal.
+  const { signal } = new AbortController();
+  setMaxListeners(0, signal);
   const joined = new Promise<void>((onStarted) => {
-    nodes.push(runHollowNode({ name, connection, address, tls: { cert, key }, folder, onStarted }, stop.signal));
+    nodes.push(runHollowNode({ ...settings, onStarted }, signal));
   }).finally(() => joining.delete(joined));
   joining.add(joined);
   if (joining.size >= joiningMax) await Promise.race(joining);
 }
 await Promise.race(nodes); // one failing node stops them all
-stop.abort();
 process.exit(0);

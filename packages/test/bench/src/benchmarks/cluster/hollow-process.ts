@@ -28,6 +28,19 @@ export async function deployHollowPods(client: ApiClient, name: string, replicas
   await pollUntil(`the pods of ${name} are ready`, isReady, polling);
 }
 
+/** Creates pods that are already bound to a node, and waits until they run. */
+export async function fillHollowNode(client: ApiClient, nodeName: string, count: number, polling: Polling): Promise<void> {
+  const pods = client.resource(kinds.pods);
+  for (let i = 0; i < count; i++) {
+    const metadata = { namespace: 'default', name: `${nodeName}-${i}`, labels: { app: `web-${i}` } };
+    await pods.create({ apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...hollowPodSpec, nodeName } });
+  }
+
+  const fieldSelector = `spec.nodeName=${nodeName},status.phase!=Running`;
+  const areRunning = async () => (await pods.list({ fieldSelector })).items.length === 0;
+  await pollUntil(`the pods of ${nodeName} run`, areRunning, polling);
+}
+
 export const hollowPodSpec: PodSpec = {
   containers: [{ name: 'main', image: 'hollow', resources: { requests: { cpu: '10m', memory: '10Mi' } } }],
   automountServiceAccountToken: false,
