@@ -159,6 +159,10 @@ export const replaceRetryMs = 250;
 export const selfCheckMs = 900_000;
 /** The backoff of a hash comparison that reached no verdict, as while a peer is down or has not compacted yet. */
 export const selfCheckBackoff = { baseMs: 1_000, maxMs: selfCheckMs } as const;
+/** The rounds whose hash a member keeps: more than can be in progress if each of seven members starts one. */
+export const hashRoundsKept = 16;
+/** The request for a peer's hash times out if the peer hashes more slowly than this (5 MB/s), a small part of the usual speed. */
+export const hashBytesPerMsMin = 5_000;
 
 /** How long a removed member keeps running to finish in-flight requests, as in etcd. */
 export const removedDelayMs = 1_000;

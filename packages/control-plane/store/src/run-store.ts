@@ -7,6 +7,7 @@ import { startAutoCompaction } from './auto-compaction.js';
 import { type RunningMember, startMember } from './bootstrap/start-member.js';
 import type { StoreConfig } from './config.js';
 import { checkInitially, handleHashRequest, hashPath, startCorruptionChecks } from './corruption/corruption-check.js';
+import { HashRounds } from './corruption/hash-rounds.js';
 import { checkSelfInitially, startSelfChecks } from './corruption/self-check.js';
 import { type DiskSpaceResponse, diskSpacePath, hasQuorumWithoutSelf, peerHasRoom } from './disk/disk-quorum.js';
 import { LiveQuota } from './disk/live-quota.js';
@@ -42,8 +43,9 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
     MvccStore.open(backend, { defer: (work) => void setImmediate(work) });
   let lessor: Lessor | undefined;
   let space: SpaceWatch | undefined;
+  let rounds: HashRounds | undefined;
   const peerPages = (store: MvccStore, clusterId: bigint) => ({
-    [hashPath]: (query: URLSearchParams) => handleHashRequest(store, clusterId, query),
+    [hashPath]: (query: URLSearchParams) => handleHashRequest(store, clusterId, query, rounds),
     [diskSpacePath]: async (): Promise<DiskSpaceResponse> => ({ hasRoom: space?.hasRoom === true }),
     [leaseTtlPath]: (query: URLSearchParams) => handleTtlRequest(lessor, query),
   });
@@ -51,6 +53,7 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
   const running = await startMember({ config, openMachine, clock, random, log, onFatal, peerPages, signal: context.signal });
   const { member, ask } = running;
   const alarms = new Alarms(member, log);
+  rounds = new HashRounds(member.store);
   registerNodeMetrics(metrics, member);
   let stopBackground: Cancel = () => {};
   let servers: ClientServer;
@@ -62,7 +65,7 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
     if (member.guard.isStopped) await failed;
     space = watchSpace(config, running, alarms, context);
     const { reclaimer, liveQuota } = autoReclaim(config, running, alarms, space, context);
-    stopBackground = startBackground(config, running, { alarms, space, reclaimer }, context);
+    stopBackground = startBackground(config, running, { alarms, space, reclaimer, rounds }, context);
     servers = await serve(config, running, { alarms, tracer, liveQuota }, context);
     lessor = servers.lessor;
   } catch (error) {
@@ -92,9 +95,9 @@ function isConnected(member: RunningMember<MvccStore>['member'], peerId: bigint)
 
 /** Skips the members that are down or turned away, so that they cost no timeout and their data does not count. */
 function ifConnected({ member, ask }: Pick<RunningMember<MvccStore>, 'member' | 'ask'>): QueryMember {
-  return async (other, path) => {
+  return async (other, path, timeoutMs) => {
     if (!isConnected(member, other.id)) throw new Error('not connected');
-    return ask(other, path);
+    return ask(other, path, timeoutMs);
   };
 }
 
@@ -151,20 +154,20 @@ function autoReclaim(
 function startBackground(
   { autoCompaction, snapshotSchedule, corruptionCheck, isManaged }: StoreConfig,
   { member, ask }: RunningMember<MvccStore>,
-  { alarms, space, reclaimer }: { alarms: Alarms; space: SpaceWatch; reclaimer: Reclaimer | undefined },
+  {
+    alarms,
+    space,
+    reclaimer,
+    rounds,
+  }: { alarms: Alarms; space: SpaceWatch; reclaimer: Reclaimer | undefined; rounds: HashRounds },
   { clock, random, log }: DaemonContext,
 ): Cancel {
   const stops = [() => space.stop(), startAutoCompaction(member, autoCompaction, clock, log)];
   if (reclaimer !== undefined) stops.push(reclaimer.start(clock));
   const { intervalMs } = corruptionCheck;
-  if (isManaged)
-    stops.push(
-      startSelfChecks(
-        { member, alarms, ask: ifConnected({ member, ask }), log },
-        { intervalMs: intervalMs || selfCheckMs, clock, random },
-      ),
-    );
-  else if (intervalMs > 0) stops.push(startCorruptionChecks({ member, alarms, ask, log }, intervalMs, clock));
+  const checks = { member, alarms, rounds, ask: ifConnected({ member, ask }), log };
+  if (isManaged) stops.push(startSelfChecks(checks, { intervalMs: intervalMs || selfCheckMs, clock, random }));
+  else if (intervalMs > 0) stops.push(startCorruptionChecks(checks, intervalMs, clock));
   if (snapshotSchedule !== undefined) stops.push(startSnapshotSchedule(member, snapshotSchedule, clock, log));
   return () => {
     for (const stop of stops) stop();

@@ -1,9 +1,7 @@
 const castagnoli = 0x82f63b78; // reversed polynomial of CRC-32C, the one etcd uses
 
-/** Slicing-by-4 lookup tables: table n holds the CRC of a byte followed by n zero bytes. */
-const tables = [0, 1, 2, 3].map((more) => new Uint32Array(256).map((_, byte) => afterBits(byte, 8 * (more + 1))));
-// The cast is safe: `map` preserves the array's length.
-const [table0, table1, table2, table3] = tables as [Uint32Array, Uint32Array, Uint32Array, Uint32Array];
+/** Eight lookup tables for slicing-by-8, in a row: table n holds the CRC of a byte followed by n zero bytes. */
+const tables = new Int32Array(8 * 256).map((_, i) => afterBits(i & 0xff, 8 * ((i >>> 8) + 1)));
 
 function afterBits(byte: number, bits: number): number {
   let crc = byte;
@@ -16,16 +14,21 @@ function afterBits(byte: number, bits: number): number {
  * @param crc the previous result, or 0 to start
  */
 export function crc32c(crc: number, bytes: Uint8Array): number {
+  const { length } = bytes;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, length);
   let c = ~crc;
   let i = 0;
-  for (; i + 3 < bytes.length; i += 4) {
-    c ^= at(bytes, i) | (at(bytes, i + 1) << 8) | (at(bytes, i + 2) << 16) | (at(bytes, i + 3) << 24);
-    c = at(table3, c & 0xff) ^ at(table2, (c >>> 8) & 0xff) ^ at(table1, (c >>> 16) & 0xff) ^ at(table0, c >>> 24);
+  for (; i + 8 <= length; i += 8) {
+    const low = c ^ view.getInt32(i, true);
+    const high = view.getInt32(i + 4, true);
+    c = lookUp(7, low) ^ lookUp(6, low >>> 8) ^ lookUp(5, low >>> 16) ^ lookUp(4, low >>> 24);
+    c ^= lookUp(3, high) ^ lookUp(2, high >>> 8) ^ lookUp(1, high >>> 16) ^ lookUp(0, high >>> 24);
   }
-  for (; i < bytes.length; i++) c = at(table0, (c ^ at(bytes, i)) & 0xff) ^ (c >>> 8);
+  for (; i < length; i++) c = lookUp(0, c ^ view.getUint8(i)) ^ (c >>> 8);
   return ~c >>> 0;
 }
 
-function at(numbers: Uint8Array | Uint32Array, index: number): number {
-  return numbers[index] ?? 0;
+/** Looks up the lowest byte of `bits`. */
+function lookUp(table: number, bits: number): number {
+  return tables[table * 256 + (bits & 0xff)] ?? 0;
 }

@@ -1,7 +1,7 @@
 import { crc32c } from './crc32.js';
 import type { KeyHistory } from './key-history.js';
-import { hashKeysPerSlice } from './limits.js';
-import { revisionKey } from './record.js';
+import { hashSlice } from './limits.js';
+import { type KeyRevision, revisionKey } from './record.js';
 import type { State } from './state.js';
 
 export interface HashResult {
@@ -24,9 +24,7 @@ export class StateHash {
   readonly #upTo: number;
   readonly #revision: number;
   readonly #compactRevision: number;
-  #crc = 0;
-  /** The next key to hash, or undefined when finished. */
-  #resumeAt: string | undefined = '';
+  readonly #slices = this.#hashInSlices();
 
   /** @param upTo the last revision to hash, or 0 for the current revision */
   constructor(state: State, upTo: number) {
@@ -37,23 +35,13 @@ export class StateHash {
   }
 
   /**
-   * Hashes the next batch of keys.
+   * Hashes the next slice.
    * @returns the result once all keys are hashed
    */
   slice(): HashResult | undefined {
-    const start = this.#resumeAt ?? '';
-    let keys = 0;
-    this.#resumeAt = undefined;
-    this.#state.index.visit({ start, end: undefined, single: false }, (history) => {
-      if (keys++ < hashKeysPerSlice) {
-        this.#add(history);
-        return true;
-      }
-      this.#resumeAt = history.key;
-      return false;
-    });
-    if (this.#resumeAt !== undefined) return undefined;
-    return { hash: this.#crc, revision: this.#revision, compactRevision: this.#compactRevision };
+    const slice = this.#slices.next();
+    if (!slice.done) return undefined;
+    return { hash: slice.value, revision: this.#revision, compactRevision: this.#compactRevision };
   }
 
   /** Whether a compaction has happened since hashing started. If so, the caller must start over. */
@@ -61,14 +49,45 @@ export class StateHash {
     return this.#state.compactRevision !== this.#compactRevision;
   }
 
-  #add({ revisions }: KeyHistory): void {
-    for (const [i, { main, sub, version }] of revisions.entries()) {
-      if (main > this.#upTo) return;
-      const next = revisions[i + 1];
-      const superseded = next !== undefined && next.main <= this.#compactRevision;
-      const dead = version === 0 && main < this.#compactRevision;
-      if (superseded || dead) continue;
-      this.#crc = crc32c(crc32c(this.#crc, revisionKey(main, sub)), this.#state.record(main, sub));
+  /** A slice can end within a key, whose history may be most of the store. */
+  *#hashInSlices(): Generator<void, number> {
+    let crc = 0;
+    let slice = { revisions: 0, bytes: 0 };
+    for (const history of this.#histories()) {
+      // Copied, because the scrubber shortens the array between slices. It removes no revision that is hashed.
+      const revisions = history.revisions.slice();
+      for (const [i, revision] of revisions.entries()) {
+        if (slice.revisions >= hashSlice.revisions || slice.bytes >= hashSlice.bytes) {
+          yield;
+          slice = { revisions: 0, bytes: 0 };
+        }
+        slice.revisions++;
+        if (!this.#covers(revision, revisions[i + 1])) continue;
+
+        const { main, sub, bytes } = revision;
+        crc = crc32c(crc32c(crc, revisionKey(main, sub)), this.#state.record(main, sub));
+        slice.bytes += bytes;
+      }
     }
+    return crc;
+  }
+
+  /** Reads the index in batches, because a write invalidates its iterators. */
+  *#histories(): Generator<KeyHistory> {
+    for (let start = ''; ; ) {
+      const batch: KeyHistory[] = [];
+      this.#state.index.visit({ start, end: undefined, single: false }, (history) => batch.push(history) < hashSlice.revisions);
+      yield* batch;
+
+      const last = batch[hashSlice.revisions - 1];
+      if (last === undefined) return;
+      start = `${last.key}\0`;
+    }
+  }
+
+  #covers({ main, version }: KeyRevision, next: KeyRevision | undefined): boolean {
+    const superseded = next !== undefined && next.main <= this.#compactRevision;
+    const dead = version === 0 && main < this.#compactRevision;
+    return main <= this.#upTo && !superseded && !dead;
   }
 }

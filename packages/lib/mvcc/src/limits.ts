@@ -49,5 +49,8 @@ export const leaseCheckpointsMax = 1_000;
 export const putOverheadBytes = 256;
 export const leaseOverheadBytes = 64;
 
-/** The number of keys that are hashed before yielding to the event loop. This takes a few milliseconds. */
-export const hashKeysPerSlice = 1_000;
+/**
+ * Hashing yields to the event loop at the first of these limits, after about 2 ms. A request waits for several slices,
+ * and each revision may be a read from the disk.
+ */
+export const hashSlice = { revisions: 100, bytes: 524_288 } as const;

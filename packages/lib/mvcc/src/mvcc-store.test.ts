@@ -19,7 +19,7 @@ import {
   validateTxn,
   type WatchEvent,
 } from './index.js';
-import { hashKeysPerSlice, scrubKeysPerApply } from './limits.js';
+import { hashSlice, scrubKeysPerApply } from './limits.js';
 import { covers, NaiveModel, plain } from './testing/model.js';
 
 const keyArb = fc.constantFrom('a', 'b', 'c', 'd', 'ab', 'b\xff').map((key) => new Uint8Array(Buffer.from(key, 'latin1')));
@@ -257,7 +257,7 @@ test('hashing yields between batches of keys, is unaffected by concurrent writes
   const store = MvccStore.empty(new MemoryBackend(), { defer: (work) => deferred.push(work) });
   const apply = (command: Command) => store.apply(store.appliedIndex + 1, encodeCommand(command));
   const put = (i: number, value: string) => apply({ put: { key: Buffer.from(`k${i}`), value: Buffer.from(value) } });
-  for (let i = 0; i < 2 * hashKeysPerSlice + 1; i++) put(i, '1');
+  for (let i = 0; i < 2 * hashSlice.revisions + 1; i++) put(i, '1');
   const { revision } = store;
   const finish = async (hash: Promise<HashResult>, between: () => void) => {
     let slices = 1;

@@ -88,7 +88,8 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
   const pages = { ...options.peerPages?.(machine, clusterId), ...memberEndpoints(() => member, isManaged) };
   const transportOptions = { listenUrls: config.listenPeerUrls, memberId: id, clock, random, log, tls, pages };
   let transport: PeerTransport | undefined;
-  const ask: QueryMember = ({ peerUrls }, path) => requestFromPeer(new URL(path, peerUrls[0]).href, tls, requestTimeoutMs);
+  const ask: QueryMember = ({ peerUrls }, path, timeoutMs = requestTimeoutMs) =>
+    requestFromPeer(new URL(path, peerUrls[0]).href, tls, timeoutMs);
   const member: MemberNode<S> = new MemberNode({
     id,
     clusterId,

@@ -1,9 +1,12 @@
 import { type Cancel, type Clock, ConfigError, errorMessage, type Logger } from '@flotilla/base';
 import type { HashResult, MvccStore } from '@flotilla/mvcc';
 import type { Alarms } from '../alarms.js';
+import { hashBytesPerMsMin, requestTimeoutMs } from '../limits.js';
 import type { ClusterMember, Member } from '../member.js';
 import { formatId } from '../membership/ids.js';
+import type { QueryMember } from '../node/membership-changes.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
+import type { HashRounds } from './hash-rounds.js';
 
 /** The path at which a member serves its KV hash. It is on the peer listener, so callers need no etcd user or client URL. */
 export const hashPath = '/members/hashkv';
@@ -15,14 +18,21 @@ export interface CorruptionCheckOptions {
    * GETs a path from another member's peer listener.
    * @returns the parsed JSON response
    */
-  readonly ask: (member: ClusterMember, path: string) => Promise<unknown>;
+  readonly ask: QueryMember;
   readonly log: Logger;
 }
 
-/** Handles `GET /members/hashkv?revision=…&cluster=…`. A member of another cluster differs without being corrupt. */
-export async function handleHashRequest(store: MvccStore, clusterId: bigint, query: URLSearchParams): Promise<HashResult> {
+/** Handles `GET /members/hashkv?revision=…&cluster=…[&round=…]`. A member of another cluster differs without being corrupt. */
+export async function handleHashRequest(
+  store: MvccStore,
+  clusterId: bigint,
+  query: URLSearchParams,
+  rounds?: HashRounds,
+): Promise<HashResult> {
   if ((query.get('cluster') ?? formatId(clusterId)) !== formatId(clusterId)) throw new Error('cluster ID mismatch');
-  return store.hash(Number(query.get('revision') ?? 0));
+  const revision = Number(query.get('revision') ?? 0);
+  const id = query.get('round');
+  return id === null || rounds === undefined ? store.hash(revision) : rounds.hash({ id, revision });
 }
 
 /**
@@ -61,9 +71,9 @@ export async function checkMembers(options: CorruptionCheckOptions): Promise<voi
   const { member, alarms, log } = options;
   const { store } = member;
   const own = await localMemberHash(member);
-  const peers = await fetchPeerHashes(options, own.revision);
+  const peers = await fetchPeerHashesInTurn(options, own.revision);
   await member.linearizable();
-  const later = { revision: store.revision, compactRevision: (await store.hash()).compactRevision };
+  const later = { revision: store.revision, compactRevision: store.compactRevision };
   const corrupt = findCorrupt({ own, peers, later, members: member.members().length });
   for (const id of corrupt) {
     const hashes = [own, ...peers].map(({ memberId, hash }) => `${formatId(memberId)}: ${hash}`);
@@ -95,21 +105,58 @@ export async function localMemberHash({ id: memberId, store }: Member<MvccStore>
   return { ...(await store.hash()), memberId };
 }
 
-/** Returns the hashes of the other members that have reached `revision` and respond. */
-export async function fetchPeerHashes(
-  { member, ask, log }: Pick<CorruptionCheckOptions, 'member' | 'ask' | 'log'>,
+type FetchOptions = Pick<CorruptionCheckOptions, 'member' | 'ask' | 'log'>;
+
+/**
+ * Returns the hashes of the other members that have reached `revision` and respond soon. They hash concurrently,
+ * because this member's start waits for them.
+ */
+export async function fetchPeerHashes(options: FetchOptions, revision: number): Promise<readonly MemberHash[]> {
+  const requests = peersOf(options.member).map((peer) => fetchHash(options, peer, { revision, timeoutMs: requestTimeoutMs }));
+  return (await Promise.all(requests)).filter((hash) => hash !== undefined);
+}
+
+/** Like `fetchPeerHashes`, but one member hashes at a time, and has the time that the store's size needs. */
+export async function fetchPeerHashesInTurn(
+  options: FetchOptions,
   revision: number,
+  roundId?: string,
 ): Promise<readonly MemberHash[]> {
-  const others = member.members().filter(({ id }) => id !== member.id);
-  const answers = others.map(async (other): Promise<MemberHash[]> => {
-    try {
-      const answer = await ask(other, `${hashPath}?revision=${revision}&cluster=${formatId(member.clusterId)}`);
-      // The cast is safe, because the peer builds its response with `handleHashRequest`.
-      return [{ ...(answer as HashResult), memberId: other.id }];
-    } catch (error) {
-      log.warn({ peer: formatId(other.id), revision, reason: errorMessage(error) }, 'cannot fetch hash from remote peer');
-      return [];
-    }
-  });
-  return (await Promise.all(answers)).flat();
+  const timeoutMs = requestTimeoutMs + Math.ceil(options.member.store.bytes / hashBytesPerMsMin);
+  const hashes: MemberHash[] = [];
+  for (const peer of peersOf(options.member)) {
+    const hash = await fetchHash(options, peer, { revision, roundId, timeoutMs });
+    if (hash !== undefined) hashes.push(hash);
+  }
+  return hashes;
+}
+
+/** Sorted by ID, so that all members of a round wait for the same peer. */
+function peersOf(member: Member<MvccStore>): readonly ClusterMember[] {
+  const peers = member.members().filter(({ id }) => id !== member.id);
+  return peers.sort((a, b) => Number(a.id - b.id));
+}
+
+interface HashRequest {
+  readonly revision: number;
+  /** Releases up to 0.7 ignore it, and hash for each request. */
+  readonly roundId?: string | undefined;
+  readonly timeoutMs: number;
+}
+
+async function fetchHash(
+  { member, ask, log }: FetchOptions,
+  peer: ClusterMember,
+  { revision, roundId, timeoutMs }: HashRequest,
+): Promise<MemberHash | undefined> {
+  const query = new URLSearchParams({ revision: String(revision), cluster: formatId(member.clusterId) });
+  if (roundId !== undefined) query.set('round', roundId);
+  try {
+    // The cast is safe, because the peer builds its response with `handleHashRequest`.
+    const result = (await ask(peer, `${hashPath}?${query}`, timeoutMs)) as HashResult;
+    return { ...result, memberId: peer.id };
+  } catch (error) {
+    log.warn({ peer: formatId(peer.id), revision, reason: errorMessage(error) }, 'cannot fetch hash from remote peer');
+    return undefined;
+  }
 }

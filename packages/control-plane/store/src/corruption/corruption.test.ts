@@ -13,6 +13,7 @@ import { StateStorage } from '../storage/state-storage.js';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { checkInitially, checkMembers, handleHashRequest } from './corruption-check.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
+import { HashRounds } from './hash-rounds.js';
 import { checkSelf } from './self-check.js';
 
 test('findCorrupt reports members that are ahead of the leader or differ from the majority', () => {
@@ -94,7 +95,7 @@ test('a self check stops only the member that differs from the majority', async 
     for (const [i, value] of values.entries()) if (value !== undefined) await propose(members[i] as FakeMember, put(value));
     const stopped: string[] = [];
     const member = Object.assign(options.member, { guard: { stop: (fault: string) => void stopped.push(fault) } });
-    const check = () => checkSelf({ ...options, member });
+    const check = () => checkSelf({ ...options, member, rounds: new HashRounds(member.store) });
     const verdict = await check();
     const alarms = member.store.alarms().length;
     if (verdict === 'disputed') {
@@ -106,6 +107,21 @@ test('a self check stops only the member that differs from the majority', async 
   assert.deepEqual(await verdictOf(['a', 'a', 'b']), ['agrees', [], 0]);
   assert.deepEqual(await verdictOf(['b', 'a', 'a']), ['differs', ['inconsistent'], 0]);
   assert.deepEqual(await verdictOf(['a', 'b', undefined]), ['disputed', [], 1]);
+});
+
+test('the leader hashes once per check, and gives its peers more time for more data', async (t) => {
+  const { members, options, filled } = cluster([put('1')]);
+  await filled;
+  const hash = t.mock.method(members[0].store, 'hash');
+  t.mock.getter(members[0].store, 'bytes', () => 2e9);
+  const timeouts: unknown[] = [];
+  const ask = (peer: ClusterMember, path: string, timeoutMs?: number) => {
+    timeouts.push(timeoutMs);
+    return options.ask(peer, path);
+  };
+  await checkMembers({ ...options, ask });
+  assert.equal(hash.mock.callCount(), 1);
+  assert.deepEqual(timeouts, [405_000, 405_000]);
 });
 
 test('a member gives its hash to no other cluster', async () => {

@@ -16,7 +16,7 @@ import type { MemberStorage } from '../storage/member-storage.js';
 import type { LeadershipWatch } from './leadership.js';
 import type { Proposals } from './proposals.js';
 
-export type QueryMember = (member: ClusterMember, path: string) => Promise<unknown>;
+export type QueryMember = (member: ClusterMember, path: string, timeoutMs?: number) => Promise<unknown>;
 
 interface ChangeContext {
   readonly peerUrls?: readonly string[];

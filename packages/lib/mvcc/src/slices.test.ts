@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type Command, encodeCommand, MemoryBackend, MvccStore } from './index.js';
+import { hashSlice } from './limits.js';
+
+class CountingBackend extends MemoryBackend {
+  bytesRead = 0;
+
+  override get(key: Uint8Array): Uint8Array | undefined {
+    const value = super.get(key);
+    this.bytesRead += value?.length ?? 0;
+    return value;
+  }
+}
+
+function openStore(betweenSlices: () => void = () => {}) {
+  const backend = new CountingBackend();
+  const defer = (work: () => void) => {
+    betweenSlices();
+    work();
+  };
+  const store = MvccStore.empty(backend, { defer });
+  const apply = (command: Command) => store.apply(store.appliedIndex + 1, encodeCommand(command));
+  const put = (key: string, bytes = 1) => apply({ put: { key: Buffer.from(key), value: Buffer.alloc(bytes, key) } });
+  return { backend, store, apply, put };
+}
+
+for (const [shape, keys, releasedHash] of [
+  ['many large values', 40, 3705132258],
+  ['one key with a long history', 1, 1125841317],
+] as const) {
+  test(`${shape}: slices of bounded size give the hash of release 0.7`, async () => {
+    const valueBytes = 100_003;
+    const endSlice = () => {
+      assert.ok(backend.bytesRead < hashSlice.bytes + valueBytes, `a slice read ${backend.bytesRead} bytes`);
+      backend.bytesRead = 0;
+    };
+    const { backend, store, put } = openStore(endSlice);
+    for (let i = 0; i < 40; i++) put(`k${i % keys}`, valueBytes);
+    backend.bytesRead = 0;
+
+    assert.equal((await store.hash()).hash, releasedHash);
+    endSlice();
+  });
+}
