@@ -3,7 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import { readImageCatalog } from '@flotilla/client';
 import type { ControlPlane } from './access/control-plane.js';
 import { readArchive } from './archive/read-archive.js';
-import { type BackupSources, listCandidates } from './lost-volumes.js';
+import { type BackupSources, listBackups } from './find-backups.js';
 import { type Reporter, reportBytes } from './reporter.js';
 import {
   blobFiles,
@@ -29,7 +29,7 @@ export async function restoreLostImages(plane: ControlPlane, sources: BackupSour
     const stores = await readyImageStores(plane.client);
     for (const image of await unavailableImages(stores, used)) lost.add(image);
     if (lost.size === 0) return;
-    for (const backup of await listCandidates(plane, sources, reporter)) {
+    for (const backup of (await listBackups(plane, sources, reporter)).candidates) {
       await withTransit(plane, async (directory, beforeWrite) => {
         const { blobs = [] } = (await backup.outline()).manifest;
         const wanted = [...lost].filter(({ digest }) => blobs.includes(digest));

@@ -49,3 +49,13 @@ test('retention keeps the newest backups, the last complete one, and the last co
   assert.deepEqual(await kept(1, '', 'b', 'b', 'a', 'ab', 'ab'), [0, 2, 3, 5]);
   assert.deepEqual(await kept(1, 'a', 'a'), [1]);
 });
+
+test('retention keeps the last copy of a missing volume that a restore has renamed', async () => {
+  const claim = { namespace: 'shop', name: 'data' };
+  const saved = { manifest: { volumes: [{ name: 'old', claim }] }, notes: [] };
+  const deleted = { manifest: { volumes: [] }, notes: [] };
+  const lost = { ...deleted, notes: [{ kind: 'missing', volume: { name: 'new', claim } }] };
+  const outlines = [saved, saved, deleted, lost];
+  const backups = outlines.map((outline, i) => ({ ...snapshot(String(i), i), isPartial: outline === lost }));
+  assert.deepEqual(await expiredBackups(backups, 1, async ({ id }) => outlines[Number(id)] as never), [backups[0]]);
+});

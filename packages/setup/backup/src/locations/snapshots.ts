@@ -1,3 +1,4 @@
+import type { BackupVolume } from '@flotilla/api';
 import type { BackupOutline } from '../archive/format.js';
 import { orphanedResultMs } from '../limits.js';
 
@@ -84,18 +85,22 @@ export async function expiredBackups(
   outlineOf: (backup: StoredBackup) => Promise<BackupOutline>,
 ): Promise<readonly StoredBackup[]> {
   const kept = new Set(backups.slice(-keep));
-  let lacking: readonly string[] | undefined;
-  for (const backup of [...backups].reverse()) {
-    if (!backup.isPartial) {
-      kept.add(backup);
-      break;
-    }
-    if (lacking?.length === 0) continue;
-    const { manifest, notes } = await outlineOf(backup);
-    lacking ??= notes.flatMap(({ kind, volume }) => (kind === 'missing' && volume !== undefined ? [volume.name] : []));
-    const stillLacking = lacking.filter((name) => !manifest.volumes.some((volume) => volume.name === name));
-    if (stillLacking.length < lacking.length) kept.add(backup);
-    lacking = stillLacking;
+  const newestFirst = [...backups].reverse();
+  const lastComplete = newestFirst.find(({ isPartial }) => !isPartial);
+  if (lastComplete !== undefined) kept.add(lastComplete);
+
+  const [newest, ...older] = newestFirst;
+  const notes = newest?.isPartial ? (await outlineOf(newest)).notes : [];
+  const lacking = new Set(notes.flatMap(({ kind, volume }) => (kind === 'missing' && volume ? namesOf(volume) : [])));
+  for (const backup of older) {
+    if (lacking.size === 0) break;
+    const { manifest } = await outlineOf(backup);
+    for (const name of manifest.volumes.flatMap(namesOf)) if (lacking.delete(name)) kept.add(backup);
   }
   return backups.filter((backup) => !kept.has(backup));
+}
+
+/** The restore of a namespace renames its volumes, so earlier backups know them only by their claims. */
+function namesOf({ name, claim }: BackupVolume): readonly string[] {
+  return claim === undefined ? [name] : [name, `${claim.namespace}/${claim.name}`];
 }

@@ -18,7 +18,7 @@ import { ExtractedVolumes } from '../room/extracted-volumes.js';
 import { NoRoomError } from '../write-guard.js';
 import type { RestoreItem } from './create-objects.js';
 import { isKind, withNewIdentity } from './namespace-objects.js';
-import { assignNodes, errorsOfVolume, parseNodeMap, placedVolume, withChanges } from './placement.js';
+import { assignNodes, errorsOfVolume, parseNodeMap, placedVolume, sourceAnnotation, withChanges } from './placement.js';
 import { uploadVolume } from './upload-volume.js';
 import { releaseVolumeName, reserveVolumeName } from './volume-names.js';
 
@@ -30,9 +30,6 @@ export interface ExtractedBackup extends Contents {
   readonly nodePairs: readonly string[];
   readonly reporter: Reporter;
 }
-
-/** On a restored PersistentVolume: the checksum of its archive. */
-const sourceAnnotation = 'backup.flotilla.local/restored-from';
 
 /**
  * Creates the volumes of the missing claims, under new names, because the old ones may have been retained. If

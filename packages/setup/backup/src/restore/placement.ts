@@ -8,6 +8,9 @@ export type NodeMap = ReadonlyMap<string, string>;
 
 const hostnameLabel = 'kubernetes.io/hostname';
 
+/** On a restored PersistentVolume: the checksum of its archive. */
+export const sourceAnnotation = 'backup.flotilla.local/restored-from';
+
 /** Parses the values of `--node OLD=NEW`. */
 export function parseNodeMap(pairs: readonly string[], { nodes }: Pick<Manifest, 'nodes'>): NodeMap {
   const names = nodes.map(({ name }) => name);

@@ -98,6 +98,17 @@ test('a volume without a backup needs --without-backup', () => {
   assert.match(plan({ backups: new Map() }, { withoutBackup: true }).text, /^v \(shop\/v\) is in no backup/);
 });
 
+test('an unreadable repository is no reason to give up data', () => {
+  const { refusal } = plan({ backups: new Map(), unreadSchedules: ['cp1'] });
+  assert.match(refusal, /cannot search the repository of the schedule of cp1/);
+  assert.doesNotMatch(refusal, /--without-backup/);
+});
+
+test("the plan warns of a backup that only the claim's name links to a volume", () => {
+  const backups = new Map([['v', { id: 'a', createdAt: '', errors: [], earlierVolume: 'old' }]]);
+  assert.match(plan({ backups }).text, /the claim's earlier volume old/);
+});
+
 test('a replicated volume loses its claim, and needs no backup once that is gone', () => {
   const claims = new Map([['v', claim({ [backupAnnotations.replicated]: 'true' })]]);
   assert.match(plan({ claims }).ids, /^give-up delete-claims remove-member/);

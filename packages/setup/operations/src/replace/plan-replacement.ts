@@ -37,6 +37,8 @@ export interface VolumeBackup {
   readonly errors: readonly string[];
   /** The size of the volume's archive, if the backup records it. */
   readonly bytes?: number | undefined;
+  /** The volume's name in the backup, if only the name of their claim links the two. */
+  readonly earlierVolume?: string | undefined;
 }
 
 export interface ReplaceFacts extends Inventory, Omit<RolloutFacts, 'nodes'> {
@@ -47,6 +49,8 @@ export interface ReplaceFacts extends Inventory, Omit<RolloutFacts, 'nodes'> {
   /** Those of the lost volumes, by the volume's name, unless they are being deleted. */
   readonly claims: ReadonlyMap<string, Claim>;
   readonly backups: ReadonlyMap<string, VolumeBackup>;
+  /** The owners of the schedules whose repositories could not be read. */
+  readonly unreadSchedules?: readonly string[] | undefined;
   readonly members: readonly Host[];
   readonly endpointAddresses: readonly string[];
   readonly apiServers: readonly string[];
@@ -177,11 +181,7 @@ function planVolumes(
   const saved = kept.filter((volume) => backupOf(volume) !== undefined);
   const unsaved = kept.filter((volume) => !saved.includes(volume));
   const needed = unsaved.filter((volume) => claimOf(volume) !== undefined);
-  if (needed.length > 0 && !withoutBackup)
-    return refuse(
-      `found no backup of ${titles(needed)}`,
-      'name one with --repository or --backup, or go on without that data with --without-backup',
-    );
+  if (needed.length > 0 && !withoutBackup) return refuseUnsaved(needed, facts);
   const users = facts.pods.filter((pod) => !podIsTerminal(pod) && saved.some((volume) => usesVolume(pod, volume)));
   const [preferred] = [...facts.restored.values(), ...saved.flatMap(restoredCopiesOf)];
   const earlierCopiesOn = (node: string) =>
@@ -211,10 +211,13 @@ function planVolumes(
   ];
   const warnings = [
     ...saved.flatMap((volume) => {
-      const { createdAt = '', errors = [] } = backupOf(volume) ?? {};
+      const { createdAt = '', errors = [], earlierVolume } = backupOf(volume) ?? {};
       const age = ageText(facts.nowMs - Date.parse(createdAt));
       return [
         `${volumeTitle(volume)} returns to its backup of ${createdAt}, which is ${age} old; later writes are lost`,
+        ...(earlierVolume === undefined
+          ? []
+          : [`that backup is of the claim's earlier volume ${earlierVolume}, and may not be the one that you last restored`]),
         ...errors,
       ];
     }),
@@ -226,6 +229,18 @@ function planVolumes(
     ...unsaved.map((volume) => `${volumeTitle(volume)} is in no backup; its pods wait until you delete its claim`),
   ];
   return { kind: 'volumes', restores, changes, warnings };
+}
+
+function refuseUnsaved(volumes: readonly Volume[], { unreadSchedules = [] }: ReplaceFacts): Refusal {
+  if (unreadSchedules.length > 0)
+    return refuse(
+      `cannot search the repository of the schedule of ${unreadSchedules.join(', ')} for ${titles(volumes)}`,
+      'restore the access to it, or name a backup with --repository or --backup',
+    );
+  return refuse(
+    `found no backup of ${titles(volumes)}`,
+    'name the repository or file that has one with --repository or --backup; only if there is none, give up that data with --without-backup',
+  );
 }
 
 function isDeletedWithClaim({ spec }: Volume): boolean {

@@ -1,0 +1,126 @@
+import type { PersistentVolume } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import type { ControlPlane } from './access/control-plane.js';
+import type { BackupOutline, SavedVolume } from './archive/format.js';
+import { readOutline } from './archive/read-archive.js';
+import { clusterIdOf } from './create/create-backup.js';
+import { Repository } from './locations/repository.js';
+import type { Reporter } from './reporter.js';
+import { sourceAnnotation } from './restore/placement.js';
+import { SharedSchedules } from './schedule-state/shared-schedules.js';
+
+/** Where to look for backups. By default, that is the repositories of the cluster's schedules. */
+export interface BackupSources {
+  readonly repository?: Repository | undefined;
+  readonly file?: { readonly name: string; read(): AsyncIterable<Buffer> } | undefined;
+}
+
+export interface Candidate {
+  readonly id: string;
+  readonly timeMs: number;
+  /** False for a backup of another cluster, from which a namespace may have been restored. */
+  readonly isOwn: boolean;
+  outline(): Promise<BackupOutline>;
+  read(): AsyncIterable<Buffer>;
+}
+
+export interface Listing {
+  /** This cluster's backups, newest first, and then those of other clusters. */
+  readonly candidates: readonly Candidate[];
+  /** The owners of the schedules whose repositories could not be read. */
+  readonly unreadSchedules: readonly string[];
+}
+
+export async function listBackups(
+  plane: ControlPlane,
+  { file, repository }: BackupSources,
+  reporter: Reporter,
+): Promise<Listing> {
+  const clusterId = await clusterIdOf(plane);
+  if (file !== undefined) {
+    const outline = await readOutline(file.read());
+    const isOwn = outline.manifest.clusterId === clusterId;
+    return {
+      candidates: [{ id: file.name, timeMs: 0, isOwn, outline: async () => outline, read: file.read }],
+      unreadSchedules: [],
+    };
+  }
+
+  const candidates = repository === undefined ? [] : await candidatesIn(repository, clusterId);
+  const unreadSchedules: string[] = [];
+  for (const { owner, settings } of repository === undefined ? await new SharedSchedules(plane).list() : []) {
+    if (settings === undefined) continue;
+    try {
+      candidates.push(...(await candidatesIn(new Repository(settings.repository, reporter), clusterId)));
+    } catch (error) {
+      unreadSchedules.push(owner);
+      reporter.warn(`cannot read the backups of the schedule of ${owner}: ${errorMessage(error)}`);
+    }
+  }
+  candidates.sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || b.timeMs - a.timeMs);
+  return { candidates, unreadSchedules };
+}
+
+async function candidatesIn(repository: Repository, clusterId: string): Promise<Candidate[]> {
+  return (await repository.list()).map(({ id, time, hostname }) => {
+    let outline: BackupOutline | undefined;
+    return {
+      id: id.slice(0, 8),
+      timeMs: Date.parse(time),
+      isOwn: hostname === clusterId,
+      async outline() {
+        outline ??= await repository.outline(id);
+        return outline;
+      },
+      read: () => repository.read(id),
+    };
+  });
+}
+
+/** A volume's data in a backup, where the volume may have another name. */
+export interface SavedCopy {
+  readonly backup: Candidate;
+  readonly outline: BackupOutline;
+  readonly saved: SavedVolume;
+  /** Set if only the claim's name links the copy to the volume. */
+  readonly isByClaimName?: boolean;
+}
+
+/**
+ * Finds the last copy of a volume's data. Moves, replacements and restores of a cluster keep a volume's name, but the restore of
+ * a namespace does not. Until its own first backup, such a volume is found by the checksum of the archive that it came from.
+ * That archive precedes newer ones of its claim, which may have the very damage that the restore has undone.
+ */
+export async function findLastCopy(
+  { metadata, spec }: Pick<PersistentVolume, 'metadata' | 'spec'>,
+  candidates: readonly Candidate[],
+): Promise<SavedCopy | undefined> {
+  const own = candidates.filter(({ isOwn }) => isOwn);
+  const byName = await firstCopy(own, ({ name }) => name === metadata.name);
+  const checksum = metadata.annotations?.[sourceAnnotation];
+  // A volume that was created empty has nothing in common with a deleted claim of the same name.
+  if (byName !== undefined || checksum === undefined) return byName;
+
+  const source = await firstCopy(candidates, ({ section }, { index }) => index?.[section]?.sha256 === checksum);
+  if (source !== undefined) return source;
+
+  // The source is elsewhere, has expired, or is of a release whose outlines have no checksums.
+  const { namespace, name } = spec?.claimRef ?? {};
+  const ofClaim = await firstCopy(
+    own,
+    ({ claim }) => claim !== undefined && claim.namespace === namespace && claim.name === name,
+  );
+  return ofClaim && { ...ofClaim, isByClaimName: true };
+}
+
+async function firstCopy(
+  candidates: readonly Candidate[],
+  matches: (saved: SavedVolume, outline: BackupOutline) => boolean,
+): Promise<SavedCopy | undefined> {
+  for (const backup of candidates) {
+    const outline = await backup.outline();
+    const saved = outline.manifest.volumes.find((volume) => matches(volume, outline));
+    if (saved !== undefined) return { backup, outline, saved };
+  }
+  return undefined;
+}
