@@ -42,7 +42,7 @@ export function lostVolumeAccess(plane: ControlPlane, sources: BackupSources, re
       listing ??= await listBackups(plane, sources, reporter);
       for (const name of names) {
         const volume = await plane.registry.get<PersistentVolume>(`persistentvolumes/${name}`);
-        const copy = await findLastCopy(volume ?? { metadata: { name } }, listing.candidates);
+        const copy = volume && (await findLastCopy(volume, listing.candidates));
         if (copy === undefined) continue;
         copies.set(name, copy);
         found.set(name, summaryOf(copy));
