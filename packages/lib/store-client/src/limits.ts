@@ -82,3 +82,15 @@ export const indexedChanges = 50_000;
  * watch. A new watch from a slightly older revision then needs no rebuild.
  */
 export const indexMarginRevisions = 1_000;
+
+/** How `readRange` catches up after a compaction. */
+export const catchUp = {
+  /** The limit of the first request for changes. It is low, because each value may have a megabyte. */
+  keysFirst: 16,
+  /** The factor by which that limit grows in each round. */
+  growth: 2,
+  /** The search for deleted keys lists a span that has at most this many keys, and halves a larger one. */
+  keysListed: 32,
+  /** After this many searches that a compaction has interrupted, all keys are listed in one response. */
+  searchesMax: 5,
+} as const;

@@ -67,8 +67,18 @@ export class LiveTable implements ShownTable {
   }
 
   async #list(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#read({}, signal);
+    } catch (error) {
+      if (!(error instanceof ApiError && error.code === 410)) throw error;
+      // A compaction has expired the continue token, and could do so on every retry.
+      await this.#read({ limit: '0' }, signal);
+    }
+  }
+
+  async #read(query: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
     const seen = new Set<string>();
-    this.#revision = await readTable(this.resource, this.namespace, {}, signal, (page) => {
+    this.#revision = await readTable(this.resource, this.namespace, query, signal, (page) => {
       this.columns = page.columnDefinitions ?? this.columns;
       for (const row of page.rows) {
         this.rows.set(row.object.metadata.uid, row);

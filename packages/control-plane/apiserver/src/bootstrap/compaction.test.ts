@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { type Definition, kinds, StatusError } from '@flotilla/api';
 import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
 import { StoreError } from '@flotilla/store-client';
@@ -11,7 +11,8 @@ import { apiServerUser } from '../requests/user-info.js';
 import { configMap, Registries } from '../testing/registries.js';
 import { compactPeriodically, expiredRevision } from './compaction.js';
 
-test('continue tokens expire after the compaction interval, while lists at an exact resourceVersion can still read retained history', async (t) => {
+/** A registry with the ConfigMaps `a` and `b`, whose store keeps three rounds of history. */
+async function open(t: TestContext) {
   const registries = new Registries(1);
   const { store } = registries;
   const clock = new ManualClock();
@@ -52,6 +53,29 @@ test('continue tokens expire after the compaction interval, while lists at an ex
 
   await registries.at().namespace();
   for (const name of ['a', 'b']) await registries.at().create(kinds.configMaps, configMap(name));
+  return { store, client: registries.at(), round, list, isExpired };
+}
+
+test('a continue token outlives a compaction by size, and still shows the objects of its revision', async (t) => {
+  const { store, client, round, list, isExpired } = await open(t);
+  await client.create(kinds.configMaps, configMap('c'));
+  const { continue: token } = (await list({})).metadata;
+  const nextPage = async () => {
+    const { metadata, items } = await list({ continue: token });
+    return { metadata, objects: items.map(({ object }) => object) };
+  };
+  const expected = await nextPage();
+  await store.deleteRange({ key: Buffer.from('/registry/configmaps/default/b') });
+  for (const name of ['ab', 'b']) await client.create(kinds.configMaps, configMap(name));
+  await store.compact(Number((await list({})).metadata.resourceVersion));
+  assert.deepEqual(await nextPage(), expected);
+  await round();
+  await round();
+  await assert.rejects(nextPage(), isExpired);
+});
+
+test('continue tokens expire after the compaction interval, while lists at an exact resourceVersion can still read retained history', async (t) => {
+  const { round, list, isExpired } = await open(t);
   const { continue: token, resourceVersion } = (await list({})).metadata;
   const exact = { resourceVersion, resourceVersionMatch: 'Exact' };
   await round();

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { kinds, StatusError } from '@flotilla/api';
-import { rangePageObjectsMax } from '../limits.js';
+import type { RangeRequest } from '@flotilla/store-client';
+import { rangePageObjectsFirst, rangePageObjectsMax } from '../limits.js';
 import { breakableWatches } from '../testing/breakable-watches.js';
 import { configMap, failure, type Loose, pod, Registries } from '../testing/registries.js';
 import { continueToken } from './continue-token.js';
@@ -255,3 +256,23 @@ test('while the watch cache lags, a consistent get falls back to the store, and 
   assert.match(missing, /^404 NotFound/);
   for (const refusal of refusals) assert.match(refusal, /^504 Timeout: Timeout: Too large resource version/);
 });
+
+for (const [way, open] of Registries.configurations)
+  test(`a list ${way} without a resourceVersion succeeds although every revision is compacted while it is read`, async (t) => {
+    const registries = open(1);
+    t.after(() => registries.close());
+    const { store } = registries;
+    const keyOf = (name: string) => Buffer.from(`/registry/configmaps/default/${name}`);
+    const put = (name: string) => store.put({ key: keyOf(name), value: Buffer.from(JSON.stringify(configMap(name))) });
+    const lasting = numbered(rangePageObjectsFirst + 1).sort();
+    for (const name of ['a-deleted', ...lasting]) await put(name);
+    const range = store.range.bind(store);
+    t.mock.method(store, 'range', async (request: RangeRequest) => {
+      if (request.revision) {
+        await store.deleteRange({ key: keyOf('a-deleted') });
+        await store.compact((await put('a-new')).revision);
+      }
+      return range(request);
+    });
+    assert.deepEqual(names(await registries.at().list(kinds.configMaps)), ['a-new', ...lasting]);
+  });

@@ -9,7 +9,7 @@ import type { StoredObject } from '../storage/stored-object.js';
 import type { View } from '../storage/view.js';
 import type { Snapshot } from '../storage/watch-cache.js';
 import type { EncodedObject } from '../storage/watch-event.js';
-import { continueToken, parseContinue } from './continue-token.js';
+import { type Continuation, continueToken, parseContinue } from './continue-token.js';
 import { encodedList, hasTypedItems } from './encoded-list.js';
 import type { RegistryContext } from './registry-context.js';
 import { freshnessOfList, type LatestFreshness } from './resource-version.js';
@@ -63,15 +63,11 @@ async function readPage(
 ): Promise<Page> {
   const freshness = freshnessOfList(request);
   if (request.continue !== '') {
-    const { revision, startKey } = parseContinue(selection.prefix, request.continue);
+    const continuation = parseContinue(selection.prefix, request.continue);
     if (request.resourceVersion !== '' && request.resourceVersion !== '0') {
       throw statusErrors.badRequest('specifying resource version is not allowed when using continue');
     }
-    if (revision !== undefined && revision < ((await context.expiredRevision?.()) ?? 0)) {
-      throw expired('continue', continueToken(selection.prefix, startKey, undefined));
-    }
-    const current = revision ?? (await context.caches.revision.read());
-    return pageFromStore(context, definition, selection, startKey, request.limit, current, 'continue');
+    return continuedPage(context, definition, request, selection, continuation);
   }
   if (freshness.kind === 'exact') {
     return pageFromStore(context, definition, selection, selection.prefix, request.limit, freshness.revision, 'exact');
@@ -80,6 +76,44 @@ async function readPage(
   // resourceVersion=0 ignores the limit, since later pages would have to be read from the store.
   const limit = freshness.kind === 'any' ? 0 : request.limit;
   return pageFromCache(await freshSnapshot(context, definition, freshness, request.signal), selection, limit, definition);
+}
+
+async function continuedPage(
+  context: RegistryContext,
+  definition: Definition,
+  { limit, signal }: ListRequest,
+  selection: Selection,
+  { revision, startKey }: Continuation,
+): Promise<Page> {
+  if (revision === undefined) return pageFromStore(context, definition, selection, startKey, limit, present, 'continue');
+  const validFrom = await context.expiredRevision?.();
+  if (revision < (validFrom ?? 0)) throw expired('continue', continueToken(selection.prefix, startKey, undefined));
+
+  try {
+    return await pageFromStore(context, definition, selection, startKey, limit, revision, 'continue');
+  } catch (error) {
+    // The store has compacted by size before the token's time was up. Clients such as kubectl would fail.
+    const isEarly = hasReason(error, 'Expired') && validFrom !== undefined;
+    const cache = isEarly ? context.caches.existing(definition) : undefined;
+    const objects = await cache?.objectsAt(revision, selection.prefix, signal);
+    if (objects === undefined) throw error;
+    return pageOf({ objects, revision }, selection, startKey, limit);
+  }
+}
+
+/** Cuts a page out of objects that are in no order. */
+async function pageOf(
+  all: Pick<Page, 'objects' | 'revision'>,
+  selection: Selection,
+  startKey: string,
+  limit: number,
+): Promise<Page> {
+  const candidates = all.objects.filter(({ key }) => key >= startKey).sort((a, b) => (a.key < b.key ? -1 : 1));
+  await selection.prepare?.(candidates);
+  const matching = candidates.filter((object) => selection.matches(object));
+  const objects = limit === 0 ? matching : matching.slice(0, limit);
+  const remaining = matching.length - objects.length;
+  return { objects, revision: all.revision, more: remaining > 0, ...(selection.filtered ? {} : { remaining }) };
 }
 
 /** Returns a snapshot of the watch cache once it satisfies `freshness`. */
@@ -177,6 +211,8 @@ async function pageFromStore(
       pageLimit = page.nextLimit;
     }
   } catch (error) {
+    if (hasReason(error, 'Expired') && wantedRevision === present)
+      return pageOf(await store.latest(selection.prefix, startKey), selection, startKey, limit);
     if (hasReason(error, 'Expired')) throw expired(why, continueToken(selection.prefix, startKey, undefined));
     if (error instanceof FutureRevisionError) throw resourceVersionTooLarge(revision, 0);
     throw error;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
-import type { WatchRequest } from '@flotilla/store-client';
+import type { RangeRequest, WatchRequest } from '@flotilla/store-client';
 import { eventually, until } from '@flotilla/testing';
 import { verifyCachesPeriodically } from '../bootstrap/verify-caches.js';
 import { cacheCheckPeriodMs } from '../limits.js';
@@ -64,4 +64,19 @@ test('the periodic check accepts a cache that has skipped a value which is not a
   clock.advance(cacheCheckPeriodMs);
   await until(() => checks()?.success === 1);
   assert.equal(checks()?.failure, 0);
+});
+
+test('a check whose revision is compacted finishes, and does not take later writes for differences', async (t) => {
+  const { client, store, checks } = await open(t);
+  await client.list(kinds.configMaps);
+  const range = store.range.bind(store);
+  t.mock.method(store, 'range', async (request: RangeRequest) => {
+    if (request.keysOnly && request.revision && String(request.key).includes('configmaps')) {
+      await store.deleteRange({ key: Buffer.from('/registry/configmaps/default/a') });
+      await store.compact(Number((await client.create(kinds.configMaps, configMap('b'))).metadata.resourceVersion));
+    }
+    return range(request);
+  });
+  await client.registry.verifyCaches(new AbortController().signal);
+  assert.deepEqual(checks(), { success: 1, failure: 0, error: 0 });
 });

@@ -1,12 +1,13 @@
 import type { KubernetesObject } from '@flotilla/api';
 import { assert } from '@flotilla/base';
 import { type Compare, type KeyValueStore, prefixEnd, type RequestOp, type TxnResponse } from '@flotilla/store-client';
+import { readRange } from '@flotilla/store-client/internal/read-range.js';
 import type { StaleValues } from './encryption/encrypted-store.js';
 import { keyBytes, keyText } from './keys.js';
 import type { LeasePool } from './lease-pool.js';
 import { nextPageLimit } from './page-size.js';
 import type { RecentWrite, RecentWrites } from './recent-writes.js';
-import { withStatusErrors } from './store-failure.js';
+import { statusOfStoreFailure, withStatusErrors } from './store-failure.js';
 import { readObject, type Storable, StoredObject } from './stored-object.js';
 
 /**
@@ -111,6 +112,23 @@ export class ObjectStore {
       count: page.count,
       nextLimit: nextPageLimit(page.kvs),
     };
+  }
+
+  /** Reads all objects under a key prefix from `start` on, in no order, at one current revision. No compaction can fail it. */
+  async latest(prefix: string, start: string): Promise<Pick<Page, 'objects' | 'revision'>> {
+    const span = { key: keyBytes(start), rangeEnd: prefixEnd(keyBytes(prefix)) };
+    const objects = new Map<string, StoredObject | undefined>();
+    let revision = 0;
+    try {
+      for await (const update of readRange(this.#store, span, { pageLimit: nextPageLimit })) {
+        for (const kv of update.kvs) objects.set(keyText(kv.key), readObject(keyText(kv.key), kv));
+        for (const key of update.deleted) objects.delete(keyText(key));
+        revision = update.revision;
+      }
+    } catch (error) {
+      throw statusOfStoreFailure(error);
+    }
+    return { objects: [...objects.values()].filter((object) => object !== undefined), revision };
   }
 
   create(key: string, content: Storable, companion: ExtraTxnOps = noExtraTxnOps): Promise<WriteResult> {

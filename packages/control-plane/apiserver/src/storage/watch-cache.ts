@@ -9,21 +9,15 @@ import {
   type WatchEvent as StoreEvent,
   type WatchStream,
 } from '@flotilla/store-client';
-import {
-  bookmarkPeriodMs,
-  cacheRetryMaxMs,
-  cacheRetryMinMs,
-  fillPageGrowthMax,
-  fillPageObjectsFirst,
-  watchWindowFreshMs,
-} from '../limits.js';
+import { readRange } from '@flotilla/store-client/internal/read-range.js';
+import { bookmarkPeriodMs, cacheRetryMaxMs, cacheRetryMinMs, watchWindowFreshMs } from '../limits.js';
 import { CacheEvent } from './cache-event.js';
 import { CacheWatcher, type WatcherOptions } from './cache-watcher.js';
 import { DecryptionError } from './encryption/decryption-error.js';
 import { EventWindow } from './event-window.js';
 import { RevisionWaiters } from './fresh-waiters.js';
 import { keyBytes, keyText } from './keys.js';
-import { nextPageLimit } from './page-size.js';
+import { nextFillLimit } from './page-size.js';
 import type { RecentWrites } from './recent-writes.js';
 import { deliveredRevision, replayEvents } from './replay.js';
 import { candidatesOf } from './selection.js';
@@ -142,6 +136,22 @@ export class WatchCache {
     await this.#untilFilled(signal);
     if (this.#state.revision < revision) await this.#fresh.wait(revision, () => this.#state.revision, signal, timeoutMs);
     return this.snapshot(signal);
+  }
+
+  /**
+   * The objects under a prefix as they were at a recent revision, in no order.
+   * @returns undefined if the event window does not reach back that far
+   */
+  async objectsAt(revision: number, prefix: string, signal: AbortSignal): Promise<readonly StoredObject[] | undefined> {
+    await this.snapshotAt(revision, signal);
+    const events = this.#isFilled ? this.#state.window.after(revision) : undefined;
+    if (events === undefined) return undefined;
+
+    // The oldest event of each key is set last, and has the object of that time.
+    const replaced = new Map(events.toReversed().map(({ key, previous }) => [key, previous]));
+    const earlier = [...replaced.values()].flatMap((object) => (object?.key.startsWith(prefix) ? object : []));
+    const unchanged = [...this.#state.objects.withPrefix(prefix)].filter(({ key }) => !replaced.has(key));
+    return [...unchanged, ...earlier];
   }
 
   /** Discards the cache's content and lists the store again. Its watches end with 410, so that their clients relist too. */
@@ -266,22 +276,16 @@ export class WatchCache {
     const rangeEnd = prefixEnd(keyBytes(prefix));
     const state = new State(this.#options.windowEventsMax);
     let revision = 0;
-    let key = keyBytes(prefix);
-    let limit = fillPageObjectsFirst;
-    for (let more = true; more; ) {
-      // Every page is read at the revision of the first, so the list is consistent.
-      const page = await store.range({ key, rangeEnd, limit, revision }, this.#stop.signal);
-      if (revision === 0) revision = page.revision;
-      for (const kv of page.kvs) {
+    const options = { pageLimit: nextFillLimit, signal: this.#stop.signal };
+    for await (const update of readRange(store, { key: keyBytes(prefix), rangeEnd }, options)) {
+      for (const kv of update.kvs) {
         const object = this.#read(keyText(kv.key), kv);
-        if (object === undefined) continue;
-        object.settle();
-        state.objects.set(object);
+        object?.settle();
+        if (object === undefined) state.objects.delete(keyText(kv.key));
+        else state.objects.set(object);
       }
-      limit = Math.min(nextPageLimit(page.kvs), limit * fillPageGrowthMax);
-      const last = page.kvs.at(-1);
-      more = page.more && last !== undefined;
-      if (last !== undefined) key = Buffer.concat([last.key, Buffer.of(0)]);
+      for (const key of update.deleted) state.objects.delete(keyText(key));
+      revision = update.revision;
     }
     state.window = state.windowAfter(revision);
     this.#state = state;

@@ -120,7 +120,7 @@ function registryOf(
     staleValues,
     readAggregated: (path) => defined(late.aggregation, 'aggregation exists before the first request').read(path),
     prefix: flags.etcdPrefix,
-    expiredRevision: flags.historyRetention > 0 ? () => expiredRevision(store) : undefined,
+    expiredRevision: () => expiredRevision(store),
     computed: new Map([['componentstatuses', componentStatuses(probes)]]),
     watchCacheSizes: { byDefault: flags.defaultWatchCacheSize, byResource: parseWatchCacheSizes(flags.watchCacheSizes) },
     eventTtlSeconds: Math.ceil(flags.eventTtl / 1_000),

@@ -2,6 +2,7 @@ import { jsonText, type KubernetesObject, type Persisted, parseJson } from '@flo
 import type { ValueCipher } from '@flotilla/apiserver/value-cipher';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
+import { readRange } from '@flotilla/store-client/internal/read-range.js';
 import { pageItems } from '../limits.js';
 
 export const defaultPrefix = '/registry';
@@ -41,8 +42,30 @@ export class Registry {
   }
 
   /**
-   * Yields the store entries under a prefix at one revision. Skips keys with a lease: events, and the
+   * Reads all entries without a lease. Applied in order, the updates give the store's content at the revision of the last one.
+   */
+  async *readAll(): AsyncGenerator<{
+    readonly entries: readonly Entry[];
+    readonly deleted: readonly string[];
+    readonly revision: number;
+  }> {
+    const prefix = this.fullKey('');
+    const span = { key: prefix, rangeEnd: prefixEnd(prefix) };
+    for await (const { kvs, deleted, revision } of readRange(this.store, span, { pageLimit: () => pageItems })) {
+      const lasting = kvs.filter(({ lease }) => lease === 0n);
+      const entries = lasting.map(({ key, value }) => ({ key: this.#shortKey(key), value: Buffer.from(value) }));
+      yield { entries, deleted: deleted.map((key) => this.#shortKey(key)), revision };
+    }
+  }
+
+  #shortKey(fullKey: Uint8Array): string {
+    return Buffer.from(fullKey).toString().slice(this.#prefix.length);
+  }
+
+  /**
+   * Yields the store entries under a prefix. Skips keys with a lease: events, and the
    * addresses of API servers.
+   * @param revision 0 reads each page at the latest revision. Any other may be compacted before the last page.
    * @param serializable reads from one member, which needs no quorum
    */
   async *entries(prefix: string, revision: number, serializable = false): AsyncGenerator<Entry> {
@@ -50,7 +73,7 @@ export class Registry {
     for (let start = this.fullKey(prefix); ; ) {
       const { kvs, more } = await this.store.range({ key: start, rangeEnd, revision, serializable, limit: pageItems });
       for (const { key, value, lease } of kvs) {
-        if (lease === 0n) yield { key: Buffer.from(key).toString().slice(this.#prefix.length), value: Buffer.from(value) };
+        if (lease === 0n) yield { key: this.#shortKey(key), value: Buffer.from(value) };
         start = Buffer.concat([key, Buffer.of(0)]);
       }
       if (!more) return;

@@ -1,22 +1,21 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import type { KubernetesObject, Node, PersistentVolume, Pod } from '@flotilla/api';
-import { defined, errorMessage } from '@flotilla/base';
+import type { Node, PersistentVolume } from '@flotilla/api';
+import { defined } from '@flotilla/base';
 import { type ControlPlane, encryptionConfigOf } from '../access/control-plane.js';
 import { readKeys } from '../access/keys.js';
 import { taintsOf } from '../access/nodes.js';
-import type { Registry, SavedEntry } from '../access/registry.js';
 import { ArchiveWriter } from '../archive/archive-writer.js';
 import { type BackupOmission, type Contents, formatVersion, type Manifest, outlineOf, sections } from '../archive/format.js';
-import { jsonLine } from '../archive/json-lines.js';
 import { setupName } from '../archive/setup.js';
 import type { Destination, Output } from '../locations/files.js';
 import { type Reporter, reportBytes, sizeText } from '../reporter.js';
 import { downloadImages, planImages } from './download-images.js';
 import { downloadVolumes } from './download-volumes.js';
 import { exportObjects } from './export-objects.js';
-import { claimsUsedBy, planVolumes } from './plan-volumes.js';
+import { exportStore } from './export-store.js';
+import { planVolumes } from './plan-volumes.js';
 import { readSetup } from './read-setup.js';
 
 type AddNote = (note: BackupOmission) => void;
@@ -63,19 +62,13 @@ export async function clusterIdOf({ client, registry }: ControlPlane): Promise<s
 async function readCluster(plane: ControlPlane, clusterId: string, note: AddNote, reporter: Reporter) {
   const { saved, client, registry } = plane;
   const createdAt = new Date(client.clock.wallMs()).toISOString();
-  const { revision } = await registry.status();
-  const list = <T extends KubernetesObject>(resource: string) =>
-    registry.list<T>(resource, revision, (error) => note({ kind: 'error', message: errorMessage(error) }));
-  const namespaces = await list('namespaces');
-  const nodes = await list<Node>('minions');
-  const volumes = await list<PersistentVolume>('persistentvolumes');
-  const claims = await list('persistentvolumeclaims');
+  const { revision, lines: store, list, usedClaims, errors } = await exportStore(registry, reporter);
+  for (const message of errors) note({ kind: 'error', message });
+  const namespaces = list('namespaces');
+  const nodes = list<Node>('minions');
+  const volumes = list<PersistentVolume>('persistentvolumes');
+  const claims = list('persistentvolumeclaims');
   const setup = await readSetup(plane, nodes, (message) => note({ kind: 'warning', message }));
-  const usedClaims = new Map<string, string>();
-  const onPod = (pod: Pod) => {
-    for (const [claim, node] of claimsUsedBy(pod)) usedClaims.set(claim, node);
-  };
-  const store = await readAhead(reportBytes(exportStore(registry, revision, note, onPod), 'Reading the store', reporter));
   const objects = await readAhead(reportBytes(exportObjects(client, note), 'Reading objects', reporter));
   const { groups, notes } = await planVolumes(client, nodes, volumes, claims, usedClaims);
   for (const omission of notes) note(omission);
@@ -93,23 +86,6 @@ async function readCluster(plane: ControlPlane, clusterId: string, note: AddNote
     volumes: groups.flatMap((group) => group.volumes),
   };
   return { manifest, setup, groups, revision, store, objects, blobs };
-}
-
-async function* exportStore(
-  registry: Registry,
-  revision: number,
-  note: AddNote,
-  onPod: (pod: Pod) => void,
-): AsyncGenerator<Buffer> {
-  for await (const entry of registry.entries('', revision)) {
-    try {
-      if (entry.key.startsWith('pods/')) onPod(await registry.decode<Pod>(entry)); // A restore must be able to decode every pod.
-    } catch (error) {
-      note({ kind: 'error', message: `${errorMessage(error)}, so it is left out` });
-      continue;
-    }
-    yield jsonLine({ key: entry.key, base64: entry.value.toString('base64') } satisfies SavedEntry);
-  }
 }
 
 /** Holds a listing in memory, compressed. At a slow destination's pace, its revision would be compacted before its end. */
