@@ -134,7 +134,10 @@ async function askNode(
 function unplanned(volume: Volume, isUsed: boolean): BackupOmission {
   const reference = referenceTo(volume);
   if (volume.metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === 'flotilla.local/folder')
-    return missingVolume(reference, 'its directory is not on its node; put it back, or delete the claim');
+    return missingVolume(
+      reference,
+      'its directory is not on its node; put it back, or delete the claim and restore it from an earlier backup with "flotilla backup restore --namespace"',
+    );
   if (isUsed && !isDevice(volume))
     return missingVolume(reference, 'a pod uses it, but its kubelet does not find it; check its path, and try again');
   return skippedVolume(reference, 'it is a block device, or no pod uses it');
