@@ -52,3 +52,8 @@ export const namesListedMax = 10;
 export const clockSkewMs = 5 * 60_000;
 /** How `backup schedule` waits for the checks of the other control planes, whose supervisors poll every 30 s. */
 export const checksWait = { pollMs: 1_000, timeoutMs: 50_000 } as const;
+/**
+ * The quota of a restored store is raised if the backup fills more than `fullShare` of it. `defaultBytes` is the default of
+ * Flotilla's store and of etcd. `spareBytes` holds the new machines' objects even if the quota is tiny.
+ */
+export const restoredQuota = { defaultBytes: 2 * 2 ** 30, fullShare: 0.9, spareBytes: 4 * 2 ** 20 } as const;

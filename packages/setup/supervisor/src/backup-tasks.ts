@@ -22,6 +22,16 @@ const sweepMs = 60_000;
 const outputBytesMax = 64 * 2 ** 20;
 const retry = { baseMs: 2_000, maxMs: 60_000 } as const;
 
+/** A task that has not succeeded yet. */
+export interface RestoreStatus {
+  readonly task: string;
+  /** 0 between attempts. */
+  readonly pid: number;
+  readonly failures: number;
+  /** Why the last attempt failed. Absent while the next one runs. */
+  readonly error?: string;
+}
+
 interface Deps {
   readonly state: StateDir;
   readonly clock: Clock;
@@ -30,12 +40,15 @@ interface Deps {
   readonly signal: AbortSignal;
   /** While this returns false, the status of schedules is not polled, which saves a TLS handshake each time. */
   readonly mayHaveSchedules?: (() => boolean) | undefined;
+  /** Gets undefined once the API servers may start. */
+  readonly onStatus?: (status: RestoreStatus | undefined) => void;
 }
 
 /** Imports a prepared backup into the store, or reviews a restored snapshot. No API server may start before this resolves. */
 export async function importPreparedBackup(deps: Deps): Promise<void> {
   await runWhile(deps, 'import-store', () => pathExists(backupFiles(deps.state).storeToImport));
   await runWhile(deps, 'review-restore', () => pathExists(backupFiles(deps.state).beforeRestore));
+  deps.onStatus?.(undefined);
 }
 
 /** Restores the volumes of a prepared backup, and runs scheduled backups, until the signal aborts. */
@@ -106,7 +119,7 @@ async function readHints({ state, log, mayHaveSchedules }: Deps, { machine, host
 async function runWhile(deps: Deps, task: string, isDue: () => boolean, onSuccess = () => {}): Promise<void> {
   const { clock, random, signal } = deps;
   for (let attempts = 1; isDue(); attempts++) {
-    if (await runTask(deps, task)) onSuccess();
+    if (await runTask(deps, task, attempts - 1)) onSuccess();
     else await sleep(clock, backoffMs(attempts, retry, random), signal);
   }
 }
@@ -115,16 +128,24 @@ async function runWhile(deps: Deps, task: string, isDue: () => boolean, onSucces
  * Runs a backup task in a child process, to keep the supervisor's memory small.
  * @returns whether it succeeded
  */
-async function runTask({ state, log, signal }: Deps, task: string): Promise<boolean> {
+async function runTask({ state, log, signal, onStatus }: Deps, task: string, failures = 0): Promise<boolean> {
   const [executable, ...leading] = flotillaCommand;
   const args = [...leading, 'backup', 'task', task, `--state-dir=${state.root}`, `--pki-dir=${state.pki}`];
   try {
-    const { stderr } = await promisify(execFile)(executable, args, { signal, maxBuffer: outputBytesMax });
+    const running = promisify(execFile)(executable, args, { signal, maxBuffer: outputBytesMax });
+    onStatus?.({ task, pid: running.child.pid ?? 0, failures });
+    const { stderr } = await running;
     log.info({ task, output: stderr }, 'backup task finished');
     return true;
   } catch (error) {
     signal.throwIfAborted();
     log.error({ task, error: errorMessage(error) }, 'backup task failed');
+    onStatus?.({ task, pid: 0, failures: failures + 1, error: outputOf(error) || errorMessage(error) });
     return false;
   }
+}
+
+/** What a failed child process has written to its standard error. */
+function outputOf(error: unknown): string {
+  return error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
 }

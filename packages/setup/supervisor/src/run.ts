@@ -126,8 +126,11 @@ export async function runSupervisor(
     addonTasks ??= startAddonTasks(state, saved, supervisor, log, ending.signal);
     return addonTasks;
   };
+  const onStatus = (status: Supervisor['restore']) => {
+    supervisor.restore = status;
+  };
   await Promise.resolve(hostReady?.(log, ending.signal))
-    .then(() => supervisor.start(ending.signal, () => importPreparedBackup(backups), startAddons))
+    .then(() => supervisor.start(ending.signal, () => importPreparedBackup({ ...backups, onStatus }), startAddons))
     .catch((error: unknown) => {
       if (!ending.signal.aborted) throw error;
     });

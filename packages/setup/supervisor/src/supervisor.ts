@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { type Clock, type Logger, type Random, sleep, sleepUnlessAborted } from '@flotilla/base';
 import { isSleeping, type ProcessSpec, residentBytes, type StateDir, stages } from '@flotilla/cluster';
 import { ProbeResultFile } from '@flotilla/system';
+import type { RestoreStatus } from './backup-tasks.js';
 import type { ProxyReport } from './checks/check.js';
 import { LimitMonitor } from './limit-monitor.js';
 import { stageProbeIntervalMs, stageTimeoutMs, terminationSlackMs } from './limits.js';
@@ -40,6 +41,8 @@ export interface ProcessStatus {
   readonly wanted: boolean;
   /** Stopped on request, as opposed to waiting for its stage. */
   readonly isStopped?: boolean;
+  /** On an API server that waits for a step of a restore. */
+  readonly restore?: RestoreStatus;
 }
 
 /** A lasting fault of a process or of a host's network, or a kernel limit that is reached. */
@@ -76,6 +79,8 @@ export class Supervisor {
   readonly #monitor: ProcessMonitor;
   readonly #limits: LimitMonitor;
   readonly lab: FaultLab;
+  /** The step of a restore for which the API servers wait. */
+  restore: RestoreStatus | undefined;
   #stopping = false;
   #hasStarted = false;
 
@@ -269,6 +274,7 @@ export class Supervisor {
       slow,
       wanted,
       isStopped: this.#hasStarted && !wanted,
+      ...(spec.component === 'apiserver' && this.restore !== undefined && { restore: this.restore }),
     };
   }
 

@@ -1,12 +1,32 @@
 import { join } from 'node:path';
 import type { PreparedRestore } from '@flotilla/backup';
-import { manifestsDirectory, type StateDir, writePrivate } from '@flotilla/cluster';
+import { type Machine, manifestsDirectory, type StateDir, writePrivate } from '@flotilla/cluster';
 import { restoredInit } from '@flotilla/machine';
 
 const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /** Says how to start a prepared cluster. For machines, it writes the configuration file that the command names. */
-export function startText(state: StateDir, { setup }: PreparedRestore, isCompose: boolean): string {
+export function startText(state: StateDir, prepared: PreparedRestore, isCompose: boolean): string {
+  const { setup, quotaBytes } = prepared;
+  if (quotaBytes === undefined) return commandText(state, setup, isCompose);
+
+  const flag = `--quota-backend-bytes=${quotaBytes}`;
+  const cause = "The backup would fill the store's quota";
+  if (isCompose) return `${cause}, so add store:${flag} to COMPONENT_ARGS.\n${commandText(state, setup, isCompose)}`;
+  if (setup?.machine === undefined) return `${cause}. Start the cluster with "flotilla up --component-arg store:${flag}".`;
+  if (setup.machine.settings.externalStore !== undefined)
+    return `The backup needs an etcd with at least ${flag}.\n${commandText(state, setup, isCompose)}`;
+  const raised = { ...setup, machine: withQuota(setup.machine, flag) };
+  return `${cause}, so the configuration below raises it to ${quotaBytes / 2 ** 20} MiB.\n${commandText(state, raised, isCompose)}`;
+}
+
+function withQuota(machine: Machine, flag: string): Machine {
+  const { extraArgs } = machine.settings;
+  const others = (extraArgs['store'] ?? []).filter((arg) => !arg.startsWith('--quota-backend-bytes='));
+  return { ...machine, settings: { ...machine.settings, extraArgs: { ...extraArgs, store: [...others, flag] } } };
+}
+
+function commandText(state: StateDir, setup: PreparedRestore['setup'], isCompose: boolean): string {
   if (isCompose) return 'Start the cluster with "docker compose up -d --wait".';
   if (setup?.machine === undefined)
     return 'Start the cluster with "flotilla up", or with "flotilla init" here and "flotilla join" on the other machines.';

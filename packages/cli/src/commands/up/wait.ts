@@ -2,7 +2,7 @@ import { errorMessage, NotYet, ProgressDeadline, waitFor } from '@flotilla/base'
 import { isTransientError } from '@flotilla/client';
 import { openCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
-import { type ControlClient, lastLogLine, processCause, processMilestones } from '@flotilla/supervisor';
+import { type ControlClient, lastLogLine, processCause, processMilestones, startupFailure } from '@flotilla/supervisor';
 
 /** A poll may probe several processes through the supervisor and the port forwarder, which takes CPU time from their start. */
 const pollMs = 300;
@@ -90,9 +90,8 @@ async function checkProgress(context: WaitContext): Promise<void> {
   // Treat a failed `observe` call as no progress. If the wait times out, its own error reports the cause.
   const observed = (await context.observe?.().catch(() => undefined)) ?? [];
   for (const milestone of [...processMilestones(processes ?? []), ...observed]) context.deadline.reached(milestone);
-  const hopeless = processes?.find(({ restarts, healthy }) => restarts >= startupRestartsMax && !healthy);
-  if (hopeless === undefined) return;
-  throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(context.state, hopeless.name)}`);
+  const failure = startupFailure(context.state, processes ?? [], startupRestartsMax);
+  if (failure !== undefined) throw new ConfigError(failure);
 }
 
 /** Adds the latest log line of each unhealthy process to an error message, and a final line with the cause. */

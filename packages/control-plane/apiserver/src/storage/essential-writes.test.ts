@@ -43,6 +43,8 @@ test('in a full store, repeatable writes cannot take the reserve of statuses, de
     ['namespaces/deleted', { metadata: deleted, status: { conditions: [] } }, 100],
     ['leases/kube-node-lease/new', { metadata: {} }, 100],
     ['masterleases/192.0.2.1', { metadata: {} }, 100],
+    ['configmaps/kube-system/flotilla-backup-cp1', { metadata: {} }, 100],
+    ['configmaps/shop/flotilla-backup-cp1', { metadata: {} }, undefined],
     ['record', 5, 100],
   ] as const;
   for (const [path, value, expected] of cases) {

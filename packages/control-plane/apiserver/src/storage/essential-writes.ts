@@ -51,6 +51,8 @@ export function retryingEssentialWrites(store: KeyValueStore, prefix: string): K
     const object = objectOf(value);
     // The values that are not objects are the API server's own few records.
     if (object === undefined || heartbeatPaths.some(isBelow)) return shares.lastResort;
+    // Without the status of a backup schedule, no control plane takes over, and saved backups count as overdue.
+    if (keyText(key).startsWith(`${keys.resource('configmaps/kube-system')}flotilla-backup-`)) return shares.lastResort;
     const [current] = (await store.range({ key }, signal)).kvs;
     const old = current && objectOf(current.value);
     const isServing = servingPaths.some(isBelow);

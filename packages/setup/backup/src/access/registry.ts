@@ -1,7 +1,7 @@
 import { jsonText, type KubernetesObject, type Persisted, parseJson } from '@flotilla/api';
 import type { ValueCipher } from '@flotilla/apiserver/value-cipher';
 import { ConfigError, errorMessage } from '@flotilla/base';
-import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
+import { type KeyValueStore, prefixEnd, usingReserve } from '@flotilla/store-client';
 import { readRange } from '@flotilla/store-client/internal/read-range.js';
 import { pageItems } from '../limits.js';
 
@@ -152,7 +152,8 @@ export class Registry {
         result: 'equal' as const,
         target: { modRevision },
       }));
-      if ((await this.store.txn({ compare, success, failure: [] })).succeeded) return;
+      // A full store must not keep a volume from being restored or moved.
+      if ((await this.store.txn(usingReserve({ compare, success, failure: [] }, 100))).succeeded) return;
     }
   }
 }

@@ -10,6 +10,7 @@ import {
 } from '@flotilla/api';
 import { ConfigError, defined } from '@flotilla/base';
 import { backupFiles } from '@flotilla/cluster';
+import { type Compare, isStoreError, type RequestOp, usingReserve } from '@flotilla/store-client';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Entry, Registry, SavedEntry } from '../access/registry.js';
 import { replicatedVolumes } from '../archive/format.js';
@@ -18,6 +19,7 @@ import { importBatch } from '../limits.js';
 import { errorsOfVolume, pendingVolume, withChanges } from './placement.js';
 import { isRecreated, unscheduled } from './pods.js';
 import { checkPreparedRestore, loadPlan, type RestorePlan } from './prepare-restore.js';
+import { sufficientQuotaBytes } from './store-quota.js';
 
 /** Store keys that describe the old cluster's machines. They are not restored, because the new machines write their own. */
 const machineKeys = [
@@ -40,16 +42,38 @@ export async function importStore({ state, saved, registry }: Pick<ControlPlane,
   if (!isEmpty && !hasBegun) throw new ConfigError('the store already contains a cluster; restore into an empty store');
   let version = 0;
   for await (const batch of batchesOf(storeToImport, plan, registry)) {
-    const puts = batch.map(({ key, value }) => ({ put: { key: registry.fullKey(key), value } }));
-    await registry.store.txn({
-      compare: [{ key: progressKey, result: 'equal', target: { version: version++ } }],
-      success: [...puts, { put: { key: progressKey, value: Buffer.alloc(0) } }],
-      failure: [],
+    await importOnce(registry, batch, progressKey, version++).catch((error: unknown) => {
+      throw isStoreError(error, 'no-space') ? noSpaceError(plan) : error;
     });
   }
   if ((await registry.status()).count === 0)
     throw new ConfigError(`the store was emptied after an earlier restore; also delete its key ${progressKey}`);
   rmSync(storeToImport);
+}
+
+/** @param version the version that the progress key has until this batch is applied */
+async function importOnce(registry: Registry, batch: readonly Entry[], progressKey: Buffer, version: number): Promise<void> {
+  // The backup may be of a store that had gone on into its reserve.
+  const write = (condition: Compare, success: readonly RequestOp[]) =>
+    registry.store.txn(usingReserve({ compare: [condition], success, failure: [] }, 100));
+  const isDue = { key: progressKey, result: 'equal', target: { version } } as const;
+  const advance = { put: { key: progressKey, value: Buffer.alloc(0) } };
+  const puts = batch.map(({ key, value }) => ({ put: { key: registry.fullKey(key), value } }));
+  try {
+    await write(isDue, [...puts, advance]);
+  } catch (error) {
+    if (!isStoreError(error, 'too-large')) throw error;
+    // An object that just fitted into a request leaves no room for the progress key.
+    if (!(await write(isDue, [])).succeeded) return;
+    for (const { put } of puts) await write({ key: put.key, result: 'equal', target: { version: 0 } }, [{ put }]);
+    await write(isDue, [advance]);
+  }
+}
+
+function noSpaceError(plan: RestorePlan): ConfigError {
+  return new ConfigError(
+    `the store has no space for the backup. Free space on its disk, or raise its quota: run "flotilla down", and start again with quota-backend-bytes=${sufficientQuotaBytes(plan)}, in etcd.local.extraArgs for "init" or in a --component-arg for "up"`,
+  );
 }
 
 async function* batchesOf(path: string, plan: RestorePlan, registry: Registry): AsyncGenerator<readonly Entry[]> {

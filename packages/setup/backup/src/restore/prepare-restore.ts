@@ -17,6 +17,7 @@ import { guardWrites } from '../write-guard.js';
 import { credentialText, isCredential } from './access.js';
 import { parseNodeMap } from './placement.js';
 import { resumedSchedule, writeManifests, writeSchedule } from './restore-setup.js';
+import { raisedQuotaBytes } from './store-quota.js';
 
 export interface RestorePlan extends Contents {
   readonly nodeMap: readonly (readonly [from: string, to: string])[];
@@ -28,6 +29,8 @@ export interface PreparedRestore extends RestorePlan {
   readonly setup: Setup | undefined;
   /** Whether the backup's manifests have been written. */
   readonly hasManifests: boolean;
+  /** The quota that the new store needs, if the backup would fill the former one. */
+  readonly quotaBytes?: number | undefined;
 }
 
 const planName = 'plan.json';
@@ -89,7 +92,8 @@ export async function prepareRestore(
         savePlan(copy, plan);
       });
     }
-    return { ...plan, setup, hasManifests };
+    const quotaBytes = raisedQuotaBytes(contents, setup?.machine?.settings.extraArgs['store']);
+    return { ...plan, setup, hasManifests, quotaBytes };
   });
 }
 

@@ -6,7 +6,7 @@ import { backupAnnotations, type Pod } from '@flotilla/api';
 import { valueCipher } from '@flotilla/apiserver/value-cipher';
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { backupFiles, StateDir, writePrivate } from '@flotilla/cluster';
-import { openLocal } from '@flotilla/store-client';
+import { openLocal, requestedReserve, StoreError, type TxnRequest } from '@flotilla/store-client';
 import { writeKeys } from '../access/keys.js';
 import { Registry } from '../access/registry.js';
 import { node, sampleBackup, streamOf, temporaryDirectory } from '../testing/fixtures.js';
@@ -14,6 +14,7 @@ import { importStore } from './import-store.js';
 import { objectsToRestore } from './namespace-objects.js';
 import { assignNodes } from './placement.js';
 import { checkPreparedRestore, prepareRestore, refusePreparedRestore } from './prepare-restore.js';
+import { raisedQuotaBytes } from './store-quota.js';
 
 const saved = { cluster: { serviceCidr: '10.96.0.0/16' }, specs: [] } as never;
 const emptyRegistry = () => new Registry(openLocal({ clock: new ManualClock(), random: seededRandom(1) }));
@@ -171,4 +172,39 @@ test("a namespace is restored without the gateways' Role and binding, which the 
     objectsToRestore(objects, () => {}),
     [],
   );
+});
+
+test('an import uses the reserve, and names a sufficient quota if even that is too small', async (t) => {
+  const registry = emptyRegistry();
+  const txn = t.mock.method(registry.store, 'txn', (_: TxnRequest) => Promise.reject(new StoreError('no-space', 'full')));
+  const state = await prepared(t, await sampleBackup({ store: { 'secrets/a/b': {} } }));
+  await assert.rejects(importStore({ state, saved, registry }), /quota-backend-bytes=5242880/);
+  assert.equal(requestedReserve(txn.mock.calls[0]!.arguments[0]), 100);
+});
+
+test('objects that each fill a request are imported, and only once', async (t) => {
+  const registry = emptyRegistry();
+  const txn = registry.store.txn.bind(registry.store);
+  t.mock.method(registry.store, 'txn', (request: TxnRequest) =>
+    request.success.length > 1 ? Promise.reject(new StoreError('too-large', 'too large')) : txn(request),
+  );
+  const backup = await sampleBackup({ store: { 'secrets/a/b': {}, 'secrets/a/c': {} } });
+  await importStore({ state: await prepared(t, backup), saved, registry });
+  assert.equal((await registry.status()).count, 2);
+  await registry.store.deleteRange({ key: registry.fullKey('secrets/a/b') });
+  await importStore({ state: await prepared(t, backup), saved, registry });
+  assert.equal((await registry.status()).count, 1);
+});
+
+test('the quota is raised only for a backup that nearly fills it', () => {
+  const raisedMib = (objectMib: number, ...quotaMib: number[]) => {
+    const index = { 'store.jsonl': { bytes: (objectMib * 2 ** 22) / 3, sha256: '' } };
+    const bytes = raisedQuotaBytes(
+      { index },
+      quotaMib.map((mib) => `--quota-backend-bytes=${mib * 2 ** 20}`),
+    );
+    return bytes && bytes / 2 ** 20;
+  };
+  assert.deepEqual([raisedMib(12, 8), raisedMib(96, 100), raisedMib(2_100), raisedMib(2_100, 0)], [20, 132, 2_804, 2_804]);
+  assert.deepEqual([raisedMib(6, 8), raisedMib(1_500), raisedMib(3_000, -1)], [undefined, undefined, undefined]);
 });

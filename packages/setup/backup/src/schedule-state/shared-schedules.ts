@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createPrivateKey, hkdfSync, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type KeyValue, type KeyValueStore, prefixEnd } from '@flotilla/store-client';
+import { type KeyValue, type KeyValueStore, prefixEnd, type TxnRequest, usingReserve } from '@flotilla/store-client';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Schedule } from './schedule.js';
 
@@ -42,11 +42,12 @@ export class SharedSchedules {
       const [current] = (await this.#store.range({ key })).kvs;
       const next = change(current && this.#open(current));
       if (next === undefined) return undefined;
-      const { succeeded } = await this.#store.txn({
+      const txn: TxnRequest = {
         compare: [{ key, result: 'equal', target: { modRevision: current?.modRevision ?? 0 } }],
         success: [{ put: { key, value: this.#seal(key, next) } }],
         failure: [],
-      });
+      };
+      const { succeeded } = await this.#store.txn(usingReserve(txn, 100));
       if (succeeded) return next;
     }
   }

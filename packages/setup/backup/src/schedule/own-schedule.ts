@@ -8,7 +8,7 @@ import type { SharedSchedules } from '../schedule-state/shared-schedules.js';
 type Plane = Pick<ControlPlane, 'state' | 'host' | 'client'>;
 
 /** The owner's copy of its schedule, in the state directory, where the supervisor looks for it. */
-function readCopy({ state, host, client }: Plane): Schedule | undefined {
+export function readOwnSchedule({ state, host, client }: Plane): Schedule | undefined {
   const files = backupFiles(state);
   if (!pathExists(files.schedule)) return undefined;
   const { setAtMs, ...settings }: Settings & { readonly setAtMs?: number } = JSON.parse(readFileSync(files.schedule, 'utf8'));
@@ -20,7 +20,7 @@ function readCopy({ state, host, client }: Plane): Schedule | undefined {
 
 /** Shares the owner's copy if the store lacks it or has an older version: after an upgrade, a restored snapshot or a new key. */
 export async function shareOwnSchedule(plane: Plane, schedules: SharedSchedules): Promise<void> {
-  const copy = readCopy(plane);
+  const copy = readOwnSchedule(plane);
   if (copy === undefined) return;
   await schedules.update(plane.host, (shared) => (shared === undefined || shared.setAtMs < copy.setAtMs ? copy : undefined));
 }
@@ -28,7 +28,7 @@ export async function shareOwnSchedule(plane: Plane, schedules: SharedSchedules)
 export function saveOwnSchedule(plane: Plane, schedule: Schedule): void {
   const { settings, setAtMs } = schedule;
   const files = backupFiles(plane.state);
-  if ((readCopy(plane)?.setAtMs ?? 0) > setAtMs) return; // It was set again meanwhile.
+  if ((readOwnSchedule(plane)?.setAtMs ?? 0) > setAtMs) return; // It was set again meanwhile.
   if (settings === undefined) for (const path of [files.schedule, files.nextBackup]) rmSync(path, { force: true });
   else {
     writePrivate(files.schedule, JSON.stringify({ ...settings, setAtMs }));

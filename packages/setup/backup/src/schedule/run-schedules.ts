@@ -1,6 +1,7 @@
 import { type Cancel, ConfigError, errorMessage } from '@flotilla/base';
+import { isStoreError } from '@flotilla/store-client';
 import type { ControlPlane } from '../access/control-plane.js';
-import { type Contents, errorsOf } from '../archive/format.js';
+import { type Contents, errorsOf, isPartial } from '../archive/format.js';
 import { clusterIdOf, createBackup } from '../create/create-backup.js';
 import { errorTextMax, scheduleLeaseMs } from '../limits.js';
 import { Repository } from '../locations/repository.js';
@@ -19,6 +20,7 @@ import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { hasBetterStandby } from './check-schedules.js';
 import { shareOwnSchedule } from './own-schedule.js';
 import { publish, type Status, timeText, writeStatus } from './publish.js';
+import { runUnclaimed } from './unclaimed-backup.js';
 
 interface Run {
   readonly plane: ControlPlane;
@@ -32,8 +34,27 @@ interface Run {
 
 /** Creates the backups that are due: of this control plane's schedule, and of those whose owners have missed theirs. */
 export async function runSchedules(plane: ControlPlane, reporter: Reporter): Promise<void> {
-  const { host, client } = plane;
   const schedules = new SharedSchedules(plane);
+  try {
+    await claimAndRun(plane, schedules, reporter);
+  } catch (error) {
+    if (!isStoreError(error, 'no-space')) throw error;
+    reporter.warn('the store has no space to record backups, so only "flotilla backup list" shows them; see "flotilla why"');
+    await runUnclaimed(plane, schedules, (settings) => backUpUnrecorded(plane, settings, reporter));
+  }
+}
+
+async function backUpUnrecorded(plane: ControlPlane, settings: Settings, reporter: Reporter): Promise<BackupOutcome> {
+  const repository = new Repository(settings.repository, reporter);
+  const contents = await createBackup(plane, repository, reporter);
+  await repository
+    .retain(contents.manifest.clusterId, settings.keep, () => false)
+    .catch((error: unknown) => reporter.warn(`the backup was saved, but old ones were not deleted: ${errorMessage(error)}`));
+  return isPartial(contents) ? 'partial' : 'complete';
+}
+
+async function claimAndRun(plane: ControlPlane, schedules: SharedSchedules, reporter: Reporter): Promise<void> {
+  const { host, client } = plane;
   await shareOwnSchedule(plane, schedules);
   const failures: string[] = [];
   for (const { owner, attempt } of await schedules.list()) {

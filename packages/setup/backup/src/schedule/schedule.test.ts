@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { backupFiles, StateDir, writePrivate } from '@flotilla/cluster';
-import { openLocal } from '@flotilla/store-client';
+import { openLocal, requestedReserve } from '@flotilla/store-client';
 import { Registry } from '../access/registry.js';
 import { scheduleLeaseMs, takeoverDelayMs } from '../limits.js';
 import {
@@ -19,6 +19,7 @@ import {
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { temporaryDirectory } from '../testing/fixtures.js';
 import { saveOwnSchedule, shareOwnSchedule } from './own-schedule.js';
+import { runUnclaimed } from './unclaimed-backup.js';
 
 const hourMs = 3_600_000;
 const settings = { repository: { RESTIC_PASSWORD: 'confidential' }, everyMs: 24 * hourMs, keep: 7 };
@@ -92,4 +93,29 @@ test('a backup by a clock that was ahead does not postpone the schedule', () => 
   assert.equal(nextAttemptMs(run(fresh, 'cp1', aheadMs), 'cp1', nowMs), nowMs);
   const takenOver = run(run(fresh, 'cp1', nowMs), 'cp2', aheadMs);
   assert.equal(nextAttemptMs(takenOver, 'cp1', nowMs), nowMs + settings.everyMs, 'two hosts do not take turns without a pause');
+});
+
+test("a schedule may use all of a full store's reserve", async (t) => {
+  const { plane, schedules } = controlPlane(t);
+  const txn = t.mock.method(plane.registry.store, 'txn');
+  await schedules.update('cp1', () => fresh);
+  assert.equal(requestedReserve(txn.mock.calls[0]!.arguments[0]), 100);
+});
+
+test('without a claim, the owner backs up when due, retries a failure, and obeys a removal', async (t) => {
+  const { plane: own, schedules } = controlPlane(t);
+  const clock = new ManualClock(hourMs);
+  const plane = { ...own, client: { clock } as never };
+  saveOwnSchedule(plane, fresh);
+  await assert.rejects(runUnclaimed(plane, schedules, () => Promise.reject(new Error('no repository'))));
+  const hours: number[] = [];
+  for (let hour = 1; hour < 50; hour++) {
+    if (hour === 30) await schedules.update('cp1', () => ({ ...fresh, setAtMs: 1, settings: undefined }));
+    await runUnclaimed(plane, schedules, async () => {
+      hours.push(hour);
+      return 'partial';
+    });
+    clock.advance(hourMs);
+  }
+  assert.deepEqual(hours, [2, 24]);
 });

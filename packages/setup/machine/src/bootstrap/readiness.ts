@@ -2,7 +2,14 @@ import { type Node, resourceTypes } from '@flotilla/api';
 import { type ApiClient, checkReady } from '@flotilla/client';
 import type { Host, StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { ControlClient, lastLogLine, type ProcessStatus, processCause, processMilestones } from '@flotilla/supervisor';
+import {
+  ControlClient,
+  lastLogLine,
+  type ProcessStatus,
+  processCause,
+  processMilestones,
+  startupFailure,
+} from '@flotilla/supervisor';
 import { connectTcp } from '@flotilla/system';
 import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from '../limits.js';
 import { type ReportMilestone, waitFor } from '../wait-for.js';
@@ -76,8 +83,8 @@ export async function reportProcessProgress(
   reached: ReportMilestone,
 ): Promise<readonly ProcessStatus[] | undefined> {
   const processes = await new ControlClient(state).processes();
-  const hopeless = processes?.find(({ restarts, healthy }) => restarts >= startupRestartsMax && !healthy);
-  if (hopeless !== undefined) throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(state, hopeless.name)}`);
+  const failure = startupFailure(state, processes ?? [], startupRestartsMax);
+  if (failure !== undefined) throw new ConfigError(failure);
   for (const milestone of processMilestones(processes ?? [])) reached(milestone);
   return processes;
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { StateDir } from '@flotilla/cluster';
 import type { ProcessStatus } from '../supervisor.js';
-import { processCause } from './startup.js';
+import { processCause, startupFailure } from './startup.js';
 
 test('processCause quotes the last logged problem of a restarting process, or else of the first unhealthy one', () => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-startup-')));
@@ -26,4 +26,18 @@ test('processCause quotes the last logged problem of a restarting process, or el
     processCause(state, [store, status('proxy', false, 2)]),
     'proxy keeps exiting (2 restarts), and has logged no error',
   );
+});
+
+test('an import that keeps failing beside a healthy store ends the wait with its error', () => {
+  const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-startup-')));
+  const processes = (change: object, healthy = true) =>
+    [
+      { component: 'store', healthy, restarts: 0 },
+      { component: 'apiserver', restarts: 0, restore: { task: 'import-store', failures: 3, error: 'no space', ...change } },
+    ] as never;
+  assert.equal(startupFailure(state, processes({}), 4), 'the restore failed: no space');
+  assert.equal(processCause(state, processes({ task: 'review-restore' })), 'the restore failed: no space');
+  assert.equal(startupFailure(state, processes({}, false), 4), undefined);
+  for (const change of [{ failures: 2 }, { error: undefined }, { task: 'review-restore' }])
+    assert.equal(startupFailure(state, processes(change), 4), undefined);
 });

@@ -2,22 +2,43 @@
 import { readFileSync } from 'node:fs';
 import { cpuSeconds, type StateDir } from '@flotilla/cluster';
 import type { ProcessStatus } from '../supervisor.js';
-import { lastProblem } from './last-log-line.js';
+import { lastLogLine, lastProblem } from './last-log-line.js';
 
 /**
  * A starting process counts as making progress each time it has used this many CPU seconds, which is more
  * than mere retrying uses.
  */
 const workingSeconds = 5;
+/** The supervisor goes on retrying a restore after this many failures, but commands stop waiting for it. */
+const restoreFailuresMax = 3;
 
 /**
  * Returns one string per process that changes as its startup progresses. Until a process is healthy, the only
  * sign of progress is the time that it spends running or waiting for a CPU.
  */
 export function processMilestones(processes: readonly ProcessStatus[]): readonly string[] {
-  return processes.map(({ name, healthy, pid }) =>
-    healthy ? `${name} healthy` : `${name} ${Math.floor((cpuSeconds(pid) + runQueueSeconds(pid)) / workingSeconds)}`,
-  );
+  const work = (pid: number) => Math.floor((cpuSeconds(pid) + runQueueSeconds(pid)) / workingSeconds);
+  return processes.map(({ name, healthy, pid, restore }) => {
+    if (restore !== undefined) return `${restore.task} ${work(restore.pid)}`;
+    return healthy ? `${name} healthy` : `${name} ${work(pid)}`;
+  });
+}
+
+/**
+ * Says why waiting for the processes is of no use.
+ * @param restartsMax a process that has crashed this often will not recover
+ */
+export function startupFailure(state: StateDir, processes: readonly ProcessStatus[], restartsMax: number): string | undefined {
+  const hopeless = processes.find(({ restarts, healthy }) => restarts >= restartsMax && !healthy);
+  if (hopeless !== undefined) return `${hopeless.name} keeps failing: ${lastLogLine(state, hopeless.name)}`;
+
+  // A restore also fails for as long as the store is starting.
+  if (processes.some(({ component, healthy }) => component === 'store' && !healthy)) return undefined;
+  const { task, error, failures = 0 } = processes.find(({ restore }) => restore !== undefined)?.restore ?? {};
+  // The review of a snapshot begins while "flotilla restore" is still waiting for the other members.
+  return task === 'import-store' && error !== undefined && failures >= restoreFailuresMax
+    ? `the restore failed: ${error}`
+    : undefined;
 }
 
 /** @returns 0 if the process is gone, or the kernel keeps no scheduler statistics */
@@ -38,7 +59,9 @@ function runQueueSeconds(pid: number): number {
 export function processCause(state: StateDir, processes: readonly ProcessStatus[]): string | undefined {
   const [worst] = processes.filter(({ healthy }) => !healthy).sort((a, b) => b.restarts - a.restarts);
   if (worst === undefined) return undefined;
-  const { name, restarts, paused } = worst;
+  const { name, restarts, paused, restore } = worst;
+  if (restore?.error !== undefined) return `the restore failed: ${restore.error}`;
+  if (restore !== undefined) return `${name} waits for the restore`;
   if (paused) return `${name} is paused`;
   const problem = lastProblem(state, name);
   const condition = restarts > 0 ? `keeps exiting (${restarts} restarts)` : 'is not healthy';
