@@ -10,6 +10,8 @@ export interface PodMonitorDeps {
   probe(port: number): void;
   /** Whether an EndpointSlice lists the pod as ready. */
   isReady(): boolean;
+  /** Whether its clients would have nowhere else to go, so that they gain nothing from a reset. */
+  isLastEndpoint(): boolean;
   onResponse(): void;
   onChange(change: 'avoided' | 'recovered' | 'retried' | 'removed'): void;
 }
@@ -145,7 +147,7 @@ export class PodMonitor {
       this.#state = reachable;
       this.#recoveredAtMs = this.#deps.clock.monotonicMs();
       this.#deps.onChange('recovered');
-    } else if (state.silentRounds >= podChecks.lostRounds && !this.#deps.isReady()) {
+    } else if (state.silentRounds >= podChecks.lostRounds && !this.#deps.isReady() && !this.#deps.isLastEndpoint()) {
       this.#notify('lost');
       this.#remove();
     } else if (this.#port === closedPort && state.silentRounds >= podChecks.udpRetryRounds) {

@@ -20,6 +20,7 @@ class World {
   latencyMs = 1;
   stallMs = 0;
   isReady = true;
+  isLastEndpoint = false;
 
   constructor() {
     const clock: Clock = {
@@ -31,6 +32,7 @@ class World {
       clock,
       log: silentLogger,
       isReady: () => this.isReady,
+      isLastEndpoint: () => this.isLastEndpoint,
       probe: (endpoint, done) => {
         this.probes.push(endpoint);
         const result = this.respond(endpoint);
@@ -151,6 +153,17 @@ test('connections are reset only once their pod is both unreachable and unready'
   world.clock.advance(60_000);
   assert.deepEqual([[...silent], [...terminating], world.clock.pending], [['unreachable', 'lost'], [], 0]);
   assert.equal(world.reachability.isUnreachable(a), false, 'a new pod with that address is not avoided');
+});
+
+test("connections to a Service's last pod are kept until another pod is ready", () => {
+  const world = new World();
+  const events = world.watch(a);
+  Object.assign(world, { isReady: false, isLastEndpoint: true });
+  world.send(a, 300_000);
+  assert.deepEqual([...events], ['unreachable']);
+  world.isLastEndpoint = false;
+  world.clock.advance(5_000);
+  assert.deepEqual([...events], ['unreachable', 'lost']);
 });
 
 test('a UDP pod that has never responded to a probe is not avoided', () => {

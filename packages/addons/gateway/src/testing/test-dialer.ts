@@ -4,5 +4,5 @@ import { Dialer } from '../forward/dialer.js';
 
 /** A dialer on real time, to which every pod is ready. */
 export function testDialer(): Dialer {
-  return new Dialer({ clock: testClock, log: silentLogger, isReady: () => true });
+  return new Dialer({ clock: testClock, log: silentLogger, isReady: () => true, isLastEndpoint: () => false });
 }

@@ -56,7 +56,8 @@ for (const [title, rules, expected] of [
   ['a pod that is unreachable for long keeps no flow', applied(lost(true), {}), ended],
   ['an unreachable pod that is removed keeps no flow', applied(lost(), 'removed'), ended],
   ['the last pod keeps its flows while it is ready', applied(lost(true), {}, unready), kept],
-  ['the last pod keeps no flow once it is unreachable and unready', applied(lost(), unready, unready), ended],
+  ['the last pod keeps its established connections while it is unready', applied(lost(true), unready, unready), moved],
+  ['an unreachable, unready pod keeps no flow once another is ready', applied(lost(), unready), ended],
   ['a reachable pod keeps its flows while it terminates', applied(none, terminating), kept],
   ['a reachable pod keeps its established connections when it is removed', applied(none, 'removed'), moved],
 ] as const)

@@ -120,11 +120,12 @@ export function avoidUnreachable(
   if (unreachable === undefined || unreachable.ranges.length === 0) return endpoints;
   const takesTraffic = ({ ready, serving, terminating }: PortEndpoint) => ready || (serving && terminating);
   const hasAlternative = endpoints.some((endpoint) => takesTraffic(endpoint) && unreachable.find(endpoint.ip) === undefined);
+  if (!hasAlternative) return endpoints;
+
   return endpoints.flatMap((endpoint): PortEndpoint | [] => {
     const range = unreachable.find(endpoint.ip);
     if (range === undefined) return endpoint;
     if (!takesTraffic(endpoint)) return [];
-    if (!hasAlternative) return endpoint;
     return range.isGivenUp ? [] : { ...endpoint, ready: false, serving: false };
   });
 }
