@@ -152,6 +152,16 @@ test('a fault of one IP family is avoided, but the node is not reported as lost'
   assert.deepEqual([world.cidrs(), world.monitor.avoidedNodes], [['fd00:3::/64'], []]);
 });
 
+test('a node that answers again is reported as recovering while it is still avoided', async () => {
+  const world = start(three);
+  await world.pass(12, nodeLost(3));
+  assert.deepEqual(world.monitor.recoveringNodes, []);
+  await world.pass(1.5, healthy);
+  assert.deepEqual([world.monitor.avoidedNodes, world.monitor.recoveringNodes], [['n3'], ['n3']]);
+  await world.pass(6, nodeLost(3));
+  assert.deepEqual([world.monitor.avoidedNodes, world.monitor.recoveringNodes], [['n3'], []]);
+});
+
 test('an hour of 5 % loss in each direction, slow answers and local errors avoid no node', async () => {
   const random = seededRandom(1);
   const world = start(three);
@@ -167,7 +177,8 @@ test('a node behind a congested link is avoided once, and never given up', async
   world.roundTripMs = 2_000;
   await world.pass(120);
   assert.deepEqual(world.monitor.avoidedNodes, ['n2']);
-  assert.equal(world.changes, 2, 'one change per IP family');
+  assert.deepEqual(world.monitor.recoveringNodes, ['n2']);
+  assert.equal(world.changes, 4, 'each IP family is avoided once, and starts to recover once');
 });
 
 test('a node that returns is used again after a few seconds, but not if it keeps failing', async () => {

@@ -14,7 +14,7 @@ export interface PeerMonitorDeps extends AskPodsDeps {
   readonly hostsSharePodPath: boolean;
   /** The CIDRs that the previous process avoided. */
   readonly inherited: readonly string[];
-  /** Called when a check has changed `ranges`. */
+  /** Called when a check has changed `ranges` or `recoveringNodes`. */
   onChanged(): void;
 }
 
@@ -60,6 +60,12 @@ export class PeerMonitor {
     const names = new Set(existing.map(({ peer }) => peer.node));
     for (const { peer, pods } of existing) if (!pods.isAvoided) names.delete(peer.node);
     return [...names].sort();
+  }
+
+  /** Those of `avoidedNodes` that answer again. */
+  get recoveringNodes(): readonly string[] {
+    const recovering = [...this.#watched.values()].filter(({ pods }) => pods.isRecovering);
+    return this.avoidedNodes.filter((name) => recovering.some(({ peer }) => peer.node === name));
   }
 
   /** @param exists whether there is a Node of that name */
@@ -134,13 +140,14 @@ export class PeerMonitor {
     onSuspicion?: CheckOptions['onSuspicion'],
   ): Promise<void> {
     if (this.#checking.has(state)) return;
-    const { isAvoided, isGivenUp } = state;
+    const { isAvoided, isGivenUp, isRecovering } = state;
     const pace = isAvoided && state.silentChecks > 0 ? peerChecks.recheck : peerChecks.burst;
     this.#checking.add(state);
     const result = await check(target, { ...pace, onSuspicion }, this.#deps);
     this.#checking.delete(state);
     if (result === 'answered') state.answered();
     if (result === 'silent') state.missed(isCorroborated);
-    if (state.isAvoided !== isAvoided || state.isGivenUp !== isGivenUp) this.#deps.onChanged();
+    if (state.isAvoided !== isAvoided || state.isGivenUp !== isGivenUp || state.isRecovering !== isRecovering)
+      this.#deps.onChanged();
   }
 }

@@ -1,4 +1,5 @@
-import { avoidanceCondition, probeConditions } from '@flotilla/api';
+import { probeConditions } from '@flotilla/api';
+import { avoidanceReport } from '@flotilla/api/internal/lost-nodes.js';
 import { errorMessage, type Ip, isInCidr } from '@flotilla/base';
 import type { NodeProbeResult } from '@flotilla/system';
 import type { Echo } from '../avoidance/ask-pods.js';
@@ -144,7 +145,7 @@ export class Avoidance {
   #results(avoidedNodes: readonly string[]): readonly NodeProbeResult[] {
     const state = this.#responderState;
     if (state === 'pending' || this.#addresses?.length === 0) return [];
-    if (state === 'ready') return [avoidanceCondition(avoidedNodes)];
+    if (state === 'ready') return [avoidanceReport(avoidedNodes, this.#monitor.recoveringNodes)];
     const message = `Other nodes cannot route around this one, which needs nftables to answer their checks; run "flotilla doctor" on it: ${state.problem}`;
     return [{ type: probeConditions.avoidance, status: 'Unknown', reason: 'ProbeFailed', message }];
   }
