@@ -177,6 +177,22 @@ test('preemption evicts the pod of lowest priority and reserves the node for the
   assert.deepEqual(cluster.evicted, ['low']);
 });
 
+test('a substitute preempts no pod, and yields to a pod of any priority', async (t) => {
+  const cluster = setUp(t, 2);
+  const asSubstitute = (pod: ReturnType<typeof makePod>) => ({
+    ...pod,
+    metadata: { ...pod.metadata, annotations: { 'flotilla.local/substitute-for': 'uid' } },
+  });
+  cluster.create(makePod('low', { cpu: '4', spec: { nodeName: 'n0', priority: -10 } }));
+  cluster.create(asSubstitute(makePod('running', { cpu: '4', spec: { nodeName: 'n1', priority: 500 } })));
+  cluster.create(asSubstitute(makePod('pending', { cpu: '4', spec: { priority: 1_000 } })));
+  await cluster.settle();
+  assert.equal(cluster.evicted.length, 0);
+  cluster.create(makePod('database', { cpu: '4' }));
+  await cluster.settle();
+  assert.deepEqual(cluster.evicted, ['running']);
+});
+
 test('preemption violates a disruption budget only if no node avoids it', async (t) => {
   const cluster = setUp(t, 2);
   const guarded = makePod('a', { cpu: '4', labels: { app: 'a' }, spec: { nodeName: 'n0', priority: 1 } });

@@ -1,4 +1,5 @@
 import type { Persisted, Pod } from '@flotilla/api';
+import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { type HostPort, hostPortsOf } from '@flotilla/controller-kit';
 import { type AffinityTerm, termsOf, type WeightedTerm } from './affinity-term.js';
 import { podRequests, type Resources } from './resources.js';
@@ -20,6 +21,9 @@ export interface PodInfo {
   readonly preferredAntiAffinity: readonly WeightedTerm[];
 }
 
+/** The lowest priority. A substitute for a pod of a lost node uses only spare room: it preempts no pod, and yields to any. */
+const substitutePriority = -(2 ** 31);
+
 export function podInfo(pod: Persisted<Pod>): PodInfo {
   const affinity = termsOf(pod.spec.affinity?.podAffinity, pod.metadata.namespace);
   const antiAffinity = termsOf(pod.spec.affinity?.podAntiAffinity, pod.metadata.namespace);
@@ -27,7 +31,7 @@ export function podInfo(pod: Persisted<Pod>): PodInfo {
     pod,
     uid: pod.metadata.uid,
     key: `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`,
-    priority: pod.spec.priority ?? 0,
+    priority: substitutedUid(pod) === undefined ? (pod.spec.priority ?? 0) : substitutePriority,
     requests: podRequests(pod),
     nonZeroRequests: podRequests(pod, true),
     hostPorts: hostPortsOf(pod),
