@@ -11,8 +11,9 @@ import {
   integerFlag,
   listFlag,
 } from '@flotilla/process';
+import { parseDurationFlag } from '@flotilla/process/internal/flags.js';
 import { HostSet } from './controllers/certificates/host-set.js';
-import { defaultGraceMs } from './controllers/node-lifecycle/settings.js';
+import { defaultGraceMs, earlyHandlingGraceMsMax } from './controllers/node-lifecycle/settings.js';
 import { addNodeEvictionFlags, type NodeEvictionFlags, nodeEvictionOf } from './node-eviction-flags.js';
 import type { ManagerSettings } from './settings.js';
 import { addSignerFlags, type SigningFlags, signingOf } from './signing-flags.js';
@@ -34,7 +35,7 @@ export interface Flags extends ElectedDaemonFlags, NodeEvictionFlags, SigningFla
   readonly cloudProvider: string;
   readonly allocateNodeCidrs: boolean;
   readonly nodeMonitorPeriod: number;
-  readonly nodeMonitorGracePeriod: number;
+  readonly nodeMonitorGracePeriod?: number;
   readonly nodeStartupGracePeriod: number;
   readonly terminatedPodGcThreshold: number;
   readonly rootCaFile?: string;
@@ -81,11 +82,10 @@ export function addFlags(command: Command, lease: string): void {
   durationFlag(command, 'cluster-signing-duration', 'maximum validity of signed certificates', '8760h');
   listFlag(command, 'reserved-serving-hosts', 'hosts that no kubelet is certified for: NAME, *.DOMAIN, IP, FIRST-LAST or CIDR');
   durationFlag(command, 'node-monitor-period', 'how often a node that is not Ready is checked', '5s');
-  durationFlag(
-    command,
-    'node-monitor-grace-period',
-    'time without heartbeats after which a node is marked Unknown',
-    `${defaultGraceMs / 1_000}s`,
+  command.option(
+    '--node-monitor-grace-period <duration>',
+    `time without heartbeats after which a node is marked Unknown (default: ${defaultGraceMs / 1_000}s)`,
+    parseDurationFlag,
   );
   durationFlag(command, 'node-startup-grace-period', 'the grace period of a node that has not posted its status yet', '1m0s');
   addNodeEvictionFlags(command);
@@ -144,7 +144,8 @@ export function settingsOf(
     nodeLoadBalancer: nodeLoadBalancerOf(flags),
     allocateNodeCidrs: flags.allocateNodeCidrs,
     nodeMonitorPeriodMs: flags.nodeMonitorPeriod,
-    nodeMonitorGracePeriodMs: flags.nodeMonitorGracePeriod,
+    nodeMonitorGracePeriodMs: flags.nodeMonitorGracePeriod ?? defaultGraceMs,
+    waitsForNodes: (flags.nodeMonitorGracePeriod ?? 0) > earlyHandlingGraceMsMax,
     nodeStartupGracePeriodMs: flags.nodeStartupGracePeriod,
     nodeEviction: nodeEvictionOf(flags),
     terminatedPodsMax: Math.max(0, flags.terminatedPodGcThreshold),

@@ -21,6 +21,8 @@ export interface ManagerSettings {
   readonly disabledControllers?: ReadonlySet<string>;
   readonly nodeMonitorPeriodMs: number;
   readonly nodeMonitorGracePeriodMs: number;
+  /** If true, no node is treated as lost before its grace period is over. */
+  readonly waitsForNodes?: boolean;
   /** How long a new node may take to post its first status before it is marked Unknown. Defaults to Kubernetes' value. */
   readonly nodeStartupGracePeriodMs?: number;
   /** The rate limits for evicting pods from unhealthy nodes. Defaults to Kubernetes' values. */

@@ -77,7 +77,7 @@ export function runControllerManager(
     nodeCidrMaskSize: 24,
     allocateNodeCidrs: true,
     nodeMonitorPeriodMs: 5_000,
-    nodeMonitorGracePeriodMs: 40_000,
+    nodeMonitorGracePeriodMs: 50_000,
     terminatedPodsMax: 12_500,
     rootCa: undefined,
     signing: undefined,

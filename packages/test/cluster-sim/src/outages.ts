@@ -9,8 +9,8 @@ import type { SimCluster } from './sim-cluster.js';
  * The possible outage durations. The longest exceeds the node monitor's grace period and the pods'
  * tolerations, so that pods are evicted.
  */
-const outageMs = [200, 2_000, 10_000, 60_000];
-/** A host returns around the time at which it becomes NotReady, or its replicas are replaced, or well after that. */
+const outageMs = [200, 2_000, 10_000, 70_000];
+/** A host returns around the time at which its replicas get substitutes, or after it has become NotReady. */
 const hostLossMs = [15_000, 20_000, 60_000];
 
 /** Builds the faults that affect whole processes, machines and containers. Each is temporary and ends automatically. */

@@ -107,9 +107,9 @@ const hostLoss = { seed: 1, durationMs: 1, losesHosts: true };
 test("a host that is lost with the leaders has its Deployment's pods replaced early, and its StatefulSet's kept", async () => {
   const { violation, trace } = await simulate(hostLoss);
   assert.equal(violation, undefined);
-  const secondsOf = (pattern: RegExp) => Number.parseFloat(trace.lines().find((line) => pattern.test(line)) ?? '');
-  const tookSeconds = secondsOf(/controllers-2 .*DELETE .*\/pods\/site-/) - secondsOf(/is lost with the leaders/);
-  assert.ok(tookSeconds < 27, `the new leader restarted the clock: it deleted the pod after ${tookSeconds} s`);
+  const secondsOf = (pattern: RegExp) => Number.parseFloat(trace.lines().findLast((line) => pattern.test(line)) ?? '');
+  const tookSeconds = secondsOf(/controllers-2 .*POST .*\/pods/) - secondsOf(/is lost with the leaders/);
+  assert.ok(tookSeconds < 27, `the new leader restarted the clock: it created the substitute after ${tookSeconds} s`);
 });
 
 test('the drill of a lost host fails if its peers still reach it', async (t) => {

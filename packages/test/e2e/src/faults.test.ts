@@ -22,7 +22,7 @@ const { after, afterEach, before, beforeEach, describe, test } = fileRequires(
 /** The default duration of a leader's Lease. */
 const leaseSeconds = 15;
 const takeoverWithinMs = leaseSeconds * 1_000 + 30_000;
-/** The default grace period of 40 s, and time for a heartbeat and a check. */
+/** The default grace period of 50 s, and time for a heartbeat and a check. */
 const notReadyWithinMs = 90_000;
 /** Pods would otherwise stay on a lost node for five minutes. */
 const componentArgs = [

@@ -196,7 +196,7 @@ controllerManager: { extraArgs: [{ name: node-startup-grace-period, value: 2m }]
     const resumedMs = await writer.writesSince(cutAtMs);
     await whyNames('a leader that cannot send', leader, cutAtMs);
     const other = lost === 'n1' ? 'n2' : 'n1';
-    // The node's grace period of 40 s starts again if another controller manager has to take over.
+    // The node's grace period of 50 s starts again if another controller manager has to take over.
     await eventually('the pod runs on the other node', async () => assert.match(await nodeOf(), new RegExp(other)), 120_000);
     console.log(`nothing sent arrives: writes resumed after ${resumedMs} ms, the pod moved after ${Date.now() - cutAtMs} ms`);
     const starts = () => readFileSync(join(folder, 'starts'), 'utf8').trim().split('\n');

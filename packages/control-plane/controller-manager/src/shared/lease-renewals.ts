@@ -52,6 +52,11 @@ export class LeaseRenewals {
     if (seen !== undefined) this.#seen.set(nodeName, { ...seen, atMs: this.#clock.monotonicMs() });
   }
 
+  /** The time in the node's Lease, which is of that node's clock. */
+  renewTimeOf(nodeName: string): string | undefined {
+    return this.#seen.get(nodeName)?.renewTime;
+  }
+
   hasRenewedWithin(nodeName: string, ms: number): boolean {
     const seen = this.#seen.get(nodeName);
     return seen !== undefined && this.#clock.monotonicMs() - seen.atMs < ms;

@@ -10,7 +10,7 @@ const defaultSettings: ManagerSettings = {
   nodeCidrMaskSize: 24,
   allocateNodeCidrs: false,
   nodeMonitorPeriodMs: 5_000,
-  nodeMonitorGracePeriodMs: 40_000,
+  nodeMonitorGracePeriodMs: 50_000,
   terminatedPodsMax: 0,
   rootCa: undefined,
   signing: undefined,

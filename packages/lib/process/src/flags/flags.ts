@@ -66,7 +66,7 @@ function parseBoolean(text: string): boolean {
   throw new InvalidArgumentError(`parsing "${text}": invalid syntax, want true or false`);
 }
 
-function parseDurationFlag(text: string): number {
+export function parseDurationFlag(text: string): number {
   try {
     return parseDuration(text);
   } catch (error) {

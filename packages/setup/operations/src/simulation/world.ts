@@ -19,7 +19,7 @@ import { revisionAnnotation } from '../plan-endpoint.js';
 import type { Volume } from '../retire/volumes.js';
 
 export const tickMs = 2_000;
-const nodeGraceMs = 40_000;
+const nodeGraceMs = 50_000;
 const hostname = 'kubernetes.io/hostname';
 
 export interface SimMachine {

@@ -1,5 +1,6 @@
 import { type Condition, equalJson, type Persisted, type Pod, type PodDisruptionBudget, scaledValue } from '@flotilla/api';
 import { podIsReady, withCondition } from '@flotilla/controller-kit';
+import { onePerReplica } from '../../shared/pods/replicas.js';
 
 type Budget = Persisted<PodDisruptionBudget>;
 type Status = NonNullable<PodDisruptionBudget['status']>;
@@ -54,7 +55,7 @@ export function planBudget(
   const { disrupted, notDeleted, recheckAfterMs } = disruptedPods(budget, pods, nowMs);
   const healthy = ({ metadata }: Persisted<Pod>) =>
     metadata.deletionTimestamp === undefined && !Object.hasOwn(disrupted, metadata.name);
-  const currentHealthy = pods.filter((pod) => healthy(pod) && podIsReady(pod)).length;
+  const currentHealthy = onePerReplica(pods.filter(healthy)).filter(podIsReady).length;
   const { expectedPods, desiredHealthy } = wanted;
   const disruptionsAllowed = expectedPods <= 0 ? 0 : Math.max(0, currentHealthy - desiredHealthy);
   const { generation = 0 } = budget.metadata;

@@ -10,6 +10,7 @@ import {
 import { type ApiClient, namespaceIndex, type ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
 import { unlessNotFound } from '../../shared/not-found.js';
+import { onePerReplica } from '../../shared/pods/replicas.js';
 import { budgetCountsOf, failedStatus, planBudget, sameStatus } from './plan.js';
 import type { ExpectedScale } from './scale.js';
 
@@ -57,7 +58,7 @@ async function compute(budget: Budget, deps: DisruptionDeps, signal: AbortSignal
     if (unmanaged.length > 0) recorder.warning(budget, 'UnmanagedPods', unmanagedText(budget));
     return replicas;
   };
-  const wanted = await budgetCountsOf(budget, pods.length, scaleOf).catch((error: Error) => {
+  const wanted = await budgetCountsOf(budget, onePerReplica(pods).length, scaleOf).catch((error: Error) => {
     const why = `Failed to calculate the number of expected pods: ${error.message}`;
     if (!signal.aborted) recorder.warning(budget, 'CalculateExpectedPodCountFailed', why);
     throw error;

@@ -1,4 +1,5 @@
 import { type Endpoints, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { changed, combineRunnables, type EventHandler, ownKey, type Runnable } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from '../../controller.js';
@@ -92,6 +93,7 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
   controller
     .watches(services, (service) => limiter.reset(ownKey(service)))
     .watches(pods, (pod) => limiter.reset(servicesOf(pod)));
+  controller.watches(nodes, { update: (_before, node) => servicesOn(node) }, changed<Node>(isLost));
   if (writes === 'slices') {
     controller
       .watches(

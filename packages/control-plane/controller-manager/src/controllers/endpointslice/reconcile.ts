@@ -8,12 +8,14 @@ import {
   type Service,
   StatusError,
 } from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { errorMessage } from '@flotilla/base';
 import { joinKey, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, isNamespaceTerminating, type ReconcileResult, tryEach } from '@flotilla/controller-kit';
 import { endpointsObject, isControllerManaged, isUpToDate } from './endpoints.js';
 import type { ZoneHints } from './hints.js';
 import { podsSelectedBy } from './label-indexes.js';
+import { withdrawLostEndpoints } from './lost-endpoints.js';
 import { type EndpointGroup, isManaged, onExistingNodes, planEndpoints } from './plan.js';
 import { isManagedSlice, planSlices, serviceNameLabel } from './slices.js';
 import { zoneOf } from './topology.js';
@@ -64,7 +66,8 @@ export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSi
   if (!isManaged(service)) return done;
   const pods = podsSelectedBy(service, deps.pods);
   const triggerTime = deps.triggerTimes.next(key, service, pods);
-  const groups = planEndpoints(service, pods, (node) => zoneOf(deps.nodes.get(node)));
+  const planned = planEndpoints(service, pods, (node) => zoneOf(deps.nodes.get(node)));
+  const groups = withdrawLostEndpoints(service, planned, (node) => isLost(deps.nodes.get(node)));
   const sync = deps.writes === 'slices' ? syncSlices : syncEndpoints;
   await sync({ key, service, groups, triggerTime }, deps, signal);
   return done;

@@ -1,6 +1,7 @@
 import { matchesRequirements, type Persisted, type Pod, parseLabelSelector, type Requirement } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { namespaceIndex } from '@flotilla/client';
+import { onePerReplica } from '../../shared/pods/replicas.js';
 import type { Memory, Sync } from './sync.js';
 
 interface Problem {
@@ -31,7 +32,7 @@ export function selectPods({ key, namespace, deps }: Sync, selector: string, mem
     if (otherKey === key || !otherKey.startsWith(`${namespace}/`)) continue;
     if (other.selector !== undefined && pods.some(selectedBy(other.selector))) rivals.push(otherKey);
   }
-  if (rivals.length === 0) return { pods };
+  if (rivals.length === 0) return { pods: onePerReplica(pods) };
   const message = `pods by selector ${selector} are controlled by multiple HPAs: [${[key, ...rivals].sort().join(' ')}]`;
   return { condition: { reason: 'AmbiguousSelector', message } };
 }

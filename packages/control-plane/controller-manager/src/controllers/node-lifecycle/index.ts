@@ -1,4 +1,5 @@
 import { equalJson, isReady, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { keepsLegacy, only } from '@flotilla/controller-kit';
 import { connectTcp } from '@flotilla/system';
@@ -10,7 +11,7 @@ import { KubeletProbe } from './kubelet-probe.js';
 import { LostNodes } from './lost-nodes.js';
 import { registerZoneMetrics } from './metrics.js';
 import { isUnknown, reconcile } from './reconcile.js';
-import { defaultGraceMs, defaultNodeEviction, defaultStartupGraceMs } from './settings.js';
+import { defaultNodeEviction, defaultStartupGraceMs } from './settings.js';
 
 const workers = 4;
 /** A kubelet that does not respond occupies a worker until the timeout. */
@@ -38,11 +39,11 @@ export const nodeLifecycleController: Controller = {
       () => heartbeats.restart(),
     );
 
-    // A heartbeat enqueues only an Unknown node. Other nodes are requeued when their grace period expires.
+    // A heartbeat enqueues only an Unknown or lost node. Other nodes are requeued when their grace period expires.
     const recordHeartbeat = (lease: Persisted<Lease>) => {
       const isNew = heartbeats.seeLease(lease);
       const node = nodes.get(lease.metadata.name);
-      return isNew && node !== undefined && isUnknown(node) ? [keyOf(node)] : [];
+      return isNew && node !== undefined && (isUnknown(node) || isLost(node)) ? [keyOf(node)] : [];
     };
     const events = recorder('node-controller');
     const record = (node: Persisted<Node>, reason: string, what: string) =>
@@ -70,8 +71,9 @@ export const nodeLifecycleController: Controller = {
 
     const namespaces = informers.informer(resourceTypes.namespaces);
     const isEnabled = () => {
-      // An operator who raises the grace period wants the cluster to wait for its nodes.
-      if (settings.nodeMonitorGracePeriodMs > defaultGraceMs) return false;
+      // An operator who sets a long grace period, or turns off evictions, wants the cluster to wait for its nodes.
+      if (settings.waitsForNodes || eviction.rate <= 0) return false;
+      if (settings.disabledControllers?.has('taint-eviction-controller')) return false;
       const kubeSystem = namespaces.get('kube-system');
       return kubeSystem !== undefined && !keepsLegacy(kubeSystem, 'kubernetes-timing');
     };
@@ -79,15 +81,12 @@ export const nodeLifecycleController: Controller = {
     const deps = {
       nodes,
       pods,
-      replicaSets: informers.informer(resourceTypes.replicaSets),
-      deployments: informers.informer(resourceTypes.deployments),
       nodeClient,
       podClient: client.resource(resourceTypes.pods),
       leaseClient: client.resource(resourceTypes.leases),
       heartbeats,
       renewals,
       lostNodes: new LostNodes({ nodes, nodeClient, renewals, eviction, isEnabled }),
-      evictsPods: settings.disabledControllers?.has('taint-eviction-controller') !== true,
       limiter,
       graceMs: settings.nodeMonitorGracePeriodMs,
       startupGraceMs: settings.nodeStartupGracePeriodMs ?? defaultStartupGraceMs,

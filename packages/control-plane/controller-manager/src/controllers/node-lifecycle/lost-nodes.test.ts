@@ -1,32 +1,16 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { avoidanceCondition, type Event, isReady, kinds, microTimeText, type Node, type Pod } from '@flotilla/api';
+import { type Event, isReady, kinds, microTimeText, type Node, type Pod } from '@flotilla/api';
+import { avoidanceReport, isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { FakeCluster } from '@flotilla/client/testing';
-import { controllerReference, podIsReady, timestamp } from '@flotilla/controller-kit';
+import { podIsReady, timestamp } from '@flotilla/controller-kit';
 import { runControllers } from '../../manager.js';
 import type { ManagerSettings } from '../../settings.js';
 import { LeaseRenewals, nodeLeaseNamespace } from '../../shared/lease-renewals.js';
-import { notReadyTaint, unreachableTaint } from '../../shared/taints.js';
+import { taintsOf, unreachableTaint } from '../../shared/taints.js';
 import { testContext } from '../../testing/context.js';
 import { nodeLifecycleController } from './index.js';
 import { defaultNodeEviction } from './settings.js';
-
-interface Workload {
-  readonly strategy?: object;
-  readonly template?: object;
-  /** What admission and the scheduler add to the template. */
-  readonly admitted?: object;
-  readonly owner?: object;
-}
-
-const container = { name: 'c', image: 'i' };
-const tolerating = (tolerationSeconds: number, key = unreachableTaint) => ({
-  tolerations: [{ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds }],
-});
-const mounting = (source: object, readOnly = false) => ({
-  volumes: [{ name: 'v', ...source }],
-  containers: [{ ...container, volumeMounts: [{ name: 'v', mountPath: '/v', readOnly }] }],
-});
 
 /** One node per letter, whose clocks are days apart. The pod `web` is on `a`, which has just sent its last heartbeat. */
 function setUp(t: TestContext, names = 'abc') {
@@ -48,9 +32,12 @@ function setUp(t: TestContext, names = 'abc') {
   const clockOf = (name: string) => (names.indexOf(name) + 1) * 86_400_000 + seconds * 1_000;
   const node = (name: string) => storage.get(kinds.nodes, '', name) as Node;
   const pods = () => storage.list(kinds.pods, 'default') as readonly Pod[];
-  function report(witnesses: string, avoided: string | undefined) {
+  function report(witnesses: string, avoided: string | undefined, recovering = '') {
     for (const name of witnesses) {
-      const results = [{ type: 'Ready', status: 'True' }, ...(avoided === undefined ? [] : [avoidanceCondition([...avoided])])];
+      const results = [
+        { type: 'Ready', status: 'True' },
+        ...(avoided === undefined ? [] : [avoidanceReport([...avoided], [...recovering])]),
+      ];
       const conditions = results.map((result) => ({ ...result, lastHeartbeatTime: timestamp(clockOf(name)) }));
       storage.update(kinds.nodes, '', name, { ...node(name), status: { conditions } }, true);
     }
@@ -59,41 +46,24 @@ function setUp(t: TestContext, names = 'abc') {
     const lease = { ...storage.get(kinds.leases, nodeLeaseNamespace, name), spec: { renewTime: microTimeText(clockOf(name)) } };
     storage.update(kinds.leases, nodeLeaseNamespace, name, lease, false);
   }
-  function deploy(name: string, { strategy = {}, template, admitted, owner }: Workload = {}) {
-    const labels = { app: name };
-    const podSpec = { containers: [container], ...template };
-    const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: podSpec } };
-    const deployment = storage.create(kinds.deployments, 'default', { metadata: { name }, spec: { ...spec, strategy } });
-    const ownerReferences = [controllerReference(deployment, kinds.deployments)];
-    const set = storage.create(kinds.replicaSets, 'default', { metadata: { name, ownerReferences }, spec });
-    const pod = storage.create(kinds.pods, 'default', {
-      metadata: {
-        name,
-        finalizers: ['a.b/hold'],
-        ownerReferences: [{ ...controllerReference(set, kinds.replicaSets), ...owner }],
-      },
-      spec: { ...podSpec, ...tolerating(300), nodeName: 'a', ...admitted },
-    });
-    storage.update(kinds.pods, 'default', name, { ...pod, status: { conditions: [{ type: 'Ready', status: 'True' }] } }, true);
-  }
   storage.create(kinds.namespaces, '', { metadata: { name: 'kube-system' } });
   for (const name of names) {
     storage.create(kinds.nodes, '', { metadata: { name, labels: { host: name } }, spec: {} });
     storage.create(kinds.leases, nodeLeaseNamespace, { metadata: { name }, spec: {} });
   }
   report(names, '');
-  deploy('web');
+  const spec = { nodeName: 'a', containers: [{ name: 'c', image: 'i' }] };
+  const pod = storage.create(kinds.pods, 'default', { metadata: { name: 'web' }, spec });
+  storage.update(kinds.pods, 'default', 'web', { ...pod, status: { conditions: [{ type: 'Ready', status: 'True' }] } }, true);
   const standby = new AbortController();
-  const replaced = () => pods().flatMap(({ metadata }) => (metadata.deletionTimestamp === undefined ? [] : metadata.name));
   return {
     cluster,
     silent,
     report,
     renew,
-    deploy,
+    node,
     pods,
-    replaced,
-    state: () => (replaced().length > 0 ? 'replaced' : isReady(node('a')) ? 'Ready' : 'NotReady'),
+    state: () => `${isReady(node('a')) ? 'Ready' : 'NotReady'}${isLost(node('a')) ? ',Lost' : ''}`,
     stallWatches: () => watches.abort(),
     standBy: () => running.push(leaseRenewals.watch(client, standby.signal)),
     lead(settings: Partial<ManagerSettings> = {}) {
@@ -126,16 +96,18 @@ async function statesAt(site: Site, ...times: readonly number[]): Promise<string
 }
 
 for (const names of ['ab', 'abc', 'abcdefghij']) {
-  test(`a lost node of ${names.length} is NotReady after 20 s, and its replica is replaced after 25 s`, async (t) => {
+  test(`a lost node of ${names.length} takes no new pods after 20 s, and otherwise keeps Kubernetes' timing`, async (t) => {
     const site = setUp(t, names);
     site.report(names.replace(/[aefg]/g, ''), 'a'); // only its neighbours in the ring
     site.lead();
-    assert.equal(await statesAt(site, 19, 21, 24), 'Ready NotReady NotReady');
-    assert.equal(site.pods().some(podIsReady), false);
-    assert.equal(await statesAt(site, 26), 'replaced');
+    const effects = () => taintsOf(site.node('a')).flatMap(({ key, effect }) => (key === unreachableTaint ? effect : []));
+    assert.equal(await statesAt(site, 19, 21, 49), 'Ready Ready,Lost Ready,Lost');
+    assert.deepEqual([site.pods().map(podIsReady), effects()], [[true], ['NoSchedule']]);
+    assert.equal(await statesAt(site, 51), 'NotReady,Lost');
+    assert.deepEqual([site.pods().map(podIsReady), effects()], [[false], ['NoSchedule', 'NoExecute']]);
     const events = site.cluster.storage.list(kinds.events, 'default') as readonly Event[];
-    const message = events.find(({ reason }) => reason === 'ReplacedEarly')?.message;
-    assert.match(message ?? '', /node a has sent no heartbeat for 25 s, and b.* cannot reach its pods/);
+    const message = events.find(({ reason }) => reason === 'NodeLost')?.message;
+    assert.match(message ?? '', /Node a has sent no heartbeat for 20 s, and b.* cannot reach its pods/);
   });
 }
 
@@ -145,11 +117,25 @@ test('a new leader continues the time that it measured as a standby', async (t) 
   site.standBy();
   await site.runUntil(17);
   site.lead();
-  assert.equal(await statesAt(site, 19, 21, 26), 'Ready NotReady replaced');
+  assert.equal(await statesAt(site, 19, 21), 'Ready Ready,Lost');
+});
+
+test('a leader that has measured nothing keeps a node lost', async (t) => {
+  const site = setUp(t);
+  site.report('bc', 'a');
+  site.renew('a');
+  const conditions = [
+    { type: 'Ready', status: 'True' },
+    { type: 'Lost', status: 'True', lastHeartbeatTime: timestamp(86_400_000) },
+  ];
+  site.cluster.storage.update(kinds.nodes, '', 'a', { ...site.node('a'), status: { conditions } }, true);
+  site.lead();
+  assert.equal(await statesAt(site, 1, 15), 'Ready,Lost Ready,Lost');
 });
 
 const doubts: Readonly<Record<string, (site: Site) => unknown>> = {
   'its pods respond, as with a stopped kubelet or a cut from the API': ({ report }) => report('bcd', ''),
+  'its peers still avoid it, but it answers again': ({ report }) => report('bcd', 'a', 'a'),
   'one peer reaches its pods': ({ report }) => report('d', ''),
   'only one of its peers has a result': ({ report }) => report('cd', undefined),
   'the second witness is silent itself'({ report, silent }) {
@@ -164,25 +150,25 @@ const doubts: Readonly<Record<string, (site: Site) => unknown>> = {
 };
 
 for (const [doubt, prepare] of Object.entries(doubts)) {
-  test(`a silent node gets its whole grace period and keeps its pods if ${doubt}`, async (t) => {
+  test(`a silent node is not lost if ${doubt}`, async (t) => {
     const site = setUp(t, 'abcd');
     site.report('bcd', 'a');
     prepare(site);
     site.lead();
-    assert.equal(await statesAt(site, 39, 70), 'Ready NotReady');
+    assert.equal(await statesAt(site, 49, 70), 'Ready NotReady');
   });
 }
 
-for (const [choice, settings, states] of [
-  ['a longer grace period', { nodeMonitorGracePeriodMs: 60_000 }, 'Ready NotReady'],
-  ['an eviction rate of 0', { nodeEviction: { ...defaultNodeEviction, rate: 0 } }, 'NotReady NotReady'],
-  ['taint eviction turned off', { disabledControllers: new Set(['taint-eviction-controller']) }, 'NotReady NotReady'],
+for (const [choice, settings] of [
+  ['a longer grace period', { waitsForNodes: true }],
+  ['an eviction rate of 0', { nodeEviction: { ...defaultNodeEviction, rate: 0 } }],
+  ['taint eviction turned off', { disabledControllers: new Set(['taint-eviction-controller']) }],
 ] as const) {
-  test(`no pod is replaced early with ${choice}`, async (t) => {
+  test(`no node is lost with ${choice}`, async (t) => {
     const site = setUp(t);
     site.report('bc', 'a');
     site.lead(settings);
-    assert.equal(await statesAt(site, 55, 80), states);
+    assert.equal(await statesAt(site, 49, 80), 'Ready NotReady');
   });
 }
 
@@ -201,51 +187,34 @@ test('the time in which no node could renew does not count', async (t) => {
   site.silent.add('b').add('c');
   await site.runUntil(20);
   for (const name of 'bc') site.silent.delete(name);
-  assert.equal(await statesAt(site, 39, 45, 47), 'Ready NotReady replaced');
-});
-
-test('a rebooted node keeps its pods from its first status update, before its peers notice', async (t) => {
-  const site = setUp(t);
-  site.report('bc', 'a');
-  site.lead();
-  assert.equal(await statesAt(site, 23), 'NotReady');
-  site.report('a', undefined);
-  assert.equal(await statesAt(site, 35), 'Ready');
+  assert.equal(await statesAt(site, 39, 45), 'Ready Ready,Lost');
 });
 
 for (const [change, apply] of Object.entries({
   'a heartbeat': (site: Site) => site.renew('a'),
   'a withdrawn report': (site: Site) => site.report('b', ''),
 })) {
-  for (const [seconds, state] of [
-    [19, 'Ready'],
-    [24, 'NotReady'],
-  ] as const) {
-    test(`a node stays ${state} after ${change} that the watches have not delivered`, async (t) => {
-      const site = setUp(t);
-      site.report('bc', 'a');
-      site.lead();
-      await site.runUntil(seconds);
-      site.stallWatches();
-      apply(site);
-      assert.equal(await statesAt(site, seconds + 8), state);
-    });
-  }
+  test(`a node is not lost after ${change} that the watches have not delivered`, async (t) => {
+    const site = setUp(t);
+    site.report('bc', 'a');
+    site.lead();
+    await site.runUntil(19);
+    site.stallWatches();
+    apply(site);
+    assert.equal(await statesAt(site, 27), 'Ready');
+  });
+
+  test(`a lost node is back after ${change}`, async (t) => {
+    const site = setUp(t);
+    site.report('bc', 'a');
+    site.lead();
+    assert.equal(await statesAt(site, 23), 'Ready,Lost');
+    apply(site);
+    assert.deepEqual([await statesAt(site, 25), taintsOf(site.node('a'))], ['Ready', []]);
+  });
 }
 
-test('two lost nodes of five are emptied one eviction interval apart', async (t) => {
-  const site = setUp(t, 'abcde');
-  site.deploy('second', { admitted: { nodeName: 'b' } });
-  site.silent.add('b');
-  site.report('cde', 'ab');
-  site.lead();
-  await site.runUntil(29);
-  assert.equal(site.replaced().length, 1);
-  await site.runUntil(32);
-  assert.equal(site.replaced().length, 2);
-});
-
-test('when three nodes of five are lost, even the first to be noticed keeps its pods', async (t) => {
+test('when three nodes of five fail, not even the first to be noticed is lost', async (t) => {
   const site = setUp(t, 'abcde');
   site.report('de', undefined);
   site.lead();
@@ -253,36 +222,4 @@ test('when three nodes of five are lost, even the first to be noticed keeps its 
   site.silent.add('d').add('e');
   site.report('bc', 'ade');
   assert.equal(await statesAt(site, 39, 90), 'Ready NotReady');
-});
-
-test('only pods whose second instance is harmless are replaced early', async (t) => {
-  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
-  const early: Record<string, Workload> = {
-    'empty-dir': { template: mounting({ emptyDir: {} }) },
-    'read-only-host-path': { template: mounting({ hostPath: { path: '/etc/localtime' } }, true) },
-    'unrelated-toleration': { template: tolerating(5, 'gpu') },
-  };
-  const kept: Record<string, Workload> = {
-    recreate: { strategy: { type: 'Recreate' } },
-    'no-surge': { strategy: { rollingUpdate: { maxSurge: '0%' } } },
-    'stateful-set': { owner: { kind: 'StatefulSet', uid: 'other' } },
-    job: { owner: { apiVersion: 'batch/v1', kind: 'Job', uid: 'other' } },
-    bare: { owner: { controller: false } },
-    'author-wrote-the-default': { template: tolerating(300) },
-    'author-tolerates-not-ready': { template: tolerating(600, notReadyTaint) },
-    'operator-changed-the-default': { admitted: tolerating(600) },
-    claim: { template: mounting({ persistentVolumeClaim: { claimName: 'data' } }, true) },
-    ephemeral: { template: mounting({ ephemeral: { volumeClaimTemplate: { spec: claim } } }) },
-    device: { template: { resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] } },
-    'host-path': { template: mounting({ hostPath: { path: '/data' } }) },
-    'injected-nfs': { admitted: mounting({ nfs: { server: 'nas', path: '/' } }) },
-    'node-name': { template: { nodeName: 'a' } },
-    'node-selector': { template: { nodeSelector: { host: 'a' } } },
-  };
-  const site = setUp(t);
-  for (const [name, workload] of Object.entries({ ...early, ...kept })) site.deploy(name, workload);
-  site.report('bc', 'a');
-  site.lead();
-  await site.runUntil(60);
-  assert.deepEqual(site.replaced().sort(), [...Object.keys(early), 'web']);
 });

@@ -1,5 +1,7 @@
-import { avoidedNodes, closeWatchers, isReady, type Node, type Persisted } from '@flotilla/api';
+import { closeWatchers, isReady, type Node, type NodeCondition, type Persisted } from '@flotilla/api';
+import { isLost, lostCondition, silentNodes } from '@flotilla/api/internal/lost-nodes.js';
 import type { ObjectReader, ResourceClient } from '@flotilla/client';
+import { timestamp } from '@flotilla/controller-kit';
 import type { LeaseRenewals } from '../../shared/lease-renewals.js';
 import type { NodeEvictionSettings } from './settings.js';
 import { isPartialDisruption, zoneOf, zoneSizes } from './zones.js';
@@ -10,8 +12,6 @@ const silence = {
   overdueMs: 12_000,
   /** The node is lost, if its peers agree, and no longer a witness itself. */
   lostMs: 20_000,
-  /** A second renewal has been missed too. Nodes that failed at the same moment are all overdue by now. */
-  replaceMs: 25_000,
 } as const;
 /** How often the peers' reports are read about a node that is silent, but still Ready. */
 const recheckMs = 1_000;
@@ -31,7 +31,6 @@ export interface Loss {
   /** The peers that cannot reach its pods. */
   readonly witnesses: readonly string[];
   readonly silentMs: number;
-  readonly isReplacementDue: boolean;
 }
 
 /**
@@ -52,24 +51,37 @@ export class LostNodes {
     const { name } = node.metadata;
     const silentMs = renewals.silentMs(name);
     if (silentMs < silence.lostMs || !isEnabled() || this.#areManyFailing(node)) return undefined;
-    const names = nodes.list().map(({ metadata }) => metadata.name);
-    const witnesses: string[] = [];
-    for (const watcher of closeWatchers(name, names)) {
-      const peer = nodes.get(watcher);
-      const avoided = peer && avoidedNodes(peer);
-      // A silent peer could not have updated its report.
-      if (avoided === undefined || !renewals.hasRenewedWithin(watcher, silence.lostMs)) continue;
-      if (!avoided.includes(name)) return undefined;
-      witnesses.push(watcher);
-    }
-    if (witnesses.length < (names.length === 2 ? 1 : witnessesMin)) return undefined;
-    return { witnesses, silentMs, isReplacementDue: silentMs >= silence.replaceMs };
+
+    const reports = this.#reportsOn(name);
+    if (reports.length < (nodes.list().length === 2 ? 1 : witnessesMin)) return undefined;
+    if (!reports.every(({ isSilent }) => isSilent)) return undefined;
+    return { witnesses: reports.map(({ witness }) => witness), silentMs };
+  }
+
+  /** The condition records the time of the Lease, from which any later leader can tell that the node has renewed it since. */
+  conditionFor({ metadata: { name } }: Persisted<Node>, loss: Loss, nowMs: number): NodeCondition & { message: string } {
+    const seconds = Math.round(loss.silentMs / 1_000);
+    return {
+      type: lostCondition,
+      status: 'True',
+      reason: 'NodeLost',
+      message: `Node ${name} has sent no heartbeat for ${seconds} s, and ${loss.witnesses.join(', ')} cannot reach its pods`,
+      lastHeartbeatTime: this.#renewTime(name),
+      lastTransitionTime: timestamp(nowMs),
+    };
+  }
+
+  /** Whether a lost node has shown a sign of life. A mere lack of evidence, as after a restart of this process, is none. */
+  isBack({ metadata: { name }, status }: Persisted<Node>): boolean {
+    if (!this.#deps.isEnabled()) return true;
+    const condition = status?.conditions?.find(({ type }) => type === lostCondition);
+    return condition?.lastHeartbeatTime !== this.#renewTime(name) || this.#reportsOn(name).some(({ isSilent }) => !isSilent);
   }
 
   /** Reads the witnesses from the API, because a stalled watch could show a report that has been withdrawn. */
   async confirm(name: string, { witnesses }: Loss, signal: AbortSignal): Promise<boolean> {
     const peers = await Promise.all(witnesses.map((witness) => this.#deps.nodeClient.get(witness, { signal })));
-    return peers.every((peer) => avoidedNodes(peer)?.includes(name));
+    return peers.every((peer) => silentNodes(peer)?.includes(name));
   }
 
   /** When `lossOf` may have another result. Infinity if the periodic check of an unhealthy node is enough. */
@@ -77,22 +89,30 @@ export class LostNodes {
     if (!this.#deps.isEnabled()) return Number.POSITIVE_INFINITY;
     const silentMs = Math.floor(this.#deps.renewals.silentMs(node.metadata.name));
     if (silentMs < silence.lostMs) return silence.lostMs - silentMs;
-    if (isReady(node)) return recheckMs;
-    return silentMs < silence.replaceMs ? silence.replaceMs - silentMs : Number.POSITIVE_INFINITY;
+    return isReady(node) ? recheckMs : Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Nodes that fail together become NotReady up to 10 s apart, so the first gets its NoExecute taint before the eviction
-   * limiter stops the others. To spare that node's pods too, this brake also counts nodes that are only overdue.
-   */
+  #reportsOn(name: string): readonly { readonly witness: string; readonly isSilent: boolean }[] {
+    const { nodes, renewals } = this.#deps;
+    const names = nodes.list().map(({ metadata }) => metadata.name);
+    return closeWatchers(name, names).flatMap((witness) => {
+      const peer = nodes.get(witness);
+      const silent = peer && silentNodes(peer);
+      // A peer without heartbeats could not have updated its report.
+      if (silent === undefined || isLost(peer) || !renewals.hasRenewedWithin(witness, silence.lostMs)) return [];
+      return { witness, isSilent: silent.includes(name) };
+    });
+  }
+
+  #renewTime(name: string): string {
+    return timestamp(Date.parse(this.#deps.renewals.renewTimeOf(name) ?? '') || 0);
+  }
+
+  /** The few nodes that are left must not get everyone's pods. Nodes that fail together fall overdue up to 10 s apart. */
   #areManyFailing(node: Node): boolean {
     const { nodes, renewals, eviction } = this.#deps;
     const isHealthy = (peer: Node) => isReady(peer) && renewals.silentMs(peer.metadata.name ?? '') < silence.overdueMs;
     const zone = zoneSizes(nodes.list(), isHealthy).get(zoneOf(node));
     return zone !== undefined && isPartialDisruption(zone.size, zone.unhealthy, eviction);
   }
-}
-
-export function describeLoss(name: string, { witnesses, silentMs }: Loss): string {
-  return `node ${name} has sent no heartbeat for ${Math.round(silentMs / 1_000)} s, and ${witnesses.join(', ')} cannot reach its pods`;
 }

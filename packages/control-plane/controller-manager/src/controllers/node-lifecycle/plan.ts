@@ -1,4 +1,5 @@
 import type { Node, NodeCondition, Taint } from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { timestamp } from '@flotilla/controller-kit';
 import { conditionTaints, notReadyTaint, taintsOf, unreachableTaint, unschedulableTaint } from '../../shared/taints.js';
 
@@ -72,6 +73,7 @@ function wantedTaints(node: Node, evict: boolean): readonly Taint[] {
     taints.push({ key, effect: 'NoSchedule' });
     if (evict) taints.push({ key, effect: 'NoExecute' });
   }
+  if (isLost(node) && ready !== 'Unknown') taints.push({ key: unreachableTaint, effect: 'NoSchedule' });
   for (const { condition, key } of conditionTaints) {
     if (conditionOf(node, condition)?.status === 'True') taints.push({ key, effect: 'NoSchedule' });
   }

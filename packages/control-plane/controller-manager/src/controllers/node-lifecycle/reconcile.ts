@@ -1,4 +1,14 @@
-import { hasReason, isReady, type Lease, type Node, type Persisted, type Pod, type PodCondition } from '@flotilla/api';
+import {
+  hasReason,
+  isReady,
+  type Lease,
+  type Node,
+  type NodeCondition,
+  type Persisted,
+  type Pod,
+  type PodCondition,
+} from '@flotilla/api';
+import { isLost, lostCondition } from '@flotilla/api/internal/lost-nodes.js';
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import {
@@ -10,17 +20,15 @@ import {
   timestamp,
   tryEach,
 } from '@flotilla/controller-kit';
-import { evictForTaint } from '../../shared/evict-for-taint.js';
 import { type LeaseRenewals, nodeLeaseNamespace } from '../../shared/lease-renewals.js';
 import { unlessNotFound } from '../../shared/not-found.js';
-import { unreachableTaint } from '../../shared/taints.js';
 import type { EvictionLimiter } from './eviction-limiter.js';
 import type { Heartbeats } from './heartbeats.js';
-import { describeLoss, type Loss, type LostNodes } from './lost-nodes.js';
+import type { LostNodes } from './lost-nodes.js';
 import { hasPostedStatus, isEvicting, planLabels, planTaints, readyStatusOf, unknownConditions } from './plan.js';
-import { isReplaceableEarly, type WorkloadCaches } from './replaceable.js';
 
-export interface NodeLifecycleDeps extends WorkloadCaches {
+export interface NodeLifecycleDeps {
+  readonly nodes: ObjectReader<Node>;
   readonly pods: ObjectReader<Pod>;
   readonly nodeClient: ResourceClient<Node>;
   readonly podClient: ResourceClient<Pod>;
@@ -28,8 +36,6 @@ export interface NodeLifecycleDeps extends WorkloadCaches {
   readonly heartbeats: Heartbeats;
   readonly renewals: LeaseRenewals;
   readonly lostNodes: LostNodes;
-  /** False if the operator has turned off evictions for taints. */
-  readonly evictsPods: boolean;
   readonly limiter: EvictionLimiter;
   readonly graceMs: number;
   /** The heartbeat grace period for a new node that has no Ready condition yet. */
@@ -42,37 +48,36 @@ export interface NodeLifecycleDeps extends WorkloadCaches {
 
 /**
  * Marks a node without heartbeats as Unknown and its pods as not ready, and derives its taints from its conditions.
- * For a node that its peers confirm as lost, it does so early, and also deletes the stateless replicas.
+ * A node that its peers confirm as lost gets the condition `Lost` before that, which changes none of its pods.
  */
 export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const node = deps.nodes.get(name);
   if (node === undefined) return done;
   const silentMs = deps.heartbeats.silentMs(name);
   const graceLeftMs = (hasPostedStatus(node) ? deps.graceMs : deps.startupGraceMs) - silentMs;
-  // Read before `lossOf`, so that a threshold which passes between the two calls is not skipped.
-  const nextCheckMs = deps.lostNodes.nextCheckMs(node);
-  const loss = deps.lostNodes.lossOf(node);
-  const isSilent = graceLeftMs <= 0 || loss !== undefined;
+  const isSilent = graceLeftMs <= 0;
   const conditions = isSilent ? unknownConditions(node, deps.clock.wallMs()) : undefined;
   if (conditions !== undefined) {
-    const earlyLoss = graceLeftMs > 0 ? loss : undefined;
-    if (!(await isConfirmed(node, earlyLoss, deps, signal))) return { requeueAfterMs: deps.periodMs };
+    if (await hasLiveHeartbeat(node, deps, signal)) return { requeueAfterMs: deps.periodMs };
     // Taints and pods follow when the watch shows this write. Kubernetes does both in one pass.
-    await markUnknown(node, conditions, earlyLoss?.silentMs ?? silentMs, deps, signal);
-    if (earlyLoss !== undefined) deps.recorder.warning(node, 'NodeLost', `NotReady early: ${describeLoss(name, earlyLoss)}`);
+    await markUnknown(node, conditions, silentMs, deps, signal);
     return done; // the status update requeues the node
   }
+
+  // Read before the loss is judged, so that a threshold which passes between the two calls is not skipped.
+  const nextCheckMs = deps.lostNodes.nextCheckMs(node);
+  const hasWritten = await (isLost(node) ? unmarkIfBack : markIfLost)(node, deps, signal);
+  if (hasWritten) return done;
+
   // NoExecute follows a NotReady report immediately; in Kubernetes, at some time within --node-monitor-period.
   const evictInMs = msUntilEviction(node, deps.limiter);
-  // Waiting for the NoExecute taint subjects early replacement to the zone's rate limit.
-  const replaces = loss?.isReplacementDue === true && deps.evictsPods && evictInMs === 0 && isEvicting(node);
   const steps = [
     () => writeTaints(node, evictInMs === 0, deps, signal),
     ...(isSilent ? [() => markPodsNotReady(name, deps, signal)] : []),
-    ...(replaces ? [() => replacePodsEarly(node, loss, deps, signal)] : []),
     () => writeLabels(node, deps, signal),
   ];
   await tryEach(steps, signal, (step) => step());
+
   if (isReady(node)) return { requeueAfterMs: Math.min(graceLeftMs, nextCheckMs) };
   // Requeue an unhealthy node periodically: its taints also depend on other nodes' health, whose changes do not enqueue it.
   return { requeueAfterMs: Math.min(deps.periodMs, nextCheckMs, ...[graceLeftMs, evictInMs].filter((ms) => ms > 0)) };
@@ -85,29 +90,40 @@ function msUntilEviction(node: Persisted<Node>, limiter: EvictionLimiter): numbe
   return hasPostedStatus(node) ? limiter.acquire(node) : Number.POSITIVE_INFINITY;
 }
 
-/** Whether live reads agree with the caches that the node is silent and, if `loss` is given, unreachable. */
-async function isConfirmed(
-  node: Persisted<Node>,
-  loss: Loss | undefined,
-  deps: NodeLifecycleDeps,
-  signal: AbortSignal,
-): Promise<boolean> {
-  if (await hasLiveHeartbeat(node, deps, signal)) return false;
-  if (loss === undefined) return true;
+/** @returns whether it has changed the node */
+async function markIfLost(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
+  const { lostNodes } = deps;
+  const loss = lostNodes.lossOf(node);
+  if (loss === undefined || (await hasLiveHeartbeat(node, deps, signal))) return false;
+  if (!(await lostNodes.confirm(node.metadata.name, loss, signal))) return false;
   // The watch may deliver a heartbeat during the live reads, to which it is then no longer new. So judge again after them.
-  return (await deps.lostNodes.confirm(node.metadata.name, loss, signal)) && deps.lostNodes.lossOf(node) !== undefined;
+  if (lostNodes.lossOf(node) === undefined) return false;
+
+  const condition = lostNodes.conditionFor(node, loss, deps.clock.wallMs());
+  await writeConditions(node, [...otherConditions(node), condition], deps, signal);
+  deps.recorder.warning(node, 'NodeLost', condition.message);
+  return true;
 }
 
-/** A node that returns after the confirmation loses these pods needlessly, but safely: its kubelet stops them gracefully. */
-async function replacePodsEarly(node: Persisted<Node>, loss: Loss, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<void> {
-  const { name } = node.metadata;
-  const pods = deps.pods.byIndex(nodeNameIndex, name).filter((pod) => isReplaceableEarly(pod, deps));
-  if (pods.length === 0 || !(await isConfirmed(node, loss, deps, signal))) return;
-  const message = `Replacing this stateless replica early: ${describeLoss(name, loss)}`;
-  await tryEach(pods, signal, async (pod) => {
-    await evictForTaint(pod, message, deps, signal);
-    deps.recorder.normal(pod, 'ReplacedEarly', `${message}. To wait longer, tolerate ${unreachableTaint} in the pod template.`);
-  });
+/** @returns whether it has changed the node */
+async function unmarkIfBack(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
+  if (!deps.lostNodes.isBack(node)) return false;
+  await writeConditions(node, otherConditions(node), deps, signal);
+  return true;
+}
+
+function otherConditions({ status }: Node): readonly NodeCondition[] {
+  return (status?.conditions ?? []).filter(({ type }) => type !== lostCondition);
+}
+
+async function writeConditions(
+  { metadata: { name, uid, resourceVersion } }: Persisted<Node>,
+  conditions: readonly NodeCondition[],
+  deps: NodeLifecycleDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
+  await deps.nodeClient.patchStatus(name, patch, { type: 'merge', signal });
 }
 
 /** Checks for a heartbeat with live reads before pods are evicted, in case the watches stalled. */
@@ -129,15 +145,14 @@ async function hasLiveHeartbeat(node: Persisted<Node>, deps: NodeLifecycleDeps, 
 
 async function markUnknown(
   node: Persisted<Node>,
-  conditions: NonNullable<NonNullable<Node['status']>['conditions']>,
+  conditions: readonly NodeCondition[],
   silentMs: number,
   deps: NodeLifecycleDeps,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, uid, resourceVersion } = node.metadata;
+  const { name } = node.metadata;
   deps.log.warn({ node: name, silentMs }, 'the node missed its heartbeats; marking it Unknown');
-  const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
-  await deps.nodeClient.patchStatus(name, patch, { type: 'merge', signal });
+  await writeConditions(node, conditions, deps, signal);
   if (isReady(node)) deps.recorder.normal(node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
 }
 

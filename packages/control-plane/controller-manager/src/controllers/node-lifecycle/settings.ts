@@ -21,5 +21,7 @@ export const defaultNodeEviction: NodeEvictionSettings = {
   unhealthyShare: 0.55,
 };
 
-export const defaultGraceMs = 40_000;
+export const defaultGraceMs = 50_000;
+/** An operator who sets a longer grace period than this turns off the early handling of lost nodes. */
+export const earlyHandlingGraceMsMax = 40_000;
 export const defaultStartupGraceMs = 60_000;

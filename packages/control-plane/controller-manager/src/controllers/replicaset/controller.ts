@@ -1,9 +1,12 @@
-import type { KubernetesObject } from '@flotilla/api';
+import { type KubernetesObject, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { byNodeName, nodeNameIndex } from '@flotilla/client';
+import { changed, ownerKeyOf } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
 import { ReplacementBackoff } from '../../shared/pods/replacement-backoff.js';
 import type { ReplicaOwner } from './plan.js';
 import { reconcile } from './reconcile.js';
+import { needsSubstitutes } from './substitutes.js';
 
 const workers = 5;
 
@@ -27,13 +30,23 @@ export function replicaController<O extends KubernetesObject & ReplicaOwner>({
     start(context) {
       const recorder = context.recorder(component);
       const pods = new OwnedPods(ownership, context, recorder);
-      const { clock, random, newController } = context;
+      const { clock, random, informers, newController } = context;
       const backoff = new ReplacementBackoff(pods, clock, recorder);
       const controller = newController(name, { workers });
-      const deps = { pods, backoff, queue: controller.queue, type: ownership.type, clock, random };
+      const caches = {
+        nodes: informers.informer(resourceTypes.nodes),
+        deployments: informers.informer(resourceTypes.deployments),
+        quotas: informers.informer(resourceTypes.resourceQuotas),
+      };
+      const deps = { ...caches, pods, backoff, queue: controller.queue, type: ownership.type, recorder, clock, random };
+
+      pods.informer.addIndex(nodeNameIndex, byNodeName);
+      const ownersOn = ({ metadata }: Persisted<Node>) =>
+        pods.informer.byIndex(nodeNameIndex, metadata.name).flatMap((pod) => ownerKeyOf(pod, pods.owners) ?? []);
       return controller
         .for(pods.owners)
         .owns(pods.informer, ownership.selectorOf)
+        .watches(caches.nodes, ownersOn, changed<Node>(needsSubstitutes))
         .complete((key, signal) => reconcile(key, deps, signal));
     },
   };

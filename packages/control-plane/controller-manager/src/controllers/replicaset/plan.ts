@@ -1,5 +1,7 @@
 import type { Persisted, Pod, ReplicaSet, ReplicaSetSpec, ReplicaSetStatus } from '@flotilla/api';
+import { podIsReady } from '@flotilla/controller-kit';
 import { rankForDeletion } from '../../shared/pods/rank-for-deletion.js';
+import { onePerReplica, podsOf, type Replica, replicasOf } from '../../shared/pods/replicas.js';
 
 export { rankForDeletion };
 
@@ -19,7 +21,7 @@ export interface ReplicaPlan {
 const burstReplicas = 500;
 
 /**
- * @param active the ReplicaSet's own pods that count as replicas
+ * @param active the ReplicaSet's own active pods, including substitutes
  * @param related active pods of all ReplicaSets with the same owner, including its own; pods on nodes with many of
  *   them are deleted first
  */
@@ -29,8 +31,18 @@ export function planReplicas(
   related: readonly Persisted<Pod>[],
   nowMs: number,
 ): ReplicaPlan {
-  const wanted = replicaSet.spec?.replicas ?? 1;
-  const missing = wanted - active.length;
+  const missing = (replicaSet.spec?.replicas ?? 1) - onePerReplica(active).length;
   if (missing >= 0) return { create: Math.min(missing, burstReplicas), delete: [] };
-  return { create: 0, delete: rankForDeletion(active, related, nowMs).slice(0, Math.min(-missing, burstReplicas)) };
+
+  const surplus = rankReplicas(replicasOf(active), related, nowMs).slice(0, Math.min(-missing, burstReplicas));
+  return { create: 0, delete: surplus.flatMap(podsOf) };
+}
+
+/** The originals go in Kubernetes' order, except that a replica whose substitute serves outlasts those that serve nothing. */
+function rankReplicas(replicas: readonly Replica[], related: readonly Persisted<Pod>[], nowMs: number): readonly Replica[] {
+  const byOriginal = new Map(replicas.map((replica) => [replica.original, replica]));
+  const relatedOriginals = replicasOf(related).map(({ original }) => original);
+  const ranked = rankForDeletion([...byOriginal.keys()], relatedOriginals, nowMs).flatMap((pod) => byOriginal.get(pod) ?? []);
+  const serves = (replica: Replica) => Number(podsOf(replica).some(podIsReady));
+  return ranked.sort((a, b) => serves(a) - serves(b));
 }

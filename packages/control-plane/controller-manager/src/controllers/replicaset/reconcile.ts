@@ -1,29 +1,11 @@
-import type { GroupVersionKind, KubernetesObject, Persisted, Pod } from '@flotilla/api';
-import { type Clock, errorMessage, type Random } from '@flotilla/base';
-import { keyOf, ownerUidIndex } from '@flotilla/client';
-import {
-  controllerOf,
-  done,
-  podIsActive,
-  podIsTerminal,
-  type ReconcileResult,
-  type WorkQueue,
-  withoutZeroes,
-} from '@flotilla/controller-kit';
+import type { KubernetesObject, Persisted, Pod } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import { done, podIsActive, podIsTerminal, type ReconcileResult, withoutZeroes } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
-import { podOf, randomPodName } from '../../shared/pods/pod-of.js';
-import type { ReplacementBackoff } from '../../shared/pods/replacement-backoff.js';
-import { planReplicas, type ReplicaOwner } from './plan.js';
+import { onePerReplica } from '../../shared/pods/replicas.js';
+import { managePods, type ReplicaDeps } from './manage-pods.js';
+import type { ReplicaOwner } from './plan.js';
 import { observeReplicas, type ReplicaFailure, sameStatus } from './status.js';
-
-export interface ReplicaDeps<O extends KubernetesObject & ReplicaOwner> {
-  readonly pods: OwnedPods<O>;
-  readonly backoff: ReplacementBackoff<O>;
-  readonly type: GroupVersionKind;
-  readonly queue: WorkQueue;
-  readonly clock: Clock;
-  readonly random: Random;
-}
 
 /** Creates or deletes pods to match `spec.replicas`, and updates the status. */
 export async function reconcile<O extends KubernetesObject & ReplicaOwner>(
@@ -37,9 +19,11 @@ export async function reconcile<O extends KubernetesObject & ReplicaOwner>(
   const caughtUp = pods.caughtUp(key);
   const active = await pods.claim(owner, signal, podIsActive);
   const managed = caughtUp && owner.metadata.deletionTimestamp === undefined;
-  const error = managed ? await manage(owner, active, deps, signal) : undefined;
-  const failure = error === undefined ? undefined : failureOf(owner, active, error);
-  const { status, nextAvailableMs } = observeReplicas(owner, active, failure, clock.wallMs());
+  const error = managed ? await managePods(owner, active, deps, signal) : undefined;
+
+  const counted = onePerReplica(active);
+  const failure = error === undefined ? undefined : failureOf(owner, counted, error);
+  const { status, nextAvailableMs } = observeReplicas(owner, counted, failure, clock.wallMs());
   // Schedule the requeue before anything throws, so that the retry backoff does not delay reporting a pod as available.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   // A ReplicationController's status has no `terminatingReplicas`.
@@ -52,37 +36,9 @@ export async function reconcile<O extends KubernetesObject & ReplicaOwner>(
   return caughtUp ? done : { requeueAfterMs: recheckMs };
 }
 
-/**
- * Creates or deletes pods.
- * @returns the first error, if any
- */
-async function manage<O extends KubernetesObject & ReplicaOwner>(
-  owner: Persisted<O>,
-  active: readonly Persisted<Pod>[],
-  { pods, backoff, queue, type, clock, random }: ReplicaDeps<O>,
-  signal: AbortSignal,
-): Promise<unknown> {
-  const plan = planReplicas(owner, active, relatedPods(owner, pods), clock.wallMs());
-  if (plan.delete.length > 0) return pods.delete(owner, plan.delete, signal);
-  const delayed = backoff.delayed(owner);
-  if (delayed !== undefined) queue.addAfter(keyOf(owner), delayed.waitMs);
-  const count = Math.max(0, plan.create - (delayed?.names.size ?? 0));
-  const missing = Array.from({ length: count }, () =>
-    podOf(owner, type, owner.spec?.template, randomPodName(owner.metadata.name, random)),
-  );
-  return pods.create(owner, missing, signal);
-}
-
 function countTerminating<O extends KubernetesObject>(owner: Persisted<O>, pods: OwnedPods<O>): number {
   const isTerminating = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined && !podIsTerminal(pod);
   return pods.claimed(owner, pods.ofOwner(owner).filter(isTerminating)).length;
-}
-
-/** All active pods of the ReplicaSets that share an owner with this one. */
-function relatedPods<O extends KubernetesObject>(owner: Persisted<O>, pods: OwnedPods<O>): readonly Persisted<Pod>[] {
-  const common = controllerOf(owner);
-  const siblings = common === undefined ? [owner] : pods.owners.byIndex(ownerUidIndex, common.uid);
-  return siblings.flatMap((sibling) => pods.ofOwner(sibling)).filter(podIsActive);
 }
 
 function failureOf({ spec }: ReplicaOwner, active: readonly Pod[], error: unknown): ReplicaFailure {

@@ -1,0 +1,108 @@
+import {
+  avoidedNodes,
+  chargeQuotas,
+  type Deployment,
+  type Draft,
+  type Node,
+  type Persisted,
+  type Pod,
+  type ResourceQuota,
+} from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { joinKey, namespaceIndex, type ObjectReader } from '@flotilla/client';
+import { controllerOf, msUntilAvailable } from '@flotilla/controller-kit';
+import { podsOf, type Replica } from '../../shared/pods/replicas.js';
+import { taintsOf, unreachableTaint } from '../../shared/taints.js';
+import { desiredReplicas, rolloutLimits } from '../deployment/rollout-limits.js';
+import type { ReplicaOwner } from './plan.js';
+import { mayHaveSubstitute } from './replaceable.js';
+
+export interface SubstituteCaches {
+  readonly nodes: ObjectReader<Node>;
+  readonly deployments: ObjectReader<Deployment>;
+  readonly quotas: ObjectReader<ResourceQuota>;
+}
+
+export interface SubstitutePlan {
+  /** The originals that get a substitute now. */
+  readonly createFor: readonly Persisted<Pod>[];
+  /** The substitutes whose original serves again. */
+  readonly delete: readonly Persisted<Pod>[];
+  /** Whether a substitute is wanted, but a quota has too little room. */
+  readonly lacksQuota: boolean;
+}
+
+/** Per replica. The second is for the loss of the first one's node. The bound matters if a webhook pins pods to the lost node. */
+const substitutesMax = 2;
+
+/** Whether a node is lost, and has the taint that keeps the scheduler from putting a substitute there too. */
+export function needsSubstitutes(node: Node | undefined): boolean {
+  return node !== undefined && isLost(node) && taintsOf(node).some(({ key }) => key === unreachableTaint);
+}
+
+export function isOnLostNode({ spec }: Pod, { nodes }: SubstituteCaches): boolean {
+  return needsSubstitutes(nodes.get(spec.nodeName ?? ''));
+}
+
+/**
+ * Plans the additional pods of a Deployment's ReplicaSet. It never deletes an original: that is left to the original's
+ * toleration, as in Kubernetes. All that it needs is in the API, so a new leader continues where the last one stopped.
+ */
+export function planSubstitutes(
+  owner: Persisted & ReplicaOwner,
+  replicas: readonly Replica[],
+  caches: SubstituteCaches,
+  nowMs: number,
+): SubstitutePlan {
+  const needless = replicas
+    .filter(({ original, substitutes }) => substitutes.length > 0 && servesAgain(original, owner, caches, nowMs))
+    .flatMap(({ substitutes }) => substitutes);
+
+  const deployment = deploymentOf(owner, caches);
+  const template = owner.spec?.template?.spec;
+  if (deployment === undefined || template === undefined) return { createFor: [], delete: needless, lacksQuota: false };
+
+  const wanted = replicas
+    .filter(({ substitutes }) => substitutes.length < substitutesMax)
+    .filter((replica) => podsOf(replica).every((pod) => isOnLostNode(pod, caches)))
+    .map(({ original }) => original)
+    .filter((pod) => mayHaveSubstitute(pod, template, deployment, caches.nodes.list()));
+  const rolloutPods = Math.min(rolloutLimits(deployment).maxSurge, desiredReplicas(deployment));
+  const createFor = withinQuotas(wanted, rolloutPods, caches, nowMs);
+  return { createFor, delete: needless, lacksQuota: createFor.length < wanted.length };
+}
+
+/** Peers keep avoiding a node for a while after its return. Until then, the original does not get their traffic. */
+function servesAgain(original: Persisted<Pod>, owner: ReplicaOwner, { nodes }: SubstituteCaches, nowMs: number): boolean {
+  const { nodeName = '' } = original.spec;
+  const node = nodes.get(nodeName);
+  if (node === undefined || isLost(node)) return false;
+  if (msUntilAvailable(original, owner.spec?.minReadySeconds ?? 0, nowMs) !== 0) return false;
+  return !nodes.list().some((peer) => avoidedNodes(peer)?.includes(nodeName));
+}
+
+function deploymentOf(owner: Persisted, { deployments }: SubstituteCaches): Deployment | undefined {
+  const reference = controllerOf(owner);
+  const deployment = reference && deployments.get(joinKey(owner.metadata.namespace, reference.name));
+  return deployment?.metadata.uid === reference?.uid ? deployment : undefined;
+}
+
+/** Keeps as many of these pods of one template as the quotas can hold again, with `reserve` more left over for a rollout. */
+function withinQuotas(
+  pods: readonly Persisted<Pod>[],
+  reserve: number,
+  caches: SubstituteCaches,
+  nowMs: number,
+): readonly Persisted<Pod>[] {
+  const [pod] = pods;
+  if (pod === undefined) return [];
+  const object = pod as Draft<Pod>; // It is only read.
+
+  let quotas: readonly ResourceQuota[] = caches.quotas.byIndex(namespaceIndex, pod.metadata.namespace ?? '');
+  for (let fitting = 0; fitting < pods.length + reserve; fitting++) {
+    const charged = chargeQuotas(quotas, { resource: { group: '', resource: 'pods' }, object }, nowMs);
+    if ('refusal' in charged) return pods.slice(0, Math.max(0, fitting - reserve));
+    quotas = charged.quotas;
+  }
+  return pods;
+}
