@@ -53,7 +53,25 @@ const stepMs = 1_000;
  * Starts a cluster, changes its workloads under faults, ends the faults, and waits for it to
  * converge. The same options give the same trace. Simulations in one process must not overlap.
  */
-export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
+export function simulate(options: SimulationOptions): Promise<SimulationResult> {
+  return runScenario(options, (stage) => play(stage, options));
+}
+
+/** A running cluster, and the control of its time. */
+export interface Stage {
+  readonly world: World;
+  readonly cluster: SimCluster;
+  runFor(ms: number): Promise<void>;
+  converge(withinMs: number): Promise<void>;
+  /** Requires that requests succeed. They proceed only while time runs, so they cannot be awaited. */
+  request(requests: Promise<unknown>): void;
+}
+
+/** Starts a cluster, and runs a scenario on it. */
+export async function runScenario(
+  options: SimulationOptions,
+  scenario: (stage: Stage) => Promise<void>,
+): Promise<SimulationResult> {
   const queue = new EventQueue();
   const random = seededRandom(options.seed);
   const world: World = { queue, random, trace: new Trace(queue), plan: new FaultPlan(queue, random) };
@@ -66,7 +84,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   process.on('unhandledRejection', crashed);
   try {
     options.prepare?.(cluster);
-    await play(world, cluster, options).catch(crashed);
+    await start(world, cluster).then(scenario).catch(crashed);
   } finally {
     process.off('unhandledRejection', crashed);
     rmSync(rootDir, { recursive: true, force: true });
@@ -74,9 +92,8 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   return { violation: trace.violation, trace, virtualMs: queue.nowMs, requests: cluster.network.requests, faults: plan.counts };
 }
 
-async function play(world: World, cluster: SimCluster, options: SimulationOptions): Promise<void> {
-  const { durationMs = defaultDurationMs, convergenceMs = defaultConvergenceMs } = options;
-  const { queue, random, trace, plan } = world;
+async function start(world: World, cluster: SimCluster): Promise<Stage> {
+  const { queue, trace } = world;
   const runFor = async (ms: number) => {
     const untilMs = queue.nowMs + ms;
     while (queue.nowMs < untilMs && trace.violation === undefined)
@@ -90,22 +107,30 @@ async function play(world: World, cluster: SimCluster, options: SimulationOption
       await runFor(stepMs);
     }
   };
+  const request = (requests: Promise<unknown>) =>
+    void requests.catch((error: unknown) => trace.violated('the API accepts valid requests', String(error)));
 
   for (const server of cluster.apiServers) server.start();
   await runFor(stepMs);
   for (const component of cluster.processes) component.start();
   await converge(startupMsMax);
   if (cluster.objects.list(resourceTypes.serviceAccounts).length === 0) await runFor(stepMs);
+  return { world, cluster, runFor, converge, request };
+}
+
+async function play({ world, cluster, runFor, converge, request }: Stage, options: SimulationOptions): Promise<void> {
+  const { durationMs = defaultDurationMs, convergenceMs = defaultConvergenceMs } = options;
+  const { queue, random, trace, plan } = world;
   if (cluster.hasDevices) {
-    createDevices(cluster.admin).catch((error: unknown) => trace.violated('the API accepts valid requests', String(error)));
+    request(createDevices(cluster.admin));
     await runFor(100);
   }
   if (cluster.losesHosts) {
-    createSite(cluster.admin).catch((error: unknown) => trace.violated('the API accepts valid requests', String(error)));
+    request(createSite(cluster.admin));
     await runFor(stepMs);
   }
   const user = new User(world, cluster.admin, cluster.objects, cluster.checker.forceDeleted, cluster.hasDevices);
-  user.begin().catch((error: unknown) => trace.violated('the API accepts valid requests', String(error)));
+  request(user.begin());
   await runFor(100);
 
   plan.isActive = true;
