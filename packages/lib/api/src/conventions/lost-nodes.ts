@@ -1,12 +1,19 @@
 // What the proxies, the controllers and the scheduler tell each other about a node that nothing reaches.
-import type { Node, Pod } from '../generated/types.js';
+import type { Node, NodeCondition, Pod } from '../generated/types.js';
 import { avoidanceCondition, avoidedNodes, currentProbeResult, probeConditions } from './node-probes.js';
 
-/** The Node condition of a node that sends no heartbeats, and whose pods its peers cannot reach. Other nodes lack it. */
+/**
+ * The Node condition that is True while a node sends no heartbeats and its peers cannot reach its pods. It turns False if
+ * only the pods respond again, and is removed at the node's next heartbeat.
+ */
 export const lostCondition = 'Lost';
 
+export function lostConditionOf(node: Node | undefined): NodeCondition | undefined {
+  return node?.status?.conditions?.find(({ type }) => type === lostCondition);
+}
+
 export function isLost(node: Node | undefined): boolean {
-  return node?.status?.conditions?.some(({ type, status }) => type === lostCondition && status === 'True') === true;
+  return lostConditionOf(node)?.status === 'True';
 }
 
 /** Marks an additional pod that serves while a replica is on a lost node. Its value is that replica's UID. */

@@ -1,5 +1,5 @@
 import { equalJson, isReady, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { keepsLegacy, only } from '@flotilla/controller-kit';
 import { connectTcp } from '@flotilla/system';
@@ -43,7 +43,7 @@ export const nodeLifecycleController: Controller = {
     const recordHeartbeat = (lease: Persisted<Lease>) => {
       const isNew = heartbeats.seeLease(lease);
       const node = nodes.get(lease.metadata.name);
-      return isNew && node !== undefined && (isUnknown(node) || isLost(node)) ? [keyOf(node)] : [];
+      return isNew && node !== undefined && (isUnknown(node) || lostConditionOf(node)) ? [keyOf(node)] : [];
     };
     const events = recorder('node-controller');
     const record = (node: Persisted<Node>, reason: string, what: string) =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Event, isReady, kinds, microTimeText, type Node, type Pod } from '@flotilla/api';
-import { avoidanceReport, isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { avoidanceReport, isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
 import { FakeCluster } from '@flotilla/client/testing';
 import { podIsReady, timestamp } from '@flotilla/controller-kit';
 import { runControllers } from '../../manager.js';
@@ -211,6 +211,7 @@ for (const [change, apply] of Object.entries({
     assert.equal(await statesAt(site, 23), 'Ready,Lost');
     apply(site);
     assert.deepEqual([await statesAt(site, 25), taintsOf(site.node('a'))], ['Ready', []]);
+    assert.equal(lostConditionOf(site.node('a'))?.status, change === 'a heartbeat' ? undefined : 'False');
   });
 }
 

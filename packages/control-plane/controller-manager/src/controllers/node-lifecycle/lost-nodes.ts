@@ -71,11 +71,14 @@ export class LostNodes {
     };
   }
 
-  /** Whether a lost node has shown a sign of life. A mere lack of evidence, as after a restart of this process, is none. */
-  isBack({ metadata: { name }, status }: Persisted<Node>): boolean {
-    if (!this.#deps.isEnabled()) return true;
-    const condition = status?.conditions?.find(({ type }) => type === lostCondition);
-    return condition?.lastHeartbeatTime !== this.#renewTime(name) || this.#reportsOn(name).some(({ isSilent }) => !isSilent);
+  /** Whether the node has renewed its Lease since it got this condition, or nodes are no longer judged. */
+  isOutdated(name: string, condition: NodeCondition): boolean {
+    return !this.#deps.isEnabled() || condition.lastHeartbeatTime !== this.#renewTime(name);
+  }
+
+  /** A mere lack of reports, as after a restart of this process, is no sign of life. */
+  isReachedByPeer(name: string): boolean {
+    return this.#reportsOn(name).some(({ isSilent }) => !isSilent);
   }
 
   /** Reads the witnesses from the API, because a stalled watch could show a report that has been withdrawn. */

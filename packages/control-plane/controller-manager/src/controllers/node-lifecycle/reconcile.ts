@@ -8,7 +8,7 @@ import {
   type Pod,
   type PodCondition,
 } from '@flotilla/api';
-import { isLost, lostCondition } from '@flotilla/api/internal/lost-nodes.js';
+import { isLost, lostCondition, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import {
@@ -66,8 +66,7 @@ export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: A
 
   // Read before the loss is judged, so that a threshold which passes between the two calls is not skipped.
   const nextCheckMs = deps.lostNodes.nextCheckMs(node);
-  const hasWritten = await (isLost(node) ? unmarkIfBack : markIfLost)(node, deps, signal);
-  if (hasWritten) return done;
+  if ((await recordReturn(node, deps, signal)) || (await markIfLost(node, deps, signal))) return done;
 
   // NoExecute follows a NotReady report immediately; in Kubernetes, at some time within --node-monitor-period.
   const evictInMs = msUntilEviction(node, deps.limiter);
@@ -93,7 +92,7 @@ function msUntilEviction(node: Persisted<Node>, limiter: EvictionLimiter): numbe
 /** @returns whether it has changed the node */
 async function markIfLost(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
   const { lostNodes } = deps;
-  const loss = lostNodes.lossOf(node);
+  const loss = isLost(node) ? undefined : lostNodes.lossOf(node);
   if (loss === undefined || (await hasLiveHeartbeat(node, deps, signal))) return false;
   if (!(await lostNodes.confirm(node.metadata.name, loss, signal))) return false;
   // The watch may deliver a heartbeat during the live reads, to which it is then no longer new. So judge again after them.
@@ -106,9 +105,24 @@ async function markIfLost(node: Persisted<Node>, deps: NodeLifecycleDeps, signal
 }
 
 /** @returns whether it has changed the node */
-async function unmarkIfBack(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
-  if (!deps.lostNodes.isBack(node)) return false;
-  await writeConditions(node, otherConditions(node), deps, signal);
+async function recordReturn(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
+  const { name } = node.metadata;
+  const condition = lostConditionOf(node);
+  if (condition === undefined) return false;
+  if (deps.lostNodes.isOutdated(name, condition)) {
+    await writeConditions(node, otherConditions(node), deps, signal);
+    return true;
+  }
+
+  if (!isLost(node) || !deps.lostNodes.isReachedByPeer(name)) return false;
+  const responds = {
+    ...condition,
+    status: 'False',
+    reason: 'PodsRespond',
+    message: 'Its pods respond again, but its kubelet has sent no heartbeat yet',
+    lastTransitionTime: timestamp(deps.clock.wallMs()),
+  };
+  await writeConditions(node, [...otherConditions(node), responds], deps, signal);
   return true;
 }
 

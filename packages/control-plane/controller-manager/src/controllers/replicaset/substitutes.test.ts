@@ -72,11 +72,11 @@ async function setUp(t: TestContext, { deployment, template, admitted }: Workloa
   const settle = () => cluster.sleep(4_000);
   const pods = () => storage.list(kinds.pods, 'default') as readonly Persisted<Pod>[];
   const podsOn = (node: string) => pods().filter(({ spec }) => spec.nodeName === node);
-  async function setNode(name: string, { isLost = false, avoids = [] as string[] } = {}) {
+  async function setNode(name: string, { isLost = undefined as boolean | undefined, avoids = [] as string[] } = {}) {
     const conditions = [
       { type: 'Ready', status: 'True' },
       avoidanceCondition(avoids),
-      ...(isLost ? [{ type: 'Lost', status: 'True' }] : []),
+      ...(isLost === undefined ? [] : [{ type: 'Lost', status: isLost ? 'True' : 'False' }]),
     ];
     const taints = isLost ? [{ key: unreachableTaint, effect: 'NoSchedule' }] : [];
     const node = storage.update(kinds.nodes, '', name, { ...storage.get(kinds.nodes, '', name), spec: { taints } }, false);
@@ -180,6 +180,13 @@ test("a substitute keeps the replica available during the original's minReadySec
   assert.deepEqual([site.layout(), site.counts()], ['a b c+', [2, 2, 2]]);
   await site.cluster.sleep(10_000);
   assert.equal(site.layout(), 'a b');
+});
+
+test('a substitute stays while the node responds without a kubelet', async (t) => {
+  const site = await setUp(t);
+  await site.setNode('a', { isLost: true });
+  await site.setNode('a', { isLost: false });
+  assert.equal(site.layout(), 'a b c+');
 });
 
 test('a substitute becomes the replica when the original is evicted', async (t) => {

@@ -8,7 +8,7 @@ import {
   type Pod,
   type ResourceQuota,
 } from '@flotilla/api';
-import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
 import { joinKey, namespaceIndex, type ObjectReader } from '@flotilla/client';
 import { controllerOf, msUntilAvailable } from '@flotilla/controller-kit';
 import { podsOf, type Replica } from '../../shared/pods/replicas.js';
@@ -76,7 +76,8 @@ export function planSubstitutes(
 function servesAgain(original: Persisted<Pod>, owner: ReplicaOwner, { nodes }: SubstituteCaches, nowMs: number): boolean {
   const { nodeName = '' } = original.spec;
   const node = nodes.get(nodeName);
-  if (node === undefined || isLost(node)) return false;
+  // Until the kubelet is heard again, the original's status may be from before a power cut.
+  if (node === undefined || lostConditionOf(node) !== undefined) return false;
   if (msUntilAvailable(original, owner.spec?.minReadySeconds ?? 0, nowMs) !== 0) return false;
   return !nodes.list().some((peer) => avoidedNodes(peer)?.includes(nodeName));
 }
