@@ -66,7 +66,7 @@ async function manageSubstitutes<O extends KubernetesObject & ReplicaOwner>(
   if (mayCreate && plan.createFor.length > 0) await createSubstitutes(owner, plan.createFor, deps, signal);
   if (plan.lacksQuota) {
     const message =
-      'A replica on a lost node gets no substitute, which would leave no quota for a rollout. Raise the ResourceQuota.';
+      'A replica on a lost node gets no substitute, which would take ResourceQuota from other pods. To replace it sooner, lower its tolerationSeconds.';
     recorder.warning(owner, 'NoQuotaForSubstitute', message);
   }
 

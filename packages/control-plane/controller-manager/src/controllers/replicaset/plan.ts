@@ -1,4 +1,5 @@
 import type { Persisted, Pod, ReplicaSet, ReplicaSetSpec, ReplicaSetStatus } from '@flotilla/api';
+import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { podIsReady } from '@flotilla/controller-kit';
 import { rankForDeletion } from '../../shared/pods/rank-for-deletion.js';
 import { onePerReplica, podsOf, type Replica, replicasOf } from '../../shared/pods/replicas.js';
@@ -44,5 +45,7 @@ function rankReplicas(replicas: readonly Replica[], related: readonly Persisted<
   const relatedOriginals = replicasOf(related).map(({ original }) => original);
   const ranked = rankForDeletion([...byOriginal.keys()], relatedOriginals, nowMs).flatMap((pod) => byOriginal.get(pod) ?? []);
   const serves = (replica: Replica) => Number(podsOf(replica).some(podIsReady));
-  return ranked.sort((a, b) => serves(a) - serves(b));
+  // A replica that had two substitutes leaves one too many behind, which must not cost another replica its pod.
+  const isEstablished = ({ original }: Replica) => Number(substitutedUid(original) === undefined);
+  return ranked.sort((a, b) => isEstablished(a) - isEstablished(b) || serves(a) - serves(b));
 }

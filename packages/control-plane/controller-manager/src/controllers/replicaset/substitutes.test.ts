@@ -206,6 +206,17 @@ test('a replica gets a second substitute when the node of the first is lost too'
   assert.equal(site.layout(), 'a b b+ c+');
 });
 
+test('when a replica with two substitutes is evicted, one of them goes and no other pod', async (t) => {
+  const site = await duringOutage(t);
+  await site.setNode('c', { isLost: true });
+  await site.setReady('c');
+  await site.setReady('b', false);
+  const { name } = site.podsOn('a')[0]!.metadata;
+  await site.client.resource(resourceTypes.pods).delete(name, { namespace: 'default', gracePeriodSeconds: 0 });
+  await site.setNode('c');
+  assert.equal(site.layout(), 'b c');
+});
+
 test('substitutes do not pile up if a webhook pins them to the lost node', async (t) => {
   const site = await setUp(t);
   site.placements.push(...'aaaaa');
@@ -254,21 +265,21 @@ test('a disruption budget and an autoscaler count a ready original and its subst
   assert.equal('pods' in selection && selection.pods.length, 2);
 });
 
-for (const [pods, layout] of [
-  ['3', 'a b'],
-  ['4', 'a b c+'],
+for (const [subject, spec, layout] of [
+  ['its pods', { hard: { pods: '9' } }, 'a b'],
+  ['other pods', { hard: { pods: '9' }, scopes: ['Terminating'] }, 'a b c+'],
+  ['other objects', { hard: { secrets: '9' } }, 'a b c+'],
 ] as const) {
-  test(`a substitute leaves room for a rollout in a quota of ${pods} pods`, async (t) => {
+  test(`a replica gets ${layout === 'a b' ? 'no' : 'a'} substitute under a quota on ${subject}`, async (t) => {
     const { storage, ...site } = await setUp(t);
-    const quota = storage.create(kinds.resourceQuotas, 'default', { metadata: { name: 'q' }, spec: { hard: { pods } } });
-    storage.update(kinds.resourceQuotas, 'default', 'q', { ...quota, status: { hard: { pods }, used: { pods: '2' } } }, true);
+    storage.create(kinds.resourceQuotas, 'default', { metadata: { name: 'q' }, spec });
     await site.settle();
     await site.setNode('a', { isLost: true });
     assert.equal(site.layout(), layout);
     const events = storage.list(kinds.events, 'default') as readonly Event[];
     assert.equal(
       events.some(({ reason }) => reason === 'NoQuotaForSubstitute'),
-      pods === '3',
+      layout === 'a b',
     );
   });
 }

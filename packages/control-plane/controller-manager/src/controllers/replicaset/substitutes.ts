@@ -1,11 +1,12 @@
 import {
   avoidedNodes,
-  chargeQuotas,
   type Deployment,
   type Draft,
+  inQuotaScopes,
   type Node,
   type Persisted,
   type Pod,
+  quotaNamesOf,
   type ResourceQuota,
 } from '@flotilla/api';
 import { isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
@@ -13,7 +14,6 @@ import { joinKey, namespaceIndex, type ObjectReader } from '@flotilla/client';
 import { controllerOf, msUntilAvailable } from '@flotilla/controller-kit';
 import { podsOf, type Replica } from '../../shared/pods/replicas.js';
 import { taintsOf, unreachableTaint } from '../../shared/taints.js';
-import { desiredReplicas, rolloutLimits } from '../deployment/rollout-limits.js';
 import type { ReplicaOwner } from './plan.js';
 import { mayHaveSubstitute } from './replaceable.js';
 
@@ -28,7 +28,7 @@ export interface SubstitutePlan {
   readonly createFor: readonly Persisted<Pod>[];
   /** The substitutes whose original serves again. */
   readonly delete: readonly Persisted<Pod>[];
-  /** Whether a substitute is wanted, but a quota has too little room. */
+  /** Whether a substitute is wanted, but would be charged to a quota. */
   readonly lacksQuota: boolean;
 }
 
@@ -67,8 +67,7 @@ export function planSubstitutes(
     .filter((replica) => podsOf(replica).every((pod) => isOnLostNode(pod, caches)))
     .map(({ original }) => original)
     .filter((pod) => mayHaveSubstitute(pod, template, deployment, caches.nodes.list()));
-  const rolloutPods = Math.min(rolloutLimits(deployment).maxSurge, desiredReplicas(deployment));
-  const createFor = withinQuotas(wanted, rolloutPods, caches, nowMs);
+  const createFor = wanted.filter((pod) => !isUnderQuota(pod, caches));
   return { createFor, delete: needless, lacksQuota: createFor.length < wanted.length };
 }
 
@@ -88,22 +87,13 @@ function deploymentOf(owner: Persisted, { deployments }: SubstituteCaches): Depl
   return deployment?.metadata.uid === reference?.uid ? deployment : undefined;
 }
 
-/** Keeps as many of these pods of one template as the quotas can hold again, with `reserve` more left over for a rollout. */
-function withinQuotas(
-  pods: readonly Persisted<Pod>[],
-  reserve: number,
-  caches: SubstituteCaches,
-  nowMs: number,
-): readonly Persisted<Pod>[] {
-  const [pod] = pods;
-  if (pod === undefined) return [];
+/** Quota has no preemption, so a substitute could keep a Job, a rollout or a restarted database from being admitted. */
+function isUnderQuota(pod: Pod, { quotas }: SubstituteCaches): boolean {
+  const resource = { group: '', resource: 'pods' };
   const object = pod as Draft<Pod>; // It is only read.
-
-  let quotas: readonly ResourceQuota[] = caches.quotas.byIndex(namespaceIndex, pod.metadata.namespace ?? '');
-  for (let fitting = 0; fitting < pods.length + reserve; fitting++) {
-    const charged = chargeQuotas(quotas, { resource: { group: '', resource: 'pods' }, object }, nowMs);
-    if ('refusal' in charged) return pods.slice(0, Math.max(0, fitting - reserve));
-    quotas = charged.quotas;
-  }
-  return pods;
+  return quotas
+    .byIndex(namespaceIndex, pod.metadata.namespace ?? '')
+    .some(
+      ({ spec = {} }) => quotaNamesOf(resource, Object.keys(spec.hard ?? {})).length > 0 && inQuotaScopes(spec, resource, object),
+    );
 }
