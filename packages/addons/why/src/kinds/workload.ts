@@ -9,6 +9,7 @@ import {
   podIsTerminal,
   resourceTypes,
 } from '@flotilla/api';
+import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.js';
 import { rejectionOf } from '../pods/rejection.js';
 import { replacementBackoff } from '../pods/replacement-backoff.js';
@@ -35,7 +36,8 @@ function ownPods(
   const rejected = live.length < wanted ? [...rejectionOf(view, owner), ...replacementBackoff(view, owner, owned)] : [];
   return {
     owned,
-    ready: live.filter(isReady).length,
+    // A pod and its substitute are one replica.
+    ready: new Set(live.filter(isReady).map((pod) => substitutedUid(pod) ?? pod.metadata.uid)).size,
     findings: [
       ...rejected,
       ...attributeTo(

@@ -2,12 +2,14 @@
  * The image catalog lists the images that were loaded or pushed into a cluster. Only administrators write it, and it names
  * all content by digest, so a node can take an image from another without trusting it.
  */
+
 import { joinHostPort, parseAddress } from '@flotilla/base';
 import type { Node, PodSpec } from '../generated/types.js';
 import type { ResourceType } from '../kinds/resource-types.js';
 import { resourceTypes } from '../kinds/resource-types.js';
 import { isReady } from '../object-state.js';
 import type { KubernetesObject } from '../objects.js';
+import { isLost } from './lost-nodes.js';
 
 /** The ConfigMap that holds the catalog. */
 export const imageCatalogKey = { namespace: 'kube-system', name: 'flotilla-images' } as const;
@@ -175,7 +177,8 @@ export function workloadImages(object: KubernetesObject): readonly string[] {
 
 /** The catalog's `peers`. */
 export function kubeletEndpoints(nodes: readonly Node[]): readonly string[] {
-  const endpoints = nodes.filter(isReady).flatMap(({ status }) => {
+  const reachable = nodes.filter((node) => isReady(node) && !isLost(node));
+  const endpoints = reachable.flatMap(({ status }) => {
     const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
     const port = status?.daemonEndpoints?.kubeletEndpoint?.Port;
     return port && parseAddress(address) !== undefined ? joinHostPort(address, port) : [];

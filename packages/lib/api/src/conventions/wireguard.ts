@@ -1,4 +1,5 @@
 import type { Node } from '../generated/types.js';
+import { isLost } from './lost-nodes.js';
 
 /** The Node annotation with that node's `WireguardEntry`. NodeRestriction keeps a node from writing another's. */
 export const wireguardAnnotation = 'flotilla.local/wireguard';
@@ -27,7 +28,10 @@ export class WireguardTopology {
     const isReady = (node: Node) => node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
     const isControlPlane = ({ metadata }: Node) => metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
     this.#entries = new Map(nodes.map((node) => [nameOf(node), parseEntry(node.metadata.annotations?.[wireguardAnnotation])]));
-    this.#ready = nodes.filter(isReady).map(nameOf).sort();
+    this.#ready = nodes
+      .filter((node) => isReady(node) && !isLost(node))
+      .map(nameOf)
+      .sort();
     this.#controlPlanes = new Set(nodes.filter(isControlPlane).map(nameOf).sort());
   }
 

@@ -1,4 +1,5 @@
 import type { LoadBalancerIngress, Node, Persisted, Pod, Service } from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { compareText, familyOf, isInCidr, isStandardAddress } from '@flotilla/base';
 import { keyOf, nodeLoadBalancer, portKey, portsHeldOnNodes, servesLoadBalancers } from '@flotilla/client';
 
@@ -48,8 +49,10 @@ export function hostPortsOf({ spec, status }: Pod): readonly string[] {
     .flatMap(({ hostPort, protocol }) => (hostPort ? portKey({ port: hostPort, protocol }) : []));
 }
 
-/** Whether a node is Ready and not about to be removed. */
-export function isReady({ metadata, spec, status }: Node): boolean {
+/** Whether a node is Ready, and neither lost nor about to be removed. */
+export function isReady(node: Node): boolean {
+  const { metadata, spec, status } = node;
+  if (isLost(node)) return false;
   if (metadata.deletionTimestamp !== undefined || spec?.taints?.some(({ key }) => key === 'ToBeDeletedByClusterAutoscaler'))
     return false;
   return status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
