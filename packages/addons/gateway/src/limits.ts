@@ -31,7 +31,9 @@ export const idleTimeoutMs = 60_000;
 /** How long an idle client connection stays open: nginx's default, which outlasts the 60 s of common load balancers. */
 export const keepAliveMs = 75_000;
 /** Detects clients that have vanished from a connection that may stay silent, such as a WebSocket. */
-export const tcpKeepAlive = { keepAlive: true, keepAliveInitialDelay: keepAliveMs } as const;
+export const tcpKeepAlive = { keepAlive: true, keepAliveInitialDelay: 180_000 } as const;
+/** Node.js resets a connection 10 s after an unanswered probe, also in a short outage. Lost pods are found by other checks. */
+export const podKeepAliveDelayMs = 3_600_000;
 /** Concurrent requests per client connection, as HTTP/2 streams or pipelined; nginx's default for HTTP/2. */
 export const streamsMax = 128;
 /**

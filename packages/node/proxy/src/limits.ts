@@ -6,8 +6,8 @@ export const connectTimeoutMs = 1_000;
 export const lastConnectTimeoutMs = 5_000;
 /** The most concurrent connections to one Service address and port in userspace mode. */
 export const connectionsPerRuleMax = 10_000;
-/** TCP keepalive delay, to detect peers that vanished without a FIN or RST. */
-export const keepAliveDelayMs = 30_000;
+/** TCP keepalive delay, to detect peers that vanished without a FIN or RST. A short one would reset connections in a brief outage. */
+export const keepAliveDelayMs = 600_000;
 /** Session affinity entries per rule; the least recently used is evicted first. */
 export const affinityClientsMax = 10_000;
 /** UDP sessions per rule; the least recently used is evicted first. */

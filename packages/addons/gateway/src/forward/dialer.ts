@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import type { Clock } from '@flotilla/base';
-import { connectTimeoutMs, idleTimeoutMs } from '../limits.js';
+import { connectTimeoutMs, podKeepAliveDelayMs } from '../limits.js';
 import { type AttemptOptions, Attempts, type Lease } from './attempts.js';
 import type { Endpoint } from './backend.js';
 import { type ProbeResult, Reachability, type ReachabilityDeps } from './reachability.js';
@@ -49,7 +49,7 @@ export class Dialer {
     const { host, port, lookup } = endpoint;
     const options = { host, port, allowHalfOpen, highWaterMark: socketBufferBytes, ...(lookup && { lookup }) };
     const socket: Socket = tls === undefined ? connect(options) : connectTls({ ...options, ...tls });
-    socket.once('connect', () => socket.setNoDelay().setKeepAlive(true, idleTimeoutMs));
+    socket.once('connect', () => socket.setNoDelay().setKeepAlive(true, podKeepAliveDelayMs));
     this.#monitor(endpoint, socket);
     const connected = this.#established(socket, tls === undefined ? 'connect' : 'secureConnect', timeoutMs);
     return { socket, connected, discard: () => void socket.destroy() };
