@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
 import {
+  isReady,
   type Node,
   resourceTypes,
   type Service,
@@ -7,6 +8,7 @@ import {
   WireguardTopology,
   wireguardAnnotation,
 } from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { errorMessage, type Ip, parseIp, type Subnet, sleep } from '@flotilla/base';
 import type { ApiClient, Informer } from '@flotilla/client';
 import { hasCanary, hasWireguardDevice, wireguard } from '@flotilla/system';
@@ -94,7 +96,7 @@ class MeshMember implements NodeNetwork {
    */
   async run(requestSync: () => void, signal: AbortSignal): Promise<void> {
     const { nodes, clock, log } = this.#options;
-    const summary = (node: Node) => `${entryText(node)} ${node.status?.conditions?.find(({ type }) => type === 'Ready')?.status}`;
+    const summary = (node: Node) => `${entryText(node)} ${isReady(node)} ${isLost(node)}`;
     nodes.addHandler({ updated: (before, after) => void (summary(before) !== summary(after) && requestSync()) });
     const socket = createSocket('udp4').on('error', (err) => log.debug({ err }, 'failed to probe a WireGuard peer'));
     while (
