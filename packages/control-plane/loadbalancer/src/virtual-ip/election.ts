@@ -45,7 +45,7 @@ export class Election {
     this.#perform(this.router.healthy(isHealthy, nowMs, awaitsSuccessor));
     const actions = this.router.tick(nowMs);
     this.#perform(actions);
-    if (actions.length === 0 || !this.#wasContested) return;
+    if (!actions.includes('advertise') || !this.#wasContested) return;
     // Send gratuitous ARP again: an unauthenticated balancer may have held the virtual IP briefly,
     // and ARP caches may still point to it.
     this.#wasContested = false;

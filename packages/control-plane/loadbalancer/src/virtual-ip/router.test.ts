@@ -150,6 +150,17 @@ describe('the virtual IP', () => {
     assert.ok(mock.calls.some(({ arguments: [actions] }) => actions.includes('announce')));
   });
 
+  test('is announced repeatedly while a resigned holder cannot hear its successor', (t) => {
+    const network = started([150, 100, 50]);
+    t.mock.method(network.hosts[0]!.router, 'onAdvertisement', () => []);
+    network.fit(0, false, true);
+    network.run(5_000);
+    const { mock } = t.mock.method(network.hosts[1]!, 'act');
+    network.run(2_000);
+    assert.deepEqual(network.holders(), [0, 1]);
+    assert.equal(mock.calls.filter(({ arguments: [actions] }) => actions.includes('announce')).length, 4);
+  });
+
   test('does not fail back without preemption', () => {
     const network = started([150, 100], { preempt: false });
     network.fit(0, false);

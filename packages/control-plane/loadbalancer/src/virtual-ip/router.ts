@@ -1,6 +1,7 @@
 /**
  * The VRRP state. `fault`: unhealthy, and so never master, even if it is the only host. `resigned`, which VRRP lacks: a former
- * master that advertises nothing, but keeps the virtual IP until another host has it.
+ * master that keeps the virtual IP until another host has it. It repeats its resignation, so that a successor which it
+ * cannot hear keeps correcting the ARP caches.
  */
 export type Role = 'fault' | 'backup' | 'master' | 'resigned';
 
@@ -65,17 +66,26 @@ export class VirtualRouter {
     if (fit && was === 'resigned') return this.#advertise(nowMs);
     if (fit) return was === 'fault' ? this.#wait(nowMs, this.#settings.intervalMs) : [];
 
-    const hasAddress = was === 'master' || was === 'resigned';
-    this.#role = hasAddress && awaitsSuccessor ? 'resigned' : 'fault';
-    this.#dueMs = Number.POSITIVE_INFINITY;
-
-    const actions: Action[] = was === 'master' ? ['resign'] : [];
-    if (hasAddress && !awaitsSuccessor) actions.push('leave');
-    return actions;
+    if (awaitsSuccessor && was === 'resigned') return [];
+    return awaitsSuccessor && was === 'master' ? this.#resign(nowMs) : this.#withdraw();
   }
 
   tick(nowMs: number): readonly Action[] {
-    return nowMs < this.#dueMs ? [] : this.#advertise(nowMs);
+    if (nowMs < this.#dueMs) return [];
+    return this.#role === 'resigned' ? this.#resign(nowMs) : this.#advertise(nowMs);
+  }
+
+  #resign(nowMs: number): readonly Action[] {
+    this.#role = 'resigned';
+    this.#dueMs = nowMs + this.#settings.intervalMs;
+    return ['resign'];
+  }
+
+  #withdraw(): readonly Action[] {
+    const hasAddress = this.#role === 'master' || this.#role === 'resigned';
+    this.#role = 'fault';
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    return hasAddress ? ['resign', 'leave'] : [];
   }
 
   #advertise(nowMs: number): readonly Action[] {
@@ -87,17 +97,12 @@ export class VirtualRouter {
 
   onAdvertisement(other: Advertisement, nowMs: number): readonly Action[] {
     if (this.#role === 'fault') return [];
-    if (this.#role === 'resigned') {
-      if (other.priority === 0) return [];
-      this.#role = 'fault';
-      // This host may have answered ARP requests until now. Resigning again makes the master correct those entries.
-      return ['leave', 'resign'];
-    }
+    if (this.#role === 'resigned') return other.priority === 0 ? [] : this.#withdraw();
     if (this.#role === 'master') {
-      // Of two masters, the one that remains resends gratuitous ARP, because ARP caches may point to the other.
+      // Of two holders, the one that remains resends gratuitous ARP, because ARP caches may point to the other.
       return this.#yieldsTo(other) ? ['leave', ...this.#wait(nowMs, other.intervalMs)] : ['advertise', 'announce'];
     }
-    if (other.priority === 0) this.#dueMs = nowMs + this.#skewMs(other.intervalMs);
+    if (other.priority === 0) this.#dueMs = Math.min(this.#dueMs, nowMs + this.#skewMs(other.intervalMs));
     else if (!this.#settings.preempt || other.priority >= this.priority) this.#wait(nowMs, other.intervalMs);
     return [];
   }

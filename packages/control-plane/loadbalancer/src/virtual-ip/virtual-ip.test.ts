@@ -86,9 +86,9 @@ test('a master without a healthy backend releases the virtual IP only to a succe
   await runUntil('the address is taken', isHeld);
 
   isHealthy = false;
-  await runUntil('it resigns', () => resignations === 1);
+  await runUntil('it repeats its resignation', () => resignations >= 3);
   assert.ok(isHeld());
 
   peer.send(encodeMessage({ routerId: 1, priority: 50, intervalMs: 500, virtualAddress: address }), 8_682, '192.0.2.1');
-  await runUntil('it hands the address over', () => resignations === 2 && !isHeld());
+  await runUntil('it hands the address over', () => !isHeld());
 });
