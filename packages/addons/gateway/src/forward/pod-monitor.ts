@@ -10,13 +10,15 @@ export interface PodMonitorDeps {
   probe(port: number): void;
   /** Whether an EndpointSlice lists the pod as ready. */
   isReady(): boolean;
+  /** Whether an EndpointSlice lists the pod as not ready. */
+  isUnready(): boolean;
   /** Whether its clients would have nowhere else to go, so that they gain nothing from a reset. */
   isLastEndpoint(): boolean;
   onResponse(): void;
   onChange(change: 'avoided' | 'recovered' | 'retried' | 'removed'): void;
 }
 
-/** `unreachable` repeats while it holds. `lost` is final: the cluster has given the pod up too. */
+/** `unreachable` repeats while it holds. `lost`: the cluster has withdrawn the pod too, so its connections should end. */
 export type PodListener = (event: 'unreachable' | 'lost') => void;
 
 type State =
@@ -109,10 +111,15 @@ export class PodMonitor {
 
   readonly #onRound = (): void => {
     this.#cancelTimer = undefined;
-    if (this.#listeners.size === 0 && !this.#deps.isReady()) this.#remove();
+    if (this.#listeners.size === 0 && !this.#deps.isReady() && !this.#mayReturn()) this.#remove();
     else if (this.#state.name === 'waiting') this.#waitingRound(++this.#state.rounds);
     else if (this.#state.name === 'avoided') this.#avoidedRound(this.#state);
   };
+
+  /** The endpoint of a lost node is ready again at that node's first heartbeat, and must still prove steady before it is used. */
+  #mayReturn(): boolean {
+    return this.#state.name === 'avoided' && this.#state.unusedRounds < podChecks.unusedRoundsMax && this.#deps.isUnready();
+  }
 
   #waitingRound(round: number): void {
     if (round < podChecks.unreachableRound) {
@@ -143,18 +150,20 @@ export class PodMonitor {
       state.goodRounds = 0;
       this.#notify('unreachable');
     }
+    const isLost = state.silentRounds >= podChecks.lostRounds && !this.#deps.isReady() && !this.#deps.isLastEndpoint();
+    if (isLost) this.#notify('lost');
+
     if (state.goodRounds >= this.#recoveryRounds) {
       this.#state = reachable;
       this.#recoveredAtMs = this.#deps.clock.monotonicMs();
       this.#deps.onChange('recovered');
-    } else if (state.silentRounds >= podChecks.lostRounds && !this.#deps.isReady() && !this.#deps.isLastEndpoint()) {
-      this.#notify('lost');
+    } else if (isLost && !this.#mayReturn()) {
       this.#remove();
     } else if (this.#port === closedPort && state.silentRounds >= podChecks.udpRetryRounds) {
       // A new NetworkPolicy may be dropping the probes. Then only a client's datagram can show that the pod is reachable.
       this.#state = reachable;
       this.#deps.onChange('retried');
-    } else if (++state.unusedRounds < podChecks.unusedRoundsMax || this.#listeners.size > 0) {
+    } else if (++state.unusedRounds < podChecks.unusedRoundsMax || this.#listeners.size > 0 || !this.#deps.isReady()) {
       this.#probeBothPorts();
       this.#schedule();
     }

@@ -20,6 +20,7 @@ class World {
   latencyMs = 1;
   stallMs = 0;
   isReady = true;
+  isUnready = false;
   isLastEndpoint = false;
 
   constructor() {
@@ -32,6 +33,7 @@ class World {
       clock,
       log: silentLogger,
       isReady: () => this.isReady,
+      isUnready: () => this.isUnready,
       isLastEndpoint: () => this.isLastEndpoint,
       probe: (endpoint, done) => {
         this.probes.push(endpoint);
@@ -164,6 +166,25 @@ test("connections to a Service's last pod are kept until another pod is ready", 
   world.isLastEndpoint = false;
   world.clock.advance(5_000);
   assert.deepEqual([...events], ['unreachable', 'lost']);
+});
+
+test('a pod that was withdrawn in a short outage is used only after it has responded steadily', () => {
+  const world = new World();
+  world.send(a, 15_000);
+  Object.assign(world, { isReady: false, isUnready: true });
+  world.clock.advance(10_000);
+  Object.assign(world, { isReady: true, isUnready: false, respond: () => 'responded' });
+  assert.deepEqual(world.reachability.preferred([a, b]), [b]);
+  world.clock.advance(5_000);
+  assert.deepEqual(world.reachability.preferred([a, b]), [a, b]);
+});
+
+test('a pod that stays withdrawn is forgotten', () => {
+  const world = new World();
+  world.send(a);
+  Object.assign(world, { isReady: false, isUnready: true });
+  world.clock.advance(120_000);
+  assert.deepEqual([world.reachability.isUnreachable(a), world.clock.pending], [false, 0]);
 });
 
 test('a UDP pod that has never responded to a probe is not avoided', () => {

@@ -10,6 +10,8 @@ export interface ReachabilityDeps {
   probe(endpoint: Endpoint, done: (result: ProbeResult) => void): void;
   /** Whether an EndpointSlice lists this address as ready. */
   isReady(host: string): boolean;
+  /** Whether an EndpointSlice lists this address as not ready. */
+  isUnready(host: string): boolean;
   /** Whether this unready address belongs to a Service that has no ready endpoint. */
   isLastEndpoint(host: string): boolean;
 }
@@ -63,12 +65,13 @@ export class Reachability {
   }
 
   #add(host: string, port: number, node: string): PodMonitor {
-    const { clock, log, probe, isReady, isLastEndpoint } = this.#deps;
+    const { clock, log, probe, isReady, isUnready, isLastEndpoint } = this.#deps;
     const ports = this.#monitors.get(host) ?? new Map<number, PodMonitor>();
     const fields = { endpoint: authorityOf({ host, port }), node };
     const monitor: PodMonitor = new PodMonitor(port, {
       clock,
       isReady: () => isReady(host),
+      isUnready: () => isUnready(host),
       isLastEndpoint: () => isLastEndpoint(host),
       probe: (probedPort) =>
         probe({ host, port: probedPort }, (result) => {

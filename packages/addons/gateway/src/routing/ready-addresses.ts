@@ -23,13 +23,19 @@ export function watchReadyAddresses(
   return isReady;
 }
 
-/** @returns a function that checks whether an unready address belongs to a Service that has no ready endpoint */
-export function watchLastEndpoints(slices: Informer<EndpointSlice>): (host: string) => boolean {
+/** Follows the addresses that EndpointSlices list as not ready. */
+export function watchUnreadyAddresses(
+  slices: Informer<EndpointSlice>,
+): Record<'isUnready' | 'isLastEndpoint', (host: string) => boolean> {
   slices.addIndex(unreadyIndex, ({ endpoints }) =>
     (endpoints ?? []).flatMap(({ addresses, conditions }) => (conditions?.ready === false ? addresses.slice(0, 1) : [])),
   );
   slices.addIndex(servedIndex, (slice) => (readyAddressesOf(slice).length > 0 ? [serviceOf(slice)] : []));
-  return (host) => slices.byIndex(unreadyIndex, host).some((slice) => slices.byIndex(servedIndex, serviceOf(slice)).length === 0);
+  const isServed = (slice: EndpointSlice) => slices.byIndex(servedIndex, serviceOf(slice)).length > 0;
+  return {
+    isUnready: (host) => slices.byIndex(unreadyIndex, host).length > 0,
+    isLastEndpoint: (host) => !slices.byIndex(unreadyIndex, host).every(isServed),
+  };
 }
 
 function readyAddressesOf({ endpoints }: EndpointSlice): string[] {

@@ -4,5 +4,11 @@ import { Dialer } from '../forward/dialer.js';
 
 /** A dialer on real time, to which every pod is ready. */
 export function testDialer(): Dialer {
-  return new Dialer({ clock: testClock, log: silentLogger, isReady: () => true, isLastEndpoint: () => false });
+  return new Dialer({
+    clock: testClock,
+    log: silentLogger,
+    isReady: () => true,
+    isUnready: () => false,
+    isLastEndpoint: () => false,
+  });
 }

@@ -11,7 +11,7 @@ import { type HttpPort, ListenerServers } from '../l4/listener-servers.js';
 import type { Options } from '../options.js';
 import { Router } from '../router.js';
 import type { Backends } from '../routing/backends.js';
-import { watchLastEndpoints, watchReadyAddresses } from '../routing/ready-addresses.js';
+import { watchReadyAddresses, watchUnreadyAddresses } from '../routing/ready-addresses.js';
 import { isSharedEntry, type Owner, sharedEntries } from '../routing/rule.js';
 import { defaultCertificate, type StopServer, startServer } from '../servers.js';
 import type { Cluster } from './cluster.js';
@@ -43,7 +43,7 @@ export function createServers(options: Options, { cluster, backends, routes, met
   const clientCertificates = new ClientCertificates(accessWatches.secret);
   const isForwarder = (peer: string) => cluster.looksUpClients() && accessWatches.isInternalIp(peer);
   const isReady = watchReadyAddresses(slices, (host) => dialer.reachability.onUnready(host));
-  const dialer: Dialer = new Dialer({ clock, log, isReady, isLastEndpoint: watchLastEndpoints(slices) });
+  const dialer: Dialer = new Dialer({ clock, log, isReady, ...watchUnreadyAddresses(slices) });
   const gateway = new Gateway({
     dialer,
     challenges: new AcmeChallenges(client),
