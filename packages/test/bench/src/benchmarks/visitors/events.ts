@@ -28,7 +28,7 @@ type SiteEvent = (context: Context) => Promise<Outcome>;
 const repetitions = 3;
 /** How long the site is watched after a control, because a wrong verdict may take effect only once the fault is over. */
 const aftermathMs = 20_000;
-/** With the age of the last heartbeat and the kubelet's start, this stays below the node's grace period of 40 s. */
+/** With the age of the last heartbeat and the kubelet's start, this stays below the node's grace period of 50 s. */
 const daemonsStoppedMs = 25_000;
 /** How long a rebooting machine is off. */
 const bootMs = 10_000;
