@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Candidate, findLastCopy } from './find-backups.js';
+import { type Candidate, findLastCopy, listBackups } from './find-backups.js';
 import { sourceAnnotation } from './restore/placement.js';
+import { silentReporter } from './testing/fixtures.js';
 
 const claimRef = { namespace: 'shop', name: 'data' };
 
@@ -39,4 +40,15 @@ test("only a checksum matches another cluster's backup", async () => {
 
 test('a new claim does not get the data of a deleted one with its name', async () => {
   assert.equal(await found(undefined, backup('a', 'old', { hasIndex: false })), undefined);
+});
+
+test('an unreadable backup is skipped and named', async () => {
+  const plane = { client: { request() {} }, registry: { get: async () => ({ metadata: { uid: 'own' } }) } };
+  const repository = {
+    list: async () => ['a', 'damaged'].map((id, i) => ({ id, hostname: 'own', time: new Date(i).toISOString() })),
+    outline: (id: string) => (id === 'a' ? backup(id, 'old').outline() : Promise.reject(new Error(id))),
+  };
+  const { candidates, unread } = await listBackups(plane as never, { repository } as never, silentReporter);
+  assert.equal(await found('a', ...candidates), 'a');
+  assert.deepEqual(unread, ['backup damaged']);
 });

@@ -20,15 +20,16 @@ export interface Candidate {
   readonly timeMs: number;
   /** False for a backup of another cluster, from which a namespace may have been restored. */
   readonly isOwn: boolean;
-  outline(): Promise<BackupOutline>;
+  /** @returns undefined, after a warning, if it cannot be read */
+  outline(): Promise<BackupOutline | undefined>;
   read(): AsyncIterable<Buffer>;
 }
 
 export interface Listing {
   /** This cluster's backups, newest first, and then those of other clusters. */
   readonly candidates: readonly Candidate[];
-  /** The owners of the schedules whose repositories could not be read. */
-  readonly unreadSchedules: readonly string[];
+  /** Names the repositories and backups that could not be read so far. */
+  readonly unread: readonly string[];
 }
 
 export async function listBackups(
@@ -42,34 +43,39 @@ export async function listBackups(
     const isOwn = outline.manifest.clusterId === clusterId;
     return {
       candidates: [{ id: file.name, timeMs: 0, isOwn, outline: async () => outline, read: file.read }],
-      unreadSchedules: [],
+      unread: [],
     };
   }
 
-  const candidates = repository === undefined ? [] : await candidatesIn(repository, clusterId);
-  const unreadSchedules: string[] = [];
+  const unread: string[] = [];
+  const skip: Skip = (what, error) => {
+    unread.push(what);
+    reporter.warn(`cannot read ${what}: ${errorMessage(error)}`);
+  };
+  const candidates = repository === undefined ? [] : await candidatesIn(repository, clusterId, skip);
   for (const { owner, settings } of repository === undefined ? await new SharedSchedules(plane).list() : []) {
     if (settings === undefined) continue;
     try {
-      candidates.push(...(await candidatesIn(new Repository(settings.repository, reporter), clusterId)));
+      candidates.push(...(await candidatesIn(new Repository(settings.repository, reporter), clusterId, skip)));
     } catch (error) {
-      unreadSchedules.push(owner);
-      reporter.warn(`cannot read the backups of the schedule of ${owner}: ${errorMessage(error)}`);
+      skip(`the backups of the schedule of ${owner}`, error);
     }
   }
   candidates.sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || b.timeMs - a.timeMs);
-  return { candidates, unreadSchedules };
+  return { candidates, unread };
 }
 
-async function candidatesIn(repository: Repository, clusterId: string): Promise<Candidate[]> {
+type Skip = (what: string, error: unknown) => undefined;
+
+async function candidatesIn(repository: Repository, clusterId: string, skip: Skip): Promise<Candidate[]> {
   return (await repository.list()).map(({ id, time, hostname }) => {
-    let outline: BackupOutline | undefined;
+    let outline: Promise<BackupOutline | undefined> | undefined;
     return {
       id: id.slice(0, 8),
       timeMs: Date.parse(time),
       isOwn: hostname === clusterId,
-      async outline() {
-        outline ??= await repository.outline(id);
+      outline() {
+        outline ??= repository.outline(id).catch((error: unknown) => skip(`backup ${id.slice(0, 8)}`, error));
         return outline;
       },
       read: () => repository.read(id),
@@ -119,6 +125,7 @@ async function firstCopy(
 ): Promise<SavedCopy | undefined> {
   for (const backup of candidates) {
     const outline = await backup.outline();
+    if (outline === undefined) continue;
     const saved = outline.manifest.volumes.find((volume) => matches(volume, outline));
     if (saved !== undefined) return { backup, outline, saved };
   }

@@ -29,9 +29,11 @@ export async function restoreLostImages(plane: ControlPlane, sources: BackupSour
     const stores = await readyImageStores(plane.client);
     for (const image of await unavailableImages(stores, used)) lost.add(image);
     if (lost.size === 0) return;
-    for (const backup of (await listBackups(plane, sources, reporter)).candidates) {
+    // A namespace may have come from another cluster's backup. Images are matched by digest, so any backup will do.
+    const { candidates } = await listBackups(plane, sources, reporter);
+    for (const backup of candidates) {
       await withTransit(plane, async (directory, beforeWrite) => {
-        const { blobs = [] } = (await backup.outline()).manifest;
+        const blobs = (await backup.outline())?.manifest.blobs ?? [];
         const wanted = [...lost].filter(({ digest }) => blobs.includes(digest));
         if (wanted.length === 0) return;
         const source = reportBytes(backup.read(), `Reading backup ${backup.id}`, reporter);

@@ -34,7 +34,7 @@ export function lostVolumeAccess(plane: ControlPlane, sources: BackupSources, re
   const copies = new Map<string, SavedCopy>();
   return {
     ...access,
-    unreadSchedules: (): readonly string[] => listing?.unreadSchedules ?? [],
+    unreadBackups: (): readonly string[] => listing?.unread ?? [],
     async lastBackups(names: readonly string[]): Promise<ReadonlyMap<string, VolumeBackup>> {
       const found = new Map<string, VolumeBackup>();
       if (names.length === 0) return found;

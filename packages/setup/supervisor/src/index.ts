@@ -21,7 +21,7 @@ export { ComposeHost } from './compose/compose-host.js';
 export { ControlClient } from './control/control-client.js';
 export { lastLogLine, lastProblem } from './control/last-log-line.js';
 export { spawnSupervisor } from './control/spawn-supervisor.js';
-export { processCause, processMilestones, startupFailure } from './control/startup.js';
+export { processCause, processMilestones } from './control/startup.js';
 export { stopProcesses } from './control/stop-processes.js';
 export { printWarnings, warningLines, warningText } from './control/warnings.js';
 export { Namespaces } from './hosts/namespaces.js';

@@ -120,7 +120,13 @@ export class Repository implements Destination {
       const listing = await this.#listing();
       // Backups that are dated in the future stay, and do not displace the one that was just created.
       const own = backupsIn(listing.snapshots).filter((backup) => backup.hostname === clusterId && !this.#isFuture(backup));
-      const expired = await expiredBackups(own, keep, (backup) => this.#outlineOf(backup));
+      const expired = await expiredBackups(
+        own,
+        keep,
+        (backup) => this.#outlineOf(backup),
+        ({ id }, error) =>
+          this.#reporter.warn(`backup ${id.slice(0, 8)} is kept, because it cannot be read: ${errorMessage(error)}`),
+      );
       await this.#prune([...expired.flatMap(snapshotIdsOf), ...this.#leftovers(listing, clusterId)]);
     };
     await this.#whenUnlocked(attempt, undefined, keepsWaiting);

@@ -59,3 +59,15 @@ test('retention keeps the last copy of a missing volume that a restore has renam
   const backups = outlines.map((outline, i) => ({ ...snapshot(String(i), i), isPartial: outline === lost }));
   assert.deepEqual(await expiredBackups(backups, 1, async ({ id }) => outlines[Number(id)] as never), [backups[0]]);
 });
+
+test('retention keeps an unreadable backup that may have a missing volume, and still deletes others', async () => {
+  const saved = { manifest: { volumes: [{ name: 'a' }] } };
+  const outlines = [saved, saved, undefined, { notes: [{ kind: 'missing', volume: { name: 'a' } }] }];
+  const backups = outlines.map((_, i) => ({ ...snapshot(String(i), i), isPartial: true }));
+  const expired = await expiredBackups(
+    backups,
+    1,
+    async ({ id }) => (outlines[Number(id)] ?? Promise.reject(new Error('damaged'))) as never,
+  );
+  assert.deepEqual(expired, [backups[0]]);
+});

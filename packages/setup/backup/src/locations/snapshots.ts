@@ -78,11 +78,13 @@ export function leftoversIn(snapshots: readonly Snapshot[], clusterId: string, n
  * Chooses the backups to delete: all but the newest `keep`, the last complete one, and the last copy of each
  * volume that the newest one lacks.
  * @param backups those of one cluster, oldest first
+ * @param onUnreadable gets an older backup that stays because it may have such a copy
  */
 export async function expiredBackups(
   backups: readonly StoredBackup[],
   keep: number,
   outlineOf: (backup: StoredBackup) => Promise<BackupOutline>,
+  onUnreadable: (backup: StoredBackup, error: unknown) => void = () => {},
 ): Promise<readonly StoredBackup[]> {
   const kept = new Set(backups.slice(-keep));
   const newestFirst = [...backups].reverse();
@@ -94,8 +96,13 @@ export async function expiredBackups(
   const lacking = new Set(notes.flatMap(({ kind, volume }) => (kind === 'missing' && volume ? namesOf(volume) : [])));
   for (const backup of older) {
     if (lacking.size === 0) break;
-    const { manifest } = await outlineOf(backup);
-    for (const name of manifest.volumes.flatMap(namesOf)) if (lacking.delete(name)) kept.add(backup);
+    try {
+      const { manifest } = await outlineOf(backup);
+      for (const name of manifest.volumes.flatMap(namesOf)) if (lacking.delete(name)) kept.add(backup);
+    } catch (error) {
+      kept.add(backup);
+      onUnreadable(backup, error);
+    }
   }
   return backups.filter((backup) => !kept.has(backup));
 }

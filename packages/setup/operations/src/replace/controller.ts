@@ -28,8 +28,8 @@ const namesOf = (volumes: readonly Volume[]) => volumes.map(({ metadata }) => me
 export interface BackupAccess extends VolumeAccess {
   /** The last backup of each of the volumes that is in one. */
   lastBackups(names: readonly string[]): Promise<ReadonlyMap<string, VolumeBackup>>;
-  /** The owners of the schedules whose repositories `lastBackups` could not read. */
-  unreadSchedules?(): readonly string[];
+  /** Names the repositories and backups that `lastBackups` could not read. */
+  unreadBackups?(): readonly string[];
   /**
    * Replaces a directory that the target already has, once its successor is whole.
    * @param reusable the volumes whose directories there no pod has used, so that they can stay if they are from this backup
@@ -131,7 +131,7 @@ async function observe(name: string, site: ReplaceSite, run: Run): Promise<Repla
     pods,
     claims,
     backups,
-    unreadSchedules: site.unreadSchedules?.(),
+    unreadBackups: site.unreadBackups?.(),
     members,
     apiServers,
     restored,

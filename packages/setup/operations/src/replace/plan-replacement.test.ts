@@ -98,9 +98,9 @@ test('a volume without a backup needs --without-backup', () => {
   assert.match(plan({ backups: new Map() }, { withoutBackup: true }).text, /^v \(shop\/v\) is in no backup/);
 });
 
-test('an unreadable repository is no reason to give up data', () => {
-  const { refusal } = plan({ backups: new Map(), unreadSchedules: ['cp1'] });
-  assert.match(refusal, /cannot search the repository of the schedule of cp1/);
+test('an unreadable backup is no reason to give up data', () => {
+  const { refusal } = plan({ backups: new Map(), unreadBackups: ['backup 4f1c'] });
+  assert.match(refusal, /cannot search backup 4f1c for v/);
   assert.doesNotMatch(refusal, /--without-backup/);
 });
 

@@ -49,8 +49,8 @@ export interface ReplaceFacts extends Inventory, Omit<RolloutFacts, 'nodes'> {
   /** Those of the lost volumes, by the volume's name, unless they are being deleted. */
   readonly claims: ReadonlyMap<string, Claim>;
   readonly backups: ReadonlyMap<string, VolumeBackup>;
-  /** The owners of the schedules whose repositories could not be read. */
-  readonly unreadSchedules?: readonly string[] | undefined;
+  /** Names the repositories and backups that could not be read. */
+  readonly unreadBackups?: readonly string[] | undefined;
   readonly members: readonly Host[];
   readonly endpointAddresses: readonly string[];
   readonly apiServers: readonly string[];
@@ -231,11 +231,11 @@ function planVolumes(
   return { kind: 'volumes', restores, changes, warnings };
 }
 
-function refuseUnsaved(volumes: readonly Volume[], { unreadSchedules = [] }: ReplaceFacts): Refusal {
-  if (unreadSchedules.length > 0)
+function refuseUnsaved(volumes: readonly Volume[], { unreadBackups = [] }: ReplaceFacts): Refusal {
+  if (unreadBackups.length > 0)
     return refuse(
-      `cannot search the repository of the schedule of ${unreadSchedules.join(', ')} for ${titles(volumes)}`,
-      'restore the access to it, or name a backup with --repository or --backup',
+      `cannot search ${unreadBackups.join(', ')} for ${titles(volumes)}`,
+      'correct the error above, or name another backup with --repository or --backup',
     );
   return refuse(
     `found no backup of ${titles(volumes)}`,
