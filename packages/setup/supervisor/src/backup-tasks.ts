@@ -147,5 +147,9 @@ async function runTask({ state, log, signal, onStatus }: Deps, task: string, fai
 
 /** What a failed child process has written to its standard error. */
 function outputOf(error: unknown): string {
-  return error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
+  return error instanceof Error && 'stderr' in error
+    ? String(error.stderr)
+        .replace(/^Error: /m, '')
+        .trim()
+    : '';
 }
