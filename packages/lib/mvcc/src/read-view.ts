@@ -1,4 +1,4 @@
-import { compareBytes, keySpan } from './bytes.js';
+import { binaryBytes, compareBytes, keySpan } from './bytes.js';
 import type { KeyIndex } from './key-index.js';
 import type { KeyValue, RangeRequest, RangeResponse } from './model.js';
 import type { KeyRevision } from './record.js';
@@ -33,19 +33,23 @@ export function rangeIn(view: ReadView, request: RangeRequest): RangeResponse {
   // sort order, only the first `limit + 1` keys are sorted. That is odd, but matches etcd.
   const unordered = (request.sortOrder ?? 'none') === 'none' || order === 'as-is';
   const stopEarly = limit > 0 && unordered && !isFiltered(request);
-  const found: KeyRevision[] = [];
+  const found: Found[] = [];
   let count = 0;
-  view.index.visitLive(span, main, (revision) => {
+  view.index.visitLive(span, main, (revision, key) => {
     count++;
-    if (request.countOnly !== true && (!stopEarly || found.length <= limit) && passes(request, revision)) found.push(revision);
+    if (request.countOnly !== true && (!stopEarly || found.length <= limit) && passes(request, revision))
+      found.push({ key, revision });
     return true;
   });
+
+  const needsValues = request.keysOnly !== true || request.sortTarget === 'value';
+  const load = needsValues ? ({ revision }: Found) => view.load(revision) : fromIndex;
   if (order === 'as-is') {
     const more = limit > 0 && found.length > limit;
-    const kvs = (more ? found.slice(0, limit) : found).map((revision) => load(view, request, revision));
+    const kvs = (more ? found.slice(0, limit) : found).map(load);
     return { revision: view.revision, kvs, more, count };
   }
-  const kvs = found.map((revision) => view.load(revision)).sort(comparator(request, order));
+  const kvs = found.map(load).sort(comparator(request, order));
   const more = limit > 0 && kvs.length > limit;
   const page = more ? kvs.slice(0, limit) : kvs;
   return { revision: view.revision, kvs: request.keysOnly === true ? page.map(withoutValue) : page, more, count };
@@ -54,9 +58,14 @@ export function rangeIn(view: ReadView, request: RangeRequest): RangeResponse {
 const noBytes = new Uint8Array(0);
 const withoutValue = (kv: KeyValue): KeyValue => ({ ...kv, value: noBytes });
 
-function load(view: ReadView, request: RangeRequest, revision: KeyRevision): KeyValue {
-  const kv = view.load(revision);
-  return request.keysOnly === true ? withoutValue(kv) : kv;
+interface Found {
+  readonly key: string;
+  readonly revision: KeyRevision;
+}
+
+/** The index has every field but the value, so the cost of listing keys does not depend on the size of their values. */
+function fromIndex({ key, revision: { main, createRevision, version, lease = 0n } }: Found): KeyValue {
+  return { key: binaryBytes(key), value: noBytes, createRevision, modRevision: main, version, lease };
 }
 
 /** Keys come out of the index in ascending order; a sort target without an order means ascending, as in etcd. */

@@ -43,3 +43,18 @@ for (const [shape, keys, releasedHash] of [
     endSlice();
   });
 }
+
+test('a keys-only range reads no value, and returns all other fields', () => {
+  const { backend, store, apply, put } = openStore();
+  for (const key of ['a', 'é', 'a']) put(key);
+  apply({ leaseGrant: { id: 7n, ttlSeconds: 60 } });
+  apply({ put: { key: Buffer.from('leased'), value: Buffer.from('v'), lease: 7n } });
+
+  for (const options of [{}, { revision: 3 }, { sortOrder: 'descend', sortTarget: 'mod' }] as const) {
+    const request = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), ...options };
+    const expected = store.range(request).kvs.map((kv) => ({ ...kv, key: Uint8Array.from(kv.key), value: new Uint8Array() }));
+    backend.bytesRead = 0;
+    assert.deepEqual(store.range({ ...request, keysOnly: true }).kvs, expected);
+    assert.equal(backend.bytesRead, 0);
+  }
+});
