@@ -51,6 +51,8 @@ export const recordBytesKept = 1_048_576;
 /** Applied state is flushed to the database when it reaches this size or this age. */
 export const flushBytes = 4_194_304;
 export const flushDelayMs = 500;
+/** It is also flushed at this many changes: a compaction's deletions have few bytes, but each takes microseconds to hand over. */
+export const flushChanges = 8_192;
 
 /**
  * Size and entry limits of a page read from the database. A thread pool round trip costs as much as
@@ -98,6 +100,13 @@ export const snapshotBlobBytes = 65_536;
  * have a resolution of one second.
  */
 export const snapshotIntervalMsMin = 1_000;
+/**
+ * Members take turns at scheduled snapshots within a cycle of at most `cycleMsMax`, which is also the longest that one is
+ * postponed. A turn is short enough for seven members. An interval below `intervalMsMin` leaves no time for turns.
+ */
+export const snapshotTurns = { cycleMsMax: 600_000, turnShare: 1 / 16, intervalMsMin: 60_000 } as const;
+/** A snapshot file is synced in parts of this size, because a sync of the WAL on the same disk may wait for it. */
+export const snapshotSyncBytes = 8_388_608;
 /** Retry delay after a failed scheduled snapshot, unless the schedule's interval is shorter. */
 export const snapshotRetryMs = 60_000;
 /** Peer ping interval and timeout. Detects host and network failures that TCP has not noticed. */

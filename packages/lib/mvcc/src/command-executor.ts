@@ -38,11 +38,11 @@ export class CommandExecutor {
   readonly #counts: StoreCounts;
   readonly #scrubber: Scrubber;
 
-  constructor(state: State, events: ChangeEvents, counts: StoreCounts) {
+  constructor(state: State, events: ChangeEvents, counts: StoreCounts, defer: (work: () => void) => void) {
     this.#state = state;
     this.#events = events;
     this.#counts = counts;
-    this.#scrubber = new Scrubber(state, counts);
+    this.#scrubber = new Scrubber(state, counts, defer);
   }
 
   /** @throws StoreError if the command is rejected, in which case nothing has changed */

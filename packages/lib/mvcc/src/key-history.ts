@@ -45,13 +45,14 @@ export class KeyHistory {
    * Removes the revisions that are unreadable after a compaction at `main`: everything older than
    * the key's state at `main`, and a tombstone older than `main`. All changes exactly at `main` are
    * kept, even a tombstone, because a watch may start there.
+   * @param limit removes only this many, oldest first
    * @returns the removed revisions
    */
-  compact(main: number): readonly KeyRevision[] {
+  compact(main: number, limit = Number.POSITIVE_INFINITY): readonly KeyRevision[] {
     const before = this.#lastUpTo(main - 1);
     if (before < 0) return [];
     const isStateAtMain = this.at(main) === this.#revisions[before];
-    const drop = isStateAtMain ? before : before + 1;
+    const drop = Math.min(limit, isStateAtMain ? before : before + 1);
     return drop === 0 ? [] : this.#revisions.splice(0, drop);
   }
 

@@ -18,8 +18,9 @@ export const leaseTtlSecondsMax = 9_000_000_000;
  */
 export const leaseTtlSecondsMin = 2;
 
-/** The number of keys whose compacted history is removed with each applied command. This takes a few milliseconds. */
+/** One slice of the scrubber visits this many keys, and removes this many revisions, at most. It takes a few milliseconds. */
 export const scrubKeysPerApply = 2_000;
+export const scrubRevisionsPerApply = 2_000;
 
 /**
  * The number of revisions that are replayed to lagging watches before yielding to the event loop. This takes

@@ -270,7 +270,7 @@ export class MvccStore {
 
   #executorOf(state: State): CommandExecutor {
     const events = { watches: this.#watches, leases: this.#leaseObservers, auth: this.#authObservers };
-    return new CommandExecutor(state, events, this.counts);
+    return new CommandExecutor(state, events, this.counts, this.#defer);
   }
 
   #readable(): State {

@@ -44,7 +44,7 @@ test('the hashes equal those of the released versions, which run beside this one
   let sum = 0;
   for (let step = 0; step < 3_000; step++) {
     replica.apply(randomCommand(random, replica.store.revision));
-    sum += (await replica.store.hash()).hash;
+    sum += (await replica.finish(replica.store.hash())).hash;
   }
   assert.deepEqual([replica.store.revision, sum], [944, 6_424_113_209_641]);
 });

@@ -1,6 +1,6 @@
 import type { BackendChange } from './backend.js';
 import type { StoreCounts } from './counts.js';
-import { scrubKeysPerApply } from './limits.js';
+import { scrubKeysPerApply, scrubRevisionsPerApply } from './limits.js';
 import { revisionKey } from './record.js';
 import type { State } from './state.js';
 
@@ -12,21 +12,30 @@ import type { State } from './state.js';
 export class Scrubber {
   readonly #state: State;
   readonly #counts: StoreCounts;
+  readonly #defer: (work: () => void) => void;
+  #hasYielded = true;
   #target = -1;
   #resumeAt = '';
 
-  constructor(state: State, counts: StoreCounts) {
+  constructor(state: State, counts: StoreCounts, defer: (work: () => void) => void) {
     this.#state = state;
     this.#counts = counts;
+    this.#defer = defer;
   }
 
   /**
-   * Trims the compacted history of the next batch of keys.
+   * Trims the compacted history of the next batch of keys. It does so once per turn of the event loop, in which a
+   * busy member applies hundreds of commands.
    * @returns the backend deletions, to be written with the command being applied
    */
   slice(): BackendChange[] {
     const state = this.#state;
-    if (state.scrubbedRevision >= state.compactRevision) return [];
+    if (state.scrubbedRevision >= state.compactRevision || !this.#hasYielded) return [];
+    this.#hasYielded = false;
+    this.#defer(() => {
+      this.#hasYielded = true;
+    });
+
     if (this.#target < state.compactRevision) {
       this.#target = state.compactRevision;
       this.#resumeAt = '';
@@ -40,14 +49,15 @@ export class Scrubber {
         next = history.key;
         return false;
       }
-      for (const { main, sub, bytes } of history.compact(this.#target)) {
+      for (const { main, sub, bytes } of history.compact(this.#target, scrubRevisionsPerApply - removals.length)) {
         removals.push({ key: revisionKey(main, sub), value: undefined });
         state.bytes -= bytes;
         state.changes--;
         this.#counts.scrubbed++;
       }
       if (history.length === 0) gone.push(history.key);
-      return true;
+      if (removals.length === scrubRevisionsPerApply) next = history.key;
+      return next === undefined;
     });
     for (const key of gone) state.index.delete(key);
     if (next === undefined) state.scrubbedRevision = this.#target;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Command, encodeCommand, MemoryBackend, MvccStore } from './index.js';
-import { hashSlice } from './limits.js';
+import { hashSlice, scrubRevisionsPerApply } from './limits.js';
+import { Replica } from './testing/replica.js';
 
 class CountingBackend extends MemoryBackend {
   bytesRead = 0;
@@ -57,4 +58,34 @@ test('a keys-only range reads no value, and returns all other fields', () => {
     assert.deepEqual(store.range({ ...request, keysOnly: true }).kvs, expected);
     assert.equal(backend.bytesRead, 0);
   }
+});
+
+/** A compacted key whose history takes three slices to remove, of which one is done. */
+function withLongHistory(): Replica {
+  const replica = new Replica();
+  for (let i = 0; i < 2.5 * scrubRevisionsPerApply; i++) replica.put('lease');
+  replica.compact();
+  return replica;
+}
+
+test('a long history is removed one slice per turn of the event loop, however many commands are applied', () => {
+  const replica = withLongHistory();
+  for (const removed of [scrubRevisionsPerApply, 2 * scrubRevisionsPerApply, 2.5 * scrubRevisionsPerApply - 1]) {
+    for (let i = 0; i < 5; i++) replica.put('other');
+    assert.equal(replica.store.counts.scrubbed, removed);
+    replica.settle();
+  }
+});
+
+test('a restart within the removal of one key’s history leaves none behind', async () => {
+  const replica = withLongHistory();
+  await replica.restart();
+  await replica.finish(replica.store.scrub());
+  assert.equal(replica.store.usage.historyBytes, 0);
+});
+
+test('the hash is unaffected by the removal of the history that it is reading', async () => {
+  const replica = withLongHistory();
+  const [during] = await replica.finish(Promise.all([replica.store.hash(), replica.store.scrub()]));
+  assert.deepEqual(during, await replica.finish(replica.store.hash()));
 });

@@ -13,7 +13,7 @@ import {
   type Write,
 } from '@flotilla/raft';
 import type { DiskWriter } from '../disk/disk-writer.js';
-import { catchUpEntries, flushBytes, flushDelayMs } from '../limits.js';
+import { catchUpEntries, flushDelayMs } from '../limits.js';
 import type { StateMachine } from '../member.js';
 import type { MemberStorage } from '../storage/member-storage.js';
 import type { StagedSnapshot } from '../storage/snapshot-transfer.js';
@@ -321,7 +321,7 @@ export class Driver<S extends StateMachine<unknown>> {
 
   get #isFlushDue(): boolean {
     const { state } = this.#options.storage;
-    return this.#flushDue || this.#snapshotRequests.length > 0 || state.unflushedBytes > flushBytes;
+    return this.#flushDue || this.#snapshotRequests.length > 0 || state.hasFullBatch;
   }
 
   async #runHousekeeping(): Promise<void> {

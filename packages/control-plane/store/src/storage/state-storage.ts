@@ -1,6 +1,7 @@
 import { addChecksum, verifyChecksum } from '../database/checked-value.js';
 import type { Change, Database, Page } from '../database/database.js';
 import { stateKey, stateKeyOffset } from '../database/keys.js';
+import { flushBytes, flushChanges } from '../limits.js';
 import type { Backend, BackendChange, BackendPage } from '../member.js';
 
 /** Unflushed changes, in key order. */
@@ -34,6 +35,11 @@ export class StateStorage implements Backend {
 
   get unflushedBytes(): number {
     return this.#unflushedBytes;
+  }
+
+  /** Whether enough is buffered to flush it without a delay. */
+  get hasFullBatch(): boolean {
+    return this.#unflushedBytes > flushBytes || this.#unflushed.size > flushChanges;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
