@@ -1,3 +1,4 @@
+import { snapshotTurns } from '../limits.js';
 import { partSuffix } from './snapshot-file.js';
 
 /** The cluster and member that scheduled snapshots are named after, how often they are taken, and how many are kept. */
@@ -7,6 +8,8 @@ export interface SchedulePlanOptions {
   readonly memberName: string;
   readonly intervalMs: number;
   readonly retention: number;
+  /** The result of `turnOf`; undefined for a cluster's only member. */
+  readonly turn?: number | undefined;
 }
 
 export interface SchedulePlan {
@@ -39,8 +42,22 @@ export function planSnapshots(names: readonly string[], options: SchedulePlanOpt
   const whole = ours.filter(({ part }) => !part);
   const dead = ours.filter(({ part, wallMs: begun }) => part && begun + intervalMs <= wallMs);
   const newest = ours.find((file) => !dead.includes(file));
-  const waitMs = newest === undefined ? 0 : Math.min(intervalMs, Math.max(0, newest.wallMs + intervalMs - wallMs));
-  return { waitMs, remove: [...whole.slice(retention), ...dead].map(({ name }) => name) };
+  const remove = [...whole.slice(retention), ...dead].map(({ name }) => name);
+  if (newest === undefined) return { waitMs: 0, remove };
+
+  const untilDueMs = Math.min(intervalMs, Math.max(0, newest.wallMs + intervalMs - wallMs));
+  return { waitMs: untilDueMs + untilTurnMs(options, wallMs + untilDueMs), remove };
+}
+
+/**
+ * Keeps members that started together from loading all their disks together. The cycle divides the interval, so a member
+ * that has waited for its turn once is due in its turn from then on.
+ */
+function untilTurnMs({ intervalMs, turn }: SchedulePlanOptions, wallMs: number): number {
+  if (turn === undefined || intervalMs < snapshotTurns.intervalMsMin) return 0;
+  const cycleMs = intervalMs / Math.ceil(intervalMs / snapshotTurns.cycleMsMax);
+  const sinceTurnMs = (wallMs - turn * cycleMs) % cycleMs;
+  return sinceTurnMs < cycleMs * snapshotTurns.turnShare ? 0 : Math.ceil(cycleMs - sinceTurnMs);
 }
 
 interface ParsedName {

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { snapshotBlobBytes } from '../limits.js';
+import { snapshotBlobBytes, snapshotSyncBytes } from '../limits.js';
 import { TrailingDigest } from './trailing-digest.js';
 
 /** Added to the name of a file that is still being written. */
@@ -31,9 +31,14 @@ export async function writeSnapshotFile(path: string, blobs: AsyncIterable<Uint8
 
 async function writeAll(file: FileHandle, blobs: AsyncIterable<Uint8Array>): Promise<void> {
   const digest = new TrailingDigest();
+  let unsyncedBytes = 0;
   for await (const blob of blobs) {
     digest.update(blob);
     await file.writeFile(blob); // Use `writeFile`, because `write` may write only part of the chunk.
+    unsyncedBytes += blob.length;
+    if (unsyncedBytes < snapshotSyncBytes) continue;
+    await file.datasync();
+    unsyncedBytes = 0;
   }
   digest.verify();
   await file.sync();

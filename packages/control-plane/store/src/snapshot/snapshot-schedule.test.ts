@@ -48,6 +48,26 @@ test('planSnapshots uses the existing file names to decide when the next snapsho
   }
 });
 
+test('members that saved together take turns from then on, and keep the interval', () => {
+  for (const intervalMs of [7 * 3_600_000, 25 * 60_000]) {
+    const times = [0, 1 / 3, 2 / 3].map((turn) => {
+      const waitMs = (savedMs: number, wallMs: number) =>
+        planSnapshots([snapshotName(options, savedMs)], { ...options, intervalMs, turn }, wallMs).waitMs;
+      const nextMs = now + waitMs(now, now);
+      assert.ok(nextMs >= now + intervalMs && nextMs <= now + intervalMs + 600_000);
+      assert.equal(waitMs(now, nextMs + 2_000), 0, 'a late timer keeps its turn');
+      assert.equal(waitMs(nextMs, nextMs), intervalMs);
+      return nextMs;
+    });
+    const [first = 0, second = 0, third = 0] = times.sort((a, b) => a - b);
+    assert.ok(Math.min(second - first, third - second) > 120_000);
+  }
+});
+
+test('the first snapshot waits for no turn', () => {
+  for (const turn of [0, 1 / 2]) assert.equal(planSnapshots([], { ...options, turn }, now).waitMs, 0);
+});
+
 function start(t: TestContext, schedule: { dir?: string; log?: Logger; member?: FakeMember; clock?: ManualClock } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-schedule-'));
   const {

@@ -5,6 +5,7 @@ import type { MvccStore } from '@flotilla/mvcc';
 import { snapshotRetryMs } from '../limits.js';
 import type { Member } from '../member.js';
 import { formatId } from '../membership/ids.js';
+import { turnOf } from '../membership/turn.js';
 import { encodeSnapshot } from './encode-snapshot.js';
 import { planSnapshots, type SchedulePlanOptions, snapshotName } from './schedule-plan.js';
 import { writeSnapshotFile } from './snapshot-file.js';
@@ -48,7 +49,8 @@ export function startSnapshotSchedule(member: Member<MvccStore>, schedule: Snaps
  */
 async function saveIfDue(member: Member<MvccStore>, schedule: SnapshotSchedule, clock: Clock, log: Logger): Promise<number> {
   const { dir, intervalMs, retention } = schedule;
-  const options = { clusterId: formatId(member.clusterId), memberName: member.name, intervalMs, retention };
+  const turn = member.members().length > 1 ? turnOf(member) : undefined;
+  const options = { clusterId: formatId(member.clusterId), memberName: member.name, intervalMs, retention, turn };
   await mkdir(dir, { recursive: true, mode: 0o700 });
   const { waitMs } = await pruneSnapshots(dir, options, clock);
   if (waitMs > 0) return waitMs;
