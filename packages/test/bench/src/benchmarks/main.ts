@@ -8,6 +8,7 @@ import { benchCompose } from './compose.js';
 import { benchDns } from './dns/bench-dns.js';
 import { benchGateway } from './gateway/bench-gateway.js';
 import { benchGrowth } from './growth/bench-growth.js';
+import { benchHousekeeping } from './housekeeping/bench-housekeeping.js';
 import { benchIdleMachine } from './idle-machine.js';
 import { benchLeaks } from './leaks.js';
 import { benchLimits } from './limits.js';
@@ -32,6 +33,7 @@ const benchmarks = [
   benchDns,
   benchGateway,
   benchGrowth,
+  benchHousekeeping,
   benchIdleMachine,
   benchIdleNode,
   benchLeaks,
