@@ -159,7 +159,7 @@ test('a changed Ingress or Service causes only the affected Ingresses to be chec
   assert.deepEqual(checked, ['i3', 'i4']);
 });
 
-test('a new gateway confirms only the older Ingresses that it serves without a problem', async () => {
+test('a new gateway confirms only the older Ingresses that it serves without a problem', async (t) => {
   const usual = { path: '/', service: 's', className: 'a', day: 1 };
   const repaired = ingress('repaired', ['a.test'], usual);
   const all = [
@@ -171,6 +171,8 @@ test('a new gateway confirms only the older Ingresses that it serves without a p
   const ingresses = new Map(all.map((object) => [keyOf(object), { ...object, spec: { ...object.spec, tls: [] } }]));
   const live = open({ ingresses, services: new Set(['s']), classes: [classNamed('a')] });
   await live.apply();
-  await live.reporter.confirmAccepted(live.configuration, Date.parse(repaired.metadata.creationTimestamp) + 1, async () => true);
+  const pause = t.mock.fn(async () => true);
+  await live.reporter.confirmAccepted(live.configuration, Date.parse(repaired.metadata.creationTimestamp) + 1, pause);
   assert.deepEqual(live.accepted, ['n/repaired Accepted']);
+  assert.equal(pause.mock.callCount(), 2, 'it does not wait for the foreign or the later Ingress');
 });

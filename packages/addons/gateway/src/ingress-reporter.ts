@@ -95,14 +95,15 @@ export class IngressReporter {
    * Ends the rejections that an earlier gateway may have reported. A node's gateway may not read events, so it confirms every
    * object that it accepts.
    * @param startedMs when this gateway started; it knows the problems of all later objects
-   * @param pause waits before each object, and returns false to stop
+   * @param pause waits between the objects to confirm, and returns false to stop
    */
   async confirmAccepted(configuration: Source, startedMs: number, pause: () => Promise<boolean>): Promise<void> {
     const isOlder = ({ metadata }: Persisted) => Date.parse(metadata.creationTimestamp) <= startedMs;
     for (const key of [...this.#reported.keys()]) {
-      if (!(await pause())) return;
       const ingress = configuration.ingress(key)?.compiled?.ingress;
-      if (ingress !== undefined && isOlder(ingress)) this.#ingressEvents.confirm(key, ingress);
+      if (ingress === undefined || !isOlder(ingress)) continue;
+      this.#ingressEvents.confirm(key, ingress);
+      if (!(await pause())) return;
     }
     const { plan } = configuration;
     for (const object of [...parentsIn(plan), ...plan.routes.map(({ route }) => route)].filter(isOlder)) {
