@@ -12,6 +12,8 @@ export const remoteRoomCheckBytes = 64 * 2 ** 20;
 /** How long a failed upload waits for the kubelet to delete it. */
 export const cancelUploadMs = 10_000;
 export const pageItems = 100;
+/** The pages that a backup reads. `itemsMax` is low, because large objects can follow small ones without notice. */
+export const exportPage = { bytes: 2 * 2 ** 20, itemsFirst: 4, itemsMax: 32 } as const;
 /** The size limits of one store transaction during a restore, within etcd's defaults of 128 operations and 1.5 MiB. */
 export const importBatch = { keys: 100, bytes: 512 * 1_024 } as const;
 /**

@@ -1,9 +1,10 @@
 import { jsonText, type KubernetesObject, type Persisted, parseJson } from '@flotilla/api';
 import type { ValueCipher } from '@flotilla/apiserver/value-cipher';
 import { ConfigError, errorMessage } from '@flotilla/base';
-import { type KeyValueStore, prefixEnd, usingReserve } from '@flotilla/store-client';
+import { type KeyValue, type KeyValueStore, prefixEnd, usingReserve } from '@flotilla/store-client';
 import { readRange } from '@flotilla/store-client/internal/read-range.js';
 import { pageItems } from '../limits.js';
+import { nextPageLimit } from './page-limit.js';
 
 export const defaultPrefix = '/registry';
 
@@ -51,7 +52,8 @@ export class Registry {
   }> {
     const prefix = this.fullKey('');
     const span = { key: prefix, rangeEnd: prefixEnd(prefix) };
-    for await (const { kvs, deleted, revision } of readRange(this.store, span, { pageLimit: () => pageItems })) {
+    const pageLimit = (previous: readonly KeyValue[]) => nextPageLimit(previous.map(({ value }) => value.length));
+    for await (const { kvs, deleted, revision } of readRange(this.store, span, { pageLimit })) {
       const lasting = kvs.filter(({ lease }) => lease === 0n);
       const entries = lasting.map(({ key, value }) => ({ key: this.#shortKey(key), value: Buffer.from(value) }));
       yield { entries, deleted: deleted.map((key) => this.#shortKey(key)), revision };

@@ -1,8 +1,9 @@
 import { apiVersionOf, hasReason, resourceTypes, StatusError } from '@flotilla/api';
 import { type ApiClient, discover, type ServedResource } from '@flotilla/client';
+import { nextPageLimit } from '../access/page-limit.js';
 import type { BackupOmission } from '../archive/format.js';
 import { jsonLine } from '../archive/json-lines.js';
-import { discoveryTimeoutMs, pageItems } from '../limits.js';
+import { discoveryTimeoutMs } from '../limits.js';
 import { printable } from '../reporter.js';
 
 /**
@@ -25,9 +26,12 @@ export async function* exportObjects(client: ApiClient, note: (note: BackupOmiss
   for (const type of resources.filter(isExported)) {
     try {
       let next: string | undefined;
+      let limit = nextPageLimit([]);
       do {
-        const { items, metadata } = await listPage(client, type, next);
-        for (const item of items) yield jsonLine({ ...item, apiVersion: apiVersionOf(type), kind: type.kind });
+        const { items, metadata } = await listPage(client, type, limit, next);
+        const lines = items.map((item) => jsonLine({ ...item, apiVersion: apiVersionOf(type), kind: type.kind }));
+        yield* lines;
+        limit = nextPageLimit(lines.map(({ length }) => length));
         next = metadata.continue;
       } while (next);
     } catch (error) {
@@ -41,13 +45,13 @@ export async function* exportObjects(client: ApiClient, note: (note: BackupOmiss
  * A busy store compacts its history early, which can expire a token within seconds. The list then continues at the newest revision.
  * The export has no single revision anyway, because it lists one resource after another.
  */
-async function listPage(client: ApiClient, type: ServedResource, token: string | undefined) {
+async function listPage(client: ApiClient, type: ServedResource, limit: number, token: string | undefined) {
   const resource = client.resource(type);
   try {
-    return await resource.list({ limit: pageItems, ...(token && { continue: token }) });
+    return await resource.list({ limit, ...(token && { continue: token }) });
   } catch (error) {
     if (!hasReason(error, 'Expired') || error.continueToken === undefined) throw error;
-    return resource.list({ limit: pageItems, continue: error.continueToken });
+    return resource.list({ limit, continue: error.continueToken });
   }
 }
 
