@@ -101,6 +101,7 @@ async function compareInRound(options: SelfCheckOptions, round: HashRound): Prom
   if (length <= 1) return length === 1 ? 'agrees' : 'unknown';
 
   const { id, revision } = round;
+  log.info({ revision }, 'comparing the hashes of the members');
   const own = { ...(await rounds.hash(round)), revision, memberId: member.id };
   const verdict = compare(options, own, await fetchPeerHashesInTurn(options, revision, id));
   log.info({ revision, verdict }, 'compared the hashes of the members');

@@ -213,7 +213,11 @@ export class ClientService {
     }
     if (this.#liveQuota !== undefined) return;
     const bytes = spaceNeeded(command);
-    if (bytes === 0 || this.quotaBytes === 0 || this.store.bytes + bytes < this.quotaBytes) return;
+    const fits = () => bytes === 0 || this.quotaBytes === 0 || this.store.bytes + bytes < this.quotaBytes;
+    if (fits()) return;
+    // Compacted history counts until later commands remove it, and an idle store applies none.
+    await this.store.scrub();
+    if (fits()) return;
     await this.#alarms.raise('no-space', undefined, quotaAdvice);
     throw storeErrors.noSpace();
   }

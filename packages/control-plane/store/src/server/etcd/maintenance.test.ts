@@ -80,6 +80,15 @@ test('accepts a put when the command that disarms NOSPACE is committed but not y
   assert.equal(response.status, 200);
 });
 
+test('compacted history that is not removed yet raises no NOSPACE', async (t) => {
+  const { put, member } = await serve(t, 2_000);
+  const command = encodeCommand({ put: { key: Buffer.from('a'), value: Buffer.from('v') } });
+  await Promise.all(Array.from({ length: 5_000 }, () => member.propose(command)));
+  await member.propose(encodeCommand({ compact: { revision: member.store.revision } }));
+  assert.ok(member.store.bytes > 2_000);
+  assert.deepEqual(await put('x'), {});
+});
+
 test('a put beyond the quota raises NOSPACE for the member that received it', async (t) => {
   const { put, member, alarm, post } = await serve(t, 2_000);
   assert.deepEqual(await put('x'.repeat(1_000)), {});
