@@ -16,7 +16,8 @@ const fixes: Readonly<Record<string, string>> = {
   AccountUnusable: `Have a new account registered, with "kubectl -n ${acmeNames.namespace} delete secret ${acmeNames.account}". Then retry:`,
   ExternalAccountRequired: 'This CA needs external account binding: use cert-manager, or another server.',
   UserActionRequired: "Follow the CA's link, usually to accept new terms of service. Then retry:",
-  SecretConflict: 'Name another Secret, or delete that one if nothing else uses it. Then retry:',
+  SecretConflict:
+    'Put your own certificate in its keys tls.crt and tls.key, or name a Secret that does not exist yet. Then retry:',
   WrongClock: 'Correct the clocks of the control planes.',
   ValidationFailed: "Point the hostname's A and AAAA records at the gateway, and open port 80 to the internet. Then retry:",
   ServerUnavailable: 'Check the settings "server" and "caBundle", and that the control planes can reach that server. Then retry:',

@@ -115,6 +115,23 @@ test('Secrets of users, of cert-manager and of other classes are left alone', as
   assert.match(records('a', 'message').join(), /^Secret opaque exists with the type Opaque[^:]*$/);
 });
 
+test('an Opaque Secret is no conflict once it has a certificate, and gets an order only after its deletion', async (t) => {
+  const { cluster, client, ingress, orders, settle, records } = setUp(t);
+  const secrets = client.resource(resourceTypes.secrets);
+  cluster.storage.create(kinds.secrets, 'a', { metadata: { name: 'bought' } });
+  ingress('a', 'bought', ['bought.test']);
+  await settle();
+  assert.equal(records('a').length, 1);
+
+  await secrets.patch('bought', { data: { 'tls.crt': btoa('crt'), 'tls.key': btoa('key') } }, { namespace: 'a', type: 'merge' });
+  await cluster.sleep(120_000);
+  assert.deepEqual([records('a'), orders], [[], []]);
+
+  await secrets.delete('bought', { namespace: 'a' });
+  await cluster.sleep(120_000).then(settle);
+  assert.deepEqual(orders, ['bought.test']);
+});
+
 test("a namespace gets no certificate for another's hostname, even through an older Ingress or after a restart", async (t) => {
   const { cluster, ingress, setHosts, orders, settle, records, restart } = setUp(t);
   ingress('older', 'web', ['older.test']);

@@ -18,12 +18,14 @@ import type { RenewalWindows } from './renewal-windows.js';
 import type { CertificateRequest } from './requests.js';
 import { isScheduled, type Renewal, renewalOf } from './secrets.js';
 import type { AcmeSettings } from './settings.js';
+import type { UntypedCertificates } from './untyped-certificates.js';
 
 export interface ReconcileDeps {
   /** The certificates that are wanted now; undefined until the caches have synced. */
   requests(): readonly CertificateRequest[] | undefined;
   readonly settings: AcmeSettings | AcmeError;
   readonly secrets: Informer<Secret>;
+  readonly untyped: UntypedCertificates;
   readonly records: Informer<ConfigMap>;
   readonly issuer: Issuer;
   readonly windows: RenewalWindows;
@@ -49,12 +51,16 @@ export async function reconcileCertificates(deps: ReconcileDeps): Promise<number
     return { request, secret, renewal: renewalOf(secret, request.hosts, server, windows.infoOf) };
   });
   let nextMs = nowMs + resyncMs;
-  for (const { request, renewal } of timed.sort((a, b) => byUrgency(a.renewal, b.renewal))) {
+  for (const { request, secret, renewal } of timed.sort((a, b) => byUrgency(a.renewal, b.renewal))) {
     const dueMs = renewal.atMs;
     if (dueMs > nowMs) {
       nextMs = Math.min(nextMs, dueMs);
       continue;
     }
+    // If this Secret cannot be read, the other requests go on. Its own order reads it again, and records the error.
+    const isUsersOwn = secret === undefined && (await deps.untyped.has(request, signal).catch(() => false));
+    if (isUsersOwn) continue;
+
     const key = joinKey(request.namespace, recordName(request));
     unused.delete(key);
     try {

@@ -27,6 +27,7 @@ import { reconcileCertificates } from './reconcile.js';
 import { type FetchRenewalInfo, RenewalWindows } from './renewal-windows.js';
 import { certificateRequests } from './requests.js';
 import { parseSettings } from './settings.js';
+import { UntypedCertificates } from './untyped-certificates.js';
 
 const gatewayApiGroup = 'gateway.networking.k8s.io';
 
@@ -51,7 +52,8 @@ export async function runAcme(
   const budget = new OrderBudget({ client, secrets, hostsOutside, trustsNamespaces, recorder, signal });
   const windows = new RenewalWindows({ fetch: renewalInfo, clock, log, signal });
   const issuer = new Issuer({ client, order, budget, windows, signal });
-  const deps = { secrets, records, issuer, windows, recorder, clock, log, signal };
+  const untyped = new UntypedCertificates(client);
+  const deps = { secrets, untyped, records, issuer, windows, recorder, clock, log, signal };
   let times: ClaimTimes | undefined;
   const requests = () => {
     if (!caches.hasSynced()) return undefined;
