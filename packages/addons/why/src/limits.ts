@@ -30,7 +30,7 @@ export const diskTimeoutMs = 2_000;
 export const fullDisk = { bytes: 256 * 1024 * 1024, inodes: 1_000, fraction: 0.02 };
 /** The timeout of the API read that confirms a loss of quorum after every store member has failed its health probe. */
 export const quorumReadTimeoutMs = 3_000;
-/** How long a `NotEnforced` or `NetworkOverlap` event counts. A proxy repeats it every ten minutes while it applies. */
+/** How long a proxy's event, such as `NotEnforced`, counts. The proxy repeats it every ten minutes while it applies. */
 export const notEnforcedSeconds = 900;
 /** The used part of a disk or of the store's quota from which there is a warning. Kubelets evict pods from 85 %. */
 export const warnAboveFraction = 0.8;
@@ -57,3 +57,7 @@ export const slowSettlingSeconds = 300;
 export const eventsShownMax = 3;
 /** How Leases that look abandoned are watched for a renewal. Kubelets renew theirs every 10 s, and a busy one is late. */
 export const leaseWatch = { polls: 15, intervalMs: 1_000 } as const;
+/** How long a Job's pods may queue before one has succeeded. Pods that wait for each other never finish unless all fit. */
+export const firstCompletionSeconds = 3_600;
+/** How long the pods of a lost node stay, with the default toleration. */
+export const lostPodSeconds = 350;

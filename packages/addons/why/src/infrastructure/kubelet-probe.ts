@@ -1,4 +1,5 @@
 import { isReady, type Node, type NodeCondition, type Persisted, probeConditions, resourceTypes } from '@flotilla/api';
+import { isLost } from '@flotilla/api/internal/lost-nodes.js';
 import { type Finding, finding } from '../finding.js';
 import type { View } from '../view.js';
 
@@ -10,6 +11,7 @@ function failure({ status }: Node, reason: string): NodeCondition | undefined {
 
 /** Whether the node has missed heartbeats, and sent none since. It stays Ready until the grace period is over. */
 export function isSilent(view: View, node: Persisted<Node>): boolean {
+  if (isLost(node)) return true;
   const result = failure(node, 'NoHeartbeat');
   if (result === undefined) return false;
   const renewTime = view.get(resourceTypes.leases, 'kube-node-lease', node.metadata.name)?.spec?.renewTime;

@@ -1,5 +1,6 @@
 import { type CronJob, type Job, type Persisted, podIsTerminal, resourceTypes } from '@flotilla/api';
-import { type Analysis, attributeTo, type Finding, finding } from '../finding.js';
+import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.js';
+import { excuseQueue } from '../pods/job-queue.js';
 import { rejectionOf } from '../pods/rejection.js';
 import { patchCommand } from '../text.js';
 import { conditionOf, isRecent, type View } from '../view.js';
@@ -45,13 +46,13 @@ export function analyseJob(view: View, job: Persisted<Job>): Analysis {
     ...own.filter((pod) => !hasRecovered && pod.status?.phase === 'Failed').slice(0, 1),
   ];
   const findings = [
-    ...rejectionOf(view, job),
+    ...excuseQueue(view, job, rejectionOf(view, job)),
     ...attributeTo(
       job,
       relevant.flatMap((pod) => analysePod(view, pod).findings),
     ),
   ];
-  if (findings.length === 0 && failed !== undefined) {
+  if (!findings.some(isProblem) && failed !== undefined) {
     const fix = 'Its pods are gone. Use restartPolicy: Never to keep failed pods and their logs, and run it again.';
     findings.push(
       finding(job, { reason: failed.reason ?? 'JobFailed', cause: `Job ${metadata.name} has failed: ${failed.message}`, fix }),

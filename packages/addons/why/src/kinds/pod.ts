@@ -3,11 +3,13 @@ import { type Analysis, attributeTo, type Finding, finding, isProblem } from '..
 import { nodeDown } from '../infrastructure/node.js';
 import { failingUnmount, missingVolumeData } from '../infrastructure/volume.js';
 import { containerProblems } from '../pods/containers.js';
+import { excuseQueue, jobOf } from '../pods/job-queue.js';
 import { missingNode } from '../pods/missing-node.js';
 import { missingReferences } from '../pods/references.js';
 import { preparationProblems } from '../pods/resource-claims.js';
 import { schedulingProblems } from '../pods/scheduling.js';
 import { nodeShortageFix } from '../pods/start-advice.js';
+import { originalOf, pendingSubstitute } from '../pods/substitutes.js';
 import { unexplainedPod } from '../pods/unexplained.js';
 import { kubectlOn, listText } from '../text.js';
 import { conditionOf, eventTime, isRecent, lastWarning, type View } from '../view.js';
@@ -31,7 +33,7 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   if (unmount.length > 0 && node !== null) return down.length > 0 ? down : unmount;
   if (status?.phase === 'Succeeded') return [];
   if (status?.phase === 'Failed') return status.reason === undefined ? containerProblems(view, pod) : [failed(view, pod)];
-  if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? schedulingProblems(view, pod) : [];
+  if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? unscheduled(view, pod) : [];
   if (node === null) return missingNode(view, pod);
   if (down.length > 0) return down;
   const claims = preparationProblems(view, pod);
@@ -46,6 +48,15 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const containers = containerProblems(view, pod);
   const known = containers.length === 0 && status?.phase === 'Running' ? unmetGates(view, pod) : containers;
   return known.some(isProblem) ? known : [...known, ...unexplainedPod(view, pod)];
+}
+
+function unscheduled(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  const obstacles = schedulingProblems(view, pod);
+  const original = originalOf(view, pod);
+  if (original !== undefined) return pendingSubstitute(view, pod, original, obstacles);
+
+  const job = jobOf(view, pod);
+  return job === undefined ? obstacles : excuseQueue(view, job, obstacles);
 }
 
 function failed(view: View, pod: Persisted<Pod>): Finding {

@@ -13,6 +13,7 @@ import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.js';
 import { rejectionOf } from '../pods/rejection.js';
 import { replacementBackoff } from '../pods/replacement-backoff.js';
+import { withheldSubstitute } from '../pods/substitutes.js';
 import { unexplainedShortage } from '../pods/unexplained.js';
 import { kubectl, kubectlOn, labelsText } from '../text.js';
 import { type Condition, conditionOf, type View } from '../view.js';
@@ -33,19 +34,24 @@ function ownPods(
   const owned = ownedBy(view, resourceTypes.pods, owner);
   const pods = owned.filter((pod) => !podIsTerminal(pod));
   const live = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const rejected = live.length < wanted ? [...rejectionOf(view, owner), ...replacementBackoff(view, owner, owned)] : [];
+  const rejected = countReplicas(live) < wanted ? [...rejectionOf(view, owner), ...replacementBackoff(view, owner, owned)] : [];
   return {
     owned,
-    // A pod and its substitute are one replica.
-    ready: new Set(live.filter(isReady).map((pod) => substitutedUid(pod) ?? pod.metadata.uid)).size,
+    ready: countReplicas(live.filter(isReady)),
     findings: [
       ...rejected,
       ...attributeTo(
         owner,
         pods.flatMap((pod) => analysePod(view, pod).findings),
       ),
+      ...withheldSubstitute(view, owner, live),
     ],
   };
+}
+
+/** A pod and its substitute are one replica. */
+function countReplicas(pods: readonly Persisted<Pod>[]): number {
+  return new Set(pods.map((pod) => substitutedUid(pod) ?? pod.metadata.uid)).size;
 }
 
 function summaryOf({ kind, metadata }: Persisted, ready: number, wanted: number): string {

@@ -1,0 +1,60 @@
+import { isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { isLost, substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { asNormal, attributeTo, type Finding, finding } from '../finding.js';
+import { nodeDown } from '../infrastructure/node.js';
+import { lostPodSeconds } from '../limits.js';
+import { eventTime, isRecent, lastWarning, type View } from '../view.js';
+import { workloadCommand, workloadScope } from '../workloads.js';
+
+/** The replica for which this pod is a substitute. Once that is evicted, the pod is an ordinary replica. */
+export function originalOf(view: View, pod: Persisted<Pod>): Persisted<Pod> | undefined {
+  const uid = substitutedUid(pod);
+  if (uid === undefined) return undefined;
+  const pods = view.list(resourceTypes.pods, pod.metadata.namespace);
+  return pods?.find(({ metadata }) => metadata.uid === uid && metadata.deletionTimestamp === undefined);
+}
+
+/** A substitute runs only where there is spare room. If it finds none, the problem is still the lost node. */
+export function pendingSubstitute(
+  view: View,
+  pod: Persisted<Pod>,
+  original: Persisted<Pod>,
+  obstacles: readonly Finding[],
+): readonly Finding[] {
+  const node = nodeOf(view, original);
+  const lost = node ? attributeTo(pod, nodeDown(view, node)) : [];
+  const role = `It is a substitute for pod ${original.metadata.name} on node ${original.spec.nodeName}, and is deleted if that pod serves again.`;
+  return [...lost, ...obstacles.map((found) => asNormal({ ...found, evidence: [...found.evidence, role] }))];
+}
+
+/** @param live the owner's pods that are neither terminal nor being deleted */
+export function withheldSubstitute(view: View, owner: Persisted, live: readonly Persisted<Pod>[]): readonly Finding[] {
+  const reason = 'NoQuotaForSubstitute';
+  const substituted = new Set(live.map(substitutedUid));
+  const waiting = live.find((pod) => !substituted.has(pod.metadata.uid) && mayBeOnLostNode(view, pod));
+  if (waiting === undefined) return [];
+  const event = lastWarning(view, owner, new RegExp(`^${reason}$`));
+  if (event === undefined || !isRecent(view, eventTime(event), lostPodSeconds)) return [];
+
+  return [
+    finding(owner, {
+      reason,
+      scope: workloadScope(view, waiting),
+      cause: `Pod ${waiting.metadata.name} on the lost node ${waiting.spec.nodeName} gets no substitute, because a ResourceQuota counts it`,
+      evidence: [`Event ${reason}: a substitute could use up the quota that another pod needs.`],
+      fix: "Wait: it is replaced about six minutes after the node's last heartbeat. To replace such pods sooner, give their template a toleration of node.kubernetes.io/unreachable with a lower tolerationSeconds.",
+      command: workloadCommand(view, waiting, 'edit'),
+    }),
+  ];
+}
+
+/** The user of one namespace may not read Nodes, and sees only that the pod has become unready. */
+function mayBeOnLostNode(view: View, pod: Pod): boolean {
+  const node = nodeOf(view, pod);
+  if (node === undefined) return pod.status?.phase === 'Running' && !isReady(pod);
+  return node !== null && isLost(node);
+}
+
+function nodeOf(view: View, { spec }: Pod) {
+  return spec.nodeName ? view.get(resourceTypes.nodes, undefined, spec.nodeName) : null;
+}
