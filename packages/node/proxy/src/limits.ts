@@ -65,7 +65,7 @@ export const affinityEntryCost = 25;
 /** nftables rules for one direction of one NetworkPolicy. More would delay the updates of all other policies. */
 export const policyRulesMax = 10_000;
 
-/** How often a `NotEnforced` or `NetworkOverlap` event is repeated. Events expire, and `flotilla why` reports only recent ones. */
+/** How often an event such as `NotEnforced` is repeated. Events expire, and `flotilla why` reports only recent ones. */
 export const notEnforcedRepeatMs = 600_000;
 
 /** Probes of this node's DNS server and gateway. The period is below the second for which a stopping one keeps serving. */

@@ -14,7 +14,7 @@ import { type Rule, type RuleKind, ruleKey } from './plan/rule.js';
 import { Unreachable } from './plan/unreachable.js';
 import type { HealthPorts } from './service-health/health-ports.js';
 import { planServiceHealth } from './service-health/plan-service-health.js';
-import { type EmitWarning, type Warning, WarningReporter } from './warnings.js';
+import { type EmitWarning, type FollowUp, type Warning, WarningReporter } from './warnings.js';
 
 export interface ProxierDeps {
   readonly services: Pick<ObjectReader<Service>, 'list'>;
@@ -37,6 +37,7 @@ export interface ProxierDeps {
   /** Called when the kernel translates by these rules. */
   readonly onTranslating?: (rules: readonly Rule[], unreachable: Unreachable) => void;
   readonly warn: EmitWarning;
+  readonly followUp?: FollowUp;
   readonly log: Logger;
 }
 
@@ -59,7 +60,7 @@ export class Proxier {
 
   constructor(deps: ProxierDeps) {
     this.#deps = deps;
-    this.#warnings = new WarningReporter(deps.warn, deps.log);
+    this.#warnings = new WarningReporter(deps.warn, deps.log, deps.followUp);
   }
 
   /** @returns false if a rule or health check port failed, so that the sync should be retried */

@@ -15,6 +15,7 @@ import { blockingPolicies } from '../network-policies.js';
 import { closestName, count, flag, kubectl, kubectlOn, labelsText, listText, patchCommand } from '../text.js';
 import { conditionOf, isRecent, lastWarning, secondsSince, type View } from '../view.js';
 import { controllerOf, workloadOf } from '../workloads.js';
+import { heldPorts } from './held-ports.js';
 import { analysePod } from './pod.js';
 import { analyseDeployment, analyseReplicated } from './workload.js';
 
@@ -28,7 +29,7 @@ export function analyseService(view: View, service: Persisted<Service>): Analysi
   );
   return {
     summary: `Service ${metadata.name} has ${ready === undefined ? 'an unknown number of endpoints' : count(ready, 'ready endpoint')}.`,
-    findings: [...backends, ...noAddress(view, service)],
+    findings: [...backends, ...noAddress(view, service), ...heldPorts(view, service, podsOf(view, service) ?? [])],
   };
 }
 

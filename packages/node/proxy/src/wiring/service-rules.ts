@@ -116,7 +116,7 @@ export class ServiceRules {
   }
 
   #createProxier(avoidance: Avoidance): Proxier {
-    const { options, config, context, informers, optional, warn } = this.#node;
+    const { options, config, context, informers, optional, warn, recorder } = this.#node;
     let opensBothFamilies: (() => boolean) | undefined;
     return new Proxier({
       ...informers,
@@ -135,6 +135,11 @@ export class ServiceRules {
       unreachable: () => avoidance.unreachable(),
       onTranslating: (rules, unreachable) => avoidance.applied(rules, unreachable),
       warn,
+      followUp: {
+        reason: 'SyncLoadBalancerFailed',
+        clock: context.clock,
+        resolved: (service, message) => recorder.normal(service, 'Resolved', `No longer applies: ${message}`),
+      },
       log: context.log,
     });
   }
