@@ -8,11 +8,13 @@ import type { Warning } from './warnings.js';
 export type ReportOutput = readonly (string | readonly Readonly<Record<string, string>>[])[];
 
 /** A report as text. The first line is the first cause, or the summary if nothing is wrong. */
-export function renderReport({ summary, findings, skipped, placement = [] }: Report): ReportOutput {
+export function renderReport({ summary, findings, skipped, checkedNothing, placement = [] }: Report): ReportOutput {
+  // The summary then says it all, and one refusal is enough to show who the user is.
+  const reasons = checkedNothing === true ? skipped.slice(0, 1) : skipped;
   const lines = [
     ...findings.flatMap((finding) => [...findingLines(finding), '']),
     summary,
-    ...skipped.map((reason) => `Not checked: ${reason}`),
+    ...reasons.map((reason) => `Not checked: ${reason}`),
   ];
   return [...lines.map(printable), ...(placement.length === 0 ? [] : [placement.map(placementRow)])];
 }

@@ -1,9 +1,9 @@
-import { apiVersionOf, type Persisted, type Pod, type ResourceNames } from '@flotilla/api';
+import { apiVersionOf, type Persisted, type Pod, type ResourceNames, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { analyseCluster, analyseInfrastructure, analyseObject } from './analysers.js';
+import { analyseCluster, analyseInfrastructure, analyseObject, analysers } from './analysers.js';
 import { analyseConnection } from './connection.js';
-import { type Analysis, type Finding, type ObjectRef, refOf } from './finding.js';
+import { type Analysis, type Finding, group, type ObjectRef, refOf } from './finding.js';
 import { learnerProblems, storeQuorumProblems } from './infrastructure/store.js';
 import { slowDiskProblems } from './infrastructure/store-capacity.js';
 import type { Backend } from './kinds/backend.js';
@@ -21,6 +21,8 @@ export interface Report extends Analysis {
   readonly object?: ObjectRef;
   /** What could not be checked with the user's permissions. */
   readonly skipped: readonly string[];
+  /** Set if those permissions allowed no check at all, so that the lack of findings means nothing. */
+  readonly checkedNothing?: boolean;
   /** What will stop the cluster later. Only a report on the whole cluster has them. */
   readonly warnings?: readonly Warning[];
   readonly placement?: readonly NodePlacement[];
@@ -57,7 +59,7 @@ export async function diagnose(
 }
 
 /**
- * Diagnoses a whole cluster or one namespace.
+ * Diagnoses a whole cluster or one namespace. For a user who may not read all namespaces, it checks the client's default one.
  * @throws StatusError or ConnectionError if the API server fails
  */
 export async function diagnoseCluster(
@@ -65,8 +67,38 @@ export async function diagnoseCluster(
   { namespace, ...options }: Omit<SnapshotOptions, 'allNamespaces'> & { readonly namespace?: string | undefined } = {},
 ): Promise<Report> {
   const snapshot = new Snapshot(client, { ...options, allNamespaces: namespace === undefined });
-  const warn = (view: View) => [...clusterWarnings(view), ...spreadWarnings(view), ...undrainedPodWarnings(view)];
-  return clusterReport(snapshot, (view) => analyseCluster(view, namespace), warn, namespace);
+  const warn = (view: View) => [
+    ...clusterWarnings(view),
+    ...spreadWarnings(view),
+    ...undrainedPodWarnings(view),
+  ];
+  const report = await clusterReport(snapshot, (view) => analyseCluster(view, namespace), warn, namespace);
+  if (report.skipped.length === 0) return report;
+
+  const hasChecked = analysers.some(({ type }) => snapshot.list(type, namespace) !== undefined);
+  const isConfined = namespace === undefined && snapshot.list(resourceTypes.pods) === undefined;
+  if (isConfined) {
+    const home = client.defaultNamespace;
+    const own = await diagnoseCluster(client, { ...options, namespace: home });
+    if (own.checkedNothing !== true) return withOwnNamespace(report, own, home);
+  }
+  if (hasChecked || report.findings.length > 0) return report;
+
+  const scope = namespace === undefined ? 'all namespaces' : `namespace ${namespace}`;
+  const summary = `Nothing was checked, because you may not list objects in ${scope}. Name a namespace of yours: flotilla why -n NAMESPACE`;
+  return { ...report, summary, checkedNothing: true };
+}
+
+/** Adds the report on a user's namespace to the little that the user may see of the whole cluster. */
+function withOwnNamespace(cluster: Report, own: Report, namespace: string): Report {
+  const findings = group([...cluster.findings, ...own.findings]);
+  const scope = cluster.findings.length === 0 ? `namespace ${namespace}` : 'the resources that you may read';
+  const others = `namespaces other than ${namespace}, because you may not list the pods of all; choose one with "flotilla why -n NAMESPACE"`;
+  return { ...cluster, summary: `${tally(findings)} in ${scope}.`, findings, skipped: [others, ...own.skipped] };
+}
+
+function tally(findings: readonly Finding[]): string {
+  return `${findings.length === 0 ? 'No problems' : count(findings.length, 'problem')} found`;
 }
 
 /**
@@ -108,7 +140,7 @@ async function clusterReport(
       : namespace === undefined
         ? ''
         : ` in namespace ${namespace}`;
-  const summary = `${findings.length === 0 ? 'No problems' : count(findings.length, 'problem')} found${scope}.`;
+  const summary = `${tally(findings)}${scope}.`;
   return { summary, findings, ...warnings, skipped: [...snapshot.skipped] };
 }
 

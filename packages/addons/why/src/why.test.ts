@@ -185,8 +185,12 @@ test('a connection is reported as blocked unless a NetworkPolicy rule matches it
 
 test('a report says what the user may not read', async () => {
   const request = () => Promise.reject(statusErrors.forbidden(undefined, '', 'no access'));
-  const { summary, skipped } = await diagnoseCluster({ clock: { wallMs: () => 0 }, request } as unknown as ApiClient);
-  assert.equal(summary, 'No problems found in the resources that you may read.');
+  const { summary, skipped } = await diagnoseCluster({
+    clock: { wallMs: () => 0 },
+    defaultNamespace: 'default',
+    request,
+  } as unknown as ApiClient);
+  assert.match(summary, /^Nothing was checked/);
   assert.match(skipped.join(), /no access/);
 });
 

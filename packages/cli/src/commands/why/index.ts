@@ -64,7 +64,7 @@ export const why: Subcommand = {
           ? JSON.stringify(isWholeCluster ? { ...report, warnings } : report, undefined, 2)
           : text.join('\n'),
       );
-      return 0;
+      return report.checkedNothing === true ? 1 : 0;
     } finally {
       if (flags.output === 'text') for (const line of renderWarnings(warnings)) console.error(line);
       await client?.close();
