@@ -10,6 +10,7 @@ import type { Backend } from './kinds/backend.js';
 import { type NodePlacement, placementOf } from './placement.js';
 import { spreadWarnings } from './replica-spread.js';
 import { Snapshot, type SnapshotOptions } from './snapshot.js';
+import { taintWarnings } from './tainted-nodes.js';
 import { count } from './text.js';
 import { undrainedPodWarnings } from './undrained-pods.js';
 import type { View } from './view.js';
@@ -69,6 +70,7 @@ export async function diagnoseCluster(
   const snapshot = new Snapshot(client, { ...options, allNamespaces: namespace === undefined });
   const warn = (view: View) => [
     ...clusterWarnings(view),
+    ...taintWarnings(view),
     ...spreadWarnings(view),
     ...undrainedPodWarnings(view),
   ];

@@ -2,7 +2,6 @@ import {
   claimNamesOf,
   compareQuantities,
   type Draft,
-  hardEffects,
   isReady,
   matchesTerm,
   type Node,
@@ -11,8 +10,6 @@ import {
   type PodSpec,
   podAmounts,
   resourceTypes,
-  type Taint,
-  untoleratedTaint,
 } from '@flotilla/api';
 import { attributeTo, type Finding, finding, refInSameNamespace } from '../finding.js';
 import { claimProblems } from '../infrastructure/claim.js';
@@ -24,6 +21,7 @@ import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
 import { noDevices } from './devices.js';
 import { allocationProblems, hasDeviceClass } from './resource-claims.js';
+import { isConditionTaint, obstaclesOn, schedulableFix, taintText } from './taints.js';
 
 type Cause = Omit<Parameters<typeof finding>[1], 'scope' | 'root'>;
 
@@ -74,16 +72,6 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
   if (ailments.length > 0) return attributeTo(pod, ailments);
   const isPinned = volumes.some(({ spec }) => spec?.local !== undefined);
   return report(rejected(pod, { candidates, hasWilling: willing.length > 0, isPinned }, message));
-}
-
-/** The node's taints that keep the pod away. */
-function obstaclesOn({ spec }: Node, pod: Pod): readonly Taint[] {
-  return (spec?.taints ?? []).filter((taint) => untoleratedTaint([taint], pod.spec.tolerations, hardEffects) !== undefined);
-}
-
-/** A controller sets such a taint while the node has a problem, so removing or tolerating it fixes nothing. */
-function isConditionTaint({ key }: Taint): boolean {
-  return /^node\.kubernetes\.io\/(not-ready|unreachable|unschedulable|network-unavailable|\w+-pressure)$/.test(key);
 }
 
 function notAttempted(view: View, pod: Persisted<Pod>): Cause | undefined {
@@ -171,7 +159,7 @@ interface Choice {
 function rejected(pod: Persisted<Pod>, choice: Choice, message: string): Cause {
   const reasons = message.replace(/^0\/\d+ nodes are available: /, '').replace(/\.?\s*(preemption:|no new claims).*$|\.$/s, '');
   const taints = choice.candidates.flatMap((node) => obstaclesOn(node, pod));
-  const taintList = listText(taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`));
+  const taintList = listText(taints.map(taintText));
   const requests = requestsOf(pod).map(([resource, amount]) => `${resource}=${amount}`);
   return {
     reason: 'Unschedulable',
@@ -180,14 +168,14 @@ function rejected(pod: Persisted<Pod>, choice: Choice, message: string): Cause {
       /taint/.test(reasons) && taints.length > 0 ? `Node taints: ${taintList}` : undefined,
       /Insufficient/.test(reasons) ? `Requests: ${listText(requests)}` : undefined,
     ],
-    fix: fixFor(reasons, choice),
+    fix: fixFor(pod, reasons, choice),
   };
 }
 
 /** The scheduler counts the reasons of all nodes, including those that the pod could never use. */
-function fixFor(reasons: string, { candidates, hasWilling, isPinned }: Choice): string {
+function fixFor(pod: Pod, reasons: string, { candidates, hasWilling, isPinned }: Choice): string {
   const isTainted = candidates.length > 0 ? !hasWilling : /taint/.test(reasons) && !/affinity/.test(reasons);
-  if (isTainted) return 'Add a toleration to the pod, or remove the taint.';
+  if (isTainted) return schedulableFix(candidates, pod) ?? 'Add a toleration to the pod, or remove the taint.';
   const [home] = candidates;
   if (isPinned && home !== undefined && /Insufficient|Too many pods/.test(reasons))
     return `Lower the requests, or move other pods off node ${home.metadata.name}. The pod's volume is there, so another node does not help.`;
