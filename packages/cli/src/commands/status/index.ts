@@ -1,18 +1,10 @@
-import { backupScheduleLabel, resourceTypes } from '@flotilla/api';
-import { errorMessage } from '@flotilla/base';
-import type { ApiClient } from '@flotilla/client';
 import { hasAdminKubeconfig, isMachine, openCluster, StateDir } from '@flotilla/cluster';
 import { machineProblem, replacedProblem } from '@flotilla/machine';
 import { flotillaVersion, systemClock, unnumberedVersion } from '@flotilla/process';
 import { ControlClient, lastProblem, type ProcessStatus, warningText, wasPlaced } from '@flotilla/supervisor';
-import type { BackupSchedule } from '@flotilla/why';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { renderColumns } from '../columns.js';
 import type { Subcommand } from '../command.js';
-import { checkingOwnMember } from '../own-member.js';
-
-/** The time limit for diagnosing cluster problems. It allows for probing an unresponsive store member and node. */
-const diagnosisMs = 10_000;
 
 export const status: Subcommand = {
   name: 'status',
@@ -79,39 +71,9 @@ function printProcessProblems(state: StateDir, processes: readonly ProcessStatus
 async function printClusterProblems(state: StateDir): Promise<void> {
   const saved = state.load();
   if (saved === undefined || !hasAdminKubeconfig(saved)) return;
-  const { backupScheduleOf, diagnoseInfrastructure, renderReport, renderWarnings } = await import('@flotilla/why');
-  let client: ApiClient | undefined;
-  let isLate = false;
-  const cancel = systemClock.after(diagnosisMs, () => {
-    isLate = true;
-    void client?.close();
-  });
-  try {
-    client = await openCluster({ stateDir: state.root });
-    const report = await checkingOwnMember(state, diagnoseInfrastructure(client));
-    if (report.findings.length > 0) console.error(['', ...renderReport(report)].join('\n'));
-    for (const line of renderWarnings(report.warnings ?? [])) console.error(line);
-    const statuses = client
-      .resource(resourceTypes.configMaps)
-      .list({ namespace: 'kube-system', labelSelector: backupScheduleLabel });
-    const { items } = await statuses.catch((error: unknown) => {
-      console.error(`\nThe backup schedules were not checked: ${errorMessage(error)}`);
-      return { items: [] };
-    });
-    for (const schedule of items.flatMap((item) => backupScheduleOf(item) ?? [])) console.error(`\n${scheduleText(schedule)}`);
-  } catch (error) {
-    const reason = isLate ? `the API did not respond within ${diagnosisMs / 1_000} s` : errorMessage(error);
-    console.error(`\nThe store, DNS and the nodes were not checked: ${reason}`);
-  } finally {
-    cancel();
-    await client?.close();
-  }
-}
-
-function scheduleText({ host, last, next, runningOn }: BackupSchedule): string {
-  const lastText = last === undefined ? 'none' : `${last.time}, ${last.isPartial ? 'partial' : 'complete'}, by ${last.host}`;
-  const nextText = runningOn === undefined ? (next ?? 'none; run "flotilla backup schedule"') : `running on ${runningOn}`;
-  return `Backup schedule of ${host}\n  Last backup: ${lastText}\n  Next backup: ${nextText}`;
+  const { clusterLines } = await import('./cluster-lines.js');
+  const connect = () => openCluster({ stateDir: state.root });
+  for (const line of await clusterLines(state, connect, systemClock)) console.error(line);
 }
 
 function stopped(state: StateDir): ProcessStatus[] {
