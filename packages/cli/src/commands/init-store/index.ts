@@ -80,7 +80,7 @@ export const initStore: Subcommand = {
           const isReinstalled = true;
           storeHost = {
             ...storeHost,
-            members: readMembers((await others.expect(host, isReinstalled)).split(',').map(withoutUrl)),
+            members: readMembers((await others.expect(host, isReinstalled, 'store host')).split(',').map(withoutUrl)),
           };
         }
         const { pki, data } = state;

@@ -26,7 +26,8 @@ test('a host is refused only if a member of its name is at another address', asy
   const store = storeOfOne(t);
   for (const isReinstalled of [true, false]) {
     const expect = (name: string, address: string) => store.expect({ name, address }, isReinstalled);
-    await assert.rejects(expect('cp1', second), /a member named cp1, at 10\.0\.0\.1;.*member remove ff/);
+    await assert.rejects(expect('cp1', second), /a member named cp1, at 10\.0\.0\.1;.*flotilla replace cp1/);
+    await assert.rejects(store.expect({ name: 'cp1', address: second }, isReinstalled, 'store host'), /member remove ff/);
     assert.equal(await expect('cp1', first), `cp1=${storePeerUrl(first)}`);
     await assert.rejects(expect('cp2', second), attemptsChange);
   }

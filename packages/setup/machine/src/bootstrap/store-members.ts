@@ -2,10 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { certificateNames, type Host, storePeerUrl } from '@flotilla/cluster';
 import type { NamedMember } from '@flotilla/operations';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, systemClock } from '@flotilla/process';
 import { Agent, request } from 'undici';
 import { promotionWaitMs } from '../limits.js';
+import { probePort } from '../preflight/probe-server.js';
 import { type ReportMilestone, waitFor } from '../wait-for.js';
+import { BlockedJoin, type BlockingMember, type MemberRole, removalAdvice } from './blocked-join.js';
 
 const clientPort = 2379;
 /** Longer than the store's own request timeout. A host that is off is noticed sooner, by `connectMs`. */
@@ -37,6 +39,16 @@ interface Member {
   readonly name?: string;
   readonly peerURLs: readonly string[];
   readonly isLearner?: boolean;
+}
+
+function identify(member: Member): NamedMember {
+  return { id: idOf(member), name: member.name ?? '', address: new URL(member.peerURLs[0] ?? '').hostname };
+}
+
+async function probeMember(member: Member): Promise<BlockingMember> {
+  const named = identify(member);
+  const isListening = (await probePort(named.address, clientPort, connectMs)) === 'open';
+  return { ...named, isLearner: member.isLearner === true, isListening };
 }
 
 /** Lists and changes the members of a running store through etcd's JSON gateway. */
@@ -86,12 +98,7 @@ export class StoreMembers {
 
   /** All members. One that has not started has an empty name. */
   async identified(): Promise<readonly NamedMember[]> {
-    const members = await this.list();
-    return members.map((member) => ({
-      id: idOf(member),
-      name: member.name ?? '',
-      address: new URL(member.peerURLs[0] ?? '').hostname,
-    }));
+    return (await this.list()).map(identify);
   }
 
   /**
@@ -101,13 +108,14 @@ export class StoreMembers {
    * @returns the new member's `--initial-cluster`
    * @throws ConfigError
    */
-  async expect(host: Host, isReinstalled: boolean): Promise<string> {
+  async expect(host: Host, isReinstalled: boolean, role: MemberRole = 'control plane'): Promise<string> {
+    const blocked = new BlockedJoin(role, systemClock);
     const own = storePeerUrl(host.address);
     const isExpected = (members: readonly Member[]) => members.some(({ peerURLs }) => peerURLs.includes(own));
     const members = await waitFor('the store to accept a new member', promotionWaitMs, async () => {
-      if (!isExpected(await this.list())) await this.#refuseNamesake(host);
+      if (!isExpected(await this.list())) await this.#refuseNamesake(host, role);
       if (isReinstalled && (await this.hosts()).some(({ address }) => address === host.address)) await this.remove(host);
-      if (!isExpected(await this.list())) await this.#add(own);
+      if (!isExpected(await this.list())) await this.#add(own, blocked);
       return this.list();
     });
     const others = members.filter(({ name = '', peerURLs }) => name !== '' && !peerURLs.includes(own));
@@ -116,23 +124,22 @@ export class StoreMembers {
       .join(',');
   }
 
-  async #refuseNamesake({ name }: Host): Promise<void> {
+  async #refuseNamesake({ name }: Host, role: MemberRole): Promise<void> {
     const namesake = (await this.identified()).find((member) => member.name === name);
     if (namesake === undefined) return;
     throw new ConfigError(
-      `the store already has a member named ${name}, at ${namesake.address}; choose another name or, if that machine is gone for good, remove it first: a control plane with "flotilla replace ${name}", a store host with "etcdctl member remove ${namesake.id}"`,
+      `the store already has a member named ${name}, at ${namesake.address}; choose another name or, if that machine is gone for good, first ${removalAdvice(namesake, role)}`,
     );
   }
 
-  async #add(peerUrl: string): Promise<void> {
+  async #add(peerUrl: string, blocked: BlockedJoin): Promise<void> {
     try {
       await this.#call('cluster/member/add', { peerURLs: [peerUrl], isLearner: true });
     } catch (error) {
       if (!(error instanceof StoreRejection)) throw error;
       if (!untilOthersHaveJoined.includes(error.grpcCode)) throw new ConfigError(error.message);
-      throw new Error(
-        `${error.message}; if no other machine is joining now, an earlier join was interrupted: resume it, or remove its learner with "etcdctl member remove"`,
-      );
+      const members = await this.list();
+      throw blocked.explain(error.message, await Promise.all(members.map(probeMember)));
     }
   }
 
