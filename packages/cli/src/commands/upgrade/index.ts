@@ -47,8 +47,7 @@ const plan: Subcommand = {
     if (notes.length > 0)
       console.log(
         [
-          '\nRead these parts of the release notes. Opting in is optional; do it only after every machine is upgraded.',
-          'First follow the notes on each switch: without that preparation, opting in can erase released volumes or stop servers.',
+          '\nRead these parts of the release notes. Opting in to a stricter default is optional; do it only after every machine is upgraded.',
           ...notes,
         ].join('\n'),
       );

@@ -60,6 +60,14 @@ test('the switches that an upgrade will turn on say how to opt in, and whether t
   assert.match(printed, /missing-groups \(nothing in the cluster uses it\)/);
 });
 
+test('opting in gets a warning only for a hazardous switch that the cluster keeps and uses', () => {
+  const present = new Set(['volumes'] as const);
+  const kept = new Set(['no-volume-recycling']);
+  assert.match(notes(flotillaVersion, { present, kept }), /Warning: opting in erases released volumes/);
+  assert.doesNotMatch(notes(flotillaVersion, { kept }), /Warning/);
+  assert.doesNotMatch(notes('0.6.0', { present }), /Warning/);
+});
+
 test('once a control plane is upgraded, notes stay for the other machines, and switches follow their annotations', () => {
   const machines = [machine('control plane', '0.6.0'), machine('control plane', '0.5.0')];
   const printed = notes('', { machines, kept: new Set(['named-escalate', 'exec-with-get']) }, '0.6.0');

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { legacySwitches } from '@flotilla/api';
+import { type LegacySwitchName, legacySwitches } from '@flotilla/api';
 import { shellWords } from '@flotilla/base';
 import { checkoutRoot } from '@flotilla/cluster';
 import { flotillaVersion, isOlderVersion } from '@flotilla/process';
@@ -8,6 +8,14 @@ import { type Conditions, type Feature, features, type Release, releases } from 
 
 /** The release notes are part of every installation. */
 const notesDirectory = join(checkoutRoot, 'packages/docs/releases');
+
+/** The switches whose removal, without preparation, loses data or stops a daemon. */
+const hazards: Readonly<Partial<Record<LegacySwitchName, string>>> = {
+  'no-volume-recycling': 'erases released volumes with the policy Recycle; first set Retain where you need the data',
+  'lenient-scheduler-config': 'stops a scheduler with such settings; first correct those that it logs',
+  'lenient-configuration': 'keeps an API server with such settings from starting; first correct those that it logs',
+  'unlimited-audit-logs': 'deletes old audit logs; first copy those that you need',
+};
 
 export interface UpgradeFacts {
   readonly machines: readonly MachineVersion[];
@@ -52,10 +60,15 @@ function switches(release: Release, facts: UpgradeFacts): readonly string[] {
   const controlPlanes = facts.machines.filter(({ role }) => role === 'control plane');
   const turnsOn = controlPlanes.length > 0 && controlPlanes.every(({ version = '' }) => isOlderVersion(version, release.name));
   const on = legacySwitches.filter((entry) => entry.release === release.name && (turnsOn || facts.kept.has(entry.name)));
-  return on.flatMap(({ name, effect, concerns: needed }) => [
-    `Legacy switch ${name}${concerns(needed, facts) ? '' : ' (nothing in the cluster uses it)'}: ${effect}`,
-    `  To opt in: kubectl annotate namespace kube-system legacy.flotilla.local/${name}-`,
-  ]);
+  return on.flatMap(({ name, effect, concerns: needed }) => {
+    const isUsed = concerns(needed, facts);
+    const hazard = isUsed ? hazards[name] : undefined;
+    return [
+      `Legacy switch ${name}${isUsed ? '' : ' (nothing in the cluster uses it)'}: ${effect}`,
+      ...(hazard === undefined ? [] : [`  Warning: opting in ${hazard}`]),
+      `  To opt in: kubectl annotate namespace kube-system legacy.flotilla.local/${name}-`,
+    ];
+  });
 }
 
 function nodeSwitches(release: Release, { kubelet }: UpgradeFacts): readonly string[] {
