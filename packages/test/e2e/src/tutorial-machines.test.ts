@@ -179,6 +179,12 @@ test("the reader has the site's password, and a kubeconfig for the workstation",
   await prints(() => onWorkstation('kubectl --kubeconfig=site.kubeconfig get nodes'), /vm3 +Ready/);
 });
 
+test("the workstation gets a copy of the site's manifest, and a kubeconfig for another VM", async () => {
+  assert.match(await onWorkstation(`${step('/root/site.yaml')}cat site.yaml`), /ADMIN_PASSWORD/);
+  const info = await onWorkstation(`${step('>site.kubeconfig')}kubectl --kubeconfig=site.kubeconfig cluster-info`);
+  assert.ok(info.includes(`https://${vm2.address}:6443`), info);
+});
+
 test('"sudo flotilla" works on each VM, and is linked into /usr/bin only where sudo needs that', async () => {
   for (const vm of [vm1, vm2]) await prints(() => vm.output('sudo flotilla get nodes', cloudUser), /vm3 +Ready/);
   await vm2.output('test ! -L /usr/bin/flotilla');
@@ -200,9 +206,9 @@ test("all of the tutorial's commands have run", () => {
 });
 
 test('the first application runs on machines', async () => {
-  const commands = firstApplication('ssh root@')
+  const commands = firstApplication('ssh admin@')
     .replace(/^ssh -N .*/m, '')
-    .replaceAll('10.0.0.11', vm1.address);
+    .replaceAll('203.0.113.11', vm1.address);
   await onWorkstation(`${await prepareFirstApplication(clone)}\n${commands}`);
   const curl = `${firstApplication('curl --fail').trim()} --connect-to ::${vm1.address}:`;
   assert.equal(await inRootShell(curl), firstApplication('<h1>'));
