@@ -33,6 +33,8 @@ const shortIntervals = [
 ];
 /** The cache check and the quota resync have this fixed interval, from the start of their process. */
 const fiveMinutesMs = 300_000;
+/** Covers two intervals of compaction, after which the history is removed. */
+const timersMsMin = 110_000;
 const settleMs = 5_000;
 const pauseMs = { get: 20, write: 100, metrics: 1_000 };
 const integer = (text: string) => parseInteger(text, { min: 1 });
@@ -41,7 +43,7 @@ export const benchHousekeeping: Command = benchmark('housekeeping', measure)
   .description('The longest small request during each periodic job, with three control planes; needs root')
   .option('--size <MiB>', 'the size of all objects', integer, 500)
   .option('--history <count>', 'replaced revisions for one compaction to remove', integer, 100_000)
-  .option('--seconds <count>', "the cluster's age at the end; some jobs first run at 300", integer, 305);
+  .option('--seconds <count>', "the cluster's least age when the backup starts; some jobs first run at 300", integer, 305);
 
 async function measure({ size, history, seconds }: Flags, report: Report): Promise<void> {
   await enterNamespaces();
@@ -50,25 +52,28 @@ async function measure({ size, history, seconds }: Flags, report: Report): Promi
   const startedMs = Date.now();
   const cluster = await startLocalCluster({ controlPlanes: 3, nodes: 1, bare: true, componentArgs });
   const readyMs = Date.now();
-  const endMs = readyMs + seconds * 1_000;
   const note = (text: string) => report.note(`${Math.round((Date.now() - readyMs) / 1_000)} s: ${text}`);
 
   const store = new StoreObserver(await cluster.environment());
   await fill(await cluster.client(), size * mebibyte, note);
   await store.writeHistory(history);
   await sleep(settleMs);
-  if (Date.now() >= endMs) throw new Error(`creating the objects took more than ${seconds} s; raise --seconds`);
+  const timersMs = Math.max(timersMsMin, readyMs + seconds * 1_000 - Date.now());
 
   const before = await store.status();
-  note(`The store has ${Math.round(before.bytes / mebibyte)} MiB; measuring until ${seconds} s`);
+  note(
+    `The store has ${Math.round(before.bytes / mebibyte)} MiB; measuring for ${Math.round(timersMs / 1_000)} s, and then during a backup`,
+  );
   const namespaces = (await cluster.client()).resource(kinds.namespaces);
   const annotate = () => namespaces.patch('default', { metadata: { annotations: { at: String(Date.now()) } } });
+  const done = new AbortController();
   const [gets, writes, compactions, backup] = await Promise.all([
-    sample(() => namespaces.get('default'), pauseMs.get, endMs),
-    sample(annotate, pauseMs.write, endMs),
-    watchCompactions(store, endMs),
-    // Later, so that the large compaction is measured by itself.
-    sleep((endMs - Date.now()) * 0.45).then(() => backUp(cluster)),
+    sample(() => namespaces.get('default'), pauseMs.get, done.signal),
+    sample(annotate, pauseMs.write, done.signal),
+    watchCompactions(store, done.signal),
+    sleep(timersMs)
+      .then(() => backUp(cluster))
+      .finally(() => done.abort()),
   ]);
 
   const { hashes, snapshots } = loggedJobs(cluster);
@@ -86,14 +91,15 @@ async function measure({ size, history, seconds }: Flags, report: Report): Promi
 
   const addRow = (title: string, includes: (one: Sample) => boolean) =>
     report.add({ measure: title, subject: 'flotilla', figures: figuresOf(gets.filter(includes), writes.filter(includes)) });
-  for (const [title, spans] of Object.entries(jobs)) addRow(title, (one) => overlaps(one, spans));
+  for (const [title, spans] of Object.entries(jobs))
+    addRow(title, (one) => overlaps(one, spans) && (title === 'backup' || !overlaps(one, [backup])));
   addRow('the rest of the time', (one) => !overlaps(one, Object.values(jobs).flat()));
   report.add({ measure: 'all the time', subject: 'flotilla', figures: { elections: (await store.status()).term - before.term } });
 }
 
-async function sample(request: () => Promise<unknown>, betweenMs: number, endMs: number): Promise<Sample[]> {
+async function sample(request: () => Promise<unknown>, betweenMs: number, done: AbortSignal): Promise<Sample[]> {
   const samples: Sample[] = [];
-  while (Date.now() < endMs) {
+  while (!done.aborted) {
     const fromMs = Date.now();
     const [{ status }] = await Promise.allSettled([request()]);
     samples.push({ fromMs, toMs: Date.now(), failed: status === 'rejected' });
@@ -103,10 +109,10 @@ async function sample(request: () => Promise<unknown>, betweenMs: number, endMs:
 }
 
 /** Each span includes the following poll, in which the removals reach the database. */
-async function watchCompactions(store: StoreObserver, endMs: number): Promise<Span[]> {
+async function watchCompactions(store: StoreObserver, done: AbortSignal): Promise<Span[]> {
   const spans: Span[] = [];
   let last = await store.compactedRevisions();
-  while (Date.now() < endMs) {
+  while (!done.aborted) {
     const fromMs = Date.now();
     await sleep(pauseMs.metrics);
     const count = await store.compactedRevisions();
