@@ -41,3 +41,6 @@ assert(upstreamAttemptTimeoutMs < upstreamTotalMs, 'the query timeout must leave
  * records, because building them would stall all queries.
  */
 export const sliceTargetsMax = 100_000;
+
+/** How often the host's own addresses are listed again. */
+export const addressPollMs = 5_000;

@@ -96,7 +96,7 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
   const synced = () => cluster.synced() && (custom.hasSynced || clock.monotonicMs() > customDueMs);
   const count = servedMetrics(context.metrics, serverLabel);
 
-  const isAllowed = allowedClients(options.clientCidrs ?? [], factory);
+  const isAllowed = allowedClients(options.clientCidrs ?? [], factory, clock);
   const servers = [];
   for (const address of options.bindAddress) {
     const responder = (proto: Transport) => {

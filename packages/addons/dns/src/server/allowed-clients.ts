@@ -1,7 +1,9 @@
 import { resourceTypes } from '@flotilla/api';
-import { cidrContains, parseAddress, parseCidr } from '@flotilla/base';
+import { type Clock, cidrContains, parseAddress, parseCidr } from '@flotilla/base';
 import type { InformerFactory } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
+import { addressPollMs } from '../limits.js';
+import { hostAddresses } from './host-addresses.js';
 
 export type IsAllowed = (client: string) => boolean;
 
@@ -19,10 +21,15 @@ const privateRanges = [
 
 /**
  * Keeps a node with a public address from being an open resolver.
- * @param cidrs allowed besides Nodes and private addresses; if there are none, every client is
+ * @param cidrs allowed besides this host, Nodes and private addresses; if there are none, every client is
  * @throws ConfigError
  */
-export function allowedClients(cidrs: readonly string[], factory: InformerFactory): IsAllowed | undefined {
+export function allowedClients(
+  cidrs: readonly string[],
+  factory: InformerFactory,
+  clock: Clock,
+  listAddresses = hostAddresses,
+): IsAllowed | undefined {
   if (cidrs.length === 0) return undefined;
   const ranges = [...cidrs, ...privateRanges].map((text) => {
     const range = parseCidr(text);
@@ -31,11 +38,28 @@ export function allowedClients(cidrs: readonly string[], factory: InformerFactor
   });
   const nodes = factory.informer(resourceTypes.nodes);
   nodes.addIndex('address', ({ status }) => (status?.addresses ?? []).map(({ address }) => address));
+  const isOwn = ownAddresses(clock, listAddresses);
   return (client) => {
     const text = client.replace(/^::ffff:/, '');
     const address = parseAddress(text);
-    return (
-      (address !== undefined && ranges.some((range) => cidrContains(range, address))) || nodes.byIndex('address', text).length > 0
-    );
+    if (address !== undefined && ranges.some((range) => cidrContains(range, address))) return true;
+    return nodes.byIndex('address', text).length > 0 || isOwn(text);
+  };
+}
+
+/** A pod in the host's network may query from a public address that its Node does not report. */
+function ownAddresses(clock: Clock, listAddresses: () => readonly string[]): IsAllowed {
+  let addresses: readonly string[] = [];
+  let expiresMs = Number.NEGATIVE_INFINITY;
+  return (client) => {
+    if (clock.monotonicMs() >= expiresMs) {
+      expiresMs = clock.monotonicMs() + addressPollMs;
+      try {
+        addresses = listAddresses();
+      } catch {
+        // Listing needs a free file descriptor. The previous list serves until there is one.
+      }
+    }
+    return addresses.includes(client);
   };
 }

@@ -1,10 +1,11 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { type Logger, parseAddress } from '@flotilla/base';
 import { listenError } from '@flotilla/process';
+import { addressPollMs } from '../limits.js';
 import type { IsAllowed } from './allowed-clients.js';
+import { hostAddresses } from './host-addresses.js';
 import type { Responder } from './responder.js';
 
 export interface DnsServer {
@@ -13,15 +14,6 @@ export interface DnsServer {
 
 /** Large enough to queue a few thousand queries while the event loop is busy. */
 const receiveBufferBytes = 4 * 1_048_576;
-
-const addressPollMs = 5_000;
-
-function hostAddresses(): readonly string[] {
-  // A link-local IPv6 address cannot be bound without its interface.
-  return Object.values(networkInterfaces()).flatMap((entries = []) =>
-    entries.flatMap(({ address, scopeid }) => (scopeid ? [] : address)),
-  );
-}
 
 /**
  * Serves DNS over UDP. A client ignores a response from another address than it queried, and Node.js cannot choose the source of

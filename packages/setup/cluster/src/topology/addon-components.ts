@@ -10,7 +10,7 @@ import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-
 export const addonPorts = { dnsHealth: 9_153, gatewayHealth: 10_252, metrics: 4_443 } as const;
 
 /** Cluster DNS; pods reach it by a Service. */
-export function dns({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
+export function dns({ cluster, paths, member }: Plan, host: Host, index?: number): ProcessSpec {
   const healthPort = addonPorts.dnsHealth;
   const address = `${host.address}:${cluster.dnsPort ?? 53}`;
   const args = [
@@ -19,6 +19,8 @@ export function dns({ cluster, paths }: Plan, host: Host, index?: number): Proce
     ...((cluster.dnsPort ?? 53) === 53 ? [] : [`--port=${cluster.dnsPort}`]),
     `--healthz-port=${healthPort}`,
     ...(cluster.dnsDomain === undefined ? [] : [`--cluster-domain=${cluster.dnsDomain}`]),
+    // A machine's address may be public.
+    ...(member === undefined ? [] : [`--client-cidrs=${cluster.clusterCidr}`]),
     // Under Compose, that file names the cluster's DNS servers.
     ...(paths.resolvConf === undefined || cluster.compose !== undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
     ...(paths.machineAddress === undefined ? [] : [`--machine-address-file=${paths.machineAddress}`]),

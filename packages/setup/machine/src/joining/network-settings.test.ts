@@ -37,3 +37,8 @@ test('invalid flags are rejected', () => {
   for (const dnsPort of ['', '0', 'dns', '53.5', '6443', '10250', '30053'])
     assert.throws(() => readNetworkFlags({ dnsPort }), /--dns-port: want a port/, dnsPort);
 });
+
+test('DNS restricts its clients on control planes and workers, also in an upgraded cluster', () => {
+  for (const controlPlane of [true, false])
+    assert.ok(argsOf({ ...upgraded, controlPlane }).includes(` --client-cidrs=${standardCidrs.podSubnet} `));
+});
