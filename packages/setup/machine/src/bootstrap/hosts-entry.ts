@@ -1,19 +1,55 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { shellQuote } from '@flotilla/cluster';
 import { pathExists } from '@flotilla/system';
 
-const file = '/etc/hosts';
+export const hostsFile = '/etc/hosts';
 const marker = '# flotilla API endpoint';
+
+export interface HostsEntry {
+  readonly address: string;
+  readonly domain: string;
+}
+
+export function hostsEntryLine({ address, domain }: HostsEntry): string {
+  return `${address} ${domain} ${marker}`;
+}
+
+/** @param hosts the contents of /etc/hosts */
+export function findHostsEntry(hosts: string): HostsEntry | undefined {
+  for (const line of markedLines(hosts)) {
+    const [address = '', domain] = fieldsOf(line);
+    if (isIP(address) !== 0 && domain !== undefined) return { address, domain };
+  }
+  return undefined;
+}
+
+/** Whether the machine's owner has commented the entry out. */
+export function isEntryDisabled(hosts: string): boolean {
+  return markedLines(hosts).some((line) => /^\s*#.+#/.test(line));
+}
+
+export function listsName(hosts: string, name: string): boolean {
+  return hosts.split('\n').some((line) => fieldsOf(line.toLowerCase()).includes(name.toLowerCase()));
+}
+
+function markedLines(hosts: string): readonly string[] {
+  return hosts.split('\n').filter((line) => line.endsWith(marker));
+}
+
+function fieldsOf(line: string): readonly string[] {
+  return line.replace(/#.*/, '').trim().split(/\s+/);
+}
 
 /** A shell script that points the endpoint's domain at an address. It writes in place, because /etc/hosts may be a bind mount. */
 export function hostsEntryScript(domain: string, address: string): string {
-  const line = shellQuote(`${address} ${domain} ${marker}`);
+  const line = shellQuote(hostsEntryLine({ address, domain }));
   // Without -a, grep omits the lines that are not valid in the locale's encoding.
-  const read = `kept=$(grep -avF '${marker}' ${file})`;
+  const read = `kept=$(grep -avF '${marker}' ${hostsFile})`;
   const print = `printf '%s\\n' "$kept" ${line}`;
   // Like `editEntry`, it truncates last, so that a failed write cannot leave the file empty.
-  return `grep -qxF ${line} ${file} || { ${read}; ${print} 1<>${file} && truncate -s "$(${print} | wc -c)" ${file}; }`;
+  return `grep -qxF ${line} ${hostsFile} || { ${read}; ${print} 1<>${hostsFile} && truncate -s "$(${print} | wc -c)" ${hostsFile}; }`;
 }
 
 /** Runs `hostsEntryScript` on this machine. */
@@ -26,8 +62,7 @@ export function writeHostsEntry(domain: string, address: string): void {
  * @param hosts the contents of /etc/hosts
  */
 export function withoutLocalDomain(url: string, hosts: string = readHosts()): string {
-  const entry = hosts.split('\n').find((line) => line.endsWith(marker));
-  const [address, domain] = entry?.split(' ') ?? [];
+  const { address, domain } = findHostsEntry(hosts) ?? {};
   const parsed = new URL(url);
   if (address === undefined || parsed.hostname !== domain?.toLowerCase()) return url;
   return `${parsed.protocol}//${address}:${parsed.port || 443}`;
@@ -44,7 +79,7 @@ export function moveHostsEntry(from: string, to: string): void {
 
 function readHosts(): string {
   // Latin-1 preserves the bytes of the other lines, whatever their encoding.
-  return pathExists(file) ? readFileSync(file, 'latin1') : '';
+  return pathExists(hostsFile) ? readFileSync(hostsFile, 'latin1') : '';
 }
 
 function editEntry(edit: (line: string) => readonly string[]): void {
@@ -53,6 +88,6 @@ function editEntry(edit: (line: string) => readonly string[]): void {
   if (kept.join('\n') === text) return;
   // Overwrite /etc/hosts in place, then truncate it. That needs no free space, so a full disk cannot leave the file empty.
   const bytes = Buffer.from(kept.join('\n'), 'latin1');
-  writeFileSync(file, bytes, { flag: 'r+' });
-  truncateSync(file, bytes.length);
+  writeFileSync(hostsFile, bytes, { flag: 'r+' });
+  truncateSync(hostsFile, bytes.length);
 }

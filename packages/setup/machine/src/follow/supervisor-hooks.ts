@@ -6,12 +6,14 @@ import { hasGatewayCredentials } from '../bootstrap/gateway-credentials.js';
 import { proxyHasOwnIdentity } from '../bootstrap/proxy-credentials.js';
 import { blockPodsUntilEncrypted } from '../bootstrap/wireguard-start.js';
 import { allowForwarding } from '../preflight/preflight.js';
+import { keepHostsEntry } from './keep-hosts-entry.js';
 
 export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks {
   return {
     async start(log, signal) {
       await blockPodsUntilEncrypted(machine, log);
       allowForwarding();
+      void keepHostsEntry(state, machine, log, signal);
       if (machine.controlPlane && machine.isRetired !== true) await receiveKeys(state, log, signal);
       await startFollowing(state, log, signal);
       if (machine.controlPlane || machine.isRetired === true) return;

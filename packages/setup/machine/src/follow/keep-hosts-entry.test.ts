@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { apiServersFile, type Machine, StateDir } from '@flotilla/cluster';
+import { recordApiServers } from '../bootstrap/known-api-servers.js';
+import { standardCidrs } from '../standard-cidrs.js';
+import { HostsEntryKeeper } from './keep-hosts-entry.js';
+
+const template = '127.0.0.1 localhost\n';
+const line = (address: string) => `${address} api.flotilla.local # flotilla API endpoint\n`;
+const settings = { ...standardCidrs, controlPlaneEndpoint: 'api.flotilla.local:6443', certSANs: [], extraArgs: {} };
+const machine: Machine = {
+  host: { name: 'cp', address: '10.0.0.1' },
+  controlPlane: true,
+  settings,
+  runtime: 'auto',
+  taints: [],
+  kubeletArgs: [],
+};
+
+/** @returns a function that starts a machine with the given /etc/hosts, and returns what the file then contains */
+function newHost(t: TestContext) {
+  const state = new StateDir(mkdtempSync(join(tmpdir(), 'hosts-entry-')));
+  t.after(() => rmSync(state.root, { recursive: true }));
+  mkdirSync(dirname(apiServersFile(state)), { recursive: true });
+  recordApiServers(state, settings.controlPlaneEndpoint, ['10.0.0.7:6443']);
+  const file = join(state.root, 'hosts');
+  return async (hosts: string, changes: Partial<Machine> = {}, resolves = false) => {
+    writeFileSync(file, hosts, 'latin1');
+    await new HostsEntryKeeper(state, { ...machine, ...changes }, file, async () => resolves).sync();
+    return readFileSync(file, 'latin1');
+  };
+}
+
+test('the latest entry returns after a rewrite, and the other lines keep their bytes', async (t) => {
+  const boot = newHost(t);
+  for (const address of ['10.0.0.2', '10.0.0.3']) assert.equal(await boot(line(address)), line(address));
+  const rewritten = '10.0.0.9 my-api.flotilla.local # caf\xe9 api.flotilla.local';
+  assert.equal(await boot(rewritten), `${rewritten}\n${line('10.0.0.3')}`);
+});
+
+test("an entry for the machine itself follows the machine's address", async (t) => {
+  const boot = newHost(t);
+  await boot(line('10.0.0.1'));
+  assert.equal(await boot(template, { host: { name: 'cp', address: '10.0.0.5' } }), template + line('10.0.0.5'));
+});
+
+test("the owner's own line for the name takes the entry's place", async (t) => {
+  const boot = newHost(t);
+  await boot(line('10.0.0.1'));
+  const own = '10.0.0.9\tlb API.flotilla.local\n';
+  assert.equal(await boot(own), own);
+});
+
+test('an entry that was commented out stays away', async (t) => {
+  const boot = newHost(t);
+  for (const hosts of [line('10.0.0.1'), `#${line('10.0.0.1')}`, template]) assert.equal(await boot(hosts), hosts);
+});
+
+test('a name that DNS has resolved gets no entry during an outage of DNS', async (t) => {
+  const boot = newHost(t);
+  for (const resolves of [true, false]) assert.equal(await boot(template, {}, resolves), template);
+});
+
+for (const [title, changes, added] of [
+  ['a control plane points the name at itself', {}, line('10.0.0.1')],
+  ['a worker points the name at an API server', { controlPlane: false }, line('10.0.0.7')],
+  ['the virtual IP is preferred', { settings: { ...settings, virtualIp: '10.0.0.100' } }, line('10.0.0.100')],
+  ['an API server on another port is not used', { bindPort: 7_443 }, ''],
+  ['a name that DNS may serve is left alone', { settings: { ...settings, controlPlaneEndpoint: 'api.example.com:6443' } }, ''],
+] as const)
+  test(`if the entry was lost before it was saved, ${title}`, async (t) => {
+    assert.equal(await newHost(t)(template, changes), template + added);
+  });
