@@ -10,6 +10,8 @@ for (const [title, line, isChange] of [
   ["the proxy's own route", '[ROUTE]10.244.1.0/24 via 10.0.0.2 dev eth0 proto 70 ', false],
   ["the proxy's own tunnel peer", '[NEIGH]10.0.0.2 dev flotilla.vxlan lladdr 02:46:0a:00:00:02 PERMANENT', false],
   ["WireGuard's own address", '[ADDR]7: flotilla.wg    inet 10.244.1.0/32 scope global flotilla.wg', false],
+  ['the deletion of a routing rule', '[RULE]Deleted 100:\tfrom all iif lo lookup 70 proto 70', true],
+  ['a new routing rule', '[RULE]100:\tfrom all iif lo lookup 70 proto 70', false],
   ['a pod that ends', '[LINK]Deleted 9: pod0123456789a@if2: <BROADCAST,MULTICAST> mtu 1350', false],
   ['a router advertisement', '[ADDR]2: eth0    inet6 2001:db8::5/64 scope global dynamic mngtmpaddr', false],
   ['a neighbor that expires', '[NEIGH]Deleted 10.0.0.9 dev eth0 FAILED', false],

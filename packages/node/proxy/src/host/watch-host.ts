@@ -4,6 +4,7 @@ import { hostSettleMs, sysctlPollMs } from '../limits.js';
 
 /** The kernel settings that the proxy sets, below `/proc/sys/net`. */
 const sysctls = [
+  `ipv4/conf/${wireguard.device}/rp_filter`,
   'ipv6/conf/all/forwarding',
   'bridge/bridge-nf-call-iptables',
   'bridge/bridge-nf-call-ip6tables',
@@ -22,11 +23,12 @@ const routine = new RegExp(
 export function isHostChange(line: string): boolean {
   const isDeletion = line.includes(']Deleted ');
   if (line.startsWith('[NEIGH]')) return isDeletion && line.includes(` ${vxlan.device} `);
+  if (line.startsWith('[RULE]')) return isDeletion;
   return !containerLink.test(line) && (isDeletion || !routine.test(line));
 }
 
 interface HostListeners {
-  /** Links, addresses or routes have changed. */
+  /** Links, addresses, routes or routing rules have changed. */
   onNetwork(): void;
   onSysctl(): void;
   /** iptables-legacy is in use, whose changes cannot be watched. */
@@ -43,7 +45,7 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     });
   };
   const stopMonitor = watchMonitor(
-    ['ip', '-o', 'monitor', 'label', 'link', 'address', 'route', 'neigh'],
+    ['ip', '-o', 'monitor', 'label', 'link', 'address', 'route', 'rule', 'neigh'],
     isHostChange,
     settle,
     log,

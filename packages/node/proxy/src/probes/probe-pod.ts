@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { Socket } from 'node:dgram';
 import { familyOf, hostCidr, type Ip, type IpFamily, ipOf, isIpv4, type SafeText, safe, safeInteger } from '@flotilla/base';
+import { podLinkMac } from '@flotilla/system/internal/pod-link.js';
 import { CommandError, type RunCommand, script } from '../command.js';
 import { commandTimeoutMs, probeLink, probeTimes } from '../limits.js';
 import { probePorts } from './packets.js';
@@ -86,7 +87,7 @@ async function connect(pid: number, addresses: readonly Ip[], mtu: number, run: 
   await run('ip', ['link', 'del', probeLink]).catch(() => {});
   const size = safe`mtu ${safeInteger(mtu)}`;
   const onHost = [
-    safe`link add ${probeLink} ${size} type veth peer name eth0 ${size} netns ${safeInteger(pid)}`,
+    safe`link add ${probeLink} address ${podLinkMac} ${size} type veth peer name eth0 ${size} netns ${safeInteger(pid)}`,
     ...addresses.map((ip) => assign(gatewayOf(ip), safe`${probeLink}`)),
     safe`link set ${probeLink} up`,
     ...addresses.map((ip) => safe`route replace ${hostCidr(ip)} dev ${probeLink}`),

@@ -130,6 +130,13 @@ describe('a WireGuard mesh with strict reverse path filters: cp and near share a
     assert.match(await cp.sh('ip link show flotilla.wg'), / mtu 1320 /);
   });
 
+  test('the loose reverse path filter is restored after sysctl.d is reapplied', async () => {
+    const setting = '/proc/sys/net/ipv4/conf/flotilla.wg/rp_filter';
+    await near.sh(`echo 1 >${setting}`);
+    await sync();
+    assert.equal((await near.sh(`cat ${setting}`)).trim(), '2');
+  });
+
   test("a node's kernel answers checks through the tunnel and the relay, with and without the probes' link", async () => {
     const addresses = ['10.244.1.255', 'fd00:244:1:0:ffff:ffff:ffff:ffff'].map(ipOf);
     const answers = async () => {

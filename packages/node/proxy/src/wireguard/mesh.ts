@@ -108,9 +108,10 @@ export class Mesh {
     const stale = (link?.addr_info ?? []).flatMap(({ local = '', scope }) => (scope === 'global' ? (parseIp(local) ?? []) : []));
     for (const ip of stale.filter((one) => !plan.ownCidrs.map(tunnelAddress).includes(one)))
       await run('ip', ['address', 'flush', 'dev', device, 'to', ip]);
-    if (link?.mtu === mtu && link.flags.includes('UP')) return own;
     // WireGuard has verified each source address. A strict filter would reject those whose replies are routed by mark.
+    // Each sync sets it, because udev applies sysctl.d to a new link a moment after its creation.
     await run('sh', ['-c', safe`echo 2 >/proc/sys/net/ipv4/conf/${device}/rp_filter`]);
+    if (link?.mtu === mtu && link.flags.includes('UP')) return own;
     await run('ip', ['link', 'set', device, 'mtu', safeInteger(mtu), 'up']);
     return own;
   }

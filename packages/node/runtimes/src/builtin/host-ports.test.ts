@@ -115,6 +115,8 @@ async function clientsScenario(): Promise<void> {
     [client.pid, '192.0.2.2'],
   ] as const;
   for (const [pid, address] of clients) await eventually(address, async () => (await query(pid, address)) === 'server\n');
+  await writeFile('/proc/sys/net/ipv4/conf/podserver/route_localnet', '0');
+  await eventually('route_localnet is restored', async () => (await query(process.pid, '127.0.0.1')) === 'server\n');
   const escaping =
     'ip address flush dev lo; ip route add 127.0.0.1 via 169.254.1.1; echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet';
   await run('nsenter', [`--target=${client.pid}`, '--net', 'sh', '-ec', escaping]);

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
 import {
@@ -17,7 +16,7 @@ import {
 import { hasCanary, isNoFlowDeleted, watchRuleDeletions } from '@flotilla/system';
 import type { SandboxRecord } from '../local/sandbox-store.js';
 import { checkPod, families, fibProbe, type PodPorts, renderHostPorts } from './host-port-rules.js';
-import { linkName } from './pod-network.js';
+import { LoopbackRouting } from './loopback-routing.js';
 import { runProgram } from './run-program.js';
 
 type MappedPod = Pick<SandboxRecord, 'id' | 'ip' | 'secondaryIp' | 'portMappings'>;
@@ -36,6 +35,7 @@ const addressPollMs = 2_000;
 export class HostPorts {
   readonly family: IpFamily;
   readonly #log: Logger;
+  readonly #loopback: LoopbackRouting;
   readonly #table: SafeText;
   /** The nftables script that was last applied; undefined if the kernel's state is unknown. */
   #present: string | undefined;
@@ -54,6 +54,7 @@ export class HostPorts {
   constructor(dir: string, log: Logger, family: IpFamily = 'IPv4') {
     this.family = family;
     this.#log = log;
+    this.#loopback = new LoopbackRouting(log);
     this.#table = safeName(`flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`);
   }
 
@@ -76,6 +77,7 @@ export class HostPorts {
 
   /** Stops watching for flushes of the nftables table. The hostPort mappings stay in the kernel. */
   close(): void {
+    this.#loopback.close();
     this.#stopWatching?.();
     this.#stopWatching = undefined;
     clearInterval(this.#addressPoll);
@@ -93,14 +95,12 @@ export class HostPorts {
       else this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
       await this.#deleteStaleFlows(mapped);
       // Enable route_localnet only after the table blocks pod traffic to the host's 127.0.0.0/8.
-      for (const { id } of this.family === 'IPv4' ? mapped : [])
-        await writeFile(`/proc/sys/net/ipv4/conf/${linkName(id)}/route_localnet`, '1').catch((error: NodeJS.ErrnoException) => {
-          if (error.code !== 'ENOENT') throw error; // the link is missing while a sandbox starts or stops
-        });
+      if (this.family === 'IPv4') this.#loopback.keep(mapped.map(({ id }) => id));
       this.#present = text;
       this.#problem = undefined;
     } catch (error) {
       this.#present = undefined;
+      this.#loopback.close();
       if (await this.#findRejected(mapped)) return this.#write();
       this.#problem = `failed to set up hostPort mappings: ${errorMessage(error)}; run "flotilla doctor" on the node`;
       if (mapped.length > 0) this.#log.warn({ reason: errorMessage(error) }, 'failed to set up hostPort mappings');

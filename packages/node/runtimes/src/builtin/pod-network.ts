@@ -14,6 +14,7 @@ import {
   safeName,
 } from '@flotilla/base';
 import { type PodPath, readPodMtu } from '@flotilla/system';
+import { podLinkMac } from '@flotilla/system/internal/pod-link.js';
 import { ipBatch } from './ip.js';
 import { runProgram } from './run-program.js';
 
@@ -45,7 +46,7 @@ export async function connectPod(
   const link = linkName(sandboxId);
   const mtu = safeInteger(await readPodMtu(path, !ips.every(isIpv4)));
   await ipBatch([
-    safe`link add ${link} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${safeInteger(holder)}`,
+    safe`link add ${link} address ${podLinkMac} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${safeInteger(holder)}`,
     ...hostEndCommands(sandboxId, addresses, podCidr),
   ]);
   const commands = [

@@ -7,6 +7,7 @@ import { type OwnInterface, observeInterface, saveInterface } from '../bootstrap
 import { addressPoll } from '../limits.js';
 import { allowForwarding } from '../preflight/preflight.js';
 import { isRunningElsewhere, readEntries } from '../steps/journal.js';
+import { allowLinkForwarding } from './link-forwarding.js';
 
 /**
  * Watches a machine's address and IP forwarding until the signal aborts.
@@ -28,9 +29,10 @@ export function keepAddress(
   const whilePresent = () => {
     if (isMissing) log.info({ address }, 'this machine has its address');
     [isMissing, sightings] = [false, 0];
-    if (saved.machine !== undefined) allowForwarding();
-    // systemd-networkd turns it off per interface.
-    if (saved.machine !== undefined && own !== undefined) allowForwarding(`/proc/sys/net/ipv4/conf/${own.name}/forwarding`);
+    if (saved.machine !== undefined) {
+      allowForwarding();
+      allowLinkForwarding(own?.name);
+    }
     if (own !== undefined) return;
     own = observeInterface(address, readNetworkInfo());
     if (own !== undefined) saveInterface(state, own);
