@@ -8,6 +8,7 @@ import { shellQuote } from '@flotilla/cluster';
 import { ConfigError, progressPrefix } from '@flotilla/process';
 import { installCommand } from '@flotilla/supervisor';
 import type { RemoteHost } from './cluster-file.js';
+import { SharedConnection } from './shared-connection.js';
 
 const connectTimeoutSeconds = 10;
 /** ssh's exit code for a connection failure. */
@@ -36,9 +37,11 @@ interface RunOptions {
 export class RemoteShell {
   readonly host: RemoteHost;
   readonly #folder: string;
+  readonly #connection: SharedConnection;
 
   constructor(host: RemoteHost) {
     this.host = host;
+    this.#connection = new SharedConnection(this.#target());
     this.#folder = mkdtempSync(join(tmpdir(), 'flotilla-ssh-'));
     // ssh reads passwords only from a terminal or an askpass program. This one takes the password
     // from the environment, which keeps it out of process lists.
@@ -51,13 +54,13 @@ export class RemoteShell {
    * @throws ConfigError with the rest of its standard error if it fails
    */
   async run(script: string, { input, stream, text, onLine, onWarning, passesSshClient }: RunOptions = {}): Promise<string> {
-    const { name, user, password, address } = this.host;
+    const { name, user, password } = this.host;
     const asRoot = user === 'root' ? '' : `sudo ${password === undefined ? '-n' : "-S -p ''"} `;
     const sendsPassword = asRoot !== '' && password !== undefined;
     // If sudo needs no password, the password stays on standard input, so the script first discards lines up to a marker.
     const whole = sendsPassword ? `while read -r line && [ "$line" != ${inputStarts} ]; do :; done\n${script}` : script;
     const command = `${asRoot}sh -c ${shellQuote(`${localPath}\n${whole}`)}${passesSshClient ? ' sh "$SSH_CLIENT"' : ''}`;
-    const child = spawn('ssh', [...this.#flags(), `${user}@${address}`, '--', command], {
+    const child = spawn('ssh', [...(await this.#connection.flags()), ...this.#target(), '--', command], {
       env: { ...process.env, ...this.#passwordEnvironment() },
       stdio: ['pipe', 'pipe', 'pipe'],
     });
@@ -96,16 +99,26 @@ export class RemoteShell {
       child.once('close', resolve);
     }).finally(() => upload?.destroy());
     if (code === 0) return output;
+    if (code === noConnection) throw this.#connectionError(errors.trim());
     const words = errors.trim().replace(/^Error: /, '') || output.trim().split('\n').at(-1) || `exit code ${code}`;
-    throw new ConfigError(`${name}: ${code === noConnection ? `cannot connect to ${user}@${address} over SSH: ` : ''}${words}`);
+    throw new ConfigError(`${name}: ${words}`);
   }
 
   close(): void {
+    this.#connection.close();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  #flags(): readonly string[] {
-    const { port, privateKeyPath, password } = this.host;
+  /** When it shares a connection, ssh prints neither why that ended nor the errors of a jump host. */
+  #connectionError(printed: string): ConfigError {
+    const { name, user, address, port } = this.host;
+    const cause = printed.replace(/\.$/, '') || 'the connection was lost';
+    const fix = `check that "ssh -p ${port} ${user}@${address}" works, and run this command again`;
+    return new ConfigError(`${name}: cannot connect to ${user}@${address} over SSH: ${cause}; ${fix}`);
+  }
+
+  #target(): readonly string[] {
+    const { user, address, port, privateKeyPath, password } = this.host;
     const options = [
       'StrictHostKeyChecking=accept-new',
       `ConnectTimeout=${connectTimeoutSeconds}`,
@@ -116,6 +129,7 @@ export class RemoteShell {
       ...options.flatMap((option) => ['-o', option]),
       ...['-p', String(port)],
       ...(privateKeyPath === undefined ? [] : ['-i', privateKeyPath]),
+      `${user}@${address}`,
     ];
   }
 
