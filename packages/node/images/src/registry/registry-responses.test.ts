@@ -118,3 +118,11 @@ test('a layer that a mirror stops serving is completed from the registry', async
   assert.equal(await pull(undefined, { hosts: { [registry.host]: { mirrors: [mirror.url] } } }), registry.id);
   assert.deepEqual(registry.requests, [`GET /v2/app/blobs/${registry.layerDigest}`]);
 });
+
+test("nodes that share a store fetch a new image's manifest once", async (t) => {
+  const { registry, pull } = await setUp(t);
+  registry.intercept = ({ method }, response) =>
+    method === 'HEAD' && Boolean(response.writeHead(200, { 'docker-content-digest': digestOf(registry.manifest) }).end());
+  assert.deepEqual(await Promise.all([pull(), pull(), pull()]), [registry.id, registry.id, registry.id]);
+  assert.equal(registry.requests.filter((request) => request === 'GET /v2/app/manifests/1').length, 1);
+});

@@ -54,6 +54,11 @@ export class ImageIndex {
     for (const part of [this.layers, this.records, this.#inUse]) await part.open();
   }
 
+  /** Serializes the pulls of an image name, also across processes. */
+  withPullLock<T>(name: string, signal: AbortSignal | undefined, pull: () => Promise<T>): Promise<T> {
+    return withLock(join(this.#dir, 'locks', `pull-${digestOf(Buffer.from(name))}`), signal, pull);
+  }
+
   /** See `ImageStore.add`. */
   async add(image: NewImage, signal?: AbortSignal): Promise<StoredImage> {
     const { config } = parseConfiguration(image.configuration);

@@ -72,11 +72,19 @@ export class ImageStore {
    * Pulls an image, or updates a tag. Images built on this machine are never pulled.
    * @throws ImageError with containerd's messages; the signal's reason
    */
-  async pull(text: string, { credentials = [], signal, onProgress }: PullOptions = {}): Promise<StoredImage> {
+  async pull(text: string, options: PullOptions = {}): Promise<StoredImage> {
     const reference = parseReference(text);
     const own = await this.#index.records.ownOf(reference);
     if (own !== undefined) return own;
     await this.#index.layers.sweep();
+
+    const pull = () => this.#tryCredentials(reference, options);
+    // Nodes that share this store take turns for a new image. The later ones then only compare digests, which Docker Hub does not count.
+    const isNew = (await this.#index.records.find(reference.name)) === undefined;
+    return isNew ? this.#index.withPullLock(reference.name, options.signal, pull) : pull();
+  }
+
+  async #tryCredentials(reference: Reference, { credentials = [], signal, onProgress }: PullOptions): Promise<StoredImage> {
     let failure: unknown;
     for (const credential of credentials.length === 0 ? [{}] : credentials) {
       try {

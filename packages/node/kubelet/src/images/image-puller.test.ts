@@ -150,3 +150,34 @@ test('maxParallelImagePulls limits concurrent pulls', async (t) => {
   assert.deepEqual(new Set(results), new Set(['ok']));
   assert.equal(most, 2);
 });
+
+test('concurrent pods share one pull, however they spell the image', async (t) => {
+  const { runtime, kubelet } = await openMachine(t);
+  const start = kubelet();
+  const names = ['web:1', 'web:1', 'docker.io/library/web:1'];
+  assert.deepEqual(await Promise.all(names.map((name) => start([], 'IfNotPresent', name))), ['ok', 'ok', 'ok']);
+  assert.equal(runtime.pulls, 1);
+});
+
+test('only pods with the same credentials share a pull or its failure', async (t) => {
+  const { runtime, kubelet } = await openMachine(t);
+  const start = kubelet();
+  const results = await Promise.all(['right', 'wrong', 'right', 'wrong'].map((password) => start([login(password, 'a')])));
+  assert.deepEqual(results, ['ok', 'ErrImagePull', 'ok', 'ErrImagePull']);
+  assert.equal(runtime.pulls, 2);
+});
+
+test('pods with the policy Always wait for a running pull, and then check the tag once more', async (t) => {
+  const { runtime, kubelet } = await openMachine(t);
+  const start = kubelet();
+  let late: Promise<string>[] = [];
+  runtime.afterStore = async () => {
+    runtime.afterStore = async () => {};
+    late = [start([], 'Always', 'web'), start([], 'Always', 'web')];
+    await setImmediate();
+    assert.equal(runtime.pulls, 1);
+  };
+  assert.equal(await start([], 'Always', 'web'), 'ok');
+  assert.deepEqual(await Promise.all(late), ['ok', 'ok']);
+  assert.equal(runtime.pulls, 2);
+});

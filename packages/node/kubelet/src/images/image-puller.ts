@@ -10,6 +10,7 @@ import { RestartBackoff } from '../pod-model/restart-backoff.js';
 import { StartError } from '../pod-model/start-error.js';
 import type { LoadedImages } from './loaded-images.js';
 import type { PulledImage, PullLogin, PullVerifier } from './pull-verifier.js';
+import { SharedPulls } from './shared-pulls.js';
 
 export interface ImagePullerOptions {
   readonly runtime: Pick<ContainerRuntime, 'ownRoot' | 'imageStatus' | 'pullImage'>;
@@ -33,6 +34,12 @@ export interface ImageRequest {
   readonly container?: string;
 }
 
+interface TimedPull {
+  readonly image: Image;
+  /** When the pull left the queue. */
+  readonly startMs: number;
+}
+
 const anonymous: PullLogin = { credentials: {}, secretUids: [] };
 
 /** Makes images present according to their pull policies, with Kubernetes' events and back-off. */
@@ -42,6 +49,7 @@ export class ImagePuller {
   /** The last pull failure, keyed by pod UID and image. */
   readonly #failures = new Map<string, { readonly atMs: number; readonly message: string }>();
   readonly #queue: (() => void)[] = [];
+  readonly #shared = new SharedPulls<TimedPull>();
   #active = 0;
 
   constructor(options: ImagePullerOptions) {
@@ -126,26 +134,18 @@ export class ImagePuller {
   }
 
   async #pull(pod: Pod, request: ImageRequest, present: Image | undefined, logins: () => Promise<readonly PullLogin[]>) {
-    const { events, clock, verifier } = this.#options;
+    const { events, clock } = this.#options;
     const { spec, container } = request;
     const key = `${podUid(pod)}/${spec.image}`;
     this.#throwIfBackingOff(pod, request, key);
     events.record(pod, 'Normal', 'Pulling', `Pulling image "${spec.image}"`, container);
     const queuedMs = clock.monotonicMs();
-    let startMs = queuedMs;
     try {
-      const tried = await logins();
-      const pull = () =>
-        this.#limit(() => {
-          startMs = clock.monotonicMs();
-          return this.#tryLogins(spec, tried);
-        });
-      const hasSecrets = tried.some(({ secretUids }) => secretUids.length > 0);
-      const { image } = await (verifier?.record(spec.image, present, hasSecrets, pull) ?? pull());
+      const { image, startMs } = await this.#sharePull(request, present, await logins());
       await this.#recallAccess(pod, image, async () => true);
       this.#failures.delete(key);
       const since = (ms: number) => goDurationText(Math.round(clock.monotonicMs() - ms));
-      const took = `${since(startMs)} (${since(queuedMs)} including waiting)`;
+      const took = `${since(Math.max(startMs, queuedMs))} (${since(queuedMs)} including waiting)`;
       const message = `Successfully pulled image "${spec.image}" in ${took}. Image size: ${image.sizeBytes} bytes.`;
       events.record(pod, 'Normal', 'Pulled', message, container);
     } catch (error) {
@@ -156,6 +156,24 @@ export class ImagePuller {
       events.record(pod, 'Warning', 'Failed', `Failed to pull image "${spec.image}": ${message}`, container);
       throw new StartError('ErrImagePull', message, this.#backoff.delay(key, atMs).remainingMs);
     }
+  }
+
+  #sharePull({ spec, policy }: ImageRequest, present: Image | undefined, logins: readonly PullLogin[]): Promise<TimedPull> {
+    const { runtime, clock, verifier } = this.#options;
+    // What the process:// runtime finds also depends on the command.
+    const key = JSON.stringify([runtime.ownRoot ? parseReference(spec.image).name : spec, logins]);
+    const hasSecrets = logins.some(({ secretUids }) => secretUids.length > 0);
+
+    return this.#shared.run(key, policy === 'Always', async () => {
+      let startMs = clock.monotonicMs();
+      const pull = () =>
+        this.#limit(() => {
+          startMs = clock.monotonicMs();
+          return this.#tryLogins(spec, logins);
+        });
+      const { image } = await (verifier?.record(spec.image, present, hasSecrets, pull) ?? pull());
+      return { image, startMs };
+    });
   }
 
   async #tryLogins(spec: ImageSpec, logins: readonly PullLogin[]): Promise<PulledImage> {
