@@ -3,10 +3,11 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { type Clock, networkErrorText, urlHost, within } from '@flotilla/base';
 import { HttpClient, proxyFromEnvironment } from '@flotilla/http/dial';
 import { trustedCas } from '@flotilla/system';
+import { ignoredHeartbeat } from './heartbeat-response.js';
 import { httpTimeoutMs, retryAfterMsMax, textBytesMax } from './limits.js';
 import { plainLine } from './plain-text.js';
 
-/** A POST, or a GET if it has no body. */
+/** A POST, or a heartbeat's GET if it has no body. */
 export interface HttpCall {
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string>>;
@@ -79,9 +80,13 @@ async function send(
       ...(username + password !== '' && { authorization: `Basic ${credentials}` }),
     },
   });
-  // The body is not read, because error pages often repeat the URL.
-  response.body.on('error', () => {}).destroy();
   const { statusCode: code } = response;
+  // No body is quoted, because error pages often repeat the URL.
+  response.body.on('error', () => {});
+  const ignored = body === undefined && code === 200 ? await ignoredHeartbeat(response.body, clock) : undefined;
+  response.body.destroy();
+  if (ignored !== undefined) return { error: ignored };
+
   if (code >= 200 && code < 300) return undefined;
   const retryAfter = String(response.headers['retry-after']);
   const delayMs = /^\d+$/.test(retryAfter) ? 1_000 * Number(retryAfter) : Date.parse(retryAfter) - clock.wallMs();

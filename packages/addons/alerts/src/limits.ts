@@ -50,6 +50,8 @@ export const rejectionKeptMs = 30 * minuteMs;
 export const retryBackoff = { baseMs: roundMs, maxMs: 2 * minuteMs } as const;
 export const retryAfterMsMax = 60 * minuteMs;
 export const heartbeatMs = minuteMs;
+/** A service that ignores a heartbeat says so in a few words, which arrive with the status. */
+export const heartbeatBody = { bytesMax: 256, timeoutMs: 2_000 };
 /** Alertmanager keeps alerts only in memory, so they are repeated. One that is not repeated within `validMs` ends there. */
 export const alertmanagerTimes = {
   repeatMs: minuteMs,

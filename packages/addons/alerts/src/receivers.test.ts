@@ -197,3 +197,19 @@ test("a fault's effect on traffic is no alert of its own", () => {
   const { problems } = observationOf({ summary: '', findings: [], warnings, skipped: [] }, 'vm1');
   assert.equal(problems.map(({ reason }) => reason).join(), 'StoreQuota');
 });
+
+test('a heartbeat fails if a response with status 200 says that it was ignored', async (t) => {
+  const errorFor = async (text: string) => {
+    const host = await serve(t, (_, response) => response.write(text.slice(0, 2), () => response.end(text.slice(2))));
+    return (await call({ url: new URL(`http://${host}/s3cr3t`) }))?.error ?? '';
+  };
+  assert.match(await errorFor('OK (not found)\n'), /knows no such check/);
+  assert.match(await errorFor('OK (rate limited)'), /too many requests/);
+  assert.match(await errorFor('{"ok":false,"msg":"s3cr3t"}'), /^the service rejected the call(?!.*s3cr3t)/);
+  for (const text of ['OK', '{"ok":true}', '<p>not found: 0</p>']) assert.equal(await errorFor(text), '');
+});
+
+test('a heartbeat succeeds although the body of its response never ends', async (t) => {
+  const host = await serve(t, (_, response) => response.write('x'.repeat(1_000)));
+  assert.equal(await call({ url: new URL(`http://${host}`) }), undefined);
+});
