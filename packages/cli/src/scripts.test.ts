@@ -34,6 +34,15 @@ test('scripts/pnpm does not recurse when it is the pnpm on PATH', (t) => {
   assert.equal(run('pnpm', 'install').stdout, 'pinned install\nprobed\n');
 });
 
+test('scripts/pnpm lets the pnpm on PATH neither read an answer nor download, while it checks its version', (t) => {
+  const { root, install, run } = setUp(t);
+  writeFileSync(join(root, 'package.json'), '{ "packageManager": "pnpm@1.2.3" }');
+  install('.tools/pnpm-1.2.3/node_modules/.bin/pnpm', `cat "${root}/calls" -`);
+  install('bin/pnpm', `read -r answer; echo "answer=$answer network=$COREPACK_ENABLE_NETWORK" >"${root}/calls"`);
+  install('scripts/user', `echo typed | "${root}/scripts/pnpm"`);
+  assert.equal(run('user').stdout, 'answer= network=0\ntyped\n');
+});
+
 test('on macOS and Windows, scripts/up points to docker compose before it builds', (t) => {
   const { install, run } = setUp(t);
   install('scripts/build', 'echo building');
