@@ -9,7 +9,7 @@ import type { TestContext } from 'node:test';
 import { test } from 'node:test';
 import { flotillaCommand } from '@flotilla/cluster';
 import type { CheckResult } from '@flotilla/supervisor';
-import { privileged, program, requires } from '@flotilla/testing';
+import { findProgram, privileged, program, requires } from '@flotilla/testing';
 
 /** Runs `doctor` on a machine where these programs are installed but fail. */
 function doctor(t: TestContext, broken: readonly string[], ...flags: string[]) {
@@ -61,4 +61,21 @@ test("doctor starts its container through the kubelet's launch scripts", require
   const healthy = check();
   assert.equal(healthy?.ok, true, healthy?.cause);
   assert.match(check('mkfifo')?.cause ?? '', /mkfifo is broken/);
+});
+
+test('doctor warns of a runc with known escapes, and keeps its exit code', requires(privileged, program('runc')), (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-doctor-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const doctorWith = (version: string) => {
+    const runc = join(directory, 'runc');
+    const script = `[ "$1" = --version ] || exec ${findProgram('runc')} "$@"; echo runc version ${version}`;
+    writeFileSync(runc, `#!/bin/sh\n${script}`, { mode: 0o755 });
+    const [node, ...main] = flotillaCommand;
+    const env = { ...process.env, FLOTILLA_OCI_RUNTIME: runc };
+    return spawnSync(node, [...main, 'doctor', '--state-dir', join(directory, 'state')], { env, encoding: 'utf8' });
+  };
+  const [old, fixed] = [doctorWith('1.2.7'), doctorWith('1.2.8')];
+  assert.match(old.stdout, /^Warning: .*escape.*\n {2}Cause: .*CVE-2025-31133.*\n {2}Fix: +install/m);
+  assert.doesNotMatch(fixed.stdout, /CVE/);
+  assert.equal(old.status, fixed.status);
 });

@@ -16,6 +16,7 @@ import {
   tryProxy,
   warningLines,
 } from '@flotilla/supervisor';
+import { checkRuncFixes } from '@flotilla/supervisor/internal/oci-runtime.js';
 import { Option } from 'commander';
 import type { Subcommand } from '../command.js';
 
@@ -37,20 +38,26 @@ export const doctor: Subcommand = {
       );
     const state = new StateDir(String(options['stateDir']));
     const cause = machineProblem(state);
-    const results = [...(await diagnose(state))];
+    const saved = state.load();
+    const setup = saved === undefined ? await newClusterSetup() : await detectNodeSetup(saved);
+    const results = setup === undefined ? [] : [...(await diagnose(state, setup))];
+    // An advisory does not change the exit code, because the machine can run a cluster.
+    const advisories = [setup && (await checkRuncFixes(setup))].filter((advisory) => advisory !== undefined);
     if (cause !== undefined) results.push({ name: 'machine', ok: false, message: 'This machine cannot work', cause });
     const passed = results.filter(({ ok }) => ok).map(({ message }) => `OK: ${message}.`);
-    if (options['output'] === 'json') console.log(JSON.stringify({ checks: results }, null, 2));
-    else console.log([...passed, ...warningLines(results)].join('\n') || 'This host runs no pods: there is nothing to check.');
+    if (options['output'] === 'json') console.log(JSON.stringify({ checks: results, advisories }, null, 2));
+    else
+      console.log(
+        [...passed, ...warningLines([...results, ...advisories])].join('\n') ||
+          'This host runs no pods: there is nothing to check.',
+      );
     return passed.length === results.length ? 0 : 1;
   },
 };
 
 /** Checks the machine now, and adds the degraded features and the probe results of the running cluster. */
-async function diagnose(state: StateDir): Promise<readonly CheckResult[]> {
-  const saved = state.load();
-  const setup = saved === undefined ? await newClusterSetup() : await detectNodeSetup(saved);
-  if (setup === undefined) return [];
+async function diagnose(state: StateDir, setup: Omit<CheckContext, 'proxyReports'>): Promise<readonly CheckResult[]> {
+  const { saved } = setup;
   let trial: Promise<ProxyReport> | undefined;
   const proxyReports = async () => {
     trial ??= tryProxy();
