@@ -58,19 +58,36 @@ unpack() {
   mv "$staging" "$target"
 }
 
+# Runs an apt command, and repeats it while another program holds one of apt's locks, as cloud-init and apt-daily do after a boot.
+# apt itself can wait only for dpkg's lock, and only its text tells a held lock from other failures.
+when_apt_is_free() {
+  until apt_errors=$(LC_ALL=C "$@" 2>&1 >/dev/null); do
+    case $apt_errors in *'Could not get lock'*) ;; *) echo "$apt_errors" >&2; return 1 ;; esac
+    [ "$waited" -lt "$lock_seconds" ] || { echo "$apt_errors" >&2; return 1; }
+    [ $((waited % 60)) -ne 0 ] || say "Waiting up to $((lock_seconds - waited)) s for another program to finish using apt"
+    sleep 3
+    waited=$((waited + 3))
+  done
+  [ -z "$apt_errors" ] || echo "$apt_errors" >&2
+}
+
+install_with_apt() {
+  [ -n "$updated" ] || when_apt_is_free timeout 120 apt-get update -qq || true # the lists that exist may suffice
+  updated=1
+  # Ubuntu's needrestart would restart services, and "create cluster" runs this on all control planes at once.
+  when_apt_is_free env NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends --no-remove "$@"
+}
+install_with_dnf() { dnf install -qy "$@" >/dev/null; }
+install_with_zypper() { ZYPP_LOCK_TIMEOUT=$lock_seconds zypper -qn install "$@" >/dev/null; }
+
 # Installs the packages in $missing. A failure is only a warning, because the command that needs a program checks for it.
 # $1 is appended to the warning.
 install_missing() {
   [ -n "$missing" ] || return 0
   if [ -n "$manager" ] && [ -z "$skip_packages" ]; then
     say "Installing system packages:$missing"
-    if has apt-get && [ -z "$updated" ]; then
-      updated=1
-      timeout 120 apt-get update -qq </dev/null || true # the install reports a failure
-    fi
-    # Ubuntu's needrestart would restart services, and "create cluster" runs this on all control planes at once.
-    # shellcheck disable=SC2086 # both are lists of words
-    if NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive $manager $missing </dev/null >/dev/null; then return 0; fi
+    # shellcheck disable=SC2086 # a list of words
+    if "install_with_$manager" $missing </dev/null; then return 0; fi
   fi
   say "Warning: install these missing system packages:$missing$1"
 }
@@ -78,9 +95,10 @@ install_missing() {
 # Each feature is installed separately, because a package manager installs nothing if it lacks one of the packages.
 install_packages() {
   ip=iproute2 conntrack=conntrack-tools runtime=runc manager='' updated='' restic_source=''
-  if has apt-get; then conntrack=conntrack manager='apt-get install -qy --no-install-recommends --no-remove -o DPkg::Lock::Timeout=120'
-  elif has dnf; then ip=iproute runtime=crun manager='dnf install -qy' restic_source='; on RHEL it is in EPEL' # RHEL 10 has no runc
-  elif has zypper; then manager='zypper -qn install'
+  lock_seconds=600 waited=0 # a first boot may upgrade every package
+  if has apt-get; then conntrack=conntrack manager=apt
+  elif has dnf; then ip=iproute runtime=crun manager=dnf restic_source='; on RHEL it is in EPEL' # RHEL 10 has no runc
+  elif has zypper; then manager=zypper
   fi
   missing=''
   has ip || missing="$missing $ip"
@@ -173,7 +191,11 @@ install() (
   previous=$(readlink -e "$prefix/bin/flotilla" || { has flotilla && readlink -e "$(command -v flotilla)"; } || true)
   # Only the new release knows its own notes.
   if [ "${1:-} ${2:-}" = 'upgrade plan' ]; then FLOTILLA_INSTALL_COMMAND=$(install_command) "$target/bin/flotilla" "$@" 9>&-; return; fi
-  if [ "$previous" = "$target/bin/flotilla" ]; then say 'flotilla is already installed'; return; fi
+  if [ "$previous" = "$target/bin/flotilla" ]; then
+    [ "$only" = unpack ] || install_packages 9>&- # those that an earlier run could not install
+    say 'flotilla is already installed'
+    return
+  fi
   state=${FLOTILLA_STATE_DIR:-/var/lib/flotilla}/cluster.json
   saved=''
   # A user who may not read the state installs a private copy, and upgrades nothing.

@@ -251,6 +251,41 @@ test('install.sh installs the programs of the chosen features, and one that is u
   assert.equal(await prepare(), '');
 });
 
+/** A host that lacks restic. Its apt-get logs each call and then runs `script`, and its sleep takes no time. */
+async function setUpApt(t: TestContext, script: string) {
+  const { release, sh, write, read } = setUp(t);
+  release('v1');
+  for (const name of ['ip', 'nsenter', 'nft', 'conntrack', 'crun', 'sleep']) write(`path/${name}`, '#!/bin/sh');
+  write('path/apt-get', `#!/bin/sh\necho $1 >>calls\nlocked() { echo 'E: Could not get lock' >&2; exit 100; }\n${script}`);
+  const basics = 'uname grep dirname cp sha256sum cut mkdir readlink flock rm tar gzip sync mv ln env timeout';
+  await sh(`for name in ${basics}; do ln -s "$(command -v $name)" path/; done`);
+  return {
+    install: () => sh(': >calls; PATH=$PWD/path v1/install.sh --prefix usr --with backups 2>&1'),
+    calls: () => read('calls').trim().split('\n'),
+  };
+}
+
+test("install.sh waits for apt's locks, to update and to install", async (t) => {
+  const { install, calls } = await setUpApt(t, '[ -e $1.tried ] || { : >$1.tried; locked; }');
+  const printed = await install();
+  assert.match(printed, /Waiting up to 600 s/);
+  assert.doesNotMatch(printed, /Warning|Could not/);
+  assert.deepEqual(calls(), ['update', 'update', 'install', 'install']);
+});
+
+test('install.sh gives up on a lock that is never released', async (t) => {
+  const { install } = await setUpApt(t, 'locked');
+  assert.match(await install(), /Could not get lock\n.*Warning: install these missing system packages: restic/);
+});
+
+test('a second run of install.sh installs the packages that the first could not', async (t) => {
+  const { install, calls } = await setUpApt(t, '[ -e usr/bin/flotilla ] || { echo "E: Failed to fetch" >&2; exit 100; }');
+  assert.match(await install(), /Failed to fetch\n.*Warning/);
+  assert.deepEqual(calls(), ['update', 'install']);
+  assert.match(await install(), /Installing system packages: restic\n.*already installed/);
+  assert.deepEqual(calls(), ['update', 'install']);
+});
+
 test('keeps a version that a process uses, even if readlink stops after its first argument', async (t) => {
   const { root, write, sh, install, release } = setUp(t);
   for (const version of ['1.0.0', '2.0.0', '3.0.0']) release(version);
