@@ -2,7 +2,8 @@
 # The Node.js of this image and of the release archives.
 ARG NODE_VERSION=24.24.0
 # Where no registry can be reached, BASE_IMAGE may be any Debian with Node.js and npm in it.
-ARG BASE_IMAGE=docker.io/library/node:${NODE_VERSION}-bookworm-slim
+# Debian 12's runc lacks fixes for container escapes.
+ARG BASE_IMAGE=docker.io/library/node:${NODE_VERSION}-trixie-slim
 
 FROM ${BASE_IMAGE} AS inputs
 WORKDIR /source
