@@ -6,6 +6,7 @@ import type { Clock } from '@flotilla/base';
 import { abortResponse, type Exchange } from '../forward/exchange.js';
 import { upgradeExchange, upgradeOptions } from '../forward/upgrade.js';
 import { headBytesMax, idleTimeoutMs, keepAliveMs, sessionMegabytesMax, streamsMax, tcpKeepAlive } from '../limits.js';
+import { initialWindowSize, ReceiveWindows } from './receive-windows.js';
 
 // The servers for both versions of HTTP, side by side because they enforce the same limits.
 
@@ -43,7 +44,7 @@ const headerOverheadBytes = 32;
 
 export function http2Server(serve: Serve, clock: Clock): Http2Server {
   const server = createHttp2Server({
-    settings: { maxConcurrentStreams: streamsMax, maxHeaderListSize: headBytesMax },
+    settings: { maxConcurrentStreams: streamsMax, maxHeaderListSize: headBytesMax, initialWindowSize },
     maxHeaderListPairs: headBytesMax / headerOverheadBytes,
     maxSessionMemory: sessionMegabytesMax,
   });
@@ -58,7 +59,12 @@ export function http2Server(serve: Serve, clock: Clock): Http2Server {
         clock.after(idleTimeoutMs, () => abortResponse({ request, response })),
       );
   });
-  return server.on('session', (session) => closeWhenIdle(session, clock));
+  const windows = new ReceiveWindows(clock);
+  return server.on('session', (session) => {
+    closeWhenIdle(session, clock);
+    const track = windows.manage(session);
+    session.on('stream', (stream) => stream.endAfterHeaders || track(stream));
+  });
 }
 
 /** Only requests count as activity: pings and unfinished headers do not. */

@@ -20,7 +20,7 @@ export class Forwarder {
   constructor(clock: Clock, dialer: Dialer) {
     this.#dialer = dialer;
     this.#http1 = new Http1Transport(dialer);
-    this.#http2 = new Http2Transport(dialer);
+    this.#http2 = new Http2Transport(dialer, clock);
     this.#clock = clock;
   }
 

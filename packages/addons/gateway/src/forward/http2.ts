@@ -1,6 +1,8 @@
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
 import { isIP } from 'node:net';
+import type { Clock } from '@flotilla/base';
 import { headerObject } from '@flotilla/http';
+import { initialWindowSize, ReceiveWindows, type TrackStream } from '../connections/receive-windows.js';
 import { idleTimeoutMs, sessionMegabytesMax } from '../limits.js';
 import { originOf, poolKeyOf, type Target } from './backend.js';
 import type { DialedSocket, Dialer } from './dialer.js';
@@ -11,6 +13,7 @@ import type { HttpLease, Relay } from './relay.js';
 interface Connection {
   readonly session: ClientHttp2Session;
   readonly dialed: DialedSocket;
+  readonly track: TrackStream;
   streams: number;
 }
 
@@ -18,8 +21,10 @@ interface Connection {
 export class Http2Transport {
   readonly #connections = new Map<string, Connection>();
   readonly #dialer: Dialer;
+  readonly #windows: ReceiveWindows;
 
-  constructor(dialer: Dialer) {
+  constructor(dialer: Dialer, clock: Clock) {
+    this.#windows = new ReceiveWindows(clock);
     this.#dialer = dialer;
   }
 
@@ -33,7 +38,7 @@ export class Http2Transport {
     const discard = () => {
       if (--connection.streams === 0 && this.#connections.get(key) !== connection) session.close();
     };
-    const send = (relay: Relay) => dispatch(session, relay).finally(discard);
+    const send = (relay: Relay) => dispatch(connection, relay).finally(discard);
     return { connected: session.connecting ? dialed.connected : undefined, isReused, discard, send };
   }
 
@@ -50,10 +55,10 @@ export class Http2Transport {
     const session = connect(originOf(target), {
       createConnection: () => dialed.socket,
       maxSessionMemory: sessionMegabytesMax,
-      settings: { enablePush: false },
+      settings: { enablePush: false, initialWindowSize },
     });
     dialed.connected.catch(() => session.destroy());
-    const connection = { session, dialed, streams: 0 };
+    const connection = { session, dialed, track: this.#windows.manage(session), streams: 0 };
     const evict = () => this.#connections.get(key) === connection && this.#connections.delete(key);
     // A session error only evicts the connection from the pool, because each stream reports its own error.
     session.on('close', evict).on('goaway', evict).on('error', evict);
@@ -70,7 +75,7 @@ function hasRoom({ session, streams }: Connection): boolean {
   return !session.closed && !session.destroyed && streams < (session.remoteSettings.maxConcurrentStreams ?? Infinity);
 }
 
-async function dispatch(session: ClientHttp2Session, relay: Relay): Promise<void> {
+async function dispatch({ session, track }: Connection, relay: Relay): Promise<void> {
   const { request, change, url = request.url } = relay.exchange;
   const { host, ...headers } = headerObject(requestHeaders(request, change));
   const endStream = !hasBody(request);
@@ -81,6 +86,7 @@ async function dispatch(session: ClientHttp2Session, relay: Relay): Promise<void
     { ...headers, te: 'trailers', ':method': request.method, ':path': url, ':authority': String(host) },
     { endStream, signal: cancel.signal },
   );
+  track(stream);
   try {
     const trailers = await new Promise<IncomingHttpHeaders>((resolve, reject) => {
       let hasHeaders = false;
