@@ -111,6 +111,8 @@ export const snapshotSyncBytes = 8_388_608;
 export const snapshotRetryMs = 60_000;
 /** Peer ping interval and timeout. Detects host and network failures that TCP has not noticed. */
 export const peerPingMs = 3_000;
+/** The least data and time between two receipts for a peer's data. Heartbeats alone are too small to earn them steadily. */
+export const peerReceipts = { bytes: 8_192, gapMs: 100 } as const;
 /** Timeout of a peer connection attempt, and the backoff between attempts. */
 export const dialTimeoutMs = 2_000;
 export const dialBackoff = { baseMs: 50, maxMs: 1_000 } as const;

@@ -16,3 +16,28 @@ test('a vote is written even if the caller has since changed the object that it 
   hardState.vote = 2n;
   assert.equal(raft.ready()?.write?.voted, true);
 });
+
+/** The role after three election timeouts without a message, during which data flows to or from `peer`. */
+function roleAfterProgress(raft: RaftNode, peer: bigint): string {
+  for (let tick = 0; tick < 30; tick++) {
+    raft.reportProgress(peer);
+    raft.tick();
+  }
+  return raft.status().role;
+}
+
+test('only data from its leader keeps a follower from campaigning', () => {
+  const raft = new RaftNode(memberOptions({}));
+  raft.step({ type: 'heartbeat', from: 2n, to: 1n, term: 1, commit: 0, readRound: 0 });
+  assert.equal(roleAfterProgress(raft, 2n), 'follower');
+  assert.equal(roleAfterProgress(raft, 3n), 'pre-candidate');
+});
+
+test('only data that reaches a quorum keeps a leader from resigning', () => {
+  const raft = new RaftNode(memberOptions({}));
+  raft.campaign();
+  for (const preVote of [true, false])
+    for (const from of [2n, 3n]) raft.step({ type: 'vote-response', from, to: 1n, term: 1, preVote, granted: true });
+  assert.equal(roleAfterProgress(raft, 2n), 'leader');
+  assert.notEqual(roleAfterProgress(raft, 4n), 'leader');
+});

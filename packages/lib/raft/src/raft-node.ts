@@ -131,6 +131,18 @@ export class RaftNode {
     this.#asLeader()?.replica(id)?.offer();
   }
 
+  /**
+   * Reports that bulk data is flowing to or from member `id`. It stands in for the heartbeats that wait behind that data, but
+   * only to postpone an election or a resignation: it confirms no read and commits nothing.
+   */
+  reportProgress(id: NodeId): void {
+    const { role } = this.#machine;
+    if (role.name === 'follower' && role.leader === id) role.timer.standDown();
+
+    const replica = this.#asLeader()?.replica(id);
+    if (replica !== undefined) replica.responsive = true;
+  }
+
   reportSnapshot(to: NodeId, succeeded: boolean): void {
     this.#asLeader()?.replica(to)?.onSnapshotResult(succeeded);
   }

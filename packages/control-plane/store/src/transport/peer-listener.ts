@@ -19,8 +19,8 @@ export interface PeerListenerOptions {
   readonly guard: TransportEvents['guard'];
   readonly log: Logger;
   readonly pages: PeerEndpoints;
-  /** A member connected: `path` is `/raft/stream` or `/raft/snapshot`. */
-  readonly onConnection: (from: bigint, path: string, socket: WebSocket) => void;
+  /** A member connected: `path` is `/raft/stream` or `/raft/snapshot`, and `wire` carries `socket`. */
+  readonly onConnection: (from: bigint, path: string, socket: WebSocket, wire: Duplex) => void;
 }
 
 /**
@@ -103,7 +103,7 @@ export class PeerListener {
     const refusal = await guard.admit(hello, String(request.headers['x-raft-to']));
     if (refusal === undefined) {
       this.#webSockets.handleUpgrade(request, socket, head, (webSocket) =>
-        onConnection(parseId(hello.memberId), path, webSocket),
+        onConnection(parseId(hello.memberId), path, webSocket, socket),
       );
       return;
     }

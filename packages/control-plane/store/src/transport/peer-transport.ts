@@ -1,3 +1,4 @@
+import type { Duplex } from 'node:stream';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { ReloadingTls } from '@flotilla/process';
 import type { Message } from '@flotilla/raft';
@@ -6,6 +7,7 @@ import type { ClusterMember } from '../member.js';
 import { parseHello } from '../membership/hello.js';
 import { formatId } from '../membership/ids.js';
 import { decodeMessages, encodeMessage } from './frame-codec.js';
+import { confirmProgress } from './liveness.js';
 import { Peer } from './peer.js';
 import { dialPeer } from './peer-dialer.js';
 import { type PeerEndpoints, PeerListener } from './peer-listener.js';
@@ -46,7 +48,7 @@ export class PeerTransport implements Transport {
       guard: events.guard,
       log: options.log,
       pages: options.pages,
-      onConnection: (from, path, socket) => this.#onConnection(from, path, socket),
+      onConnection: (from, path, socket, wire) => this.#onConnection(from, path, socket, wire),
     });
   }
 
@@ -110,7 +112,7 @@ export class PeerTransport implements Transport {
     return new Peer({ id, urls, tls, clock, random, log, events: this.#events });
   }
 
-  #onConnection(from: bigint, path: string, socket: WebSocket): void {
+  #onConnection(from: bigint, path: string, socket: WebSocket, wire: Duplex): void {
     if (path === '/raft/snapshot') {
       this.#events.onSnapshotStream(from, new SocketStream(socket));
       return;
@@ -118,6 +120,7 @@ export class PeerTransport implements Transport {
     socket.on('error', () => socket.terminate());
     this.#peers.get(from)?.dialNow();
     socket.on('message', (data: Buffer, isBinary) => (isBinary ? this.#receive(from, data, socket) : this.#hear(data, socket)));
+    confirmProgress(socket, wire, this.#options.clock, () => this.#events.onProgress(from));
     // Close the member's previous connection. By redialing it has abandoned that one, even if TCP has not noticed yet.
     this.#incoming.get(from)?.terminate();
     this.#incoming.set(from, socket);

@@ -3,7 +3,7 @@ import type { ReloadingTls } from '@flotilla/process';
 import type { WebSocket } from 'ws';
 import { dialBackoff, peerBatchBytesTarget, peerQueueBytesMax } from '../limits.js';
 import { formatId } from '../membership/ids.js';
-import { watchLiveness } from './liveness.js';
+import { watchLiveness, watchProgress } from './liveness.js';
 import { dialPeer, type PeerConnection, RefusedError } from './peer-dialer.js';
 import type { TransportEvents } from './transport.js';
 
@@ -14,7 +14,7 @@ export interface PeerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly events: Pick<TransportEvents, 'guard' | 'onUp' | 'onDown' | 'onRemoved'>;
+  readonly events: Pick<TransportEvents, 'guard' | 'onUp' | 'onDown' | 'onProgress' | 'onRemoved'>;
 }
 
 /** The outbound connection to one peer. Redials with backoff. */
@@ -110,6 +110,7 @@ export class Peer {
     this.#readsHellos = readsHellos;
     this.announce(); // the hello may have changed during the handshake
     watchLiveness(socket, this.#options.clock);
+    watchProgress(socket, () => this.#options.events.onProgress(this.id));
     this.#failures = 0;
     this.#lastError = '';
     this.#options.log.info({ peer: formatId(this.id), url }, 'established connection with remote peer');

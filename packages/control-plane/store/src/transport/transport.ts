@@ -47,6 +47,8 @@ export interface TransportEvents {
   onMessage(message: Message): void;
   /** A message to `id` was dropped. */
   onUnreachable(id: bigint): void;
+  /** Bulk data is flowing to or from `id`, so heartbeats may be waiting behind it. */
+  onProgress(id: bigint): void;
   onUp(id: bigint): void;
   /** Called when the inbound or the outbound connection with the member `id` breaks. */
   onDown(id: bigint): void;
