@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer, type Http2Server, type Http2Session, type ServerHttp2Stream } from 'node:http2';
+import { type AddressInfo, connect as connectTcp, createServer as createTcpServer, type Server } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { type TestContext, test } from 'node:test';
+import { ManualClock } from '@flotilla/base';
+import { until } from '@flotilla/testing';
+import { Forwarder } from '../forward/forwarder.js';
+import { testDialer } from '../testing/test-dialer.js';
+import { http2Server } from './http-servers.js';
+import { backlogCheckMs, initialWindowSize, ReceiveWindows } from './receive-windows.js';
+
+const mebibyte = 2 ** 20;
+const body = Buffer.alloc(2 * mebibyte, 'body');
+const host = '127.0.0.1';
+const ignore = () => {};
+const windowOf = (session: Http2Session) => session.remoteSettings.initialWindowSize ?? 0;
+
+async function listen(t: TestContext, server: Server): Promise<number> {
+  await once(server.listen(0, host), 'listening');
+  t.after(() => server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+/** @returns a port that reaches the server with a round trip of at least 10 ms */
+async function listenFarAway(t: TestContext, server: Http2Server): Promise<number> {
+  const port = await listen(t, server);
+  const relay = createTcpServer({ noDelay: true }, (near) => {
+    const far = connectTcp({ port, host, noDelay: true }).on('error', ignore);
+    near.on('error', ignore).pipe(far);
+    far.on('data', (data) => setTimeout(() => near.write(data), 11));
+    t.after(() => near.destroy());
+    t.after(() => far.destroy());
+  });
+  return listen(t, relay);
+}
+
+function dial(t: TestContext, port: number) {
+  const session = connect(`http://${host}:${port}`, { maxSessionMemory: 100 }).on('error', ignore);
+  t.after(() => session.destroy());
+  return session;
+}
+
+/** Starts a server whose streams the test reads, or leaves unread. */
+async function start(t: TestContext, limits?: ConstructorParameters<typeof ReceiveWindows>[1]) {
+  const clock = new ManualClock();
+  const windows = new ReceiveWindows(clock, limits);
+  const server = createServer({ settings: { initialWindowSize } });
+  server.on('session', (session) => session.on('stream', windows.manage(session)));
+  const port = await listenFarAway(t, server);
+
+  const visit = () => {
+    const session = dial(t, port);
+    const send = async (bytes: number): Promise<ServerHttp2Stream> => {
+      session.request({ ':method': 'POST' }).on('error', ignore).end(Buffer.alloc(bytes));
+      const [stream] = await once(server, 'stream');
+      return stream.on('error', ignore);
+    };
+    const upload = async (bytes = body.length) => void (await once((await send(bytes)).resume(), 'end'));
+    const stall = async (bytes: number) => {
+      const stream = await send(bytes);
+      await until(() => stream.readableLength >= Math.min(bytes, windowOf(session)));
+      return stream;
+    };
+    return { upload, stall, window: () => windowOf(session) };
+  };
+  return { visit, check: () => clock.advance(backlogCheckMs) };
+}
+
+test('the gateway widens the windows of a distant visitor and of a distant pod', async (t) => {
+  const clock = new ManualClock();
+  const pod = createServer(async (request, response) => response.end(await buffer(request)));
+  const podSession = once(pod, 'session');
+  const backend = { endpoints: [{ host, port: await listenFarAway(t, pod) }], isHttp2: true };
+  const forwarder = new Forwarder(clock, testDialer());
+  t.after(() => forwarder.close());
+  const gateway = http2Server((exchange) => forwarder.forward(exchange, backend), clock);
+  const visitor = dial(t, await listenFarAway(t, gateway));
+
+  const sent = body.subarray(0, mebibyte / 2);
+  assert.ok(sent.equals(await buffer(visitor.request({ ':method': 'POST' }).end(sent))));
+  for (const session of [visitor, ...(await podSession)]) {
+    assert.ok(windowOf(session) > initialWindowSize);
+    assert.ok(session.state.remoteWindowSize > mebibyte);
+  }
+});
+
+test('a body that is not read earns no wider window', async (t) => {
+  const visitor = (await start(t)).visit();
+  await visitor.stall(body.length);
+  await visitor.upload(1_000);
+  assert.equal(visitor.window(), initialWindowSize);
+});
+
+test("stalled streams that hold more than their connection's window do not block its other streams", async (t) => {
+  const { visit, check } = await start(t);
+  const visitor = visit();
+  await visitor.upload();
+  const stalled = [];
+  for (let count = 0; count < 9; count++) stalled.push(await visitor.stall(body.length));
+  check();
+  await visitor.upload();
+  assert.ok(visitor.window() > body.length);
+  assert.ok(stalled.every(({ destroyed }) => !destroyed));
+});
+
+test('above the soft limit, only connections without a backlog keep a wide window, until the backlog is read', async (t) => {
+  const { visit, check } = await start(t, { softBytes: mebibyte / 2, hardBytes: Infinity });
+  const [fast, slow] = [visit(), visit()];
+  for (const visitor of [fast, slow]) await visitor.upload();
+  const bytes = slow.window() + 3 * initialWindowSize;
+  const stalled = await slow.stall(bytes);
+
+  check();
+  await until(() => slow.window() === initialWindowSize);
+  await slow.upload(4 * initialWindowSize);
+  assert.equal(slow.window(), initialWindowSize);
+  assert.ok(fast.window() > initialWindowSize);
+
+  assert.equal((await buffer(stalled)).length, bytes);
+  check();
+  await slow.upload();
+  assert.ok(slow.window() > initialWindowSize);
+});
+
+test('above the hard limit, only the fullest streams are reset', async (t) => {
+  const { visit, check } = await start(t, { softBytes: 0, hardBytes: mebibyte });
+  const visitor = visit();
+  await visitor.upload();
+  const streams = [await visitor.stall(mebibyte / 2), await visitor.stall(mebibyte), await visitor.stall(1_000)];
+  check();
+  assert.deepEqual(
+    streams.map(({ destroyed }) => destroyed),
+    [false, true, false],
+  );
+});
