@@ -6,6 +6,7 @@ import { isPlainHttp, listen, type ReloadingTls, rejectPlainHttp } from '@flotil
 import type { ClientTrust } from './access/client-trust.js';
 import { hasHttp2Preface } from './connections/cleartext-http2.js';
 import { http1Server, http2Server } from './connections/http-servers.js';
+import { escapeFirstTarget } from './connections/non-ascii-targets.js';
 import { peek } from './connections/peek.js';
 import { StalledReaders } from './connections/stalled-readers.js';
 import type { Gateway } from './gateway.js';
@@ -57,10 +58,15 @@ export async function startServer(gateway: Pick<Gateway, 'accept' | 'serve'>, op
   const server = http1Server((exchange) => gateway.serve(exchange, entry));
   const http1Listeners = server.listeners('connection');
   const stalled = new StalledReaders(clock);
-  const startHttp = (socket: Socket, isHttp2: boolean) => {
-    if (isHttp2) return void http2.emit('connection', socket);
+  const startHttp1 = async (socket: Socket) => {
+    if (!(await escapeFirstTarget(socket))) return;
     for (const listener of http1Listeners) listener.call(server, socket);
     stalled.watch(socket.resume());
+  };
+  const startHttp = (socket: Socket, isHttp2: boolean) => {
+    if (isHttp2) return void http2.emit('connection', socket);
+    const close = () => socket.destroy();
+    void startHttp1(socket.on('error', close)).catch(close).finally(clock.after(idleTimeoutMs, close));
   };
   const handshakes = new Handshakes({
     certificateFor: (name) => (name === '' ? undefined : options.certificateFor(name)) ?? fallback?.current(),

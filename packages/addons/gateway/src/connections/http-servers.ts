@@ -1,11 +1,13 @@
 import type { EventEmitter } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createHttp2Server, type Http2Server, type Http2ServerRequest, type Http2Session } from 'node:http2';
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { Clock } from '@flotilla/base';
 import { abortResponse, type Exchange } from '../forward/exchange.js';
 import { upgradeExchange, upgradeOptions } from '../forward/upgrade.js';
 import { headBytesMax, idleTimeoutMs, keepAliveMs, sessionMegabytesMax, streamsMax, tcpKeepAlive } from '../limits.js';
+import { closeOnClientError } from './client-errors.js';
+import { restoreFirstTarget } from './non-ascii-targets.js';
 import { initialWindowSize, ReceiveWindows } from './receive-windows.js';
 
 // The servers for both versions of HTTP, side by side because they enforce the same limits.
@@ -22,18 +24,23 @@ export function http1Server(serve: Serve): Server {
     keepAliveTimeout: keepAliveMs,
   });
   server.maxHeadersCount = 0; // by default, Node.js silently drops the headers beyond a count; `maxHeaderSize` still applies
-  const queued = new WeakMap<Socket, Set<ServerResponse>>();
+
+  // A connection has several unfinished responses if its client pipelines requests.
+  const unfinished = new WeakMap<Duplex, ServerResponse[]>();
   server.on('request', (request, response) => {
-    // A pipelined response has no socket until those before it are sent.
-    if (response.socket === null) {
-      const waiting = queued.get(request.socket) ?? new Set();
-      queued.set(request.socket, waiting.add(response));
-      response.once('finish', () => waiting.delete(response));
-      if (waiting.size >= streamsMax) return void request.socket.destroy();
+    let responses = unfinished.get(request.socket);
+    if (responses === undefined) {
+      responses = [];
+      unfinished.set(request.socket, responses);
+      restoreFirstTarget(request);
     }
+    if (responses.push(response) > streamsMax) return void request.socket.destroy();
+    response.on('finish', () => responses.shift());
     void serve({ request, response });
   });
+  server.on('clientError', (error, socket) => closeOnClientError(error, socket, unfinished.get(socket)));
   return server.on('upgrade', (request, _socket, head) => {
+    restoreFirstTarget(request);
     const exchange = upgradeExchange(request, head);
     if (exchange !== undefined) void serve(exchange);
   });

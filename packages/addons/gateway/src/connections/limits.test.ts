@@ -127,6 +127,12 @@ for (const [scheme, port] of Object.entries(ports)) {
     }
   });
 
+  test(`${scheme}: a connection that never finishes its first target is closed`, async () => {
+    const socket = http1().resume();
+    await new Promise((resolve) => socket.write('GET /a', resolve));
+    await timesOut('the connection', socket);
+  });
+
   test(`${scheme}: a connection that never reveals its protocol is closed`, async () => {
     const socket = connect(port, host).on('error', ignore).resume();
     socket.write(scheme === 'http' ? 'P' : '\x16');

@@ -28,6 +28,10 @@ export function percentEncode(byte: string): string {
   return `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
 }
 
+export function encodeNonAscii(bytes: string): string {
+  return bytes.replace(/[\x80-\xff]/g, percentEncode);
+}
+
 /** Percent-encodes part of a decoded path for use in a path or a query. */
 export function encodeBytes(text: string, target: 'path' | 'query'): string {
   const unsafe = target === 'path' ? /[^\w.~!$&'()*+,;=:@/-]/g : /[^\w.~!$'()*,:@/-]/g;

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { LocalReply } from '../forward/local-reply.js';
+import { encodeNonAscii } from '../forward/paths.js';
 import { matchCostMax } from '../limits.js';
 
 /** Limits the regular expression work for one request, however many rules there are. */
@@ -78,7 +79,7 @@ export class MatchableRequest implements MatchBudget {
   #queryOf(): URLSearchParams {
     const { url = '' } = this.#request;
     const mark = url.indexOf('?');
-    this.#query ??= new URLSearchParams(mark < 0 ? '' : url.slice(mark + 1));
+    this.#query ??= new URLSearchParams(mark < 0 ? '' : encodeNonAscii(url.slice(mark + 1)));
     return this.#query;
   }
 }
