@@ -132,6 +132,7 @@ test('the paths of ordinary applications reach the pod byte for byte', async () 
     '/@scope%2fpackage',
     '/bucket/a//b%20c%2Bd%7E%3B%5C%3F%2520?signature=a%2F..%2Fb',
     '/resize/300x200/https://images.test/a..b/...png',
+    '/files/.%23notes.txt',
     '/cart;jsessionid=1',
     '/caf%c3%A9/',
   ])
@@ -139,6 +140,14 @@ test('the paths of ordinary applications reach the pod byte for byte', async () 
       await send(site, path);
       assert.equal(served?.url, path, site);
     }
+});
+
+test('the login service also judges the directory that a name starting with ".#" may be taken for', async () => {
+  await send('admits-all', '/files/.%23notes.txt');
+  assert.deepEqual(
+    judged.map(({ url }) => url),
+    ['/check/files/', '/check/files/.%23notes.txt'],
+  );
 });
 
 test('an open path inside a guarded one is not opened by an encoded slash', async () => {

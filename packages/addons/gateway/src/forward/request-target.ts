@@ -74,7 +74,8 @@ const decodeBackslashes = (path: string) => path.replace(/%5c/gi, '/');
 /** Servlet containers ignore the rest of a segment after a semicolon. */
 const dropParameters = (path: string) => path.replace(/;[^/]*/g, '');
 const dropEncodedParameters = (path: string) => dropParameters(path.replace(/%3b/gi, ';'));
-const dropEncodedQuery = (path: string) => path.replace(/%(?:3f|23).*/is, '');
+/** Such a server takes `/files/.%23notes` for `/files/.`, which is `/files/`. */
+const dropEncodedQuery = (path: string) => path.replace(/(?:(?<=\/)\.)?%(?:3f|23).*/is, '');
 const decodeUnreserved = (path: string) => decodeLetters(path).replace(/%2e/gi, '.').replace(/%7e/gi, '~');
 
 /** The path behind a server that decodes it before it passes it on. */
@@ -84,10 +85,13 @@ function decodeAgain(path: string): string {
   return decodeBackslashes(decodeSlashes(decodeUnreserved(decoded)));
 }
 
-/** Only some servers resolve `..%2F`, `..%5C` or `..;`, so no form of such a path means the same to all. */
+/**
+ * Only some servers resolve `..%2F`, `..%5C` or `..;`, so no form of such a path means the same to all.
+ * A name that starts with `.#` or `.?` passes, because no reading of it leaves its directory.
+ */
 function rejectDotSegments(path: string): void {
   const decoded = decodeAgain(path);
-  if (/\/\.\.?(?:$|[/;]|%(?:3b|3f|23))/i.test(decoded))
+  if (/\/\.\.?(?:$|[/;]|%3b)|\/\.\.%(?:3f|23)/i.test(decoded))
     throw new LocalReply(400, 'the path has a "." or ".." segment that servers read differently; remove it');
   if (path.includes('%00')) throw new LocalReply(400, 'the path has a null byte');
 }
