@@ -61,8 +61,15 @@ export const confirmPauseMs = 200;
 export const streamIdleMs = 3_600_000;
 /** Attempts per idempotent request, so that one that crashes pods cannot reach all of them. */
 export const sendsMax = 3;
-/** Idle timeout of a pooled pod connection, well below most servers' minute or more. */
-export const idleConnectionMs = 4_000;
+/** How long an idle connection to a pod is reused. A POST fails if it crosses the server's closing of the connection. */
+export const podIdleMs = {
+  /** gunicorn closes after 2 s, without announcing that. */
+  http1: 1_000,
+  /** For a server that announces its timeout in `Keep-Alive`; undici stays 2 s below that timeout. */
+  announcedMax: 4_000,
+  /** Apache and Hypercorn close after 5 s. */
+  http2: 4_000,
+} as const;
 /** A request that has passed this many gateways is in a routing loop. */
 export const hopsMax = 10;
 /** How long requests in flight may take to finish on shutdown. */

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { Clock } from '@flotilla/base';
 import { headerObject } from '@flotilla/http';
 import { initialWindowSize, ReceiveWindows, type TrackStream } from '../connections/receive-windows.js';
-import { idleTimeoutMs, sessionMegabytesMax } from '../limits.js';
+import { podIdleMs, sessionMegabytesMax } from '../limits.js';
 import { originOf, poolKeyOf, type Target } from './backend.js';
 import type { DialedSocket, Dialer } from './dialer.js';
 import { hasBody } from './exchange.js';
@@ -63,7 +63,7 @@ export class Http2Transport {
     // A session error only evicts the connection from the pool, because each stream reports its own error.
     session.on('close', evict).on('goaway', evict).on('error', evict);
     const retire = () => (connection.streams === 0 ? session.destroy() : evict());
-    session.setTimeout(idleTimeoutMs, retire);
+    session.setTimeout(podIdleMs.http2, retire);
     const unwatch = this.#dialer.reachability.monitorOf(endpoint)?.watch(retire);
     if (unwatch !== undefined) dialed.socket.once('close', unwatch);
     this.#connections.set(key, connection);

@@ -1,5 +1,5 @@
 import { buildConnector, Client } from '@flotilla/http';
-import { headBytesMax, idleConnectionMs } from '../limits.js';
+import { headBytesMax, podIdleMs } from '../limits.js';
 import type { Lease } from './attempts.js';
 import { originOf, poolKeyOf, type Target } from './backend.js';
 import type { DialedSocket, Dialer } from './dialer.js';
@@ -62,8 +62,8 @@ export class PodConnections {
     const servername = tls?.options.servername;
     const client = new Client(originOf(target), {
       pipelining: 1,
-      keepAliveTimeout: idleConnectionMs,
-      keepAliveMaxTimeout: idleConnectionMs,
+      keepAliveTimeout: podIdleMs.http1,
+      keepAliveMaxTimeout: podIdleMs.announcedMax,
       connect: (options, done) => {
         if (isSocketTaken || dialed.socket.destroyed) dialed = this.#dialer.dial(endpoint, { timeoutMs });
         isSocketTaken = true;
