@@ -19,6 +19,7 @@ import { LocalReply, StaleConnection } from './forward/local-reply.js';
 import { Mirrors } from './forward/mirror.js';
 import { locationOf, type Redirect } from './forward/redirect.js';
 import { normalizeTarget } from './forward/request-target.js';
+import { clearHeaders, writeText } from './forward/write-head.js';
 import type { MatchedRule, Router } from './router.js';
 import type { EntryPoint, Owner } from './routing/rule.js';
 import type { SettingValues } from './settings.js';
@@ -182,14 +183,11 @@ export class Gateway {
       abortResponse(exchange);
       return message;
     }
-    // Remove any headers that a failed attempt to proxy the request has set.
-    for (const name of response.getHeaderNames()) if (!name.startsWith(':')) response.removeHeader(name);
-    const headers = { 'content-type': 'text/plain; charset=utf-8', ...(error instanceof LocalReply && error.headers) };
-    // Set the status explicitly for the metrics, because `writeHead` does nothing on a closed HTTP/2 stream.
-    response.statusCode = code;
+
+    clearHeaders(response);
     if (error instanceof StaleConnection || exchange.isUpgrade === true) closeAfter(exchange);
-    response.writeHead(code, { ...headers, ...headerObject(changeHeaders([], cors)) });
-    response.end(`${message}\n`);
+    const headers = { ...(error instanceof LocalReply && error.headers), ...headerObject(changeHeaders([], cors)) };
+    writeText(response, code, headers, `${message}\n`);
     request.resume();
     return message;
   }

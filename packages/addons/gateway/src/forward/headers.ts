@@ -37,6 +37,19 @@ export function responseHeaders(headers: IncomingHttpHeaders, change?: HttpRewri
   return change === undefined ? list : changeHeaders(list, change.response);
 }
 
+/** A response's trailers for the client. */
+export function responseTrailers(trailers: IncomingHttpHeaders): HeaderList {
+  const list = joinRepeated(endToEndHeaderList(trailers));
+  return list.map((item) => (Array.isArray(item) ? item.map(withoutPadding) : withoutPadding(item)));
+}
+
+/** Removes trailing spaces and tabs, which HTTP/2 forbids. `trimEnd` would also remove the byte 0xA0 of a UTF-8 sequence. */
+export function withoutPadding(text: string): string {
+  let end = text.length;
+  while (text[end - 1] === ' ' || text[end - 1] === '\t') end--;
+  return text.slice(0, end);
+}
+
 /** Joins the values of repeated headers in place. Node's HTTP/2 rejects repeats of many, such as `x-content-type-options`. */
 export function joinRepeated(list: HeaderList): HeaderList {
   for (let at = 0; at < list.length; at += 2) {

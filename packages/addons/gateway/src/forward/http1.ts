@@ -1,3 +1,4 @@
+import type { IncomingHttpHeaders } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { keepConnection } from '@flotilla/http';
 import type { Target } from './backend.js';
@@ -27,6 +28,7 @@ export class Http1Transport {
       await dispatch(connection, relay);
     } catch (error) {
       connection.discard();
+      if (relay.isComplete) return;
       const isInvalid = error instanceof Error && 'code' in error && error.code === 'UND_ERR_INVALID_ARG';
       throw isInvalid ? new ForwardError(400, error.message) : error;
     }
@@ -37,6 +39,13 @@ export class Http1Transport {
   close(): void {
     this.#connections.close();
   }
+}
+
+/** Whether the pod may send a body, although its status allows none. */
+function mayHaveBody(code: number, headers: IncomingHttpHeaders): boolean {
+  const length = headers['content-length'];
+  if (length !== undefined) return length !== '0';
+  return code === 205 || headers['transfer-encoding'] !== undefined;
 }
 
 function dispatch({ client, heads }: PodConnection, relay: Relay): Promise<void> {
@@ -62,8 +71,11 @@ function dispatch({ client, heads }: PodConnection, relay: Relay): Promise<void>
         openTunnel(relay.exchange, received, socket);
         resolve();
       },
-      onResponseStart(_controller, code, received) {
-        if (code >= 200) relay.headers(code, received, received['content-length'] === undefined ? 'trailers' : 'body');
+      onResponseStart(controller, code, received, reason) {
+        if (code < 200) return;
+        relay.headers(code, received, received['content-length'] === undefined ? 'trailers' : 'body', reason);
+        // On a reused connection, that body would be taken for the next response.
+        if (relay.isComplete && mayHaveBody(code, received)) controller.abort(new Error(`status ${code} must not have a body`));
       },
       onResponseData: (_controller, chunk) => relay.data(chunk),
       onResponseEnd(_controller, trailers) {

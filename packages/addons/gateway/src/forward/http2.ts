@@ -98,7 +98,7 @@ async function dispatch({ session, track }: Connection, relay: Relay): Promise<v
         try {
           relay.headers(Number(response[':status']), response, isLast ? 'headers' : 'trailers');
           hasHeaders = true;
-          if (isLast) resolve({});
+          if (relay.isComplete) resolve({});
         } catch (error) {
           reject(error);
         }

@@ -1,13 +1,13 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Writable } from 'node:stream';
-import type { Cancel, Clock } from '@flotilla/base';
-import { endToEndHeaderList, headerObject } from '@flotilla/http';
+import { type Cancel, type Clock, errorMessage } from '@flotilla/base';
+import { headerObject } from '@flotilla/http';
 import { idleTimeoutMs, responseBufferBytes } from '../limits.js';
 import type { Lease } from './attempts.js';
 import { bodyTooLarge, type Exchange, ForwardError, isClientGone } from './exchange.js';
-import { joinRepeated, responseHeaders } from './headers.js';
+import { responseHeaders, responseTrailers } from './headers.js';
 import type { PodMonitor } from './pod-monitor.js';
-import { writeHeadWithoutTrailers } from './write-head.js';
+import { isBodiless, type LastPart, writeHead } from './write-head.js';
 
 /** A request in flight to a backend, in either HTTP version. */
 export interface Upstream {
@@ -38,6 +38,7 @@ export class Relay {
   #upload: 'reading' | 'blocked' | 'done' = 'done';
   #uploadedBytes = 0;
   #download: 'waiting' | 'headers' | 'reading' | 'blocked' | 'done' = 'waiting';
+  #isComplete = false;
   #cancelTimer: Cancel | undefined;
 
   constructor(exchange: Exchange, clock: Clock, monitor: PodMonitor | undefined) {
@@ -49,6 +50,11 @@ export class Relay {
   /** Whether the backend may have seen the request. */
   get isSent(): boolean {
     return this.#upstream !== undefined;
+  }
+
+  /** Whether the client has its whole response. */
+  get isComplete(): boolean {
+    return this.#isComplete;
   }
 
   /** Starts relaying the request. Call it once the backend has accepted a connection. */
@@ -70,27 +76,27 @@ export class Relay {
   }
 
   /**
-   * Sends the response headers to the client.
-   * @param lastPart the last part that the response can have; 'headers' for gRPC's Trailers-Only responses
-   * @throws Error if they are invalid for the client's protocol
+   * Sends the response headers to the client, and ends a response that can have nothing else.
+   * @throws ForwardError if they are invalid for the client's protocol
    */
-  headers(code: number, headers: IncomingHttpHeaders, lastPart: 'headers' | 'body' | 'trailers'): void {
+  headers(code: number, headers: IncomingHttpHeaders, lastPart: LastPart, reason?: string): void {
     this.#monitor?.responded();
     const { request, response, change } = this.exchange;
     const isHttp2 = request.httpVersionMajor === 2;
-    const list = isHttp2 ? joinRepeated(responseHeaders(headers, change)) : responseHeaders(headers, change);
-    if (lastPart === 'headers') {
-      // Only set the status and headers here, because `writeHead` would send them immediately, without END_STREAM.
-      response.statusCode = code;
-      for (const [name, value] of Object.entries(headerObject(list))) response.setHeader(name, value);
-      return;
+    try {
+      writeHead(response, { code, reason, list: responseHeaders(headers, change), lastPart });
+      if (lastPart === 'headers' || isBodiless(code, isHttp2)) {
+        this.end({});
+        return;
+      }
+    } catch (error) {
+      throw new ForwardError(502, `the response is not valid in HTTP/${request.httpVersion}: ${errorMessage(error)}`);
     }
-    if (lastPart === 'body') writeHeadWithoutTrailers(response, code, list);
-    else response.writeHead(code, list);
+
     this.#download = 'headers';
     // Flush HTTP/1.1 headers, which Node.js otherwise holds until the first write. Waiting one tick lets body
-    // bytes that arrived with the headers go out in the same packet.
-    if (!isHttp2) process.nextTick(() => this.#download === 'headers' && response.flushHeaders());
+    // bytes that arrived with the headers go out in the same packet. `flushHeaders` would encode bytes above 127 as UTF-8.
+    if (!isHttp2) process.nextTick(() => this.#download === 'headers' && response.write('', 'latin1'));
     this.#restartTimer();
   }
 
@@ -113,9 +119,10 @@ export class Relay {
     if (this.#download === 'done') return;
     const { response } = this.exchange;
     this.release();
-    const list = joinRepeated(endToEndHeaderList(trailers));
+    const list = responseTrailers(trailers);
     if (list.length > 0) response.addTrailers(headerObject(list));
     response.end();
+    this.#isComplete = true;
   }
 
   /** Fails this attempt as a broken connection would. */

@@ -71,7 +71,7 @@ test('wherever a response is split, only its final headers are repaired', () => 
     heads.expect();
     assert.equal(
       `${heads.repair(bytes.subarray(0, at))}${heads.repair(bytes.subarray(at))}`,
-      'HTTP/1.1 200 \r\nx: y\r\n\r\na\n\nb\r\n\r\n',
+      'HTTP/1.1 200 OK\r\nx: y\r\n\r\na\n\nb\r\n\r\n',
     );
   }
 });

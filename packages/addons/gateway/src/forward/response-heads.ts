@@ -1,8 +1,9 @@
 import type { Socket } from 'node:net';
 import { headBytesMax } from '../limits.js';
+import { withoutPadding } from './headers.js';
 
 /** A final response's status line and headers that need no repair. */
-const wellFormed = /^HTTP\/1\.[01] [2-9]\d\d [ -~]*(?:\r\n[\w-]+:[\t -~\x80-\xff]*)*$/;
+const wellFormed = /^HTTP\/1\.[01] [2-9]\d\d [ -~]*(?:\r\n[\w-]+:[\t -~\x80-\xff]*(?<![\t ]))*$/;
 const nothing = Buffer.alloc(0);
 
 /**
@@ -61,6 +62,6 @@ function repairHead(head: string): string {
     .map((line) => line.replace(/\r{1,4}$/, ''));
   // A line without a colon, or whose name is not a token, cannot be sent to a client. One with a space in its name stays, to be rejected.
   const fields = lines.filter((line) => /^[\w!#$%&'*+.^`|~-]+:|^[^:\s]*\s/.test(line));
-  const cleaned = fields.map((line) => line.replace(/[^\0\t\r -~\x80-\xff]/g, ' '));
-  return [status.replace(/^(HTTP\/1\.[01]) +(\d{3})(?:[ .].*)?$/s, '$1 $2 '), ...cleaned].join('\r\n');
+  const cleaned = fields.map((line) => withoutPadding(line.replace(/[^\0\t\r -~\x80-\xff]/g, ' ')));
+  return [status.replace(/^(HTTP\/1\.[01]) +(\d{3})(?: +(?! )([ -~]*)|[ .].*)?$/s, '$1 $2 $3'), ...cleaned].join('\r\n');
 }

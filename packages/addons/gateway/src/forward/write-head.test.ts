@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { createServer as createHttp1Server, get } from 'node:http';
 import { connect, createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { writeHeadWithoutTrailers } from './write-head.js';
+import { clearHeaders, writeHead, writeHeadWithoutTrailers, writeText } from './write-head.js';
 
 for (const [method, code, body] of [
   ['GET', 201, 'body'],
@@ -31,3 +32,21 @@ for (const [method, code, body] of [
     assert.deepEqual(seen, [code, true]);
   });
 }
+
+for (const code of [200, 304])
+  for (const lastPart of ['headers', 'body'] as const)
+    test(`an HTTP/1.1 error inherits nothing from a failed ${code} that ends with its ${lastPart}`, async (t) => {
+      const server = createHttp1Server((_request, response) => {
+        const list = ['content-length', '500', 'date', 'never', 'set-cookie', 'a', 'x-invalid', '\n'];
+        assert.throws(() => writeHead(response, { code, reason: 'Fine', list, lastPart }));
+        clearHeaders(response);
+        writeText(response, 502, {}, 'failed');
+      });
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      t.after(() => server.close());
+
+      const request = get({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, agent: false });
+      const [response] = await once(request, 'response');
+      assert.deepEqual(Object.keys(response.headers).sort(), ['connection', 'content-length', 'content-type', 'date']);
+      assert.deepEqual([response.statusMessage, (await response.toArray()).join('')], ['Bad Gateway', 'failed']);
+    });
