@@ -2,6 +2,10 @@ import { request as httpRequest, type IncomingHttpHeaders, type OutgoingHttpHead
 import { connect, constants } from 'node:http2';
 import { request as httpsRequest } from 'node:https';
 import type { Readable, Writable } from 'node:stream';
+import { createSecureContext } from 'node:tls';
+
+/** Shared, because creating a context for each call is slow. */
+const tls = { rejectUnauthorized: false, secureContext: createSecureContext() };
 
 export const clientProtocols = ['HTTP/1.1', 'HTTP/1.1 with TLS', 'HTTP/2'] as const;
 
@@ -17,6 +21,7 @@ export interface CallOptions {
 
 interface CallResponse {
   readonly code: number;
+  readonly reason?: string | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly body: Readable;
   /**
@@ -52,11 +57,12 @@ function http1Call({ protocol, address: host, ports, site, method, path, headers
   const request =
     protocol === 'HTTP/1.1'
       ? httpRequest({ ...options, port: ports.http })
-      : httpsRequest({ ...options, port: ports.https, rejectUnauthorized: false });
+      : httpsRequest({ ...options, port: ports.https, ...tls });
   const response = new Promise<CallResponse>((resolve, reject) => {
     request.on('error', reject).once('response', (body) => {
       resolve({
         code: body.statusCode ?? 0,
+        reason: body.statusMessage,
         headers: body.headers,
         body,
         text: () => textOf(body, () => body.complete),
@@ -68,10 +74,7 @@ function http1Call({ protocol, address: host, ports, site, method, path, headers
 }
 
 function http2Call({ address, ports, site, method, path, headers: sent }: CallOptions): Call {
-  const session = connect(`https://${address}:${ports.https}`, { rejectUnauthorized: false, maxSessionMemory: 100 }).on(
-    'error',
-    () => {},
-  );
+  const session = connect(`https://${address}:${ports.https}`, { ...tls, maxSessionMemory: 100 }).on('error', () => {});
   const cancel = new AbortController();
   const endStream = method === 'GET' || method === 'HEAD';
   const body = session.request(
