@@ -5,6 +5,8 @@ import { benchBackupPauses } from './backup-pauses.js';
 import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
 import { benchCompose } from './compose.js';
+import { benchDistantCluster } from './distance/bench-distant-cluster.js';
+import { benchDistantTransfers } from './distance/bench-distant-transfers.js';
 import { benchDns } from './dns/bench-dns.js';
 import { benchGateway } from './gateway/bench-gateway.js';
 import { benchGrowth } from './growth/bench-growth.js';
@@ -30,6 +32,8 @@ const benchmarks = [
   benchChurn,
   benchCluster,
   benchCompose,
+  benchDistantCluster,
+  benchDistantTransfers,
   benchDns,
   benchGateway,
   benchGrowth,

@@ -8,6 +8,8 @@ const kubernetes = 'micromamba create -p DIRECTORY -c conda-forge kubernetes-ser
 const installation = {
   h2load: 'apt-get install nghttp2-client',
   nginx: 'apt-get install nginx',
+  ping: 'apt-get install iputils-ping',
+  wirefilter: 'apt-get install vde-wirefilter',
   traefik: 'micromamba create -p DIRECTORY -c conda-forge traefik, and put DIRECTORY/bin on PATH',
   etcdctl: 'apt-get install etcd-client',
   'kube-apiserver': kubernetes,

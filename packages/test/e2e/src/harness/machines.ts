@@ -103,6 +103,11 @@ export class TestMachines {
     return this.#find(name).holder.pid;
   }
 
+  /** A process in the network namespace of the bridge `br0`, whose ports have the machines' names. */
+  get bridgePid(): number {
+    return this.#bridge.pid;
+  }
+
   /** Replaces the package on every machine, by default with that of the checkout. */
   install(tarball?: string): Promise<void> {
     return tarball === undefined ? copyPackage(this.#folder) : install(this.#folder, tarball);

@@ -12,7 +12,13 @@ import { managed } from '../../support/cleanup.js';
 import { Daemon } from '../../support/daemon.js';
 import { mebibyte } from '../harness/units.js';
 
-const backend = { host: '127.200.0.1', port: 8_000 } as const;
+export interface Pod {
+  readonly host: string;
+  readonly port: number;
+  readonly isHttp2?: boolean;
+}
+
+const backend: Pod = { host: '127.200.0.1', port: 8_000 };
 const port = 8_443;
 /** The host that the load requests. */
 export const site = 'site-0.example.com';
@@ -32,11 +38,16 @@ export async function startBackend(folder: string): Promise<void> {
   await startNginx(folder, 'backend', server, backend.host, backend.port);
 }
 
-export async function startNginxProxy(folder: string, { certFile, keyFile }: TestPair): Promise<Peer> {
-  const host = '127.200.0.3';
-  const upstream = `upstream pods { server ${backend.host}:${backend.port}; keepalive 64; }`;
+export async function startNginxProxy(
+  folder: string,
+  { certFile, keyFile }: TestPair,
+  host = '127.200.0.3',
+  pod: Pod = backend,
+): Promise<Peer> {
+  const upstream = `upstream pods { server ${pod.host}:${pod.port}; keepalive 64; }`;
   const tls = `listen ${host}:${port} ssl http2; ssl_certificate ${certFile}; ssl_certificate_key ${keyFile};`;
-  const forward = 'location / { proxy_pass http://pods; proxy_http_version 1.1; proxy_set_header Connection ""; }';
+  const http1 = 'proxy_pass http://pods; proxy_http_version 1.1; proxy_set_header Connection "";';
+  const forward = `location / { client_max_body_size 0; ${pod.isHttp2 ? 'grpc_pass grpc://pods;' : http1} }`;
   return { host, port, pids: await startNginx(folder, 'proxy', `${upstream} server { ${tls} ${forward} }`, host, port) };
 }
 
@@ -62,23 +73,25 @@ interface GatewayOptions {
   readonly host: string;
   /** Each has its own hostname. */
   readonly ingresses: number;
+  readonly pod?: Pod;
 }
 
 /** Starts `flotilla gateway` as the supervisor does, against an in-process API server. */
 export async function startGateway(
   folder: string,
   { certFile, keyFile }: TestPair,
-  { bundle, host, ingresses }: GatewayOptions,
+  { bundle, host, ingresses, pod = backend }: GatewayOptions,
 ): Promise<Peer> {
   const cluster = await managed(FakeCluster.start(), (started) => started.stop());
   const { storage } = cluster;
   storage.create(kinds.ingressClasses, '', { metadata: { name: 'flotilla' }, spec: { controller: 'flotilla.local/gateway' } });
-  storage.create(kinds.services, 'default', { metadata: { name: 'web' }, spec: { ports: [{ port: 80 }] } });
+  const protocol = pod.isHttp2 && { appProtocol: 'kubernetes.io/h2c' };
+  storage.create(kinds.services, 'default', { metadata: { name: 'web' }, spec: { ports: [{ port: 80, ...protocol }] } });
   storage.create(kinds.endpointSlices, 'default', {
     metadata: { name: 'web', labels: { 'kubernetes.io/service-name': 'web' } },
     addressType: 'IPv4',
-    ports: [{ name: '', port: backend.port }],
-    endpoints: [{ addresses: [backend.host], nodeName: 'node' }], // with a node, the gateway monitors it as it does a pod
+    ports: [{ name: '', port: pod.port, ...protocol }],
+    endpoints: [{ addresses: [pod.host], nodeName: 'node' }], // with a node, the gateway monitors it as it does a pod
   });
   const paths = [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } }];
   for (let i = 0; i < ingresses; i++) {

@@ -14,7 +14,10 @@ const [victim, visited] = nodes;
 const virtualIp = '10.77.0.100';
 
 /** Starts three control planes that run pods, and whose gateway also serves on their virtual IP. */
-export async function startMachines(checkout: string, network: Network): Promise<SiteCluster> {
+export async function startMachines(
+  checkout: string,
+  network: Network,
+): Promise<SiteCluster & { readonly machines: TestMachines }> {
   const machines = await managed(TestMachines.start(...nodes), (started) => started.end());
   const shell = (node: string, script: string) => machines.output(node, 'sh', '-ec', script);
   await machines.installCheckout(checkout);
@@ -78,5 +81,5 @@ export async function startMachines(checkout: string, network: Network): Promise
       };
     },
   };
-  return cluster;
+  return { ...cluster, machines };
 }
