@@ -9,7 +9,7 @@ import { until } from '@flotilla/testing';
 import { Forwarder } from '../forward/forwarder.js';
 import { testDialer } from '../testing/test-dialer.js';
 import { http2Server } from './http-servers.js';
-import { backlogCheckMs, initialWindowSize, ReceiveWindows } from './receive-windows.js';
+import { backlogCheckMs, busyMs, initialWindowSize, ReceiveWindows } from './receive-windows.js';
 
 const mebibyte = 2 ** 20;
 const body = Buffer.alloc(2 * mebibyte, 'body');
@@ -57,7 +57,10 @@ async function start(t: TestContext, limits?: ConstructorParameters<typeof Recei
       const [stream] = await once(server, 'stream');
       return stream.on('error', ignore);
     };
-    const upload = async (bytes = body.length) => void (await once((await send(bytes)).resume(), 'end'));
+    const upload = async (bytes = body.length) => {
+      await once((await send(bytes)).resume(), 'end');
+      await new Promise((resolve) => session.ping(resolve)); // a new window size may be on its way
+    };
     const stall = async (bytes: number) => {
       const stream = await send(bytes);
       await until(() => stream.readableLength >= Math.min(bytes, windowOf(session)));
@@ -65,7 +68,7 @@ async function start(t: TestContext, limits?: ConstructorParameters<typeof Recei
     };
     return { upload, stall, window: () => windowOf(session) };
   };
-  return { visit, check: () => clock.advance(backlogCheckMs) };
+  return { visit, clock, check: () => clock.advance(backlogCheckMs) };
 }
 
 test('the gateway widens the windows of a distant visitor and of a distant pod', async (t) => {
@@ -101,16 +104,27 @@ test("stalled streams that hold more than their connection's window do not block
   for (let count = 0; count < 9; count++) stalled.push(await visitor.stall(body.length));
   check();
   await visitor.upload();
-  assert.ok(visitor.window() > body.length);
+  assert.ok(visitor.window() > initialWindowSize);
   assert.ok(stalled.every(({ destroyed }) => !destroyed));
 });
 
+test('connections share the soft limit while they are busy', async (t) => {
+  const { visit, clock } = await start(t, { softBytes: mebibyte, hardBytes: Infinity });
+  const [first, second] = [visit(), visit()];
+  for (const visitor of [first, second]) await visitor.upload();
+  assert.deepEqual([first.window(), second.window()], [mebibyte, mebibyte / 2]);
+
+  clock.advance(busyMs);
+  await second.upload();
+  assert.equal(second.window(), mebibyte);
+});
+
 test('above the soft limit, only connections without a backlog keep a wide window, until the backlog is read', async (t) => {
-  const { visit, check } = await start(t, { softBytes: mebibyte / 2, hardBytes: Infinity });
+  const { visit, check } = await start(t, { softBytes: mebibyte, hardBytes: Infinity });
   const [fast, slow] = [visit(), visit()];
-  for (const visitor of [fast, slow]) await visitor.upload();
+  for (const visitor of [slow, fast]) await visitor.upload();
   const bytes = slow.window() + 3 * initialWindowSize;
-  const stalled = await slow.stall(bytes);
+  const stalled = [await slow.stall(bytes), await slow.stall(bytes)];
 
   check();
   await until(() => slow.window() === initialWindowSize);
@@ -118,14 +132,14 @@ test('above the soft limit, only connections without a backlog keep a wide windo
   assert.equal(slow.window(), initialWindowSize);
   assert.ok(fast.window() > initialWindowSize);
 
-  assert.equal((await buffer(stalled)).length, bytes);
+  for (const stream of stalled) assert.equal((await buffer(stream)).length, bytes);
   check();
   await slow.upload();
   assert.ok(slow.window() > initialWindowSize);
 });
 
 test('above the hard limit, only the fullest streams are reset', async (t) => {
-  const { visit, check } = await start(t, { softBytes: 0, hardBytes: mebibyte });
+  const { visit, check } = await start(t, { softBytes: mebibyte, hardBytes: mebibyte });
   const visitor = visit();
   await visitor.upload();
   const streams = [await visitor.stall(mebibyte / 2), await visitor.stall(mebibyte), await visitor.stall(1_000)];

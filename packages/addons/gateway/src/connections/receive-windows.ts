@@ -15,6 +15,8 @@ const connectionWindowBytes = 2 * windowBytesMax;
 /** What a stream can hold without a wider window: that window, Node's read buffer, and the frame that overfills it. */
 const ordinaryBufferBytes = 3 * initialWindowSize;
 export const backlogCheckMs = 100;
+/** How long a connection counts as busy after it has used half of its window. */
+export const busyMs = 5_000;
 
 /** Limits of the backlog: the unread bytes that all streams hold because of wider windows. */
 interface BacklogLimits {
@@ -31,6 +33,7 @@ interface Connection {
   /** The shortest that was measured. */
   roundTripMs: number;
   isResizing: boolean;
+  busyUntilMs: number;
 }
 
 /** Call it for each stream that may receive a body, before the body is read. */
@@ -44,7 +47,9 @@ export type TrackStream = (stream: Http2Stream) => void;
 export class ReceiveWindows {
   readonly #clock: Clock;
   readonly #limits: BacklogLimits;
-  readonly #widened = new Set<Connection>();
+  /** The connections that have ever been busy. No other can hold a backlog. */
+  readonly #watched = new Set<Connection>();
+  readonly #busy = new Set<Connection>();
   #isFull = false;
   #cancelCheck: Cancel | undefined;
 
@@ -56,7 +61,14 @@ export class ReceiveWindows {
   /** Takes charge of a session that was created with `initialWindowSize`. */
   manage(session: Http2Session): TrackStream {
     const streams = new Set<Http2Stream>();
-    const connection = { session, streams, windowBytes: initialWindowSize, roundTripMs: Infinity, isResizing: false };
+    const connection = {
+      session,
+      streams,
+      windowBytes: initialWindowSize,
+      roundTripMs: Infinity,
+      isResizing: false,
+      busyUntilMs: 0,
+    };
 
     const openWindow = () => session.destroyed || session.setLocalWindowSize(connectionWindowBytes);
     if (session.connecting) session.once('connect', openWindow);
@@ -83,17 +95,23 @@ export class ReceiveWindows {
   }
 
   #widen(connection: Connection): void {
-    const usefulBytes = Math.min(windowBytesMax, Math.floor(connection.roundTripMs * windowBytesPerMs));
-    if (this.#isFull || connection.windowBytes >= usefulBytes || connection.session.destroyed) return;
+    if (this.#isFull || connection.session.destroyed) return;
+    if (this.#watched.size === 0) this.#cancelCheck = this.#clock.after(backlogCheckMs, this.#check);
+    this.#watched.add(connection);
+    connection.busyUntilMs = this.#clock.monotonicMs() + busyMs;
+    this.#busy.add(connection);
 
-    if (this.#widened.size === 0) this.#cancelCheck = this.#clock.after(backlogCheckMs, this.#check);
-    this.#widened.add(connection);
-    resize(connection, Math.min(usefulBytes, connection.windowBytes * growthFactor));
+    // All busy connections can stall together, as when their pod hangs, and what they have sent by then still arrives.
+    const shareBytes = this.#limits.softBytes / this.#busy.size;
+    const usefulBytes = connection.roundTripMs * windowBytesPerMs;
+    const bytes = Math.floor(Math.min(connection.windowBytes * growthFactor, windowBytesMax, shareBytes, usefulBytes));
+    if (bytes > connection.windowBytes) resize(connection, bytes);
   }
 
   #remove(connection: Connection): void {
-    this.#widened.delete(connection);
-    if (this.#widened.size > 0) return;
+    this.#watched.delete(connection);
+    this.#busy.delete(connection);
+    if (this.#watched.size > 0) return;
     this.#cancelCheck?.();
     this.#isFull = false;
   }
@@ -101,6 +119,9 @@ export class ReceiveWindows {
   /** This polls, because a paused stream emits no event when data arrives. */
   readonly #check = (): void => {
     this.#cancelCheck = this.#clock.after(backlogCheckMs, this.#check);
+    const nowMs = this.#clock.monotonicMs();
+    for (const connection of this.#busy) if (connection.busyUntilMs <= nowMs) this.#busy.delete(connection);
+
     const backlogs = this.#backlogs();
     let totalBytes = backlogs.reduce((sum, { bytes }) => sum + bytes, 0);
     this.#isFull = totalBytes > this.#limits.softBytes;
@@ -117,7 +138,7 @@ export class ReceiveWindows {
 
   #backlogs(): { connection: Connection; stream: Http2Stream; bytes: number }[] {
     const backlogs = [];
-    for (const connection of this.#widened)
+    for (const connection of this.#watched)
       for (const stream of connection.streams) {
         const bytes = backlogOf(stream);
         if (bytes > 0) backlogs.push({ connection, stream, bytes });
