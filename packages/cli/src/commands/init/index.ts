@@ -51,8 +51,17 @@ import {
   storeChecks,
   textAt,
   tokenTtlMs,
+  valueAt,
   wireguardAdvice,
 } from '@flotilla/machine';
+import {
+  assignmentsOf,
+  clusterValues,
+  keepSettings,
+  keptText,
+  machineMentions,
+  withoutDefaults,
+} from '@flotilla/machine/internal/settings.js';
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
 import type { Subcommand } from '../command.js';
@@ -132,9 +141,16 @@ export const init: Subcommand = {
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('init', given, config.init);
     for (const warning of warnings) console.error(`Warning: ${warning}`);
-    const options = readMachineOptions(flags, config.init, state.load()?.machine?.host.name);
-    const planned = firstMachine(await withCidrs(flags, config, state), config, options, state.load()?.machine);
-    const machine = await withAddOnRuntime(planned, state.load()?.machine, print);
+    const before = state.load()?.machine;
+    const options = readMachineOptions(flags, config.init, before?.host.name, before);
+    const planned = firstMachine(await withCidrs(flags, config, state), config, options, before);
+    const own = machineMentions(flags, options);
+    const shared = sharedMentions(flags, planned, before);
+    const { machine: merged, kept } = keepSettings(planned, before, { ...own, set: [...shared, ...own.set] });
+    if (flags.nodeLoadBalancer === true && !hasNodeLoadBalancer(merged.settings))
+      throw new ConfigError('--node-load-balancer cannot be combined with --load-balancer-addresses or a cloud provider');
+    if (kept.length > 0) print(keptText(kept));
+    const machine = await withAddOnRuntime(merged, before, print);
     const defaultToken = nodeToken('Created by "flotilla init" for joining machines.', tokenTtlMs);
     const tokens = readTokens(flags, config.init, defaultToken, systemClock.wallMs()).map((entry) => ({
       ...entry,
@@ -191,14 +207,14 @@ function firstMachine(flags: Flags, config: KubeadmConfig, options: MachineOptio
   const wireguardSettings = initialWireguard(flags.wireguard, before, systemClock.wallMs(), bindPort);
   const networkSettings = initialNetwork(readNetworkFlags(flags, bindPort), before, systemClock.wallMs());
   const settings = readSettings(
-    { ...flags, disabledAddons, nodeLoadBalancer, wireguardSettings, networkSettings },
+    { ...flags, ...earlierTopology(flags, config, before), disabledAddons, nodeLoadBalancer, wireguardSettings, networkSettings },
     config,
     host.address,
     bindPort,
   );
-  if (flags.nodeLoadBalancer === true && !hasNodeLoadBalancer(settings))
-    throw new ConfigError('--node-load-balancer cannot be combined with --load-balancer-addresses or a cloud provider');
   checkPool(settings, host.address);
+  const externalStore =
+    settings.storeHosts === undefined ? (settings.externalStore ?? before?.settings.externalStore) : undefined;
   return {
     id: chooseMachineId(before, systemClock.wallMs()),
     host,
@@ -206,11 +222,44 @@ function firstMachine(flags: Flags, config: KubeadmConfig, options: MachineOptio
     bindPort,
     controlPlane: true,
     ...(before?.member && { member: before.member }),
-    settings: keepChangedEndpoint(settings, before?.settings),
+    settings: keepChangedEndpoint({ ...settings, ...(externalStore && { externalStore }) }, before?.settings),
     runtime,
     taints,
     kubeletArgs,
   };
+}
+
+/** The endpoint, DNS domain and store hosts of the last run, unless this one names others. */
+function earlierTopology(flags: Flags, { cluster }: KubeadmConfig, before: Machine | undefined): SettingsFlags {
+  if (before === undefined) return {};
+  const { controlPlaneEndpoint, virtualIp, dnsDomain, storeHosts } = before.settings;
+  const namesEndpoint = (flags.controlPlaneEndpoint ?? textAt(cluster, 'controlPlaneEndpoint')) !== undefined;
+  const keepsVirtualIp = (flags.virtualIp ?? virtualIp) === virtualIp;
+  // An endpoint that is this API server itself has to follow its address and port.
+  const isOwnEndpoint = controlPlaneEndpoint === `${before.host.address}:${before.bindPort ?? 6443}`;
+  const namesDomain = (flags.serviceDnsDomain ?? textAt(cluster, 'networking.dnsDomain')) !== undefined;
+  const namesStore = Boolean(flags.storeHosts?.length || valueAt(cluster, 'etcd.external'));
+  return {
+    ...(!namesEndpoint && keepsVirtualIp && !isOwnEndpoint && { controlPlaneEndpoint }),
+    ...(keepsVirtualIp && virtualIp !== undefined && { virtualIp }),
+    ...(!namesDomain && dnsDomain !== undefined && { serviceDnsDomain: dnsDomain }),
+    ...(!namesStore && storeHosts !== undefined && { storeHosts }),
+  };
+}
+
+/** The settings of the whole cluster that the flags and the file mention. Names for the certificate add to the earlier ones. */
+function sharedMentions(flags: Flags, { settings }: Machine, before: Machine | undefined) {
+  const { certSANs: _, disabledAddons: __, nodeLoadBalancer: ___, ...given } = clusterValues(settings);
+  const earlierNames = before?.settings.certSANs ?? [];
+  const addedNames = settings.certSANs.filter((name) => !earlierNames.includes(name));
+  return [
+    ...withoutDefaults(given),
+    ...assignmentsOf({
+      certSANs: addedNames.length > 0 ? [...earlierNames, ...addedNames] : undefined,
+      disabledAddons: parseDisabledAddons(flags.disable),
+      nodeLoadBalancer: flags.nodeLoadBalancer,
+    }),
+  ];
 }
 
 function nextStepsText(kubeconfig: string, forNodes: string, forControlPlanes: string | undefined): string {

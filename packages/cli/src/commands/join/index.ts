@@ -42,6 +42,7 @@ import {
   wireguardAdvice,
   withClient,
 } from '@flotilla/machine';
+import { keepSettings, keptText, machineMentions } from '@flotilla/machine/internal/settings.js';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
 import type { Subcommand } from '../command.js';
@@ -104,7 +105,10 @@ export const join: Subcommand = {
     for (const warning of [...warnings, ...unused]) console.error(`Warning: ${warning}`);
     const plan = await readPlan(endpoint, flags, config);
     const certificateKey = readCertificateKey(flags, config);
-    const options = readMachineOptions(flags, config.join, state.load()?.machine?.host.name);
+    if (flags.schedulable === false && certificateKey === undefined)
+      throw new ConfigError('--no-schedulable applies only to a control plane; use "kubectl cordon" for a node');
+    const earlier = state.load()?.machine;
+    const options = readMachineOptions(flags, config.join, earlier?.host.name, earlier);
     const check = (checks: readonly Check[]) => runChecks(skipped.includes('preflight') ? [] : checks, options.ignored, print);
 
     if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
@@ -130,7 +134,9 @@ export const join: Subcommand = {
         taints,
         kubeletArgs,
       };
-      const machine = await withAddOnRuntime(planned, state.load()?.machine, print);
+      const { machine: merged, kept } = keepSettings(planned, earlier, machineMentions(flags, options));
+      if (kept.length > 0) print(keptText(kept));
+      const machine = await withAddOnRuntime(merged, state.load()?.machine, print);
       const { pki, data } = state;
       const { before = [], after = [] } = flags.addHostsEntry ? hostsEntrySteps(state, machine, plan.server) : {};
       refusePreparedRestore(state);

@@ -105,7 +105,7 @@ function withExternalIpsOf(current: KubernetesObject | undefined, object: Kubern
   return externalIPs === undefined ? service : { ...service, spec: { ...service.spec, externalIPs } };
 }
 
-async function retryLostRaces(attempt: () => Promise<void>): Promise<void> {
+export async function retryLostRaces(attempt: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
       return await attempt();

@@ -23,6 +23,7 @@ import { isReplacedEncryptionArg } from './encryption-args.js';
 import { nodeBalancer, nodeBalancerUrl } from './node-balancer.js';
 import { nodeLoadBalancerArgs } from './node-load-balancer.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths, StoreMember } from './process-spec.js';
+import { type Assignment, type CopiedFile, type SettingsProgress, withCopiedFile } from './settings.js';
 import { type WireguardSettings, wireguardArgs } from './wireguard.js';
 
 /** Cluster-wide settings. `init` sets them, and joining machines read them from the cluster. */
@@ -84,6 +85,11 @@ export interface Machine {
   readonly taints: readonly string[];
   /** Flags of this machine's kubelet alone. */
   readonly kubeletArgs: readonly string[];
+  /** The files that flags name, by the keys of their settings. */
+  readonly files?: Readonly<Record<string, CopiedFile>>;
+  readonly settingsProgress?: SettingsProgress | undefined;
+  /** Set until `init` or `join` has seen the daemons work. `undo` takes back the flags and fields that it gave them. */
+  readonly setup?: { readonly isFirst: boolean; readonly setsTaints: boolean; readonly undo: readonly Assignment[] } | undefined;
   /** On a control plane that joined: its store member's name and initial cluster. */
   readonly member?: StoreMember;
   readonly move?: PendingAddressChange | undefined;
@@ -239,12 +245,21 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   ];
   const isKept = (arg: string) =>
     !superseded.some((prefix) => arg.startsWith(prefix)) && !isReplacedEncryptionArg(arg, settings.extraArgs);
-  return parts
-    .map((part) => withCheckpoints(part(plan, host), paths))
-    .map((spec) => ({
+  const configurations = new Map([
+    ['kubelet', settings.kubeletConfiguration],
+    ['proxy', settings.proxyConfiguration],
+  ]);
+  return parts.map((part) => {
+    const spec = withCheckpoints(part(plan, host), paths);
+    const { component } = spec;
+    const args = [...spec.args.filter(isKept), ...(own[component] ?? []), ...(settings.extraArgs[component] ?? [])];
+    const configuration = configurations.get(component);
+    return {
       ...spec,
-      args: [...spec.args.filter(isKept), ...(own[spec.component] ?? []), ...(settings.extraArgs[spec.component] ?? [])],
-    }));
+      args: args.map((arg) => withCopiedFile(arg, component, machine.files ?? {}, paths)),
+      ...(configuration !== undefined && { configuration }),
+    };
+  });
 }
 
 /**

@@ -27,6 +27,8 @@ export interface ProcessSpec {
   readonly host: string;
   /** The daemon's flags. */
   readonly args: readonly string[];
+  /** The text of its configuration file, which it reads only when it starts. */
+  readonly configuration?: string;
   /** The `host:port` that the process serves, for display. */
   readonly address: string;
   readonly health: HealthEndpoint;

@@ -1,3 +1,5 @@
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import {
   clusterOf,
@@ -9,25 +11,17 @@ import {
   type StateDir,
   writePrivate,
 } from '@flotilla/cluster';
+import { copiedFilePath, copiedFilesDirectory } from '@flotilla/cluster/internal/settings.js';
 import { stopProcesses } from '@flotilla/supervisor';
+import { pathExists } from '@flotilla/system';
 import { stopService } from './service.js';
 
 /** Saves a machine's configuration. If it differs from an earlier one, stops the processes, so that the next start applies it. Pods keep running. */
 export async function configureMachine(state: StateDir, machine: Machine): Promise<readonly ProcessSpec[]> {
   const { pki, data } = state;
   const specs = machineProcesses(machine, { pki, data });
-  const { kubeletConfiguration, proxyConfiguration } = machine.settings;
   const before = state.load();
-  if (
-    before !== undefined &&
-    !isDeepStrictEqual(
-      [before.specs, before.machine?.settings.kubeletConfiguration, before.machine?.settings.proxyConfiguration],
-      [specs, kubeletConfiguration, proxyConfiguration],
-    )
-  )
-    await stopDaemons(state);
-  if (kubeletConfiguration !== undefined) writePrivate(kubeletConfigFile(state), kubeletConfiguration);
-  if (proxyConfiguration !== undefined) writePrivate(proxyConfigFile(state), proxyConfiguration);
+  if (before !== undefined && !isDeepStrictEqual(before.specs, specs)) await stopDaemons(state);
   saveMachine(state, machine);
   return specs;
 }
@@ -35,7 +29,24 @@ export async function configureMachine(state: StateDir, machine: Machine): Promi
 /** Saves a machine's configuration, for the supervisor's next start or reload. */
 export function saveMachine(state: StateDir, machine: Machine): void {
   const { pki, data } = state;
+  const { kubeletConfiguration, proxyConfiguration } = machine.settings;
+  writeIfChanged(kubeletConfigFile(state), kubeletConfiguration);
+  writeIfChanged(proxyConfigFile(state), proxyConfiguration);
+  for (const file of Object.values(machine.files ?? {})) writeIfChanged(copiedFilePath(state, file), file.content);
   state.save({ cluster: clusterOf(machine), specs: machineProcesses(machine, { pki, data }), machine });
+}
+
+/** An unchanged file is not written, so that a machine with a full disk can start. */
+function writeIfChanged(path: string, text: string | undefined): void {
+  if (text !== undefined && !(pathExists(path) && readFileSync(path, 'utf8') === text)) writePrivate(path, text);
+}
+
+/** Deletes the copies of files that the settings no longer name. No running daemon may use them. */
+export function removeUnusedFiles(state: StateDir, { files = {} }: Machine): void {
+  const directory = copiedFilesDirectory(state);
+  if (!pathExists(directory)) return;
+  const used = Object.values(files).map((file) => copiedFilePath(state, file));
+  for (const name of readdirSync(directory)) if (!used.includes(join(directory, name))) rmSync(join(directory, name));
 }
 
 /** Stops the supervisor and its daemons. Pods keep running. */

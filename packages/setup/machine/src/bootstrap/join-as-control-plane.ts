@@ -14,12 +14,13 @@ import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
 import { inboundProblemText, isContactedByStore, outboundProblem } from '../preflight/peer-ports.js';
 import { isIgnoredCheck } from '../preflight/preflight.js';
+import { confirmSetup, markOwnNode } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { announceNetwork } from './announce-network.js';
 import { connect, connectAsAdmin, withClient } from './api-clients.js';
 import { configureMachine } from './configure-machine.js';
-import { downloadCertificates, markControlPlane } from './publish-cluster-config.js';
+import { downloadCertificates } from './publish-cluster-config.js';
 import { reportProcessProgress, waitForControlPlane, waitForNode, withProcessDiagnostics } from './readiness.js';
 import { startService } from './service.js';
 import { type StoreMembers, withStore } from './store-members.js';
@@ -32,7 +33,7 @@ export function joinControlPlaneSteps(
   say: Print,
 ): readonly NamedStep[] {
   const { pki } = state;
-  const { host, taints } = machine;
+  const { host } = machine;
   const withOthers = async <T>(use: (members: StoreMembers, addresses: readonly string[]) => Promise<T>): Promise<T> => {
     const connection = await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] });
     const servers = await withClient(connect(connection), (client) =>
@@ -105,7 +106,8 @@ export function joinControlPlaneSteps(
         await withClient(connectAsAdmin(pki), async (client) => {
           await waitForControlPlane(state, client);
           await waitForNode(state, client, host.name);
-          await retryWhileBusy('label this node', () => markControlPlane(client, host.name, taints));
+          await retryWhileBusy('label this node', () => markOwnNode(client, machine));
+          await confirmSetup(state);
           await retryWhileBusy('annotate this node', () => announceNetwork(client, machine));
           await retryWhileBusy('apply the add-ons', () => applyAddons(client, clusterOf(machine), pki));
         });

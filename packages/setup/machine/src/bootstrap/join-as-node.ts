@@ -5,6 +5,7 @@ import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import { certificateNames, kubeconfigNames, type Machine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import { parseCertificate, pathExists } from '@flotilla/system';
 import type { ClusterInfo } from '../joining/cluster-info.js';
+import { confirmSetup } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { addonsServing } from './addons-serving.js';
@@ -53,6 +54,7 @@ export function joinNodeSteps(
           await waitForNode(state, client, host.name);
           await retryWhileBusy('annotate this node', () => announceNetwork(client, machine));
         });
+        await confirmSetup(state);
         await addonsServing(state, machine, say);
         say(
           `\nThis machine has joined the cluster as the node ${host.name}. Run "flotilla get nodes" on a control plane to see it.`,

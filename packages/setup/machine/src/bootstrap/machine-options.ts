@@ -1,11 +1,12 @@
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { isRecord } from '@flotilla/api';
-import type { Host, Plan } from '@flotilla/cluster';
+import type { Host, Machine, Plan } from '@flotilla/cluster';
 import { ConfigError, listFlag } from '@flotilla/process';
 import { primaryAddress, readNetworkInfo } from '@flotilla/system';
 import type { Command } from 'commander';
 import { argsAt, listAt, textAt, valueAt } from '../joining/config-file.js';
+import { hasAddress } from './address-change.js';
 
 /** Flags that `init` and `join` share, with kubeadm's names. */
 export interface MachineFlags {
@@ -17,7 +18,9 @@ export interface MachineFlags {
   readonly criSocket?: string;
   readonly config?: string;
   readonly ignorePreflightErrors: readonly string[];
-  readonly schedulable: boolean;
+  /** Undefined without `--schedulable` and `--no-schedulable`. */
+  readonly schedulable?: boolean;
+  readonly unset?: readonly string[];
 }
 
 export interface MachineOptions {
@@ -50,8 +53,10 @@ export function addMachineFlags(command: Command): void {
       '--cri-socket <path>',
       'the container runtime: a socket, such as /run/containerd/containerd.sock, or builtin:// (default: containerd if it serves CRI and has CNI plugins, else built in)',
     )
-    .option('--schedulable', 'do not taint this control plane, so that it runs pods', false)
+    .option('--schedulable', 'do not taint this control plane, so that it runs pods (default: as last time)')
+    .option('--no-schedulable', 'taint this control plane, so that it gets no new pods')
     .option('--config <file>', 'a kubeadm configuration file, v1beta3 or v1beta4; flags take precedence');
+  listFlag(command, 'unset', 'settings that a repeated command removes from this machine, such as apiServerArgs.event-ttl');
   addIgnorePreflightFlag(command);
 }
 
@@ -63,14 +68,16 @@ export function addIgnorePreflightFlag(command: Command): void {
  * Reads this machine's options from the `init` or `join` flags and the configuration file.
  * @param config the InitConfiguration or JoinConfiguration
  * @param savedName the name of this machine's Node, which outlives a change of the hostname
+ * @param before the machine as it is, whose address and port are the defaults
  * @throws ConfigError naming the invalid flag
  */
 export function readMachineOptions(
   flags: MachineFlags,
   config: Readonly<Record<string, unknown>>,
   savedName?: string,
+  before?: Machine,
 ): MachineOptions {
-  const found = primaryAddress(readNetworkInfo());
+  const found = before !== undefined && hasAddress(before.host.address) ? before.host.address : primaryAddress(readNetworkInfo());
   const configured =
     textAt(config, 'localAPIEndpoint.advertiseAddress') ?? textAt(config, 'controlPlane.localAPIEndpoint.advertiseAddress');
   if (configured === placeholderAddress)
@@ -84,7 +91,7 @@ export function readMachineOptions(
   return {
     host: { name, address },
     externalIp: readExternalIp(flags),
-    bindPort: readBindPort(flags, config),
+    bindPort: readBindPort(flags, config) ?? before?.bindPort,
     runtime: readRuntime(flags.criSocket ?? textAt(config, 'nodeRegistration.criSocket')),
     taints: flags.schedulable
       ? []
@@ -114,7 +121,7 @@ function readBindPort(flags: MachineFlags, config: Readonly<Record<string, unkno
   return Number(text) || undefined;
 }
 
-function readRuntime(text: string | undefined): Plan['runtime'] {
+export function readRuntime(text: string | undefined): Plan['runtime'] {
   if (text === undefined) return 'auto';
   if (text === 'builtin://') return 'builtin';
   const path = text.replace(/^unix:\/\//, '');

@@ -3,16 +3,11 @@ import { systemClock } from '@flotilla/process';
 import { announceNetwork } from '../bootstrap/announce-network.js';
 import { asAdmin, connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { configureMachine } from '../bootstrap/configure-machine.js';
-import {
-  allowNodesToJoin,
-  createToken,
-  markControlPlane,
-  uploadCertificates,
-  uploadSettings,
-} from '../bootstrap/publish-cluster-config.js';
+import { allowNodesToJoin, createToken, uploadCertificates, uploadSettings } from '../bootstrap/publish-cluster-config.js';
 import { waitForControlPlane, waitForNode } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import type { TokenOptions } from '../joining/bootstrap-token.js';
+import { confirmSetup, markOwnNode } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 
 interface InitOptions {
@@ -63,9 +58,10 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       title: 'Label the node',
       async run() {
         await withClient(connectAsAdmin(pki), (client) => waitForNode(state, client, host.name));
-        await asAdmin(pki, 'label this node', (client) => markControlPlane(client, host.name, taints));
+        await asAdmin(pki, 'label this node', (client) => markOwnNode(client, machine));
         await asAdmin(pki, 'annotate this node', (client) => announceNetwork(client, machine));
-        const tainted = taints.length > 0 ? `, with the taints [${taints.join(' ')}]` : '';
+        await confirmSetup(state);
+        const tainted = taints.length > 0 && machine.setup?.setsTaints !== false ? `, with the taints [${taints.join(' ')}]` : '';
         print(`[mark-control-plane] The node ${host.name} is a control plane${tainted}`);
       },
     },

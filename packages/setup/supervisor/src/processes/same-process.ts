@@ -8,5 +8,5 @@ import type { Cluster, ProcessSpec } from '@flotilla/cluster';
 export function isSameProcess(a: ProcessSpec, b: ProcessSpec, { hasNodeLoadBalancer }: Cluster): boolean {
   const ignored = ['--moved-peers=', ...(hasNodeLoadBalancer ? ['--publish-addresses='] : [])];
   const essence = ({ name, args }: ProcessSpec) => [name, ...args.filter((arg) => !ignored.some((flag) => arg.startsWith(flag)))];
-  return isDeepStrictEqual(essence(a), essence(b));
+  return a.configuration === b.configuration && isDeepStrictEqual(essence(a), essence(b));
 }
