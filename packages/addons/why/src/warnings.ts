@@ -14,6 +14,7 @@ import { backupScheduleOf } from './infrastructure/backup.js';
 import { mayBeOnMachines } from './infrastructure/cluster-kind.js';
 import { inodesFix, scarcest } from './infrastructure/disk.js';
 import { lastCompleteBackup } from './infrastructure/restore-advice.js';
+import { settingsWarnings } from './infrastructure/settings.js';
 import { redundancyWarnings } from './infrastructure/store.js';
 import { quotaWarnings } from './infrastructure/store-capacity.js';
 import { isFirstAttempt } from './kinds/certificate.js';
@@ -47,6 +48,7 @@ export function clusterWarnings(view: View): readonly Warning[] {
     ...acmeWarnings(view),
     ...trustWarnings(view),
     ...operationWarnings(view),
+    ...settingsWarnings(view),
     ...alertWarnings(view),
   ];
 }

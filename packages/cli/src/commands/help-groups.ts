@@ -36,7 +36,8 @@ export const helpGroups: Readonly<Record<string, Readonly<Record<string, string>
   },
   'Maintain a cluster': {
     upgrade: 'Plan an upgrade, or upgrade this machine',
-    change: 'Change the endpoint, addresses or network settings',
+    settings: 'Print the settings of a cluster of machines',
+    change: 'Change settings, the endpoint, addresses or the network',
     cancel: 'Call off unfinished operations',
     start: 'Start stopped processes, or this machine after "down"',
     stop: 'Stop processes, and keep them stopped',

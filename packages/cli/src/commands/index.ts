@@ -17,6 +17,7 @@ export const subcommands: Readonly<Record<string, () => Promise<Subcommand | Sub
   apply: async () => (await import('./apply/index.js')).apply,
   delete: async () => (await import('./delete/index.js')).deleteCommand,
   image: async () => (await import('./image/index.js')).image,
+  settings: async () => (await import('./settings/index.js')).settings,
   status: async () => (await import('./status/index.js')).status,
   why: async () => (await import('./why/index.js')).why,
   logs: async () => (await import('./logs/index.js')).logs,

@@ -39,6 +39,7 @@ export {
   callOff,
   type Journal,
   type Plan,
+  type PlannedStep,
   printPlan,
   refuse,
   runController,

@@ -9,6 +9,46 @@ import type { Supervisor } from './supervisor.js';
  * @returns the add-on manager, which does the placing, if this supervisor runs an API server
  */
 export async function startAddonTasks(
+  state: StateDir,
+  saved: SavedCluster,
+  supervisor: Supervisor,
+  log: Logger,
+  signal: AbortSignal,
+): Promise<AddonManager | undefined> {
+  const start = async (config: SavedCluster) => {
+    const ending = new AbortController();
+    const manager = await startTasks(state, config, supervisor, log, AbortSignal.any([signal, ending.signal]));
+    return { choice: choiceOf(config), ending, manager };
+  };
+  let tasks = await start(saved);
+  const alertListeners: (() => void)[] = [];
+
+  supervisor.onReload = async (next) => {
+    if (choiceOf(next) === tasks.choice) return;
+    tasks.choice = choiceOf(next);
+    tasks.ending.abort(new Error("the add-ons' settings have changed"));
+    await tasks.manager?.stop();
+    tasks = await start(next);
+    for (const listener of alertListeners) tasks.manager?.onAlertsSet(listener);
+  };
+  if (tasks.manager === undefined) return undefined;
+  return {
+    onAlertsSet(listener) {
+      alertListeners.push(listener);
+      tasks.manager?.onAlertsSet(listener);
+    },
+    mayHaveBackupSchedules: () => tasks.manager?.mayHaveBackupSchedules() ?? true,
+    hurry: () => tasks.manager?.hurry(),
+    stop: async () => tasks.manager?.stop(),
+  };
+}
+
+/** The settings that the tasks read only when they start. */
+function choiceOf({ cluster: { disabledAddons = [], hasNodeLoadBalancer, hasCloudController } }: SavedCluster): string {
+  return JSON.stringify([disabledAddons, hasNodeLoadBalancer, hasCloudController]);
+}
+
+async function startTasks(
   { pki }: StateDir,
   saved: SavedCluster,
   supervisor: Supervisor,

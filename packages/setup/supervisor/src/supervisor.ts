@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clock, type Logger, type Random, sleep, sleepUnlessAborted } from '@flotilla/base';
-import { isSleeping, type ProcessSpec, residentBytes, type StateDir, stages } from '@flotilla/cluster';
+import { isSleeping, type ProcessSpec, residentBytes, type SavedCluster, type StateDir, stages } from '@flotilla/cluster';
 import { ProbeResultFile } from '@flotilla/system';
 import type { RestoreStatus } from './backup-tasks.js';
 import type { ProxyReport } from './checks/check.js';
@@ -81,6 +81,8 @@ export class Supervisor {
   readonly lab: FaultLab;
   /** The step of a restore for which the API servers wait. */
   restore: RestoreStatus | undefined;
+  /** Called when `reload` has started the changed processes. */
+  onReload: ((saved: SavedCluster) => Promise<void>) | undefined;
   #stopping = false;
   #hasStarted = false;
 
@@ -144,6 +146,7 @@ export class Supervisor {
       this.#processes.set(spec.name, managed);
       managed.start();
     }
+    await this.onReload?.(saved);
   }
 
   /** Starts or stops an add-on's process if its placement has changed. */

@@ -14,6 +14,7 @@ import {
   waitForTokenSignature,
   withClient,
 } from '@flotilla/machine';
+import { readVacancies } from '@flotilla/machine/internal/settings.js';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import type { Subcommand, SubcommandGroup } from '../command.js';
@@ -73,7 +74,8 @@ const upload: Subcommand = {
       const token = await createToken(client, undefined, nodeToken('For additional control planes.', tokenTtlMs));
       const { server, ca } = await readClusterInfo(client);
       await waitForTokenSignature(client, token);
-      console.log(joinCommand(await joinTarget(server), token, ca, text));
+      const role = (await readVacancies(client)).length > 0 ? ' --schedulable' : '';
+      console.log(joinCommand(await joinTarget(server), token, ca, text) + role);
       return 0;
     });
   },

@@ -15,6 +15,7 @@ import type { Subcommand, SubcommandGroup } from '../command.js';
 import { readMembers } from '../init-store/index.js';
 import { addDryRunFlag, addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 import { network } from './network.js';
+import { settings } from './settings.js';
 import { wireguard } from './wireguard.js';
 
 type Flags = OperationFlags & { readonly virtualIp?: string; readonly peers: readonly string[]; readonly wait: boolean };
@@ -102,6 +103,6 @@ const storeHosts: Subcommand = {
 
 export const change: SubcommandGroup = {
   name: 'change',
-  description: 'Change where a cluster of machines is reached: endpoint, address, cidrs, store-hosts, network, wireguard',
-  subcommands: [endpoint, address, cidrs, storeHosts, network, wireguard],
+  description: 'Change a cluster of machines: settings, endpoint, address, cidrs, store-hosts, network, wireguard',
+  subcommands: [settings, endpoint, address, cidrs, storeHosts, network, wireguard],
 };

@@ -9,13 +9,15 @@ import {
   readClusterFile,
   sampleConfig,
   verifiedArchives,
+  withRemoteCluster,
 } from '@flotilla/machine';
+import { previewCluster } from '@flotilla/machine/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import type { Subcommand, SubcommandGroup } from '../command.js';
 
 const cluster: Subcommand = {
   name: 'cluster',
-  description: 'Create a cluster over SSH; run it again to add missing machines',
+  description: 'Create a cluster over SSH; run it again to add machines, upgrade or apply changed settings',
   options(command) {
     command
       .requiredOption('-f, --filename <file>', "hosts, roleGroups and controlPlaneEndpoint, in KubeKey's format")
@@ -23,10 +25,15 @@ const cluster: Subcommand = {
         '--archive <path...>',
         'the release to install: its directory, such as dist, or an archive for each architecture (default: this installation)',
       )
+      .option('--dry-run', 'only show the hosts that would be added, and the settings that would change', false)
       .option('--kubeconfig <file>', "where to write the administrator's kubeconfig (default: NAME.kubeconfig here)");
     addIgnorePreflightFlag(command);
   },
   async run(_, options) {
+    if (options['dryRun'] === true) {
+      await withRemoteCluster(String(options['filename']), console.log, previewCluster);
+      return 0;
+    }
     const file = readClusterFile(String(options['filename']));
     const archives = ((options['archive'] ?? []) as readonly string[]).flatMap((path) => verifiedArchives(path));
     const width = Math.max(...[...file.stores, ...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));

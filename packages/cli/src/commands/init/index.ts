@@ -56,7 +56,11 @@ import {
 } from '@flotilla/machine';
 import {
   assignmentsOf,
+  canRollOut,
+  changeSettings,
   clusterValues,
+  documentMentions,
+  isFirstSetup,
   keepSettings,
   keptText,
   machineMentions,
@@ -64,6 +68,7 @@ import {
 } from '@flotilla/machine/internal/settings.js';
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
+import { exitOnSignals, interruptible } from '../backup/signals.js';
 import type { Subcommand } from '../command.js';
 
 type Flags = MachineFlags &
@@ -145,7 +150,7 @@ export const init: Subcommand = {
     const options = readMachineOptions(flags, config.init, before?.host.name, before);
     const planned = firstMachine(await withCidrs(flags, config, state), config, options, before);
     const own = machineMentions(flags, options);
-    const shared = sharedMentions(flags, planned, before);
+    const shared = [...sharedMentions(flags, planned, before), ...documentMentions(config, flags.config)];
     const { machine: merged, kept } = keepSettings(planned, before, { ...own, set: [...shared, ...own.set] });
     if (flags.nodeLoadBalancer === true && !hasNodeLoadBalancer(merged.settings))
       throw new ConfigError('--node-load-balancer cannot be combined with --load-balancer-addresses or a cloud provider');
@@ -177,7 +182,22 @@ export const init: Subcommand = {
       print(dryRunReport(state, specs));
       return 0;
     }
-    await runSteps(state, 'init', initSteps(state, machine, { tokens, key: uploadsCerts ? key : undefined, print }), { print });
+    const setUp = (wanted: Machine) =>
+      runSteps(state, 'init', initSteps(state, wanted, { tokens, key: uploadsCerts ? key : undefined, print, shared }), {
+        print,
+      });
+    const rollOut = () =>
+      interruptible((signal) => changeSettings(state, { origin: 'command', set: shared, unset: [] }, { print, signal }));
+    if (isFirstSetup(before) || shared.length === 0) await setUp(machine);
+    else if (await canRollOut(state)) {
+      await rollOut();
+      exitOnSignals();
+      await setUp(keepSettings(planned, state.load()?.machine, own).machine);
+    } else {
+      // The new settings may be what repairs this machine, so it gets them first.
+      await setUp(machine);
+      await rollOut();
+    }
     const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
     const token = flags.skipTokenPrint ? withheld : (tokens[0]?.token ?? '');
     const target = await joinTarget(`https://${machine.settings.controlPlaneEndpoint}`);

@@ -95,12 +95,15 @@ export const join: Subcommand = {
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('join', given, config.join);
     const documents = {
+      Settings: config.settings,
       KubeletConfiguration: config.kubelet,
       KubeProxyConfiguration: config.proxy,
       ClusterConfiguration: config.cluster['kind'],
     };
     const unused = Object.entries(documents).flatMap(([kind, document]) =>
-      document === undefined ? [] : `the ${kind} is ignored: nodes use the one that was given to "flotilla init"`,
+      document === undefined
+        ? []
+        : `the ${kind} is ignored: machines use the cluster's; apply it with "flotilla change settings"`,
     );
     for (const warning of [...warnings, ...unused]) console.error(`Warning: ${warning}`);
     const plan = await readPlan(endpoint, flags, config);

@@ -14,7 +14,7 @@ import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
 import { inboundProblemText, isContactedByStore, outboundProblem } from '../preflight/peer-ports.js';
 import { isIgnoredCheck } from '../preflight/preflight.js';
-import { confirmSetup, markOwnNode } from '../settings/setup.js';
+import { confirmSetup, markOwnNode, withRecordedSettings } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { announceNetwork } from './announce-network.js';
@@ -34,9 +34,9 @@ export function joinControlPlaneSteps(
 ): readonly NamedStep[] {
   const { pki } = state;
   const { host } = machine;
+  const asAdmin = async () => connect(await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] }));
   const withOthers = async <T>(use: (members: StoreMembers, addresses: readonly string[]) => Promise<T>): Promise<T> => {
-    const connection = await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] });
-    const servers = await withClient(connect(connection), (client) =>
+    const servers = await withClient(asAdmin(), (client) =>
       retryWhileBusy('list the control planes', () => apiServerAddresses(client)),
     );
     const addresses = servers.filter((address) => address !== host.address);
@@ -79,11 +79,14 @@ export function joinControlPlaneSteps(
       id: 'start',
       title: 'Start the control plane',
       async run() {
+        const complete = await withClient(asAdmin(), (client) =>
+          retryWhileBusy('send the settings', () => withRecordedSettings(state, client, machine)),
+        );
         const initialCluster =
           hasStoreMember(machine) && (await withOthers((store) => store.expect(host, state.load() === undefined)));
         const specs = await configureMachine(
           state,
-          initialCluster === false ? machine : { ...machine, member: { name: host.name, initialCluster, state: 'existing' } },
+          initialCluster === false ? complete : { ...complete, member: { name: host.name, initialCluster, state: 'existing' } },
         );
         say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
       },
@@ -107,7 +110,7 @@ export function joinControlPlaneSteps(
           await waitForControlPlane(state, client);
           await waitForNode(state, client, host.name);
           await retryWhileBusy('label this node', () => markOwnNode(client, machine));
-          await confirmSetup(state);
+          await retryWhileBusy('annotate this node', () => confirmSetup(state, client));
           await retryWhileBusy('annotate this node', () => announceNetwork(client, machine));
           await retryWhileBusy('apply the add-ons', () => applyAddons(client, clusterOf(machine), pki));
         });

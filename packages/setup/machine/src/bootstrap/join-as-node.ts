@@ -5,7 +5,7 @@ import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import { certificateNames, kubeconfigNames, type Machine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import { parseCertificate, pathExists } from '@flotilla/system';
 import type { ClusterInfo } from '../joining/cluster-info.js';
-import { confirmSetup } from '../settings/setup.js';
+import { confirmSetup, withRecordedSettings } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { addonsServing } from './addons-serving.js';
@@ -48,13 +48,17 @@ export function joinNodeSteps(
       title: 'Start the node',
       async run() {
         recordApiServers(state, settings.controlPlaneEndpoint, [server.slice('https://'.length)]);
+        const complete = await withClient(asNode(), (client) =>
+          retryWhileBusy('send the settings', () => withRecordedSettings(state, client, machine)),
+        );
+        await configureMachine(state, complete);
         const names = machineProcesses(machine, { pki, data }).map(({ name }) => name);
         say(`[kubelet-start] ${names.join(', ')} run by ${await startService(state)}`);
         await withClient(asNode(), async (client) => {
           await waitForNode(state, client, host.name);
           await retryWhileBusy('annotate this node', () => announceNetwork(client, machine));
+          await retryWhileBusy('annotate this node', () => confirmSetup(state, client));
         });
-        await confirmSetup(state);
         await addonsServing(state, machine, say);
         say(
           `\nThis machine has joined the cluster as the node ${host.name}. Run "flotilla get nodes" on a control plane to see it.`,

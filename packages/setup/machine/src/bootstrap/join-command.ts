@@ -56,7 +56,7 @@ export function joinCommand(target: JoinTarget | string, token: string, caPem: s
 }
 
 const printedCommand =
-  /^flotilla join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)(?: --control-plane --certificate-key (\S+))?(?: --add-hosts-entry)?$/m;
+  /^flotilla join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)(?: --control-plane --certificate-key (\S+))?(?: --add-hosts-entry)?(?: --schedulable)?$/m;
 
 /**
  * Converts a printed `flotilla join` command to a JoinConfiguration. Passing that on standard input keeps the

@@ -20,11 +20,13 @@ import { findSuccessor } from '../identity/find-successor.js';
 import { storeMemberOf } from '../identity/local-member.js';
 import { yieldToSuccessor } from '../identity/replaced-machine.js';
 import { followPublishedCa, republishCa } from '../keys/follow-ca.js';
-import { followMs } from '../limits.js';
+import { followMs, followTrialMs } from '../limits.js';
+import { restartDaemons } from '../settings/restart-daemons.js';
 import { isRunningElsewhere, readEntries } from '../steps/journal.js';
 import { recordMemberJoined, recordMemberLeaving } from './expected-members.js';
 import { followEndpoint } from './follow-endpoint.js';
 import { followNetwork } from './follow-network.js';
+import { SettingsFollower } from './follow-settings.js';
 import { followStoreHosts, recordMove } from './follow-store.js';
 import { followWireguard } from './follow-wireguard.js';
 import { KeptClient } from './kept-client.js';
@@ -36,16 +38,19 @@ import { KeptClient } from './kept-client.js';
 export async function followCluster(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
   const kept = new KeptClient(connect);
   signal.addEventListener('abort', () => void kept.close());
+  const follower = new SettingsFollower(state, log, (next) => restartDaemons(state, next, signal));
   let hasFollowed = false;
   while (!signal.aborted) {
     try {
-      await sleep(systemClock, followMs, signal);
+      await sleep(systemClock, follower.isChangeUnderWay ? followTrialMs : followMs, signal);
+      if (isBeingConfigured(state)) continue;
+      await follower.fallBack();
       const saved = state.load();
-      if (saved === undefined || isBeingConfigured(state)) continue;
+      if (saved === undefined) continue;
       // A round fails on a replaced control plane before it sees the Node, because its own API server has no store.
       const isInDoubt = !hasFollowed && saved.machine?.controlPlane === true && saved.machine.isRetired !== true;
       const successor = isInDoubt ? await findSuccessor(state, saved) : undefined;
-      await (successor === undefined ? followOnce(state, saved, kept, log) : yieldToSuccessor(state, saved, successor));
+      await (successor === undefined ? followOnce(state, saved, kept, follower, log) : yieldToSuccessor(state, saved, successor));
       hasFollowed = true;
     } catch (err) {
       hasFollowed = false;
@@ -60,7 +65,13 @@ function isBeingConfigured(state: StateDir): boolean {
   return readEntries(state).some((entry) => entry.name === 'init' || (isRunningElsewhere(entry) && entry.needsFollower !== true));
 }
 
-async function followOnce(state: StateDir, saved: SavedCluster, kept: KeptClient, log: Logger): Promise<void> {
+async function followOnce(
+  state: StateDir,
+  saved: SavedCluster,
+  kept: KeptClient,
+  follower: SettingsFollower,
+  log: Logger,
+): Promise<void> {
   const { machine } = saved;
   if (machine?.isRetired === true) return stopRemovedMember(state, saved);
   if (placeOf(saved)?.move !== undefined) return recordMove(state);
@@ -91,6 +102,7 @@ async function followOnce(state: StateDir, saved: SavedCluster, kept: KeptClient
     await followNetwork(state, client, node, settings);
     if (hasStoreMember(machine) && !expectedMembersOf(settings).includes(machine.host.name))
       await recordMemberJoined(client, machine.host, listMembers);
+    await follower.follow(client, node, settings);
   });
 }
 

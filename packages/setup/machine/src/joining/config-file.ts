@@ -18,6 +18,8 @@ export interface KubeadmConfig {
   readonly kubelet?: Fields;
   /** An appended KubeProxyConfiguration, which the proxy validates. */
   readonly proxy?: Fields;
+  /** A document of Flotilla's kind Settings. */
+  readonly settings?: Fields;
 }
 
 const group = 'kubeadm.k8s.io';
@@ -52,7 +54,8 @@ export function parseConfig(text: string, path: string, warn?: (warning: string)
     const part = partOf(value, path);
     if (seen.has(part)) throw new ConfigError(`${path}: there are two documents of kind ${String(value['kind'])}; merge them`);
     seen.add(part);
-    if (part !== 'kubelet' && part !== 'proxy') for (const warning of checkFields(value, part, path)) warn?.(warning);
+    if (part !== 'kubelet' && part !== 'proxy' && part !== 'settings')
+      for (const warning of checkFields(value, part, path)) warn?.(warning);
     config[part] = value;
   }
   return config;
@@ -67,6 +70,9 @@ function readDocuments(text: string, path: string): readonly unknown[] {
 }
 
 function partOf({ apiVersion, kind }: Fields, path: string): keyof KubeadmConfig {
+  if (kind === 'Settings') return 'settings';
+  if (kind === undefined)
+    throw new ConfigError(`${path}: a document has no kind; add "kind: Settings", or kubeadm's apiVersion and kind`);
   if (kind === 'KubeletConfiguration' && apiVersion === 'kubelet.config.k8s.io/v1beta1') return 'kubelet';
   if (kind === 'KubeProxyConfiguration' && apiVersion === 'kubeproxy.config.k8s.io/v1alpha1') return 'proxy';
   const [found = '', version = ''] = String(apiVersion).split('/');

@@ -1,5 +1,6 @@
 import { type Machine, splitEndpoint } from '@flotilla/cluster';
 import { stringifyYaml } from '@flotilla/yaml';
+import { nest } from '../settings/values.js';
 import { namedArgs, writeSettings } from './cluster-settings.js';
 
 /**
@@ -11,7 +12,7 @@ export function restoredInit(
   machine: Machine,
   addresses: readonly string[],
 ): { readonly config: string; readonly flags: readonly string[] } {
-  const { settings, taints, kubeletArgs, runtime, bindPort } = machine;
+  const { settings, taints, kubeletArgs, runtime, bindPort, files = {} } = machine;
   const { virtualIp, storeHosts, loadBalancerAddresses, disabledAddons, kubeletConfiguration, proxyConfiguration } = settings;
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint).host;
   const isImplied = [...addresses, machine.host.address].includes(endpoint);
@@ -19,13 +20,14 @@ export function restoredInit(
     ...(runtime !== 'auto' && { criSocket: runtime === 'builtin' ? 'builtin://' : runtime }),
     ...(taints.length > 0 && { taints: taints.map(taintOf) }),
     kubeletExtraArgs: namedArgs(kubeletArgs).filter(
-      ({ name }) => !['node-ip', 'hostname-override', 'provider-id'].includes(name),
+      ({ name }) => !['node-ip', 'hostname-override', 'provider-id'].includes(name) && !(`kubeletArgs.${name}` in files),
     ),
   };
   const init = { apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'InitConfiguration', nodeRegistration };
   const documents = [
     writeSettings({ ...settings, ...(isImplied && { controlPlaneEndpoint: '' }) }),
     stringifyYaml(init),
+    ...(Object.keys(files).length > 0 ? [stringifyYaml({ kind: 'Settings', ...nest(files) })] : []),
     ...[kubeletConfiguration, proxyConfiguration].flatMap((json) => (json === undefined ? [] : stringifyYaml(JSON.parse(json)))),
   ];
   const values = {

@@ -10,6 +10,7 @@ import {
 } from '@flotilla/operations';
 import type { RunOptions } from '../steps/operation.js';
 import { isRunning } from '../steps/preconditions.js';
+import { planCallingOffSettings } from './change-settings.js';
 import { retireNode } from './retire.js';
 import { contextOf } from './run-operation.js';
 
@@ -22,6 +23,7 @@ export async function cancelOperations(state: StateDir, access: VolumeAccess | u
   const isClusterWide = access !== undefined && (await isRunning(state));
   const undoOf = (entry: UnfinishedOperation) => {
     const [kind, node = ''] = entry.name.split(' ');
+    if (isClusterWide && kind === 'settings') return () => planCallingOffSettings(state);
     if (kind !== 'retire' && kind !== 'replace') return planForwardOnly(entry);
     if (isClusterWide && kind === 'replace') return () => planCallingOffReplacement(node, access);
     if (isClusterWide) return retireNode(state, { node, force: false }, access).undo;

@@ -1,13 +1,14 @@
 import { applyAddons, clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
+import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { systemClock } from '@flotilla/process';
 import { announceNetwork } from '../bootstrap/announce-network.js';
 import { asAdmin, connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { configureMachine } from '../bootstrap/configure-machine.js';
-import { allowNodesToJoin, createToken, uploadCertificates, uploadSettings } from '../bootstrap/publish-cluster-config.js';
+import { allowNodesToJoin, createToken, uploadCertificates } from '../bootstrap/publish-cluster-config.js';
 import { waitForControlPlane, waitForNode } from '../bootstrap/readiness.js';
 import { startService } from '../bootstrap/service.js';
 import type { TokenOptions } from '../joining/bootstrap-token.js';
-import { confirmSetup, markOwnNode } from '../settings/setup.js';
+import { confirmSetup, markOwnNode, publishInitSettings } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 
 interface InitOptions {
@@ -15,10 +16,16 @@ interface InitOptions {
   /** Encrypts the uploaded certificates. Without it, none are uploaded. */
   readonly key: Buffer | undefined;
   readonly print: Print;
+  /** The settings that the command has for all machines. */
+  readonly shared?: readonly Assignment[];
 }
 
 /** Makes this machine the first control plane. */
-export function initSteps(state: StateDir, machine: Machine, { tokens, key, print }: InitOptions): readonly NamedStep[] {
+export function initSteps(
+  state: StateDir,
+  machine: Machine,
+  { tokens, key, print, shared = [] }: InitOptions,
+): readonly NamedStep[] {
   const { pki } = state;
   const { settings, host, taints } = machine;
   const cluster = clusterOf(machine);
@@ -46,7 +53,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
       id: 'upload',
       title: 'Upload the configuration',
       async run() {
-        await asAdmin(pki, 'store the configuration', (client) => uploadSettings(client, settings));
+        await asAdmin(pki, 'store the configuration', (client) => publishInitSettings(state, client, machine, shared));
         print('[upload-config] Saving the cluster settings to ConfigMap kube-system/kubeadm-config');
         if (key === undefined) return;
         await asAdmin(pki, 'store the certificates', (client) => uploadCertificates(client, pki, key, settings.externalStore));
@@ -60,7 +67,7 @@ export function initSteps(state: StateDir, machine: Machine, { tokens, key, prin
         await withClient(connectAsAdmin(pki), (client) => waitForNode(state, client, host.name));
         await asAdmin(pki, 'label this node', (client) => markOwnNode(client, machine));
         await asAdmin(pki, 'annotate this node', (client) => announceNetwork(client, machine));
-        await confirmSetup(state);
+        await asAdmin(pki, 'annotate this node', (client) => confirmSetup(state, client));
         const tainted = taints.length > 0 && machine.setup?.setsTaints !== false ? `, with the taints [${taints.join(' ')}]` : '';
         print(`[mark-control-plane] The node ${host.name} is a control plane${tainted}`);
       },

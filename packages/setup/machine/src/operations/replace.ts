@@ -1,6 +1,15 @@
+import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { type StateDir, splitEndpoint } from '@flotilla/cluster';
-import { type BackupAccess, type ReplaceRequest, replaceController } from '@flotilla/operations';
+import {
+  type BackupAccess,
+  isControlPlane,
+  type PlannedStep,
+  type ReplaceRequest,
+  replaceController,
+} from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
+import { isSchedulable } from '../settings/schedulable.js';
+import { addVacancy } from '../settings/vacancies.js';
 import type { Operation } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { resolveEndpoint } from './change-endpoint.js';
@@ -29,5 +38,29 @@ export function replaceNode(state: StateDir, request: ReplaceRequest, access: Ba
       return { settings, endpointAddresses };
     },
   };
-  return { ...replaceController(request, site, flags), ...rollout };
+  const controller = replaceController(request, site, flags);
+  return {
+    ...controller,
+    ...rollout,
+    async next(unfinished) {
+      const plan = await controller.next(unfinished);
+      if (plan.kind === 'refuse') return plan;
+      return {
+        ...plan,
+        steps: plan.steps.map((step) => (step.id === 'delete-node' ? keepingRole(step, request.node, access) : step)),
+      };
+    },
+  };
+}
+
+/** Only its Node says whether a control plane ran pods, and the join command of its successor must say so too. */
+function keepingRole(deletion: PlannedStep, name: string, { client }: BackupAccess): PlannedStep {
+  return {
+    ...deletion,
+    async run(signal, confirmLock) {
+      const node = await client.resource(resourceTypes.nodes).get(name).catch(ignoreNotFound);
+      if (node !== undefined && isControlPlane(node) && isSchedulable(node)) await addVacancy(client, name);
+      return deletion.run(signal, confirmLock);
+    },
+  };
 }

@@ -16,7 +16,7 @@ import {
 import { ConfigError, progressPrefix, systemClock, unnumberedVersion, withProgress } from '@flotilla/process';
 import { hasPredecessor, stopAllBut } from '@flotilla/supervisor';
 import { addonsServing, addonsWithoutFailover } from '../bootstrap/addons-serving.js';
-import { withClient } from '../bootstrap/api-clients.js';
+import { connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
 import { saveMachine, stopDaemons } from '../bootstrap/configure-machine.js';
 import { withCurrentAddons } from '../bootstrap/follow-addon-settings.js';
 import { allowProxyCertificates } from '../bootstrap/publish-cluster-config.js';
@@ -25,6 +25,7 @@ import { startService, stopService } from '../bootstrap/service.js';
 import { readyMembers } from '../bootstrap/store-members.js';
 import { runStoreCommand, storeMemberOf } from '../identity/local-member.js';
 import { nodeWaitMs } from '../limits.js';
+import { sendReport } from '../settings/report.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { withHeartbeats } from '../upgrade/heartbeats.js';
 import { waitForReportedVersion } from '../upgrade/machine-versions.js';
@@ -48,7 +49,7 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
       async run() {
         switch (saved.kind) {
           case 'machine':
-            return saveMachine(state, await withCurrentAddons(state, saved.machine, console.error));
+            return saveMachine(state, await upgradedMachine(state, saved.machine));
           case 'store host':
             return state.save({ ...saved, specs: storeHostProcesses(saved.storeHost, { pki, data }) });
           default:
@@ -82,10 +83,19 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
       async run() {
         const machine = state.load()?.machine;
         if (machine?.controlPlane === true) await finishControlPlane(machine, pki);
-        if (machine !== undefined) await addonsServing(state, machine, console.error);
+        if (machine === undefined) return;
+        await addonsServing(state, machine, console.error);
+        // A change of the settings may follow at once. If the API is down, the supervisor reports later.
+        await Promise.allSettled([withClient(connectAsKubelet(state, machine), (client) => sendReport(client, machine))]);
       },
     },
   ];
+}
+
+/** A machine of an earlier release gets the add-ons that `init` has chosen since it joined. From then on, it follows every change. */
+async function upgradedMachine(state: StateDir, machine: Machine): Promise<Machine> {
+  if (machine.settingsProgress !== undefined) return machine;
+  return { ...(await withCurrentAddons(state, machine, console.error)), settingsProgress: { revision: 0, sequence: 0 } };
 }
 
 /** The name has the version that ran before, so a repeated upgrade does not replace the snapshot of its first attempt. */

@@ -9,7 +9,6 @@ import type { AgentSession } from './agent-session.js';
 import { findProblems } from './check-hosts.js';
 import { parseClusterFile } from './cluster-file.js';
 import { conflictsOf, type HostState } from './host-states.js';
-import { outdatedFields } from './outdated-settings.js';
 import { differences, type ObservedCluster } from './verify-cluster.js';
 
 const names = ['cp1', 'cp2', 'n1'];
@@ -146,19 +145,4 @@ test('a cluster differs from its file until every member votes and every Node ca
   assert.equal(found({ metadata: { name: 'cp2' } }), 'cp2 join');
   assert.equal(found({ status: {} }), 'cp2 wait');
   assert.equal(found({ spec: { taints: [{ key: role, effect: 'NoSchedule' }] } }), 'cp2 user');
-});
-
-test('a member is outdated only by changed settings that its role uses', () => {
-  const { file } = cluster();
-  const settings = { ...standardCidrs, controlPlaneEndpoint: 'api:6443', certSANs: [], extraArgs: {} };
-  const outdated = (controlPlane: boolean, changed: object, initFlags: readonly string[] = []) =>
-    file.nodes.flatMap((host) => {
-      const machine: Machine = { host, controlPlane, settings, runtime: 'auto', taints: [], kubeletArgs: [] };
-      return outdatedFields({ ...file, initFlags }, host, machine, { ...settings, ...changed });
-    });
-  assert.deepEqual(outdated(true, { nodeLoadBalancer: false, certSANs: ['former-endpoint'], endpointRevision: 2 }), []);
-  const changed = { kubeletConfiguration: '{"maxPods":50}', extraArgs: { apiserver: ['--v=2'] } };
-  assert.deepEqual(outdated(false, changed), ['maxPods']);
-  assert.deepEqual(outdated(true, changed), ['maxPods', 'apiserverArgs']);
-  assert.deepEqual(outdated(true, {}, ['--apiserver-cert-extra-sans=a,b']), ['apiserverCertExtraSans']);
 });

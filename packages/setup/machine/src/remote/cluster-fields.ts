@@ -6,7 +6,7 @@ const ignored = (reason: string) => unlessEmpty({ ignored: reason });
 const rejected = (reason: string) => unlessEmpty({ rejected: reason });
 const notInstalled = ignored('Flotilla installs only itself');
 const builtInNetwork = ignored('the pod network and NetworkPolicies are built in');
-const useInit = rejected('use "flotilla init --config" and "flotilla join" for this');
+const useSettings = rejected('use "flotilla change settings" for this');
 
 /** The fields of KubeKey's `Cluster`. */
 export const clusterFields: FieldRules = {
@@ -42,8 +42,8 @@ export const clusterFields: FieldRules = {
       ...each(ignored('the proxy uses nftables with its default settings'), 'proxyMode', 'masqueradeAll'),
       ...each(notInstalled, 'nodelocaldns', 'nodeFeatureDiscovery', 'kata', 'nvidiaRuntime'),
       imageRepo: noImages,
-      ...each(useInit, 'featureGates', 'kubeletArgs', 'kubeProxyArgs', 'kubeletConfiguration', 'kubeProxyConfiguration'),
-      ...each(useInit, 'podPidsLimit', 'audit', 'disableKubeProxy'),
+      ...each(useSettings, 'featureGates', 'kubeletArgs', 'kubeProxyArgs', 'kubeletConfiguration', 'kubeProxyConfiguration'),
+      ...each(useSettings, 'podPidsLimit', 'audit', 'disableKubeProxy'),
     },
     etcd: {
       type: true,

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { homedir } from 'node:os';
+import { dirname } from 'node:path';
 import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
@@ -29,6 +30,8 @@ export interface RemoteHost {
 /** The desired cluster, from a file in KubeKey's format. */
 export interface ClusterFile extends InitPlan {
   readonly name: string;
+  /** Where the relative paths in the components' flags start. Default: the current directory. */
+  readonly directory?: string;
   readonly controlPlanes: readonly RemoteHost[];
   /** Workers that are not control planes. */
   readonly nodes: readonly RemoteHost[];
@@ -59,6 +62,7 @@ export function parseClusterFile(text: string, path: string): ClusterFile {
     const { unused, ...roles } = readRoles(file);
     return {
       name: textAt(file, 'metadata.name') ?? 'flotilla',
+      directory: dirname(path),
       ...roles,
       ...readInitPlan(file, roles.stores),
       warnings: [...warnings, ...unused.map(({ name }) => `${path}: the host "${name}" is ignored: no role group lists it`)],

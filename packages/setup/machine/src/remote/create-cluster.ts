@@ -11,14 +11,22 @@ import { type Archive, installedArchive } from '../distribution/archive.js';
 import { checkHosts } from './check-hosts.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { createStore } from './create-store.js';
+import {
+  applyFileSettings,
+  canChangeSettings,
+  fixedConfig,
+  initConfigWithFiles,
+  isFixedFlag,
+  readFileSettings,
+} from './file-settings.js';
 import { readHostStates } from './host-states.js';
 import { endpointFlags } from './init-plan.js';
 import { packageInstaller } from './install.js';
 import { archiveInstaller } from './install-archive.js';
 import { runcSupplier } from './install-runc.js';
-import { refuseOutdatedSettings } from './outdated-settings.js';
 import { prepareHost } from './prepare-host.js';
 import { allOrEveryError, flotilla, RemoteMachines, stateDir } from './remote-machines.js';
+import type { RemoteCluster } from './run-on-machines.js';
 import type { RemoteShell } from './ssh.js';
 import { unfinishedJoins, verifyCluster } from './verify-cluster.js';
 import { forWorkstation } from './workstation-kubeconfig.js';
@@ -43,6 +51,7 @@ export async function createCluster(
   const machines = new RemoteMachines([...file.stores, ...file.controlPlanes, ...file.nodes], report);
   try {
     const states = await readHostStates(machines, file);
+    const settings = await readFileSettings(machines, file, states);
     await installEverywhere(machines, file, archives, () => checkHosts(machines, file, states, ignored));
     await createStore(machines, file.stores, first, ignored);
     const joined = states.filter(({ progress }) => progress === 'member').map(({ host }) => host);
@@ -50,14 +59,16 @@ export async function createCluster(
     // `init` needs a quorum, so members that are stopped start before it.
     await allOrEveryError(members.map((host) => machines.run(host, `${flotilla} start --no-wait`)));
     for (const [path, text] of uploads) await machines.writePrivate(first, path, text);
-    const existing = (await machines.saved(first))?.machine?.settings.controlPlaneEndpoint;
+    const current = (await machines.saved(first))?.machine?.settings;
+    const existing = current?.controlPlaneEndpoint;
     const flags = endpointFlags(file.endpoint, existing);
+    const followsChanges = await canChangeSettings(machines, first);
+    const rollsOut = followsChanges && states.some(({ host, isSetUp }) => host === first && isSetUp);
     const flagsOf = (host: RemoteHost, ...more: readonly string[]) =>
       [
         `--node-name=${host.name}`,
         `--apiserver-advertise-address=${host.internalAddress}`,
-        ...(host.externalAddress === undefined ? [] : [`--node-external-ip=${host.externalAddress}`]),
-        ...(file.both.includes(host) ? ['--schedulable'] : []),
+        ...(rollsOut && host === first ? [] : ownSettingFlags(file, host)),
         ...ignored.map((name) => `--ignore-preflight-errors=${name}`),
         ...more,
       ]
@@ -70,13 +81,20 @@ export async function createCluster(
     };
     await pointDomain(first, first);
     // `cat` makes standard input a pipe: /dev/stdin cannot be opened if it is a socket.
-    await machines.run(
-      first,
-      `cat | ${flotilla} init ${flagsOf(first, ...file.initFlags, ...flags)} --config=/dev/stdin`,
-      file.initConfig,
-    );
+    const init = (config: string, ...more: readonly string[]) =>
+      machines.run(first, `cat | ${flotilla} init ${flagsOf(first, ...more, ...flags)} --config=/dev/stdin`, config);
+    // In a cluster that exists, `init` keeps the settings, and they change afterwards on one machine at a time.
+    if (rollsOut) await init(fixedConfig(file, current?.externalStore), ...file.initFlags.filter(isFixedFlag));
+    else await init(followsChanges ? initConfigWithFiles(file, settings) : file.initConfig, ...file.initFlags);
+    if (!followsChanges && members.length > 0)
+      report(
+        first.name,
+        'Warning: this release applies a changed setting only here and on new machines; upgrade to apply it to all',
+      );
 
     const unfinished = members.length > 0 ? await unfinishedJoins(machines, file, first) : [];
+    const settled = [first, ...members.filter((host) => !unfinished.includes(host))];
+    if (rollsOut) await applyFileSettings(machines, first, settings, settled);
     const bindPort = flags.filter((flag) => flag.startsWith('--apiserver-bind-port='));
     const join = async (hosts: readonly RemoteHost[], printer: string, ...more: readonly string[]) => {
       const missing = hosts.filter((host) => !members.includes(host) || unfinished.includes(host));
@@ -98,14 +116,38 @@ export async function createCluster(
     const all = [...file.controlPlanes, ...file.nodes];
     await allOrEveryError(all.map((host, i) => pointDomain(host, file.controlPlanes[i % file.controlPlanes.length] ?? first)));
     await allOrEveryError(members.map((host) => machines.run(host, `${flotilla} start`)));
-    const joinFlags = (host: RemoteHost) => (others.includes(host) ? flagsOf(host, ...bindPort) : flagsOf(host));
-    if (members.length > 0) await refuseOutdatedSettings(machines, file, first, members, joinFlags);
+    // This records that the file has decided on the new machines' settings.
+    if (followsChanges && (!rollsOut || settled.length < all.length)) await applyFileSettings(machines, first, settings, all);
     await verifyCluster(machines, file, first);
     const kubeconfig = await machines.read(first, `${stateDir}/kubeconfig`);
     return forWorkstation(kubeconfig, first, domain, file.endpoint.address);
   } finally {
     machines.close();
   }
+}
+
+function ownSettingFlags({ both }: ClusterFile, host: RemoteHost): readonly string[] {
+  return [
+    ...(host.externalAddress === undefined ? [] : [`--node-external-ip=${host.externalAddress}`]),
+    ...(both.includes(host) ? ['--schedulable'] : []),
+  ];
+}
+
+/**
+ * Shows which hosts `createCluster` would add, and which settings it would change.
+ * @throws ConfigError for a conflict
+ */
+export async function previewCluster({ file, machines }: RemoteCluster): Promise<void> {
+  const states = await readHostStates(machines, file);
+  const settings = await readFileSettings(machines, file, states);
+  for (const { host, role, progress } of states)
+    if (progress !== 'member') machines.report(host.name, `[dry-run] Install Flotilla, and become a ${role}`);
+
+  const members = states.filter(({ progress }) => progress === 'member').map(({ host }) => host);
+  const first = file.controlPlanes.find((host) => members.includes(host));
+  if (first === undefined) return;
+  if (await canChangeSettings(machines, first)) await applyFileSettings(machines, first, settings, members, '--dry-run');
+  else machines.report(first.name, '[dry-run] The settings can be compared only after the upgrade');
 }
 
 /** Returns the API endpoint's domain if it needs an entry in each machine's /etc/hosts, otherwise undefined. */

@@ -9,6 +9,8 @@ export interface HostState {
   readonly role: 'store host' | 'control plane' | 'node';
   readonly saved: SavedCluster | undefined;
   readonly progress: 'new' | 'joining' | 'member';
+  /** False while its `init` is unfinished, perhaps because of a setting that the file has corrected since. */
+  readonly isSetUp?: boolean;
 }
 
 /** @throws ConfigError with a line for each host that cannot be reached, or that cannot become what the file says */
@@ -18,7 +20,8 @@ export async function readHostStates(machines: RemoteMachines, file: ClusterFile
     if (saved === undefined) return { host, role, saved, progress: 'new' };
     const files = (await machines.output(host, `ls ${stateDir}/`)).split('\n');
     const isJoining = files.includes('operation-join.json') || saved.machine?.isRetired === true;
-    return { host, role, saved, progress: isJoining ? 'joining' : 'member' };
+    const isSetUp = !files.includes('operation-init.json') || saved.machine?.setup?.isFirst === false;
+    return { host, role, saved, isSetUp, progress: isJoining ? 'joining' : 'member' };
   };
   const states = await allOrEveryError([
     ...file.stores.map((host) => read(host, 'store host')),

@@ -1,3 +1,10 @@
-export { keepSettings, keptText, machineMentions, withoutDefaults } from './keep-settings.js';
+export { changeSettings } from '../operations/change-settings.js';
+export { previewCluster } from '../remote/create-cluster.js';
+export { isFirstSetup, keepSettings, keptText, machineMentions, withoutDefaults } from './keep-settings.js';
 export { clusterValues } from './machine-values.js';
+export { readSettingsText } from './print-settings.js';
+export { readRequest } from './read-request.js';
+export type { SettingsRequest } from './request.js';
+export { canRollOut, documentMentions } from './setup.js';
+export { readVacancies } from './vacancies.js';
 export { assignmentsOf } from './values.js';

@@ -1,17 +1,120 @@
+import { dirname } from 'node:path';
+import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { controlPlaneTaint, type Machine, type StateDir } from '@flotilla/cluster';
+import { retryLostRaces } from '@flotilla/cluster/internal/addons.js';
+import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import { ConfigError } from '@flotilla/process';
+import { ControlClient } from '@flotilla/supervisor';
 import { saveMachine } from '../bootstrap/configure-machine.js';
-import { markControlPlane } from '../bootstrap/publish-cluster-config.js';
+import { downloadSettings, markControlPlane, settingsMap, uploadSettings } from '../bootstrap/publish-cluster-config.js';
+import type { KubeadmConfig } from '../joining/config-file.js';
+import { readEntries } from '../steps/journal.js';
 import { loadMachine } from '../steps/preconditions.js';
+import { clusterValues, machineValues, withAssignments, withClusterValues } from './machine-values.js';
+import { withFiles } from './read-request.js';
+import { emptyRecord, type SettingsRecord, sharedAssignments } from './record.js';
+import { announcedSequence, nextNumber, readRecord, unreadableRecord, writeRecord } from './record-store.js';
+import { sendReport } from './report.js';
+import { readWishes } from './request.js';
 import { setSchedulable } from './schedulable.js';
+import { fillVacancy } from './vacancies.js';
+import { appliesTo, assign, assignmentsOf, isSameValue, pathOf, sectionOf } from './values.js';
 
 /** Labels a control plane's Node. A repeated command that does not mention taints leaves them, also those set with kubectl. */
 export async function markOwnNode(client: ApiClient, { host, taints, setup }: Machine): Promise<void> {
   await markControlPlane(client, host.name, setup?.setsTaints === false ? [] : taints);
   if (setup?.setsTaints && !taints.includes(controlPlaneTaint)) await setSchedulable(client, host.name, true);
+  if (setup?.isFirst) await fillVacancy(client, host.name);
 }
 
 /** Records that the daemons work with the settings of `init` or `join`, so that later commands keep them. */
-export async function confirmSetup(state: StateDir): Promise<void> {
+export async function confirmSetup(state: StateDir, client: ApiClient): Promise<void> {
   saveMachine(state, { ...loadMachine(state), setup: undefined });
+  await sendReport(client, loadMachine(state));
+}
+
+/** The settings in a document of kind Settings that is given to `init`. */
+export function documentMentions({ settings = {} }: KubeadmConfig, path = '.'): readonly Assignment[] {
+  const wishes = readWishes(settings);
+  if (wishes.some(({ machine }) => machine !== undefined))
+    throw new ConfigError(
+      `${path}: "init" does not take "machines"; apply that part with "flotilla change settings" once they have joined`,
+    );
+  return withFiles(wishes, dirname(path));
+}
+
+/** Whether this control plane works, and its supervisor follows changes of the settings. */
+export async function canRollOut(state: StateDir): Promise<boolean> {
+  if (readEntries(state).some(({ name }) => name === 'init') || loadMachine(state).settingsProgress === undefined) return false;
+  const processes = await new ControlClient(state).processes();
+  return processes?.every(({ healthy }) => healthy) === true;
+}
+
+/**
+ * Stores what `init` has set. The first one starts the record, which replaces that of a restored backup. A later one
+ * leaves the settings in `kubeadm-config` to the record, because this machine may have values of its own.
+ * @param shared the settings that the command has for all machines
+ */
+export async function publishInitSettings(
+  state: StateDir,
+  client: ApiClient,
+  machine: Machine,
+  shared: readonly Assignment[],
+): Promise<void> {
+  const { settings, setup } = machine;
+  const published = setup?.isFirst === false ? await downloadSettings(client).catch(ignoreNotFound) : undefined;
+  await uploadSettings(client, published === undefined ? settings : withClusterValues(settings, clusterValues(published)));
+  if (setup?.isFirst !== true) return;
+
+  await retryLostRaces(async () => {
+    const stored = await readRecord(state, client, true);
+    const revision = nextNumber(stored.record);
+    const entries = firstAssignments(machine, shared, stored.record).map(({ key, value }) => ({
+      key,
+      value,
+      revision,
+      origin: 'init' as const,
+    }));
+    await writeRecord(state, client, stored, { ...emptyRecord, revision, entries });
+    saveMachine(state, { ...loadMachine(state), settingsProgress: { revision, sequence: revision } });
+  });
+}
+
+/**
+ * The flags and fields that every machine of a new cluster gets.
+ * @param restored a backup's record, which alone says which of this kubelet's flags and files were those of all kubelets
+ */
+function firstAssignments(machine: Machine, shared: readonly Assignment[], restored: SettingsRecord): readonly Assignment[] {
+  const ofKubelets = restored.entries.filter(({ key }) => sectionOf(key) === 'kubeletArgs' && key in machineValues(machine));
+  const wasOwn = ({ key, value }: Assignment) =>
+    ofKubelets.some((old) => old.isOwn && old.key === key && isSameValue(old.value, value));
+  const values = assign({}, [
+    ...ofKubelets.filter((old) => old.machine === undefined),
+    ...shared.filter((given) => !wasOwn(given)),
+  ]);
+  return assignmentsOf(values).filter(({ key }) => pathOf(key).length > 1);
+}
+
+/**
+ * Gives a new machine the settings and files that a bootstrap token may not read.
+ * @param client has the machine's own credentials
+ */
+export async function withRecordedSettings(state: StateDir, client: ApiClient, machine: Machine): Promise<Machine> {
+  if (machine.setup?.isFirst === false) return machine;
+  const config = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
+  if (announcedSequence(config) === 0) return machine;
+  const { record, isPublished } = await readRecord(state, client, machine.controlPlane);
+  if (!isPublished) throw unreadableRecord();
+
+  const givenToJoin = (machine.setup?.undo ?? assignmentsOf(machineValues(machine)))
+    .map(({ key }) => key)
+    .filter((key) => sectionOf(key) === 'kubeletArgs');
+  const assignments = sharedAssignments(record).filter(({ key }) => appliesTo(key, machine) && !givenToJoin.includes(key));
+  const undo = [...(machine.setup?.undo ?? []), ...assignments.map(({ key }) => ({ key }))];
+  return {
+    ...withAssignments(machine, assignments),
+    setup: machine.setup && { ...machine.setup, undo },
+    settingsProgress: { revision: record.revision, sequence: record.sequence },
+  };
 }

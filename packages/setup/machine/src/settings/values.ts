@@ -93,3 +93,10 @@ export function nest(values: Values): Values {
   for (const key of Object.keys(values).sort()) nested = put(nested, pathOf(key), values[key]);
   return isRecord(nested) ? nested : {};
 }
+
+/** A value within a sentence. Part of it may come from a Node's annotation, so control characters are escaped. */
+export function valueText(value: unknown): string {
+  if (value === undefined) return 'not set';
+  if (isCopiedFile(value)) return `a copy of ${valueText(value.path)}`;
+  return typeof value === 'string' && /^[!-~]+$/.test(value) ? value : JSON.stringify(value);
+}

@@ -1,0 +1,28 @@
+import { resourceTypes, settingsAnnotations, settingsReportOf } from '@flotilla/api';
+import { conditionOf, type View } from '../view.js';
+
+/** Names the machines that do not have the cluster's settings yet. */
+export function settingsWarnings(view: View): readonly { reason: string; subject: string; cause: string; fix: string }[] {
+  const config = view.get(resourceTypes.configMaps, 'kube-system', 'kubeadm-config');
+  const required = Number(config?.metadata.annotations?.[settingsAnnotations.required] ?? 0);
+  if (!(required > 0)) return [];
+
+  return (view.list(resourceTypes.nodes) ?? []).flatMap((node) => {
+    const { name } = node.metadata;
+    const report = settingsReportOf(node);
+    const isFollower = node.status?.nodeInfo?.kubeletVersion?.includes('flotilla') === true;
+    if (!isFollower || (report?.revision ?? 0) >= required) return [];
+
+    const warning = { reason: 'SettingsBehind', subject: name, cause: `${name} does not have the cluster's latest settings` };
+    if (report?.failure !== undefined) {
+      const fix = `Correct the setting with "flotilla change settings", or correct ${name} and apply the setting again.`;
+      return { ...warning, cause: `${warning.cause}: ${report.failure.message}`, fix };
+    }
+    if (!conditionOf(node, 'Ready', 'True')) return { ...warning, fix: `Start ${name}. It then applies them.` };
+    if (report === undefined) return { ...warning, fix: `Upgrade ${name}. It then applies them.` };
+    return {
+      ...warning,
+      fix: `Wait a minute. If this stays, read /var/lib/flotilla/logs/supervisor.log or the journal on ${name}.`,
+    };
+  });
+}

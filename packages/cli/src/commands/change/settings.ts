@@ -1,0 +1,51 @@
+import { text } from 'node:stream/consumers';
+import { defined } from '@flotilla/base';
+import { StateDir } from '@flotilla/cluster';
+import { withRemoteCluster } from '@flotilla/machine';
+import { changeSettings, readRequest, type SettingsRequest } from '@flotilla/machine/internal/settings.js';
+import { listFlag } from '@flotilla/process';
+import { Option } from 'commander';
+import { interruptible } from '../backup/signals.js';
+import type { Subcommand } from '../command.js';
+import { addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+
+type Flags = OperationFlags & {
+  readonly set?: readonly string[];
+  readonly unset: readonly string[];
+  readonly forwarded?: boolean;
+};
+
+const print = (line: string) => console.log(line);
+
+export const settings: Subcommand = {
+  name: 'settings',
+  arguments: '[file]',
+  description: "Change the components' settings, on one machine at a time; what is not mentioned stays",
+  options(command) {
+    const collect = (pair: string, earlier: readonly string[] = []) => [...earlier, pair];
+    addOperationFlags(command)
+      .option('--set <name=value>', 'a setting, such as kubelet.maxPods=200; can be repeated', collect)
+      .addOption(new Option('--forwarded', 'read the request of a workstation, with its files, from standard input').hideHelp());
+    listFlag(command, 'unset', 'settings or whole sections to remove, such as apiServerArgs.event-ttl');
+  },
+  async run([path], given) {
+    const { stateDir, filename, dryRun, set = [], unset, forwarded } = given as unknown as Flags; // The type matches the flags above.
+    const request: SettingsRequest = forwarded ? JSON.parse(await text(process.stdin)) : readRequest(path, set, unset);
+    if (forwarded) hangUpWithOutput();
+    if (filename === undefined) {
+      await interruptible((signal) => changeSettings(new StateDir(stateDir), request, { print, dryRun, signal }));
+      return 0;
+    }
+    const args = ['change', 'settings', '--forwarded', ...forwardedFlags({ 'dry-run': dryRun })];
+    await withRemoteCluster(filename, print, ({ file, flotilla }) =>
+      flotilla(defined(file.controlPlanes[0], 'a cluster file has a control plane'), args, JSON.stringify(request)),
+    );
+    return 0;
+  },
+};
+
+/** Over SSH, Ctrl-C on the workstation only closes the output. The command must then take its change back, as for a closed terminal. */
+function hangUpWithOutput(): void {
+  for (const stream of [process.stdout, process.stderr])
+    stream.removeAllListeners('error').on('error', () => process.kill(process.pid, 'SIGHUP'));
+}

@@ -1,0 +1,124 @@
+import { type ConfigMap, isReady, type Node, resourceTypes, settingsReportOf } from '@flotilla/api';
+import type { Logger } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import type { Machine, StateDir } from '@flotilla/cluster';
+import { controlPlaneLabel } from '@flotilla/operations';
+import { systemClock } from '@flotilla/process';
+import { removeUnusedFiles, saveMachine } from '../bootstrap/configure-machine.js';
+import { readCaBundle } from '../bootstrap/key-files.js';
+import { recordCheckMs } from '../limits.js';
+import { withAssignments } from '../settings/machine-values.js';
+import { type Move, nextMove } from '../settings/next-move.js';
+import { emptyRecord, type SettingsRecord } from '../settings/record.js';
+import { announcedSequence, announceRecord, publishRecord, readCopy, readRecord, saveCopy } from '../settings/record-store.js';
+import { type Attempt, sendReport } from '../settings/report.js';
+import { loadMachine } from '../steps/preconditions.js';
+
+/** Saves a machine and restarts its changed daemons. It returns why they do not work. */
+type Restart = (next: Machine) => Promise<string | undefined>;
+
+/** This machine's part of `flotilla change settings`. It takes a bad setting back on its own, because that may have stopped the API. */
+export class SettingsFollower {
+  readonly #state: StateDir;
+  readonly #log: Logger;
+  readonly #restart: Restart;
+  #known = { record: emptyRecord, caBundle: '', readMs: 0 };
+  /** A change that has failed is tried again only after a restart of the supervisor, since each attempt interrupts a daemon. */
+  readonly #failed = new Map<number, Attempt['failure']>();
+
+  constructor(state: StateDir, log: Logger, restart: Restart) {
+    this.#state = state;
+    this.#log = log;
+    this.#restart = restart;
+  }
+
+  get isChangeUnderWay(): boolean {
+    return this.#known.record.trial !== undefined;
+  }
+
+  /** Returns to the settings that worked, if an attempt has failed or a reboot has interrupted it. This needs no API. */
+  async fallBack(): Promise<void> {
+    const machine = this.#state.load()?.machine;
+    if (machine?.settingsProgress?.fallback === undefined || machine.isRetired === true) return;
+    const { fallback, ...settingsProgress } = machine.settingsProgress;
+    await this.#settle({ ...withAssignments(machine, fallback), settingsProgress });
+  }
+
+  async follow(client: ApiClient, node: Node, config: ConfigMap): Promise<void> {
+    const record = await this.#read(client, announcedSequence(config));
+    const move = nextMove(loadMachine(this.#state), record);
+    const failure = () => (move === undefined || move.kind === 'settle' ? undefined : this.#failed.get(move.revision));
+    const isDue = move !== undefined && failure() === undefined && (await hasTurn(client, move, record));
+
+    if (isDue && move.undo.length === 0) saveMachine(this.#state, move.machine);
+    else if (isDue) await (move.kind === 'settle' ? this.#settle(move.machine) : this.#try(client, move));
+    await sendReport(client, loadMachine(this.#state), { failure: failure() }, isDue ? undefined : node);
+  }
+
+  async #try(client: ApiClient, { machine, revision, undo }: Move): Promise<void> {
+    const before = loadMachine(this.#state);
+    await sendReport(client, before, { trying: revision });
+    this.#log.info({ settings: undo.map(({ key }) => key) }, 'applying changed settings');
+
+    const settingsProgress = { revision: 0, sequence: 0, ...before.settingsProgress, fallback: undo };
+    const problem = await this.#restart({ ...machine, settingsProgress });
+    if (problem === undefined) {
+      // The settings work, so an `init` or `join` that failed earlier has nothing left to take back.
+      const { setup, ...saved } = loadMachine(this.#state);
+      saveMachine(this.#state, { ...saved, setup: setup && { ...setup, undo: [] }, settingsProgress: machine.settingsProgress });
+      return removeUnusedFiles(this.#state, saved);
+    }
+    this.#log.warn({ problem }, 'the changed settings do not work; returning to the earlier ones');
+    this.#failed.set(revision, { revision, message: withoutSecrets(problem, machine) });
+    await this.fallBack();
+  }
+
+  async #settle(machine: Machine): Promise<void> {
+    const problem = await this.#restart(machine);
+    if (problem === undefined) removeUnusedFiles(this.#state, machine);
+    else this.#log.error({ problem }, 'the earlier settings do not work either; run "flotilla status"');
+  }
+
+  /** Reads the record if it may have changed. A control plane also repairs it. */
+  async #read(client: ApiClient, announced: number): Promise<SettingsRecord> {
+    const state = this.#state;
+    const { controlPlane } = loadMachine(state);
+    const known = this.#known;
+    const caBundle = readCaBundle(state.pki);
+    const readMs = systemClock.monotonicMs();
+    const needsCheck = controlPlane && (caBundle !== known.caBundle || readMs - known.readMs > recordCheckMs);
+    const latest = Math.max(known.record.sequence, readCopy(state).sequence);
+    if (latest === 0 && announced === 0) return emptyRecord;
+    if (announced === latest && announced === known.record.sequence && !needsCheck) return known.record;
+
+    const stored = await readRecord(state, client, controlPlane);
+    const { record, isPublished, isOutdated } = stored;
+    if (!isPublished)
+      this.#log.warn({}, "the Secret flotilla-settings is missing, outdated or not signed by the cluster's CA; ignoring it");
+    if (controlPlane && !isOutdated && record.sequence > 0) {
+      saveCopy(state, record);
+      if (!isPublished) await publishRecord(state, client, stored);
+      else if (announced !== record.sequence) await announceRecord(state, client, record);
+    }
+    this.#known = { record, caBundle, readMs };
+    return record;
+  }
+}
+
+/** Control planes that return together catch up in the order of their names, so that their API servers do not restart at once. */
+async function hasTurn(client: ApiClient, { kind, machine }: Move, { revision }: SettingsRecord): Promise<boolean> {
+  if (kind !== 'catch up' || !machine.controlPlane) return true;
+  const { items } = await client.resource(resourceTypes.nodes).list({ labelSelector: controlPlaneLabel });
+  return !items.filter(isReady).some((node) => {
+    const report = settingsReportOf(node);
+    return (
+      node.metadata.name < machine.host.name && report !== undefined && report.failure === undefined && report.revision < revision
+    );
+  });
+}
+
+/** A daemon's error may quote its file, and everyone who can read Nodes sees the report. Keys and tokens are long words. */
+function withoutSecrets(message: string, { files = {} }: Machine): string {
+  const isInFile = (word: string) => Object.values(files).some(({ content }) => content?.includes(word));
+  return message.replace(/[\w+/=-]{16,}/g, (word) => (isInFile(word) ? '…' : word)).slice(0, 1_000);
+}

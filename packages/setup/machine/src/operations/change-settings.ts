@@ -1,0 +1,56 @@
+import type { ApiClient } from '@flotilla/client';
+import type { StateDir } from '@flotilla/cluster';
+import type { Plan } from '@flotilla/operations';
+import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
+import { controlPlaneWaitMs } from '../limits.js';
+import { observeSettings, refuseWorker } from '../settings/facts.js';
+import { planRollout, planWithdrawal, type RolloutActions } from '../settings/plan-rollout.js';
+import { type Proposal, propose } from '../settings/propose.js';
+import { nextNumber, writeRecord } from '../settings/record-store.js';
+import type { SettingsRequest } from '../settings/request.js';
+import { setSchedulable } from '../settings/schedulable.js';
+import type { Operation, RunOptions } from '../steps/operation.js';
+import { waitFor } from '../wait-for.js';
+import { rollout } from './rollout.js';
+import { runOperation } from './run-operation.js';
+
+/** Shows what a request changes, and applies it on one machine at a time. After a failure or Ctrl-C, it takes the change back. */
+export function changeSettings(state: StateDir, request: SettingsRequest, options: RunOptions): Promise<void> {
+  refuseWorker(state);
+  let proposal: Proposal | undefined;
+  const operation: Operation = {
+    ...rollout,
+    name: 'settings',
+    command: 'flotilla change settings',
+    async next() {
+      const { facts, act } = await observe(state);
+      // A command that was killed has left its trial, and this one must start from settings that all machines have.
+      if (proposal === undefined && facts.record.trial !== undefined) return planWithdrawal(facts, act);
+      if (proposal === undefined) {
+        proposal = propose(request, facts, nextNumber(facts.record));
+        for (const line of proposal.lines) options.print(`[${options.dryRun ? 'dry-run' : 'settings'}] ${line}`);
+      }
+      return planRollout(proposal, facts, act);
+    },
+    undo: () => planCallingOffSettings(state),
+  };
+  return runOperation(state, operation, options);
+}
+
+export async function planCallingOffSettings(state: StateDir): Promise<Plan> {
+  const { facts, act } = await observe(state);
+  return planWithdrawal(facts, act);
+}
+
+async function observe(state: StateDir) {
+  const withApi = <T>(use: (client: ApiClient) => Promise<T>) => withClient(connectAsAdmin(state.pki), use);
+  // A bad setting can make this machine's API server reject even the administrator, until the supervisor takes it back.
+  const facts = await waitFor('the API server of this machine', controlPlaneWaitMs, () =>
+    withApi((client) => observeSettings(state, client)),
+  );
+  const act: RolloutActions = {
+    write: (record) => withApi((client) => writeRecord(state, client, facts, record)),
+    setSchedulable: (name, isWanted) => withApi((client) => setSchedulable(client, name, isWanted)),
+  };
+  return { facts, act };
+}

@@ -1,0 +1,112 @@
+import type { ExternalStore } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { parseConfig } from '../joining/config-file.js';
+import { readStoreSettings } from '../joining/external-store.js';
+import { refuseConflicts } from '../settings/conflicts.js';
+import { requestOfConfig } from '../settings/read-request.js';
+import { type Entry, emptyRecord, type SettingsRecord } from '../settings/record.js';
+import { recordCopyName } from '../settings/record-store.js';
+import type { SettingsRequest, Wish } from '../settings/request.js';
+import { assign, assignmentsOf, isCopiedFile, nest } from '../settings/values.js';
+import type { ClusterFile, RemoteHost } from './cluster-file.js';
+import type { HostState } from './host-states.js';
+import { flotilla, type RemoteMachines, stateDir } from './remote-machines.js';
+
+/**
+ * The settings that a cluster file mentions, with the files that they name.
+ * @param recorded the entries of the cluster's record
+ */
+export function requestOfClusterFile(file: ClusterFile, recorded: readonly Entry[]): SettingsRequest {
+  const flag = (name: string) => file.initFlags.find((text) => text.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
+  const { set } = requestOfConfig(parseConfig(file.initConfig, 'the cluster file'), file.directory ?? '.');
+  const nodeLoadBalancer = flag('node-load-balancer');
+  if (nodeLoadBalancer !== undefined && !/^(1|t|true|0|f|false)$/i.test(nodeLoadBalancer))
+    throw new ConfigError(`spec.network.nodeLoadBalancer: want true or false, not "${nodeLoadBalancer}"`);
+  const network = assignmentsOf({
+    loadBalancerAddresses: flag('load-balancer-addresses')?.split(','),
+    nodeLoadBalancer: nodeLoadBalancer && /^[1t]/i.test(nodeLoadBalancer),
+  });
+
+  const wishesOf = (host: RemoteHost): readonly Wish[] => {
+    // A control plane that the file has never listed as a worker may have been made schedulable elsewhere.
+    const wasListed = recorded.some(
+      ({ key, machine, origin, value }) =>
+        key === 'schedulable' && machine?.name === host.name && origin === 'cluster file' && value === true,
+    );
+    const isListed = file.both.includes(host);
+    const own = { schedulable: isListed || wasListed ? isListed : undefined, externalIP: host.externalAddress };
+    return assignmentsOf(own).map((assignment) => ({ ...assignment, machine: host.name }));
+  };
+  const own = [...file.controlPlanes, ...file.nodes].flatMap(wishesOf);
+  return {
+    origin: 'cluster file',
+    set: [...set, ...network, ...own],
+    unset: [],
+    addedSANs: flag('apiserver-cert-extra-sans')?.split(',') ?? [],
+  };
+}
+
+/**
+ * Reads what the file asks of the cluster, and changes nothing.
+ * @throws ConfigError if that conflicts with what was set elsewhere
+ */
+export async function readFileSettings(
+  machines: RemoteMachines,
+  file: ClusterFile,
+  states: readonly HostState[],
+): Promise<SettingsRequest> {
+  const [first, second] = states.filter(({ role, progress }) => role === 'control plane' && progress === 'member');
+  const { address, isVirtualIp } = file.endpoint;
+  if (second !== undefined && isVirtualIp && first?.saved?.machine?.settings.virtualIp !== address)
+    throw new ConfigError(
+      `the cluster does not have the virtual IP ${address}; first run "flotilla change endpoint --virtual-ip ${address}"`,
+    );
+
+  const path = `${stateDir}/${recordCopyName}`;
+  const text = first && (await machines.output(first.host, `[ ! -e ${path} ] || cat ${path}`));
+  const { entries }: SettingsRecord = text ? JSON.parse(text) : emptyRecord;
+  const isLive = ({ machine }: Entry) =>
+    machine === undefined ||
+    states.some(({ saved }) => saved?.machine?.host.name === machine.name && saved.machine.id === machine.id);
+  const request = requestOfClusterFile(file, entries.filter(isLive));
+  refuseConflicts(request.set, entries.filter(isLive));
+  return request;
+}
+
+/** The configuration of a first `init`, with the contents of the files that it names. */
+export function initConfigWithFiles({ initConfig }: ClusterFile, { set }: SettingsRequest): string {
+  const files = set.filter(({ value }) => isCopiedFile(value));
+  return files.length === 0
+    ? initConfig
+    : `${initConfig}\n---\n${JSON.stringify({ kind: 'Settings', ...nest(assign({}, files)) })}`;
+}
+
+/** Whether a flag of `init` is none of the settings in `requestOfClusterFile`. */
+export function isFixedFlag(flag: string): boolean {
+  return !/^--(load-balancer-addresses|node-load-balancer|apiserver-cert-extra-sans)=/.test(flag);
+}
+
+/** The configuration of a repeated `init`: only the paths of an external etcd's files, with the endpoints that it has now. */
+export function fixedConfig({ initConfig }: ClusterFile, current: ExternalStore | undefined): string {
+  const { cluster } = parseConfig(initConfig, 'the cluster file');
+  const { externalStore } = readStoreSettings(cluster);
+  const external = externalStore && { ...externalStore, endpoints: (current ?? externalStore).endpoints };
+  return JSON.stringify({ apiVersion: cluster['apiVersion'], kind: cluster['kind'], etcd: { external } });
+}
+
+/** False if `--archive` has installed an earlier release. */
+export async function canChangeSettings(machines: RemoteMachines, host: RemoteHost): Promise<boolean> {
+  return /^ +settings /m.test(await machines.output(host, `${flotilla} change --help 2>&1 || true`));
+}
+
+/** @param joined the hosts that are part of the cluster by now */
+export async function applyFileSettings(
+  machines: RemoteMachines,
+  via: RemoteHost,
+  request: SettingsRequest,
+  joined: readonly RemoteHost[],
+  ...flags: readonly string[]
+): Promise<void> {
+  const set = request.set.filter(({ machine }) => machine === undefined || joined.some(({ name }) => name === machine));
+  await machines.run(via, [flotilla, 'change settings --forwarded', ...flags].join(' '), JSON.stringify({ ...request, set }));
+}

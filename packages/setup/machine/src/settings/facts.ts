@@ -1,0 +1,79 @@
+import { isReady, type Node, resourceTypes, type SettingsReport, settingsReportOf } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import type { ClusterSettings, StateDir } from '@flotilla/cluster';
+import { internalAddress, isControlPlane, isRetired, runsFlotilla } from '@flotilla/operations';
+import { ConfigError } from '@flotilla/process';
+import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
+import { loadMachine } from '../steps/preconditions.js';
+import { clusterValues } from './machine-values.js';
+import { entriesFor, type SettingsRecord, sharedAssignments, type Target } from './record.js';
+import { readRecord, type StoredRecord, unreadableRecord } from './record-store.js';
+import { isSchedulable } from './schedulable.js';
+import { assign, type Values } from './values.js';
+
+export interface Member extends Target {
+  readonly address: string;
+  readonly isReady: boolean;
+  /** Whether its Node lacks the taint of control planes, which kubectl can change too. */
+  readonly isSchedulable: boolean;
+  /** Undefined until it is upgraded. */
+  readonly report: SettingsReport | undefined;
+}
+
+export interface SettingsFacts {
+  readonly record: SettingsRecord;
+  readonly settings: ClusterSettings;
+  /** In the order in which they take a change. */
+  readonly members: readonly Member[];
+}
+
+export async function observeSettings(state: StateDir, client: ApiClient): Promise<SettingsFacts & StoredRecord> {
+  const stored = await readRecord(state, client, true);
+  if (stored.isOutdated) throw unreadableRecord();
+  const { items } = await client.resource(resourceTypes.nodes).list();
+  const members = items.filter((node) => runsFlotilla(node) && !isRetired(node)).map(memberOf);
+  // This control plane follows the others, so that a bad value does not stop the API server that the command uses.
+  const own = loadMachine(state).host.name;
+  const rank = ({ name, controlPlane }: Member) => (controlPlane ? Number(name === own) : 2);
+  return { ...stored, settings: await downloadSettings(client), members: members.sort((a, b) => rank(a) - rank(b)) };
+}
+
+export function refuseWorker(state: StateDir): void {
+  if (!loadMachine(state).controlPlane)
+    throw new ConfigError("only control planes have the cluster's settings; run this on one, or pass --filename");
+}
+
+function memberOf(node: Node): Member {
+  const report = settingsReportOf(node);
+  return {
+    name: node.metadata.name ?? '',
+    id: report?.machineId,
+    controlPlane: isControlPlane(node),
+    address: internalAddress(node),
+    isReady: isReady(node),
+    isSchedulable: isSchedulable(node),
+    report,
+  };
+}
+
+/** The settings that a new machine gets. */
+export function sharedValues({ settings, record }: SettingsFacts): Values {
+  return assign(clusterValues(settings), sharedAssignments(record));
+}
+
+export function currentValues({ report, controlPlane, isSchedulable }: Member): Values {
+  return { ...report?.values, ...(controlPlane && { schedulable: isSchedulable }) };
+}
+
+/** The settings that a machine has once it has caught up. */
+export function eventualValues(member: Member, { entries }: SettingsRecord): Values {
+  return assign(currentValues(member), entriesFor(member, entries, member.report?.revision));
+}
+
+/** Why a machine does not have the settings of `revision`, or undefined if it does. */
+export function lagOf({ name, isReady, report }: Member, revision: number): string | undefined {
+  if ((report?.revision ?? 0) >= revision) return undefined;
+  if (report === undefined) return `${name} runs an earlier release, and applies the settings when it is upgraded`;
+  if (report.failure !== undefined) return `${name} failed to apply the settings: ${report.failure.message}`;
+  return isReady ? `${name} is about to apply the settings` : `${name} is not ready, and applies the settings when it returns`;
+}

@@ -1,0 +1,126 @@
+import { type Plan, type PlannedStep, refuse, wait, waitStep } from '@flotilla/operations';
+import { settingsTrial } from '../limits.js';
+import { lagOf, type Member, type SettingsFacts } from './facts.js';
+import type { Proposal } from './propose.js';
+import { committed, type SettingsRecord } from './record.js';
+import { sectionOf } from './values.js';
+
+export interface RolloutActions {
+  /** Replaces the record that the facts have. */
+  write(record: SettingsRecord): Promise<void>;
+  setSchedulable(name: string, isWanted: boolean): Promise<void>;
+}
+
+/** A machine may wait once for the new settings, and once more for the earlier ones. */
+const withinMs = 2 * settingsTrial.waitMsMax;
+
+/** Gives one machine after another its turn. The change becomes the cluster's once all that run have it. */
+export function planRollout(proposal: Proposal, facts: SettingsFacts, act: RolloutActions): Plan {
+  const { revision, entries } = proposal;
+  const { record, members } = facts;
+  if (entries.length === 0 || record.revision >= revision) return planEnd(proposal, facts);
+
+  const failed = members.find(({ report }) => report?.failure?.revision === revision);
+  if (failed !== undefined)
+    return refuse(
+      `${failed.name} has returned to its earlier settings: ${failed.report?.failure?.message}`,
+      'correct the setting, and run the command again',
+    );
+  const lost = members.find(({ isReady, report }) => !isReady && report?.trial === revision);
+  if (lost !== undefined)
+    return refuse(
+      `${lost.name} is not Ready with the new settings`,
+      `correct the setting, or see "flotilla why node/${lost.name}"`,
+    );
+
+  // A machine that stops being ready while it restarts is not off: the new setting may be the cause.
+  const isPresent = ({ isReady, report }: Member) => isReady || report?.trying === revision;
+  const turns = record.trial?.machines ?? [];
+  const pending = members.filter(
+    (member) => proposal.machines.includes(member.name) && isPresent(member) && member.report?.trial !== revision,
+  );
+  // A machine that returns meanwhile waits for the one whose turn it is.
+  pending.sort((a, b) => Number(turns.includes(b.name)) - Number(turns.includes(a.name)));
+  const apply = ({ name }: Member): PlannedStep => ({
+    id: 'apply',
+    title: `Apply the change on ${name}`,
+    withinMs,
+    async run() {
+      if (!turns.includes(name)) await act.write({ ...record, trial: { revision, entries, machines: [...turns, name] } });
+      return wait(`${name} to restart the daemons whose settings change`);
+    },
+  });
+  const commit: PlannedStep = {
+    id: 'commit',
+    title: "Save the cluster's settings",
+    async run() {
+      for (const { key, machine, value } of entries)
+        if (key === 'schedulable' && machine !== undefined) await act.setSchedulable(machine.name, value === true);
+      await act.write({ ...committed(record, proposal), required: proposal.changesValues ? revision : record.required });
+      return undefined;
+    },
+  };
+  return {
+    kind: 'steps',
+    steps: [...pending.map(apply), commit],
+    warnings: turns.length === 0 && pending.length > 0 ? warningsOf(proposal, facts) : [],
+  };
+}
+
+function planEnd({ changesValues }: Proposal, { members, record }: SettingsFacts): Plan {
+  const isFollowing = ({ isReady, report }: Member) =>
+    isReady && report !== undefined && report.failure === undefined && report.revision < record.required;
+  const names = changesValues ? members.filter(isFollowing).map(({ name }) => name) : [];
+  const lags = members.flatMap((member) => lagOf(member, record.required) ?? []).map((text) => `Warning: ${text}`);
+  return {
+    kind: 'steps',
+    steps: waitStep('await-machines', 'Wait for every machine to confirm', names.length > 0 ? names.join(', ') : undefined),
+    notes: [...lags, changesValues ? 'The settings are changed' : 'No setting changes'],
+  };
+}
+
+function warningsOf({ entries }: Proposal, { members }: SettingsFacts): readonly string[] {
+  const changes = (section: string) => entries.some(({ key }) => sectionOf(key) === section);
+  const controlPlanes = members.filter(({ controlPlane }) => controlPlane);
+  const othersReady = controlPlanes.filter(({ isReady }) => isReady).length - 1;
+  const willRunPods = ({ name, isSchedulable }: Member) =>
+    entries.find(({ key, machine }) => key === 'schedulable' && machine?.name === name)?.value ?? isSchedulable;
+  return [
+    ...(changes('apiServerArgs') && othersReady < 1 ? ['the API stops while its only server restarts; pods keep running'] : []),
+    ...(changes('etcdArgs') && 2 * othersReady <= controlPlanes.length
+      ? ['the store has no quorum while a member restarts; pods keep running']
+      : []),
+    ...(changes('schedulable') && !members.some(willRunPods) ? ['no machine will take new pods'] : []),
+    ...(changes('criSocket') ? ['pods in the previous runtime are stopped without their grace period'] : []),
+  ];
+}
+
+/** Takes an unfinished change back, one machine at a time. A machine that is off does so when it returns. */
+export function planWithdrawal({ record, members }: SettingsFacts, act: RolloutActions): Plan {
+  const { trial } = record;
+  if (trial === undefined) return { kind: 'steps', steps: [] };
+
+  const hasTrial = ({ isReady, report }: Member) => isReady && [report?.trial, report?.trying].includes(trial.revision);
+  const changed = members.filter(hasTrial).map(({ name }) => name);
+  // The latest turn goes first, and one that has been taken away already is still under way.
+  const order = [
+    ...changed.filter((name) => !trial.machines.includes(name)),
+    ...trial.machines.filter((name) => changed.includes(name)).reverse(),
+  ];
+  const restore = (name: string): PlannedStep => ({
+    id: 'restore',
+    title: `Undo: return ${name} to its earlier settings`,
+    withinMs,
+    async run() {
+      const machines = trial.machines.filter((other) => other !== name && changed.includes(other));
+      if (trial.machines.includes(name)) await act.write({ ...record, trial: { ...trial, machines } });
+      return wait(`${name} to restart its daemons`);
+    },
+  });
+  const drop = {
+    id: 'withdraw',
+    title: 'Undo: withdraw the change',
+    run: () => act.write({ ...record, trial: undefined }).then(() => undefined),
+  };
+  return { kind: 'steps', steps: [...order.map(restore), drop] };
+}

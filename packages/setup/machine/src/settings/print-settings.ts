@@ -1,0 +1,66 @@
+import type { StateDir } from '@flotilla/cluster';
+import { ConfigError } from '@flotilla/process';
+import { stringifyYaml } from '@flotilla/yaml';
+import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
+import { refuseStopped } from '../steps/preconditions.js';
+import { eventualValues, lagOf, type Member, observeSettings, refuseWorker, type SettingsFacts, sharedValues } from './facts.js';
+import { nameOf } from './request.js';
+import { appliesTo, assign, difference, isCopiedFile, machineKeys, nest, pathOf, type Values, valueText } from './values.js';
+
+/** @param fileKey selects the contents of that setting's file instead */
+export async function readSettingsText(state: StateDir, fileKey: string | undefined): Promise<string> {
+  refuseWorker(state);
+  await refuseStopped(state);
+  const facts = await withClient(connectAsAdmin(state.pki), (client) => observeSettings(state, client));
+  if (fileKey === undefined) return settingsText(facts);
+
+  const file = facts.record.entries.find(({ key, machine }) => nameOf({ key, machine: machine?.name }) === fileKey)?.value;
+  if (!isCopiedFile(file))
+    throw new ConfigError(
+      `--file-of: the cluster has no file for "${fileKey}"; want a name such as apiServerArgs.audit-policy-file`,
+    );
+  return file.content ?? '';
+}
+
+/** A document that `flotilla change settings` takes. What it cannot express is in comments. */
+export function settingsText(facts: SettingsFacts): string {
+  const { controlPlaneEndpoint, podSubnet, serviceSubnet } = facts.settings;
+  const machines = facts.members.toSorted((a, b) => a.name.localeCompare(b.name)).map((member) => describe(member, facts));
+  const comments = [
+    'Edit this file, and apply it with "flotilla change settings FILE". Deleting a line changes nothing: use --unset NAME.',
+    `The endpoint is ${controlPlaneEndpoint}, the pod CIDR ${podSubnet} and the Service CIDR ${serviceSubnet}; see "flotilla change --help".`,
+    ...(facts.record.trial === undefined
+      ? []
+      : ['Warning: a change is unfinished, so some machines have settings that may be taken back']),
+    ...machines.flatMap(({ warnings }) => warnings).map((text) => `Warning: ${text}`),
+  ];
+  const document = {
+    kind: 'Settings',
+    ...printable(sharedValues(facts)),
+    machines: Object.fromEntries(machines.map(({ name, own }) => [name, printable(own)])),
+  };
+  return (
+    comments.map((line) => `# ${line.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ')}\n`).join('') +
+    stringifyYaml(document, { sortKeys: false })
+  );
+}
+
+function describe(member: Member, facts: SettingsFacts): { name: string; own: Values; warnings: readonly string[] } {
+  const { name } = member;
+  if (member.report === undefined)
+    return { name, own: {}, warnings: [`${name} runs an earlier release, and does not report its settings`] };
+
+  const shared = { ...sharedValues(facts), criSocket: 'auto' };
+  const differences = difference(shared, eventualValues(member, facts.record)).filter(({ key }) => appliesTo(key, member));
+  const own = differences.filter(
+    ({ key, value }) => value !== undefined && (pathOf(key).length > 1 || machineKeys.includes(key)),
+  );
+  const warnings = differences
+    .filter((entry) => !own.includes(entry))
+    .map(({ key, value }) => `on ${name}, ${key} is ${valueText(value)}; applying this file gives it the cluster's value`);
+  return { name, own: assign({}, own), warnings: [lagOf(member, facts.record.required) ?? [], warnings].flat() };
+}
+
+function printable(values: Values): Values {
+  return nest(Object.fromEntries(Object.entries(values).map(([key, value]) => [key, isCopiedFile(value) ? value.path : value])));
+}

@@ -1,0 +1,202 @@
+import { isAbsolute } from 'node:path';
+import { ConfigError } from '@flotilla/process';
+import { checkChange, checkFixed, refuseConflicts } from './conflicts.js';
+import { currentValues, eventualValues, type Member, type SettingsFacts, sharedValues } from './facts.js';
+import { namesCopiedFile } from './keep-settings.js';
+import { takesFile } from './read-request.js';
+import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
+import { nameOf, type SettingsRequest, type Wish } from './request.js';
+import {
+  appliesTo,
+  defaultValues,
+  isCopiedFile,
+  isSameValue,
+  isWithin,
+  machineKeys,
+  pathOf,
+  sectionOf,
+  valueText,
+} from './values.js';
+
+export interface Proposal extends Change {
+  /** The machines on which a value changes. */
+  readonly machines: readonly string[];
+  /** False if the entries only record that the cluster file has these values. */
+  readonly changesValues: boolean;
+  /** What changes where, and what stays although the owner may not expect it. */
+  readonly lines: readonly string[];
+}
+
+/** `isRemoval` on one machine returns it to the cluster's value. */
+type Decision = Wish & { readonly isRemoval?: boolean };
+
+/** A value that an entry replaces: on a machine, or in what new machines get. */
+interface Effect {
+  readonly machine?: string;
+  readonly from: unknown;
+}
+
+/**
+ * Works out what a request changes.
+ * @throws ConfigError for a conflict or an invalid value
+ */
+export function propose(request: SettingsRequest, facts: SettingsFacts, revision: number): Proposal {
+  const { origin } = request;
+  const isLive = ({ machine }: Entry) => machine === undefined || facts.members.some((member) => isSameTarget(member, machine));
+  const recorded = facts.record.entries.filter(isLive);
+  checkFixed(request, facts);
+  if (origin === 'cluster file') refuseConflicts(request.set, recorded);
+
+  const decisions = decide(request, facts);
+  const candidates = decisions.map((decision) => ({ ...entryOf(decision, decisions, facts), revision, origin }));
+  const effective = candidates.filter((entry) => effectsOf(entry, facts).length > 0);
+  const entries = candidates.filter((entry) => effective.includes(entry) || changesRecord(entry, recorded, effective));
+  checkChange(
+    { revision, entries },
+    effective.map(({ key }) => key),
+    facts,
+  );
+
+  const machines = effective.flatMap((entry) => effectsOf(entry, facts)).flatMap(({ machine }) => machine ?? []);
+  const lines = [...effective.flatMap((entry) => changeLines(entry, facts)), ...remarks(request, candidates, facts)];
+  return { revision, entries, machines: [...new Set(machines)], changesValues: effective.length > 0, lines };
+}
+
+/** One decision for each setting, of which the last counts. Those for all machines come first. */
+function decide({ set, unset, addedSANs = [] }: SettingsRequest, facts: SettingsFacts): readonly Decision[] {
+  const known = facts.settings.certSANs;
+  const lacksName = (names: unknown) => Array.isArray(names) && addedSANs.some((name) => !names.includes(name));
+  const needsNames = [known, ...facts.members.map((member) => currentValues(member)['certSANs'])].some(lacksName);
+  const names = needsNames ? [{ key: 'certSANs', value: [...new Set([...known, ...addedSANs])] }] : [];
+
+  const contradicted = set.find((wish) => unset.includes(nameOf(wish)));
+  if (contradicted !== undefined)
+    throw new ConfigError(`${nameOf(contradicted)} is both set and unset; remove it from one of the two`);
+  const all: readonly Decision[] = [
+    ...unset.flatMap((name) => removals(name, facts)),
+    ...names,
+    ...set.map((wish) => ({ ...wish, value: chooseFile(wish, facts) })),
+  ];
+  const last = [...new Map(all.map((decision) => [nameOf(decision), decision])).values()];
+  return last.sort((a, b) => Number(a.machine !== undefined) - Number(b.machine !== undefined));
+}
+
+/** An earlier removal counts as known, so that a command can be repeated. */
+function removals(name: string, facts: SettingsFacts): readonly Decision[] {
+  const everywhere = [sharedValues(facts), ...facts.members.map(currentValues)].flatMap((values) => Object.keys(values));
+  const keys = [...new Set([...everywhere, ...facts.record.entries.map(({ key }) => key)])];
+  const shared = keys.filter((key) => !machineKeys.includes(key)).map((key) => ({ key, value: defaultValues[key] }));
+  const own = facts.members.flatMap((member) =>
+    keys.filter((key) => appliesTo(key, member)).map((key) => ({ key, machine: member.name })),
+  );
+  const namesWholeMachine = name === 'machines' || facts.members.some((member) => name === `machines.${member.name}`);
+  if (namesWholeMachine) throw new ConfigError(`--unset: name a setting or a section below "${name}"`);
+
+  const found = [...shared, ...own].filter((wish) => isWithin(nameOf(wish), name));
+  if (found.length === 0) throw new ConfigError(`--unset: "${name}" is not set; "flotilla settings" prints the settings`);
+  return found.map((wish) => ({ ...wish, isRemoval: true }));
+}
+
+/** Keeps the cluster's copy of a file, unless the request has other contents. */
+function chooseFile(wish: Wish, facts: SettingsFacts): unknown {
+  const { key, value, machine } = wish;
+  if (!takesFile(key)) return value;
+  const current = (machine === undefined ? sharedValues(facts) : eventualValues(findMember(wish, facts), facts.record))[key];
+  // Only the record has contents.
+  const stored = facts.record.entries.find((entry) => isCopiedFile(current) && isSameValue(entry.value, current))?.value;
+
+  if (isCopiedFile(value)) {
+    // Each machine has its own file at that path. They may differ, and their owner may edit them in place.
+    if (current === value.path && isAbsolute(value.path)) return current;
+    return isCopiedFile(stored) && stored.path === value.path && stored.content === value.content ? stored : value;
+  }
+  if (namesCopiedFile(stored, value)) return stored;
+  if (typeof value === 'string' && value !== '' && value !== current && !isAbsolute(value))
+    throw new ConfigError(
+      `${nameOf(wish)}: the file ${value} does not exist; a relative path starts at the directory of the file that names it`,
+    );
+  return value;
+}
+
+function findMember(wish: Wish, { members }: SettingsFacts): Member {
+  const member = members.find(({ name }) => name === wish.machine);
+  const fail = (reason: string) => new ConfigError(`${nameOf(wish)}: ${reason}`);
+  if (member === undefined) throw fail(`the cluster has no machine "${wish.machine}"; remove it, or see "flotilla get nodes"`);
+  if (member.report === undefined) throw fail(`${member.name} runs an earlier release; upgrade it first`);
+  if (!appliesTo(wish.key, member)) throw fail(`${member.name} is not a control plane; remove the setting`);
+  return member;
+}
+
+const targetOf = ({ name, id, controlPlane }: Target): Target => ({ name, id, controlPlane });
+
+function entryOf(decision: Decision, all: readonly Decision[], facts: SettingsFacts): Omit<Entry, 'revision' | 'origin'> {
+  const { key, value, isRemoval } = decision;
+  const decisionFor = (name: string | undefined) => all.find((other) => other.key === key && other.machine === name);
+  if (decision.machine === undefined) {
+    const hasOwn = (member: Member) =>
+      decisionFor(member.name) !== undefined ||
+      facts.record.entries.some((old) => old.key === key && old.isOwn && isSameTarget(old.machine, member));
+    return { key, value, except: facts.members.filter(hasOwn).map(targetOf) };
+  }
+
+  const member = findMember(decision, facts);
+  const machine = targetOf(member);
+  if (isRemoval) {
+    const shared = decisionFor(undefined) ?? { value: sharedValues(facts)[key] };
+    return { key, machine, value: shared.value ?? defaultValues[key] };
+  }
+  const isClusterWide = pathOf(key).length === 1 && !machineKeys.includes(key);
+  if (isClusterWide) throw new ConfigError(`${nameOf(decision)}: this is a setting of the whole cluster; set ${key}`);
+  return { key, machine, value, isOwn: true };
+}
+
+function effectsOf(entry: Entry, facts: SettingsFacts): readonly Effect[] {
+  const onMachines = facts.members
+    .filter((member) => member.report !== undefined && entriesFor(member, [entry]).length > 0)
+    .flatMap((member) => {
+      // A running machine that has failed to catch up tries again.
+      const states = [...(member.isReady ? [currentValues(member)] : []), eventualValues(member, facts.record)];
+      const differing = states.find((values) => !isSameValue(values[entry.key], entry.value));
+      return differing === undefined ? [] : { machine: member.name, from: differing[entry.key] };
+    });
+  const shared = sharedValues(facts)[entry.key];
+  const changesShared = entry.machine === undefined && !isSameValue(shared, entry.value);
+  return onMachines.length === 0 && changesShared ? [{ from: shared }] : onMachines;
+}
+
+/** Whether an entry that changes no value still changes who decides on that value. */
+function changesRecord(entry: Entry, recorded: readonly Entry[], effective: readonly Entry[]): boolean {
+  const old = recorded.find(({ key, machine }) => key === entry.key && isSameTarget(machine, entry.machine));
+  if (entry.origin === 'cluster file') return old?.origin !== 'cluster file';
+  if (entry.machine === undefined) return false;
+  // kubectl or a repeated `join` has given the machine this value already.
+  if (old !== undefined && !isSameValue(old.value, entry.value)) return true;
+  return entry.isOwn ? effective.some(({ key, machine }) => key === entry.key && machine === undefined) : old?.isOwn === true;
+}
+
+function changeLines(entry: Entry, facts: SettingsFacts): readonly string[] {
+  const byOldValue = new Map<string, readonly string[]>();
+  for (const { machine = 'new machines', from } of effectsOf(entry, facts))
+    byOldValue.set(valueText(from), [...(byOldValue.get(valueText(from)) ?? []), machine]);
+
+  const to = valueText(entry.value);
+  const lines = [...byOldValue].map(
+    ([from, names]) =>
+      `${entry.key}: ${from} -> ${from === to && isCopiedFile(entry.value) ? 'new contents' : to} (${names.join(', ')})`,
+  );
+  const kept = entry.except?.map(({ name }) => name) ?? [];
+  return [...lines, ...(kept.length > 0 ? [`${entry.key} is set separately for ${kept.join(', ')}`] : [])];
+}
+
+function remarks({ origin }: SettingsRequest, entries: readonly Entry[], facts: SettingsFacts): readonly string[] {
+  const local = entries
+    .filter(({ key, value }) => takesFile(key) && typeof value === 'string' && value !== '')
+    .map(({ key, value }) => `${key}: each machine reads its own ${value}; to copy one file to all, name it by a relative path`);
+
+  // A file that was printed and edited has lost these lines on purpose. `init` says the same for a cluster file.
+  const sections = entries.filter(({ machine }) => machine === undefined).map(({ key }) => sectionOf(key));
+  const kept = Object.keys(sharedValues(facts)).filter(
+    (key) => sections.includes(sectionOf(key)) && !entries.some((entry) => entry.key === key),
+  );
+  return [...local, ...(kept.length > 0 && origin === 'command' ? [`Not mentioned, and kept: ${kept.join(', ')}`] : [])];
+}

@@ -1,0 +1,112 @@
+import { isUtf8 } from 'node:buffer';
+import { randomBytes } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, resolve } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { flagSections } from '@flotilla/cluster/internal/settings.js';
+import { ConfigError } from '@flotilla/process';
+import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
+import { checkEndpoint, givenCidrs, readSettings } from '../joining/cluster-settings.js';
+import { type KubeadmConfig, parseConfig, textAt } from '../joining/config-file.js';
+import { settingsBytesMax } from '../limits.js';
+import { withoutDefaults } from './keep-settings.js';
+import { clusterValues } from './machine-values.js';
+import { nameOf, readWishes, type SettingsRequest, type Wish } from './request.js';
+import { nest, pathOf } from './values.js';
+
+/** The flags whose file is the same on every machine. A machine's own certificates and keys are never copied. */
+const fileFlags = [
+  'apiServerArgs.admission-control-config-file',
+  'apiServerArgs.audit-policy-file',
+  'apiServerArgs.audit-webhook-config-file',
+  'apiServerArgs.authentication-config',
+  'apiServerArgs.authentication-token-webhook-config-file',
+  'apiServerArgs.authorization-config',
+  'apiServerArgs.authorization-webhook-config-file',
+  'apiServerArgs.oidc-ca-file',
+  'apiServerArgs.token-auth-file',
+  'apiServerArgs.tracing-config-file',
+  'schedulerArgs.config',
+  'schedulerArgs.tracing-config-file',
+  'kubeletArgs.image-credential-provider-config',
+  'kubeletArgs.registries',
+];
+
+export const takesFile = (key: string): boolean => fileFlags.includes(key);
+
+/**
+ * Reads the arguments of `flotilla change settings`, and the files that they name.
+ * @param path a file, or `-` for standard input
+ * @param pairs the values of `--set`
+ * @throws ConfigError
+ */
+export function readRequest(path: string | undefined, pairs: readonly string[], unset: readonly string[]): SettingsRequest {
+  const inFile = path === undefined ? undefined : readFile(path);
+  const set = [...(inFile?.set ?? []), ...withFiles(pairs.flatMap(readPair), '.')];
+  if (set.length + unset.length + (inFile?.addedSANs?.length ?? 0) === 0)
+    throw new ConfigError(
+      `${path ?? 'the command'} names no setting that can be changed; give a file with settings, --set NAME=VALUE, or --unset NAME to remove one`,
+    );
+  return { ...inFile, origin: 'command', set, unset };
+}
+
+function readFile(path: string): ReturnType<typeof requestOfConfig> {
+  let text: string;
+  try {
+    text = decodeYaml(readFileSync(path === '-' ? 0 : path));
+  } catch (error) {
+    throw new ConfigError(`cannot read the settings: ${errorMessage(error)}`);
+  }
+  const warn = (warning: string) => console.error(`Warning: ${warning}`);
+  const config = parseConfig(text, path, warn);
+  for (const { kind } of [config.init, config.join])
+    if (kind !== undefined)
+      warn(`the ${kind} is ignored; set a machine's own settings under "machines", in a document of kind Settings`);
+  return requestOfConfig(config, dirname(path));
+}
+
+/** What the documents of a configuration file mention. */
+export function requestOfConfig(config: KubeadmConfig, directory: string): Pick<SettingsRequest, 'set' | 'addedSANs' | 'fixed'> {
+  const settings = readSettings({}, config, 'unused');
+  const wishes = [...withoutDefaults({ ...clusterValues(settings), certSANs: [] }), ...readWishes(config.settings ?? {})];
+  const endpoint = textAt(config.cluster, 'controlPlaneEndpoint');
+  const fixed = {
+    ...givenCidrs({}, config),
+    dnsDomain: textAt(config.cluster, 'networking.dnsDomain'),
+    controlPlaneEndpoint: endpoint && checkEndpoint(endpoint, 'controlPlaneEndpoint'),
+    ...{ ...settings.externalStore, endpoints: undefined },
+  };
+  return { set: withFiles(wishes, directory), addedSANs: settings.certSANs, fixed };
+}
+
+/** A flag's value is text. Any other is YAML. */
+function readPair(pair: string): readonly Wish[] {
+  const [name = '', text] = pair.split(/=(.*)/s);
+  if (text === undefined) throw new ConfigError(`--set: want NAME=VALUE, such as kubelet.maxPods=200, not "${pair}"`);
+  let value: unknown = text;
+  try {
+    if (!flagSections.has(pathOf(name).at(-2) ?? '')) [value] = parseConfigDocuments(text);
+  } catch (error) {
+    throw new ConfigError(`--set ${name}: ${errorMessage(error)}`);
+  }
+  return readWishes(nest({ [name]: value ?? null }));
+}
+
+/** Adds the contents of the files that exist here. The cluster may have a copy of the others. */
+export function withFiles(wishes: readonly Wish[], directory: string): readonly Wish[] {
+  return wishes.map((wish) => {
+    const { key, value: path } = wish;
+    if (!takesFile(key) || typeof path !== 'string' || path === '') return wish;
+    try {
+      const stats = statSync(resolve(directory, path), { throwIfNoEntry: false });
+      if (stats === undefined || (stats.isDirectory() && isAbsolute(path))) return wish;
+      if (!stats.isFile() || stats.size > settingsBytesMax)
+        throw new Error(`want a file of at most ${settingsBytesMax / 1_024} KiB`);
+      const bytes = readFileSync(resolve(directory, path));
+      if (bytes.length === 0 || !isUtf8(bytes)) throw new Error('it is empty, or is not UTF-8 text');
+      return { ...wish, value: { path, id: randomBytes(6).toString('hex'), content: bytes.toString() } };
+    } catch (error) {
+      throw new ConfigError(`${nameOf(wish)}: cannot copy ${path}: ${errorMessage(error)}`);
+    }
+  });
+}

@@ -1,0 +1,109 @@
+import { isIP, isIPv4 } from 'node:net';
+import { isRecord } from '@flotilla/api';
+import { parseDisabledAddons } from '@flotilla/cluster';
+import { type Assignment, flagSections } from '@flotilla/cluster/internal/settings.js';
+import { ConfigError } from '@flotilla/process';
+import { readRuntime } from '../bootstrap/machine-options.js';
+import type { Origin } from './record.js';
+import { flatten, isCopiedFile, keyOf, machineKeys, type Values } from './values.js';
+
+/** A value for all machines, or for the one that is named. */
+export interface Wish extends Assignment {
+  readonly machine?: string | undefined;
+}
+
+export interface SettingsRequest {
+  readonly origin: Origin;
+  readonly set: readonly Wish[];
+  /** Settings or whole sections, such as `kubelet.maxPods` or `machines.vm1.kubeletArgs`. */
+  readonly unset: readonly string[];
+  /** Names to add to the API servers' certificates. */
+  readonly addedSANs?: readonly string[];
+  /** Settings that cannot be changed this way, and so must be as the cluster has them. */
+  readonly fixed?: Values;
+}
+
+export const nameOf = ({ key, machine }: Wish): string => (machine === undefined ? key : `machines.${machine}.${key}`);
+
+type Reader = (value: unknown, name: string) => unknown;
+
+function wrong(name: string, wanted: string, value: unknown): never {
+  throw new ConfigError(`${name}: want ${wanted}, not ${JSON.stringify(value)}`);
+}
+
+const boolean: Reader = (value, name) => (typeof value === 'boolean' ? value : wrong(name, 'true or false', value));
+const text = (wanted: string, isValid: (text: string) => boolean) => (value: unknown, name: string) =>
+  typeof value === 'string' && isValid(value) ? value : wrong(name, wanted, value);
+const list = (wanted: string, isValid: (text: string) => boolean) => (value: unknown, name: string) =>
+  Array.isArray(value) ? value.map((item) => text(wanted, isValid)(item, name)) : wrong(name, 'a list, such as [a, b]', value);
+
+const singleSettings: ReadonlyMap<string, Reader> = new Map<string, Reader>([
+  ['certSANs', list('a DNS name or an address', (name) => isIP(name) !== 0 || /^(\*\.)?[\w.-]+$/.test(name))],
+  ['clusterName', text('letters, digits and "._-:@/"', (name) => /^[\w.:@/-]+$/.test(name))],
+  ['disabledAddons', (value, name) => parseDisabledAddons(list('an add-on', Boolean)(value, name)) ?? []],
+  ['externalEtcdEndpoints', list('https://host:port', (url) => /^https?:\/\/[^/]/.test(url) && URL.canParse(url))],
+  ['loadBalancerAddresses', list('IP, FIRST-LAST or CIDR', Boolean)],
+  ['nodeLoadBalancer', boolean],
+  ['schedulable', boolean],
+  ['externalIP', text('a public IPv4 address', (ip) => isIPv4(ip) && !/^(0|127)\./.test(ip))],
+  ['criSocket', (value) => (value === 'auto' || value === 'builtin' ? value : readRuntime(String(value)))],
+]);
+const sections = [...flagSections.keys(), 'kubelet', 'proxy'];
+
+/**
+ * Reads a document of kind Settings.
+ * @throws ConfigError naming the field
+ */
+export function readWishes({ kind: _, machines = {}, ...shared }: Values): readonly Wish[] {
+  const own = Object.entries(mapOf(machines, 'machines')).flatMap(([name, fields]) =>
+    readFields(mapOf(fields, `machines.${name}`), name),
+  );
+  return [...readFields(shared, undefined), ...own];
+}
+
+function readFields(fields: Values, machine: string | undefined): readonly Wish[] {
+  return Object.entries(fields).flatMap(([key, value]) => {
+    const name = nameOf({ key, machine });
+    if (sections.includes(key)) return readSection(key, mapOf(value, name), machine);
+
+    const read = singleSettings.get(key);
+    if (read === undefined)
+      throw new ConfigError(`${name}: unknown setting; want one of ${[...sections, ...singleSettings.keys()].join(', ')}`);
+    if (machine === undefined && machineKeys.includes(key))
+      throw new ConfigError(`${key} belongs to one machine; set machines.NAME.${key}`);
+    return { key, machine, value: read(present(value, name), name) };
+  });
+}
+
+function readSection(section: string, fields: Values, machine: string | undefined): readonly Wish[] {
+  if (!flagSections.has(section)) {
+    const { apiVersion: _, kind: __, ...rest } = fields;
+    return flatten([section], rest).map(({ key, value }) => ({ key, machine, value: present(value, nameOf({ key, machine })) }));
+  }
+  return Object.entries(fields).map(([flag, value]) => {
+    const key = keyOf(section, flag);
+    const name = nameOf({ key, machine });
+    if (!/^\w[\w-]*$/.test(flag)) wrong(name, "a flag's name without its leading dashes", flag);
+    return { key, machine, value: readFlagValue(present(value, name), name) };
+  });
+}
+
+function readFlagValue(value: unknown, name: string): unknown {
+  // The configuration that a restore writes has the contents of files.
+  if (isCopiedFile(value) && /^\w+$/.test(value.id) && typeof value.content === 'string') return value;
+  const items = [value].flat();
+  if (items.length === 0 || items.some((item) => typeof item === 'object' || String(item).includes('\0')))
+    wrong(name, 'a value, or a list of values for a flag that is repeated', value);
+  return items.length === 1 ? String(items[0]) : items.map(String);
+}
+
+function mapOf(value: unknown, name: string): Values {
+  return isRecord(value) ? value : wrong(name, 'a map', present(value, name));
+}
+
+/** In YAML, a line that is cut short has the value null, so that must not remove anything. */
+function present(value: unknown, name: string): unknown {
+  if (value === null || value === undefined)
+    throw new ConfigError(`${name} has no value; to remove the setting, use --unset ${name}`);
+  return value;
+}

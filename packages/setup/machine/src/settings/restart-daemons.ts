@@ -1,0 +1,72 @@
+import { isDeepStrictEqual } from 'node:util';
+import { resourceTypes } from '@flotilla/api';
+import { errorMessage, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
+import { clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
+import { pollDelayMs } from '@flotilla/operations';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { ControlClient, type ProcessStatus, processCause, processMilestones, runRenewal } from '@flotilla/supervisor';
+import { connectAsAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
+import { saveMachine } from '../bootstrap/configure-machine.js';
+import { settingsTrial } from '../limits.js';
+import { loadMachine } from '../steps/preconditions.js';
+
+/**
+ * Saves a machine, restarts the daemons whose settings that changes, and waits until they work.
+ * @returns why they do not
+ */
+export async function restartDaemons(state: StateDir, next: Machine, signal: AbortSignal): Promise<string | undefined> {
+  const control = new ControlClient(state);
+  const before = (await control.processes()) ?? [];
+  const specsBefore = state.load()?.specs ?? [];
+  const needsCertificates = !isDeepStrictEqual(clusterOf(loadMachine(state)), clusterOf(next));
+  try {
+    saveMachine(state, next);
+    if (needsCertificates && next.controlPlane) await runRenewal(state);
+    await control.reload();
+
+    const changed = (state.load()?.specs ?? []).filter((spec) => !specsBefore.some((old) => isDeepStrictEqual(old, spec)));
+    // A daemon that was failing already, and keeps its settings, says nothing about them.
+    const watched = [...changed, ...before.filter(({ healthy }) => healthy)].map(({ name }) => name);
+    await waitUntilWorking(state, watched, before, signal);
+    return undefined;
+  } catch (error) {
+    signal.throwIfAborted();
+    return errorMessage(error);
+  }
+}
+
+async function waitUntilWorking(
+  state: StateDir,
+  names: readonly string[],
+  before: readonly ProcessStatus[],
+  signal: AbortSignal,
+): Promise<void> {
+  const deadline = new ProgressDeadline(systemClock, settingsTrial.stalledMs, settingsTrial.waitMsMax);
+  const keepsExiting = ({ name, healthy, restarts }: ProcessStatus) =>
+    !healthy && restarts - (before.find((old) => old.name === name)?.restarts ?? 0) >= settingsTrial.restartsMax;
+  let failedMs = systemClock.monotonicMs();
+
+  const check = async () => {
+    const all = (await new ControlClient(state).processes()) ?? [];
+    const processes = all.filter(({ name }) => names.includes(name));
+    for (const milestone of processMilestones(processes)) deadline.reached(milestone);
+    const problem = processCause(state, processes) ?? (await apiProblem(state));
+    if (problem === undefined) return systemClock.monotonicMs() - failedMs >= settingsTrial.stableMs || new NotYet();
+    if (processes.some(keepsExiting)) throw new ConfigError(problem);
+    failedMs = systemClock.monotonicMs();
+    return new NotYet(`the daemons: ${problem}`);
+  };
+  await waitFor('the daemons', check, { clock: systemClock, signal, deadline, delayMs: pollDelayMs });
+}
+
+/** A healthy API server can still lock out the cluster's own clients, and then nothing else could take the setting back. */
+async function apiProblem(state: StateDir): Promise<string | undefined> {
+  const machine = loadMachine(state);
+  const clients = [() => connectAsKubelet(state, machine), ...(machine.controlPlane ? [() => connectAsAdmin(state.pki)] : [])];
+  try {
+    for (const open of clients) await withClient(open(), (client) => client.resource(resourceTypes.nodes).get(machine.host.name));
+    return undefined;
+  } catch (error) {
+    return `this machine cannot use the API: ${errorMessage(error)}`;
+  }
+}
