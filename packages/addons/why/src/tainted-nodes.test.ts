@@ -27,7 +27,7 @@ function warningsOf({
 test('a running workload gets a warning if every node is tainted', () => {
   const [warning] = warningsOf({});
   assert.match(warning?.cause ?? '', /StatefulSet default\/db could not be scheduled again.*control-plane:NoSchedule/);
-  assert.match(warning?.fix ?? '', /^Let the control planes run pods/);
+  assert.match(warning?.fix ?? '', /change settings --set machines.a.schedulable=true --set machines.b.schedulable=true$/);
   assert.match(warningsOf({ second: 'gpu' })[0]?.fix ?? '', /^Add a toleration/);
 });
 

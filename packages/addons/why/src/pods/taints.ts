@@ -24,6 +24,6 @@ export function taintText({ key, value, effect }: Taint): string {
 export function schedulableFix(nodes: readonly Node[], pod: Pod): string | undefined {
   const taints = nodes.flatMap((node) => lastingObstaclesOn(node, pod));
   if (taints.length === 0 || taints.some(({ key }) => key !== controlPlaneTaint)) return undefined;
-  const names = nodes.map(({ metadata }) => metadata.name).join(' ');
-  return `Let the control planes run pods: kubectl taint nodes ${names} ${controlPlaneTaint}-`;
+  const flags = nodes.map(({ metadata }) => `--set machines.${metadata.name}.schedulable=true`).join(' ');
+  return `Let the control planes run pods. If you added the taint with kubectl, remove it with kubectl. Otherwise run this on one of them: flotilla change settings ${flags}`;
 }
