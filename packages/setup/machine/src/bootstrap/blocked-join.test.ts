@@ -31,3 +31,9 @@ test('a join waits for a member that restarts, and for another join', async () =
   for (const states of [[down], [down, { ...down, isListening: true }, down], [learner, learner]])
     assert.equal((await errorAfter(...states))?.constructor, Error);
 });
+
+test('removing a learner is suggested only once its join has taken long', async () => {
+  const learner = { ...down, isLearner: true };
+  assert.doesNotMatch(String(await errorAfter(learner, learner)), /remove/);
+  assert.match(String(await errorAfter(...Array(7).fill(learner))), /member remove b$/);
+});

@@ -4,6 +4,8 @@ import { ConfigError } from '@flotilla/process';
 
 /** A member that only restarts listens again within this time. */
 const restartMs = 8_000;
+/** Machines that join together wait for each other. Until then, their progress lines do not suggest removing a member. */
+const otherJoinMs = 60_000;
 
 export type MemberRole = 'control plane' | 'store host';
 
@@ -16,21 +18,20 @@ export interface BlockingMember extends NamedMember {
 export class BlockedJoin {
   readonly #role: MemberRole;
   readonly #clock: Clock;
+  readonly #startMs: number;
   #downSinceMs: ReadonlyMap<string, number> = new Map();
 
   constructor(role: MemberRole, clock: Clock) {
     this.#role = role;
     this.#clock = clock;
+    this.#startMs = clock.monotonicMs();
   }
 
   /** @returns a ConfigError if a dead member is the cause; any other error is worth a retry */
   explain(rejection: string, members: readonly BlockingMember[]): Error {
     // The store admits one learner at a time, and that one does not listen until its machine has started it.
     const learner = members.find(({ isLearner }) => isLearner);
-    if (learner !== undefined)
-      return new Error(
-        `${rejection}; unless the machine at ${learner.address} is joining now, its join was interrupted: repeat it there, or give it up on a ${this.#role} with: eval "$(flotilla env)"; etcdctl member remove ${learner.id}`,
-      );
+    if (learner !== undefined) return new Error(this.#learnerText(learner));
 
     const nowMs = this.#clock.monotonicMs();
     const down = members.filter(({ isListening }) => !isListening);
@@ -40,6 +41,12 @@ export class BlockedJoin {
     const message = `the store admits no new member while another is down. ${down.map((member) => this.#advice(member)).join(' ')} Then run this command again`;
     const isDead = [...this.#downSinceMs.values()].some((sinceMs) => nowMs - sinceMs >= restartMs);
     return isDead ? new ConfigError(message) : new Error(message);
+  }
+
+  #learnerText({ address, id }: NamedMember): string {
+    const cause = `the machine at ${address} has not finished joining`;
+    if (this.#clock.monotonicMs() - this.#startMs < otherJoinMs) return cause;
+    return `${cause}; if it was interrupted, repeat its command, or give it up on a ${this.#role} with: eval "$(flotilla env)"; etcdctl member remove ${id}`;
   }
 
   #advice(member: NamedMember): string {
