@@ -7,6 +7,7 @@ import { eventually, fileRequires } from '@flotilla/testing';
 import { checkout } from './harness/checkout.js';
 import { assertDaemonsConfined } from './harness/daemon-users.js';
 import { TestMachines } from './harness/machines.js';
+import { exposure, visitPorts } from './harness/open-ports.js';
 import { machineHosts } from './harness/requirements.js';
 import { pack } from './systemd/artifacts.js';
 
@@ -69,7 +70,7 @@ describe('a cluster of machines, from the installed package', () => {
   });
 
   test('a node that serves DNS itself and a second control plane join, and pods on the node respond through every machine', async () => {
-    const resolver = `node -e "net.createServer().listen(53); dgram.createSocket('udp4').bind(53)"`;
+    const resolver = `node -e "net.createServer((client) => client.destroy()).listen(53); dgram.createSocket('udp4').bind(53)"`;
     await machines.output('n1', 'sh', '-c', `setsid ${resolver} </dev/null >/dev/null 2>&1 &`);
     await Promise.all([machines.output('n1', ...joinNode), machines.output('cp2', ...joinControlPlane)]);
     assert.match(await kubectl('get', 'nodes'), /cp1 +Ready +control-plane .*\ncp2 +Ready +control-plane .*\nn1 +Ready +<none>/);
@@ -105,6 +106,19 @@ describe('a cluster of machines, from the installed package', () => {
     await eventually('a pod responds through another node', () => machines.output('cp2', 'curl', '-fsS', '--max-time', '2', url));
   });
 
+  test("a node restores forwarding on its own links, and leaves another program's alone", async () => {
+    const sh = (script: string) => machines.output('n1', 'sh', '-ec', `cd /proc/sys/net/ipv4/conf; ${script}`);
+    await sh('ip link add podman0 type bridge; echo 0 | tee pod*/forwarding flotilla.vxlan/forwarding');
+    await eventually('the links forward', async () => assert.equal(await sh('grep -l 0 */forwarding'), 'podman0/forwarding\n'));
+    await sh('ip link del podman0');
+  });
+
+  test('no link has a random MAC address, which udev would replace', async () => {
+    const script = 'mount -t sysfs sysfs /sys; cd /sys/class/net; sort -u pod*/addr_assign_type flotilla.vxlan/addr_assign_type';
+    const setByProgram = '3\n';
+    assert.equal(await machines.output('n1', 'unshare', '--mount', 'sh', '-ec', script), setByProgram);
+  });
+
   describe('trust boundaries', () => {
     const pki = '/var/lib/flotilla/pki';
     const asNode = ['--cert', `${pki}/health-client.crt`, '--key', `${pki}/health-client.key`];
@@ -124,6 +138,21 @@ describe('a cluster of machines, from the installed package', () => {
       const { stdout } = await run('proxy', '--raw=/apis/flotilla.local/v1/networkpods');
       assert.match(stdout, /"name":"hello-/);
       assert.doesNotMatch(stdout, /"image"/);
+    });
+
+    test('each role listens on the documented ports, where a stranger gets no more than metrics', async () => {
+      const controlPlane = { ...exposure.controlPlane, ...exposure.virtualIp };
+      const hostResolver = { '53/tcp': 'nothing', '53/udp': 'nothing' };
+      const [cp1, cp2, n1] = await Promise.all(['cp1', 'cp2', 'n1'].map((name) => visitPorts(machines, name)));
+      assert.deepEqual({ cp1, cp2, n1 }, { cp1: controlPlane, cp2: controlPlane, n1: { ...exposure.node, ...hostResolver } });
+    });
+
+    test('DNS responds to the same queries from a private address', async () => {
+      for (const name of ['cp1', 'n1'])
+        await eventually(`DNS on ${name} responds`, async () => {
+          const responses = await visitPorts(machines, name, '192.168.99.1');
+          assert.deepEqual([responses['10053/udp'], responses['10053/tcp']], ['a reply', 'a reply']);
+        });
     });
 
     test('daemons run as their own users, and read only their own keys', async () => {

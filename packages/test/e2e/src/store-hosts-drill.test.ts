@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { fileRequires, program } from '@flotilla/testing';
+import { exposure, visitPorts } from './harness/open-ports.js';
 import { manual, Site } from './harness/operations.js';
 import { machineHosts } from './harness/requirements.js';
 
@@ -31,6 +32,10 @@ describe('a cluster with store hosts changes its keys and all its addresses', ()
     await site.sh('n1', `${await site.joinCommand('cp1', 'node')}; flotilla down`);
   });
   after(() => site?.end());
+
+  test('a store host listens on the documented ports, where a stranger gets no more than metrics', async () => {
+    assert.deepEqual(await visitPorts(site.machines, 's1'), exposure.store);
+  });
 
   test('the key commands work over SSH, while a node is off', async () => {
     assert.match(

@@ -220,6 +220,11 @@ export class TestMachines {
     return stdout;
   }
 
+  /** Runs a command that must succeed in the network namespace of the machines' default gateway. */
+  onRouter(...command: readonly string[]): Promise<string> {
+    return output('nsenter', [`--target=${this.#bridge.pid}`, '--net', '--', ...command]);
+  }
+
   /** Lets this process reach the machines. It must be in a network namespace of its own. */
   async connectThisNetwork(): Promise<void> {
     const link = `ip link add machines type veth peer name client netns ${this.#bridge.pid}`;
