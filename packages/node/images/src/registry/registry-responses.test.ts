@@ -1,7 +1,7 @@
 // @test tier=all process=own
 
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -120,9 +120,10 @@ test('a layer that a mirror stops serving is completed from the registry', async
 });
 
 test("nodes that share a store fetch a new image's manifest once", async (t) => {
-  const { registry, pull } = await setUp(t);
+  const { dir, registry, pull } = await setUp(t);
   registry.intercept = ({ method }, response) =>
     method === 'HEAD' && Boolean(response.writeHead(200, { 'docker-content-digest': digestOf(registry.manifest) }).end());
   assert.deepEqual(await Promise.all([pull(), pull(), pull()]), [registry.id, registry.id, registry.id]);
   assert.equal(registry.requests.filter((request) => request === 'GET /v2/app/manifests/1').length, 1);
+  assert.doesNotMatch((await readdir(join(dir, 'locks'))).join(), /pull-/);
 });

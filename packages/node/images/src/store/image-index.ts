@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises';
+import { rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, ClockSteps } from '@flotilla/base';
 import { digestOf } from '../digest.js';
@@ -56,7 +56,9 @@ export class ImageIndex {
 
   /** Serializes the pulls of an image name, also across processes. */
   withPullLock<T>(name: string, signal: AbortSignal | undefined, pull: () => Promise<T>): Promise<T> {
-    return withLock(join(this.#dir, 'locks', `pull-${digestOf(Buffer.from(name))}`), signal, pull);
+    const path = join(this.#dir, 'locks', `pull-${digestOf(Buffer.from(name))}`);
+    // Once the file is deleted, a new pull can run beside one that was waiting. That costs only a request: layers have their own locks.
+    return withLock(path, signal, () => pull().finally(() => rm(path, { force: true })));
   }
 
   /** See `ImageStore.add`. */
