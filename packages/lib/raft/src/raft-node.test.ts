@@ -37,7 +37,7 @@ test('only data that reaches a quorum keeps a leader from resigning', () => {
   const raft = new RaftNode(memberOptions({}));
   raft.campaign();
   for (const preVote of [true, false])
-    for (const from of [2n, 3n]) raft.step({ type: 'vote-response', from, to: 1n, term: 1, preVote, granted: true });
+    for (const from of [2n, 3n]) raft.step({ type: 'vote-response', from, to: 1n, term: 1, preVote, reject: false });
   assert.equal(roleAfterProgress(raft, 2n), 'leader');
   assert.notEqual(roleAfterProgress(raft, 4n), 'leader');
 });

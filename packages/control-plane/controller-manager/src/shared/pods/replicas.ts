@@ -31,7 +31,7 @@ export function podsOf({ original, substitutes }: Replica): readonly Persisted<P
 }
 
 /** The pod whose state is the replica's: the one that has been ready longest, and so is available first, or else the original. */
-export function representativeOf(replica: Replica): Persisted<Pod> {
+function representativeOf(replica: Replica): Persisted<Pod> {
   if (replica.substitutes.length === 0) return replica.original;
   const readySince = (pod: Pod) => podCondition(pod, 'Ready')?.lastTransitionTime ?? '';
   const ready = podsOf(replica).filter((pod) => podIsActive(pod) && podIsReady(pod));
