@@ -95,18 +95,9 @@ describe('creating a cluster over SSH', () => {
     assert.doesNotMatch(await machines.output('cp1', 'flotilla', 'why'), /does not vote/);
   });
 
-  test('a rerun with a changed setting fails until the printed commands have applied it to every member', async () => {
+  test('a rerun applies a changed setting to every member', async () => {
     write(['cp1', 'n1'], ['cp1', 'cp2'], { maxPods: 50 });
-    const { code, stderr } = await tryCreate();
-    assert.notEqual(code, 0);
-    for (const name of ['cp2', 'n1']) {
-      const advice = new RegExp(`${name}: differs from the file in maxPods.* run "(.*)" on cp1.* adding: (.*)`).exec(stderr);
-      const [, printer = '', flags] = advice ?? assert.fail(stderr);
-      const printed = await machines.output('cp1', 'sh', '-c', printer);
-      const command = /flotilla join .*/.exec(printed.replaceAll('\\\n', ''))?.[0];
-      await machines.output(name, 'sh', '-c', `${command} ${flags}`);
-    }
-    await create();
+    assert.match(await create(), /kubelet.maxPods: not set -> 50 \(cp2, cp1, n1\)/);
     await eventually('every node has the new limit', async () =>
       assert.equal(await kubectl('get', 'nodes', '-o=jsonpath={.items[*].status.capacity.pods}'), '50 50 50'),
     );

@@ -242,14 +242,12 @@ test("an OpenID provider's group gets its role in a running cluster", async (t) 
   const { issuer, caFile, token, stop } = await startOpenIdProvider(bridge.address, claims);
   t.after(stop);
   const users = (text: string) =>
-    docsBlock('packages/docs/users.md', text).replace('https://id.example.com', issuer).replace('10.0.0.11', vm1.address);
-  write('config.yaml', `${users('extraArgs')}    - { name: oidc-ca-file, value: /etc/oidc.crt }\n`);
+    docsBlock('packages/docs/users.md', text).replace('https://id.example.com', issuer).replace('203.0.113.11', vm1.address);
   const credential = { apiVersion: 'client.authentication.k8s.io/v1beta1', kind: 'ExecCredential', status: { token } };
   write('kubectl-oidc_login', `#!/bin/sh\n[ $1 = get-token ] && echo '${JSON.stringify(credential)}'`);
   vm1.copy(caFile, '/etc/oidc.crt');
-  vm1.copy(join(clone, 'config.yaml'), '/root/config.yaml');
   vm1.copy(join(clone, 'kubectl-oidc_login'), '/usr/local/bin/kubectl-oidc_login');
-  await vm1.output('flotilla init --schedulable --wireguard --control-plane-endpoint api.flotilla.local --config config.yaml');
+  await vm1.output(users('oidc.yaml').replace('\nEOF', '\n  oidc-ca-file: /etc/oidc.crt\nEOF'));
   await withKubectl(users('rolebinding developers'));
   const kubectl = 'kubectl --kubeconfig=oidc.kubeconfig';
   await prints(() => vm1.output(`${kubectl} auth whoami`), /dora@example\.com.*oidc:developers/s);

@@ -40,7 +40,7 @@ export async function outboundProblem(
   }
   if (failed.length === 0) return undefined;
   const targets = failed.map(({ address, blocked }) => `${portsText(blocked)} at ${address}`).join(', ');
-  return `this machine cannot reach the store on ${targets}; check that it runs there. ${admitAdvice(host.address)}`;
+  return `this machine cannot reach the store on ${targets}; check that it runs there. If that machine is gone for good, run "flotilla replace NAME" on a control plane. ${admitAdvice(host.address)}`;
 }
 
 /**

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Machine, SavedCluster } from '@flotilla/cluster';
+import type { SavedCluster } from '@flotilla/cluster';
 import type { FirewallReport, RequiredTraffic } from '@flotilla/supervisor';
 import type { HostAgent } from '../preflight/host-agent.js';
 import type { ProbeResult } from '../preflight/port-probes.js';

@@ -14,7 +14,7 @@ import { loadMachine } from '../steps/preconditions.js';
 import { clusterValues, machineValues, withAssignments, withClusterValues } from './machine-values.js';
 import { withFiles } from './read-request.js';
 import { emptyRecord, type SettingsRecord, sharedAssignments } from './record.js';
-import { announcedSequence, nextNumber, readRecord, unreadableRecord, writeRecord } from './record-store.js';
+import { announcedSequence, nextNumber, publishRecord, readRecord, unreadableRecord, writeRecord } from './record-store.js';
 import { sendReport } from './report.js';
 import { readWishes } from './request.js';
 import { setSchedulable } from './schedulable.js';
@@ -65,10 +65,14 @@ export async function publishInitSettings(
   const { settings, setup } = machine;
   const published = setup?.isFirst === false ? await downloadSettings(client).catch(ignoreNotFound) : undefined;
   await uploadSettings(client, published === undefined ? settings : withClusterValues(settings, clusterValues(published)));
-  if (setup?.isFirst !== true) return;
 
   await retryLostRaces(async () => {
     const stored = await readRecord(state, client, true);
+    if (setup?.isFirst !== true) {
+      // After a replacement of the CA, machines can join only once the record is signed again.
+      if (!stored.isPublished && !stored.isOutdated && stored.record.sequence > 0) await publishRecord(state, client, stored);
+      return;
+    }
     const revision = nextNumber(stored.record);
     const entries = firstAssignments(machine, shared, stored.record).map(({ key, value }) => ({
       key,

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { settingsAnnotations } from '@flotilla/api';
+import { make, viewOf } from '../testing/objects.js';
+import { settingsWarnings } from './settings.js';
+
+const config = make(
+  'ConfigMap',
+  'kubeadm-config',
+  {},
+  { namespace: 'kube-system', annotations: { [settingsAnnotations.required]: '2' } },
+);
+
+function advice(report: object | undefined, isReady = true, kubeletVersion = 'v1.36.0+flotilla.0.7.0'): string {
+  const status = { nodeInfo: { kubeletVersion }, conditions: [{ type: 'Ready', status: isReady ? 'True' : 'Unknown' }] };
+  const annotations = report === undefined ? {} : { [settingsAnnotations.report]: JSON.stringify({ values: {}, ...report }) };
+  return settingsWarnings(viewOf([config, make('Node', 'n1', { status }, { annotations })]))
+    .map(({ cause, fix }) => `${cause}. ${fix}`)
+    .join();
+}
+
+test('a machine that lacks a change is named, with the reason', () => {
+  assert.match(advice({ revision: 1 }, false), /Start n1/);
+  assert.match(advice(undefined), /Upgrade n1/);
+  assert.match(advice({ revision: 1, failure: { revision: 2, message: 'bad value' } }), /settings: bad value/);
+});
+
+test('a machine that has the change, or runs another kubelet, is not named', () => {
+  assert.equal(advice({ revision: 2 }, false), '');
+  assert.equal(advice(undefined, true, 'v1.36.0'), '');
+});
