@@ -42,6 +42,12 @@ export const followTrialMs = 1_000;
 /** How often a control plane checks that the record of the settings is intact. */
 export const recordCheckMs = 300_000;
 /** Daemons work with new settings once they have been healthy for `stableMs`. The other limits say when they have failed. */
-export const settingsTrial = { stableMs: 3_000, restartsMax: 2, stalledMs: 60_000, waitMsMax: 180_000 } as const;
+export const settingsTrial = {
+  stableMs: 3_000,
+  restartsMax: 2,
+  rejectionsMax: 5,
+  stalledMs: 60_000,
+  waitMsMax: 180_000,
+} as const;
 /** The size of the settings with their files. Their Secret holds 1 MiB, and during a change up to four copies. */
 export const settingsBytesMax = 200 * 1_024;

@@ -58,12 +58,13 @@ import {
   assignmentsOf,
   canRollOut,
   changeSettings,
+  checkSharedMentions,
   clusterValues,
-  documentMentions,
   isFirstSetup,
   keepSettings,
   keptText,
   machineMentions,
+  withDocument,
   withoutDefaults,
 } from '@flotilla/machine/internal/settings.js';
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
@@ -150,7 +151,7 @@ export const init: Subcommand = {
     const options = readMachineOptions(flags, config.init, before?.host.name, before);
     const planned = firstMachine(await withCidrs(flags, config, state), config, options, before);
     const own = machineMentions(flags, options);
-    const shared = [...sharedMentions(flags, planned, before), ...documentMentions(config, flags.config)];
+    const shared = withDocument(sharedMentions(flags, planned, before), config, flags.config);
     const { machine: merged, kept } = keepSettings(planned, before, { ...own, set: [...shared, ...own.set] });
     if (flags.nodeLoadBalancer === true && !hasNodeLoadBalancer(merged.settings))
       throw new ConfigError('--node-load-balancer cannot be combined with --load-balancer-addresses or a cloud provider');
@@ -178,7 +179,13 @@ export const init: Subcommand = {
       { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, state.load() === undefined) },
     ];
     if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, print);
+
+    const changesCluster = before !== undefined && !isFirstSetup(before) && shared.length > 0;
+    if (changesCluster) checkSharedMentions(before, shared);
+    const rollOut = () =>
+      interruptible((signal) => changeSettings(state, { origin: 'command', set: shared, unset: [] }, { print, dryRun, signal }));
     if (dryRun) {
+      if (changesCluster && (await canRollOut(state))) await rollOut();
       print(dryRunReport(state, specs));
       return 0;
     }
@@ -186,9 +193,7 @@ export const init: Subcommand = {
       runSteps(state, 'init', initSteps(state, wanted, { tokens, key: uploadsCerts ? key : undefined, print, shared }), {
         print,
       });
-    const rollOut = () =>
-      interruptible((signal) => changeSettings(state, { origin: 'command', set: shared, unset: [] }, { print, signal }));
-    if (isFirstSetup(before) || shared.length === 0) await setUp(machine);
+    if (!changesCluster) await setUp(machine);
     else if (await canRollOut(state)) {
       await rollOut();
       exitOnSignals();

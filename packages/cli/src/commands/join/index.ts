@@ -42,7 +42,7 @@ import {
   wireguardAdvice,
   withClient,
 } from '@flotilla/machine';
-import { keepSettings, keptText, machineMentions } from '@flotilla/machine/internal/settings.js';
+import { keepSettings, keptText, lackingText, machineMentions } from '@flotilla/machine/internal/settings.js';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
 import type { Subcommand } from '../command.js';
@@ -139,6 +139,8 @@ export const join: Subcommand = {
       };
       const { machine: merged, kept } = keepSettings(planned, earlier, machineMentions(flags, options));
       if (kept.length > 0) print(keptText(kept));
+      const lacking = lackingText(merged, settings);
+      if (lacking !== undefined) print(lacking);
       const machine = await withAddOnRuntime(merged, state.load()?.machine, print);
       const { pki, data } = state;
       const { before = [], after = [] } = flags.addHostsEntry ? hostsEntrySteps(state, machine, plan.server) : {};

@@ -96,9 +96,9 @@ test('the record is signed again after a change of the CA', async (t) => {
 });
 
 test("a failed change is taken back once, and reported without its file's secrets", async (t) => {
-  const { restarts, follow } = await start(t, () => `bad line: ${token}`);
+  const { restarts, follow } = await start(t, (next) => next.settingsProgress?.fallback && `bad line: ${token}`);
   await follow();
-  assert.deepEqual((await follow())?.failure, { revision: 1, message: 'bad line: …' });
+  assert.match((await follow())?.failure?.message ?? '', /^a daemon failed; its error may quote apiServerArgs.token-auth-file/);
   assert.deepEqual(restarts, [50, undefined]);
 });
 
@@ -107,4 +107,12 @@ test('a supervisor that stopped during an attempt returns to the earlier setting
   await assert.rejects(follow, /stopped/);
   await newFollower().fallBack();
   assert.deepEqual(machineValues(loadMachine(state)), machineValues(testMachine('cp1')));
+});
+
+test('a machine tries to catch up again if the earlier settings have failed too', async (t) => {
+  let problem: string | undefined = 'the API is down';
+  const { follow } = await start(t, () => problem);
+  await follow();
+  problem = undefined;
+  assert.equal((await follow())?.revision, 1);
 });

@@ -36,12 +36,12 @@ export class SettingsFollower {
     return this.#known.record.trial !== undefined;
   }
 
-  /** Returns to the settings that worked, if an attempt has failed or a reboot has interrupted it. This needs no API. */
-  async fallBack(): Promise<void> {
+  /** Returns to the settings that worked, if an attempt has failed or a reboot has interrupted it. This needs no API. False if they fail too. */
+  async fallBack(): Promise<boolean> {
     const machine = this.#state.load()?.machine;
-    if (machine?.settingsProgress?.fallback === undefined || machine.isRetired === true) return;
+    if (machine?.settingsProgress?.fallback === undefined || machine.isRetired === true) return true;
     const { fallback, ...settingsProgress } = machine.settingsProgress;
-    await this.#settle({ ...withAssignments(machine, fallback), settingsProgress });
+    return this.#settle({ ...withAssignments(machine, fallback), settingsProgress });
   }
 
   async follow(client: ApiClient, node: Node, config: ConfigMap): Promise<void> {
@@ -55,7 +55,7 @@ export class SettingsFollower {
     await sendReport(client, loadMachine(this.#state), { failure: failure() }, isDue ? undefined : node);
   }
 
-  async #try(client: ApiClient, { machine, revision, undo }: Move): Promise<void> {
+  async #try(client: ApiClient, { kind, machine, revision, undo }: Move): Promise<void> {
     const before = loadMachine(this.#state);
     await sendReport(client, before, { trying: revision });
     this.#log.info({ settings: undo.map(({ key }) => key) }, 'applying changed settings');
@@ -69,14 +69,16 @@ export class SettingsFollower {
       return removeUnusedFiles(this.#state, saved);
     }
     this.#log.warn({ problem }, 'the changed settings do not work; returning to the earlier ones');
-    this.#failed.set(revision, { revision, message: withoutSecrets(problem, machine) });
-    await this.fallBack();
+    const isCause = await this.fallBack();
+    // If the earlier settings fail too, something else is down, and a machine that catches up tries again.
+    if (isCause || kind === 'try') this.#failed.set(revision, { revision, message: publicText(problem, undo) });
   }
 
-  async #settle(machine: Machine): Promise<void> {
+  async #settle(machine: Machine): Promise<boolean> {
     const problem = await this.#restart(machine);
     if (problem === undefined) removeUnusedFiles(this.#state, machine);
     else this.#log.error({ problem }, 'the earlier settings do not work either; run "flotilla status"');
+    return problem === undefined;
   }
 
   /** Reads the record if it may have changed. A control plane also repairs it. */
@@ -105,20 +107,26 @@ export class SettingsFollower {
   }
 }
 
-/** Control planes that return together catch up in the order of their names, so that their API servers do not restart at once. */
-async function hasTurn(client: ApiClient, { kind, machine }: Move, { revision }: SettingsRecord): Promise<boolean> {
+/** A control plane catches up while no other restarts its daemons. Those that return together go in the order of their names. */
+async function hasTurn(client: ApiClient, { kind, machine }: Move, { revision, trial }: SettingsRecord): Promise<boolean> {
   if (kind !== 'catch up' || !machine.controlPlane) return true;
   const { items } = await client.resource(resourceTypes.nodes).list({ labelSelector: controlPlaneLabel });
   return !items.filter(isReady).some((node) => {
+    const { name } = node.metadata;
     const report = settingsReportOf(node);
-    return (
-      node.metadata.name < machine.host.name && report !== undefined && report.failure === undefined && report.revision < revision
-    );
+    if (name === machine.host.name || report === undefined) return false;
+    if (report.trying !== undefined) return true;
+    if (report.failure !== undefined) return false;
+    if (trial?.machines.includes(name)) return report.trial !== trial.revision;
+    return name < machine.host.name && report.revision < revision;
   });
 }
 
-/** A daemon's error may quote its file, and everyone who can read Nodes sees the report. Keys and tokens are long words. */
-function withoutSecrets(message: string, { files = {} }: Machine): string {
-  const isInFile = (word: string) => Object.values(files).some(({ content }) => content?.includes(word));
-  return message.replace(/[\w+/=-]{16,}/g, (word) => (isInFile(word) ? '…' : word)).slice(0, 1_000);
+/** A daemon's error may quote its file, and everyone who can read Nodes sees the report. */
+function publicText(problem: string, changed: Move['undo']): string {
+  const secret = changed.find(({ key }) =>
+    /\.(token-auth-file|registries|image-credential-provider-config|.*-webhook-config-file)$/.test(key),
+  );
+  if (secret === undefined) return problem.slice(0, 1_000);
+  return `a daemon failed; its error may quote ${secret.key}, so it is only in logs/supervisor.log or the journal there`;
 }

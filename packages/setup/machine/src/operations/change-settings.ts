@@ -2,6 +2,7 @@ import type { ApiClient } from '@flotilla/client';
 import type { StateDir } from '@flotilla/cluster';
 import type { Plan } from '@flotilla/operations';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
+import { readyMembers } from '../bootstrap/store-members.js';
 import { controlPlaneWaitMs } from '../limits.js';
 import { observeSettings, refuseWorker } from '../settings/facts.js';
 import { planRollout, planWithdrawal, type RolloutActions } from '../settings/plan-rollout.js';
@@ -9,6 +10,7 @@ import { type Proposal, propose } from '../settings/propose.js';
 import { nextNumber, writeRecord } from '../settings/record-store.js';
 import type { SettingsRequest } from '../settings/request.js';
 import { setSchedulable } from '../settings/schedulable.js';
+import { sectionOf } from '../settings/values.js';
 import type { Operation, RunOptions } from '../steps/operation.js';
 import { waitFor } from '../wait-for.js';
 import { rollout } from './rollout.js';
@@ -30,7 +32,9 @@ export function changeSettings(state: StateDir, request: SettingsRequest, option
         proposal = propose(request, facts, nextNumber(facts.record));
         for (const line of proposal.lines) options.print(`[${options.dryRun ? 'dry-run' : 'settings'}] ${line}`);
       }
-      return planRollout(proposal, facts, act);
+      if (!proposal.entries.some(({ key }) => sectionOf(key) === 'etcdArgs')) return planRollout(proposal, facts, act);
+      const addresses = facts.members.filter(({ controlPlane }) => controlPlane).map(({ address }) => address);
+      return planRollout(proposal, { ...facts, servingStores: await readyMembers(addresses, state.pki) }, act);
     },
     undo: () => planCallingOffSettings(state),
   };

@@ -99,11 +99,19 @@ export async function createCluster(
     const join = async (hosts: readonly RemoteHost[], printer: string, ...more: readonly string[]) => {
       const missing = hosts.filter((host) => !members.includes(host) || unfinished.includes(host));
       if (missing.length === 0) return;
-      const config = joinConfiguration(await machines.run(first, `${flotilla} ${printer}`));
+      const printed = await machines.run(first, `${flotilla} ${printer}`);
+      const config = joinConfiguration(printed);
+      // A replaced control plane may have run pods without being listed as a worker.
+      const lacksSuccessor = / --schedulable$/m.test(printed) && !missing.some((host) => file.both.includes(host));
+      const roleOf = (host: RemoteHost) => (lacksSuccessor && host === missing[0] ? ['--schedulable'] : []);
       await allOrEveryError(
         missing.map(async (host) => {
           await pointDomain(host, first);
-          await machines.run(host, `cat | ${flotilla} join ${flagsOf(host, ...more)} --config=/dev/stdin`, config);
+          await machines.run(
+            host,
+            `cat | ${flotilla} join ${flagsOf(host, ...more, ...roleOf(host))} --config=/dev/stdin`,
+            config,
+          );
         }),
       );
     };

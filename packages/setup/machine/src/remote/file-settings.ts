@@ -1,9 +1,13 @@
+import { isAbsolute } from 'node:path';
 import type { ExternalStore } from '@flotilla/cluster';
+import { shellQuote } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { readSettings } from '../joining/cluster-settings.js';
 import { parseConfig } from '../joining/config-file.js';
 import { readStoreSettings } from '../joining/external-store.js';
 import { refuseConflicts } from '../settings/conflicts.js';
-import { requestOfConfig } from '../settings/read-request.js';
+import { clusterValues } from '../settings/machine-values.js';
+import { requestOfConfig, takesFile } from '../settings/read-request.js';
 import { type Entry, emptyRecord, type SettingsRecord } from '../settings/record.js';
 import { recordCopyName } from '../settings/record-store.js';
 import type { SettingsRequest, Wish } from '../settings/request.js';
@@ -16,9 +20,13 @@ import { flotilla, type RemoteMachines, stateDir } from './remote-machines.js';
  * The settings that a cluster file mentions, with the files that they name.
  * @param recorded the entries of the cluster's record
  */
-export function requestOfClusterFile(file: ClusterFile, recorded: readonly Entry[]): SettingsRequest {
+export function requestOfClusterFile(
+  file: ClusterFile,
+  recorded: readonly Entry[],
+  ownFiles: readonly string[] = [],
+): SettingsRequest {
   const flag = (name: string) => file.initFlags.find((text) => text.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
-  const { set } = requestOfConfig(parseConfig(file.initConfig, 'the cluster file'), file.directory ?? '.');
+  const { set } = requestOfConfig(parseConfig(file.initConfig, 'the cluster file'), file.directory ?? '.', ownFiles);
   const nodeLoadBalancer = flag('node-load-balancer');
   if (nodeLoadBalancer !== undefined && !/^(1|t|true|0|f|false)$/i.test(nodeLoadBalancer))
     throw new ConfigError(`spec.network.nodeLoadBalancer: want true or false, not "${nodeLoadBalancer}"`);
@@ -68,9 +76,23 @@ export async function readFileSettings(
   const isLive = ({ machine }: Entry) =>
     machine === undefined ||
     states.some(({ saved }) => saved?.machine?.host.name === machine.name && saved.machine.id === machine.id);
-  const request = requestOfClusterFile(file, entries.filter(isLive));
+  const request = requestOfClusterFile(file, entries.filter(isLive), await filesOnHosts(machines, file));
   refuseConflicts(request.set, entries.filter(isLive));
   return request;
+}
+
+/** The absolute paths in the flags that exist on the first control plane. This workstation's files at those paths are not meant. */
+async function filesOnHosts(
+  machines: RemoteMachines,
+  { initConfig, controlPlanes: [first] }: ClusterFile,
+): Promise<readonly string[]> {
+  const values = clusterValues(readSettings({}, parseConfig(initConfig, 'the cluster file'), 'unused'));
+  const paths = assignmentsOf(values)
+    .flatMap(({ key, value }) => (takesFile(key) ? String(value) : []))
+    .filter(isAbsolute);
+  if (first === undefined || paths.length === 0) return [];
+  const script = `for path in ${paths.map(shellQuote).join(' ')}; do [ ! -e "$path" ] || printf '%s\\n' "$path"; done`;
+  return (await machines.output(first, script)).split('\n');
 }
 
 /** The configuration of a first `init`, with the contents of the files that it names. */

@@ -9,6 +9,7 @@ import { parseClusterFile } from '../remote/cluster-file.js';
 import { requestOfClusterFile } from '../remote/file-settings.js';
 import { testMachine } from '../testing/test-machine.js';
 import type { SettingsFacts } from './facts.js';
+import { firstRecord } from './first-record.js';
 import { machineValues } from './machine-values.js';
 import { nextMove } from './next-move.js';
 import { planRollout, planWithdrawal, type RolloutActions } from './plan-rollout.js';
@@ -227,4 +228,33 @@ test('bad input is refused before anything changes', async () => {
     [() => unset('kubelet.maxPod'), /is not set/],
   ];
   for (const [request, error] of cases) assert.throws(() => propose(request(), new Model().facts, 1), error);
+});
+
+test("a kubelet keeps the flags of its join when the cluster's change", async () => {
+  const model = new Model();
+  model.machines.set('n1', testMachine('n1', { 'kubeletArgs.v': '4' }));
+  assert.match(await model.change(set('kubeletArgs.v=2')), /set separately for n1/);
+  await model.change(unset('kubeletArgs'));
+  assert.deepEqual(model.values('kubeletArgs.v'), [undefined, undefined, '4']);
+});
+
+test('a store member restarts only if the others keep the quorum', () => {
+  const model = new Model();
+  model.machines.set('cp3', testMachine('cp3'));
+  const facts = { ...model.facts, members: model.facts.members.map((member) => ({ ...member, address: member.name })) };
+  const act = { write: () => assert.fail(), setSchedulable: () => assert.fail() };
+  const plan = (...servingStores: string[]) =>
+    planRollout(propose(set('etcdArgs.log-level=warn'), facts, 1), { ...facts, servingStores }, act).kind;
+  assert.deepEqual([plan('cp1', 'cp2', 'cp3'), plan('cp1', 'cp2'), plan('cp2', 'cp3')], ['steps', 'refuse', 'steps']);
+});
+
+test("a restore does not give the own values of the backup's machine to all", async () => {
+  const model = new Model();
+  await model.change(set('kubelet.maxPods=200', 'machines.cp1.kubelet.maxPods=50', 'kubeletArgs.v=2'));
+  const restored = testMachine('cp9', { 'kubelet.maxPods': 50, 'kubeletArgs.v': '2' });
+  const { entries } = firstRecord(restored, [{ key: 'kubelet.maxPods', value: 50 }], model.record, {}, 99);
+  assert.deepEqual(
+    entries.map(({ machine, value }) => `${machine?.name ?? 'all'} ${value}`),
+    ['all 2', 'all 200', 'cp9 50'],
+  );
 });

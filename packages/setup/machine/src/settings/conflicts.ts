@@ -58,17 +58,22 @@ export function refuseConflicts(wishes: readonly Wish[], entries: readonly Entry
   );
 }
 
+/** @param changed the keys whose values change */
+export function refuseNewIdentity(changed: readonly string[]): void {
+  const key = changed.find((candidate) => identityKeys.includes(candidate));
+  if (key !== undefined)
+    throw new ConfigError(
+      `${key} cannot be changed, because the daemon would start without its data; set it only for a new cluster or machine`,
+    );
+}
+
 /**
  * Checks what no daemon would reject.
  * @param changed the keys whose values change
  * @throws ConfigError
  */
 export function checkChange(change: Change, changed: readonly string[], facts: SettingsFacts): void {
-  const identity = changed.find((key) => identityKeys.includes(key));
-  if (identity !== undefined)
-    throw new ConfigError(
-      `${identity} cannot be changed, because the daemon would start without its data; set it only for a new cluster or machine`,
-    );
+  refuseNewIdentity(changed);
   if (Buffer.byteLength(JSON.stringify(committed(facts.record, change))) > settingsBytesMax)
     throw new ConfigError(
       `the settings and their files exceed ${settingsBytesMax / 1_024} KiB; shorten a file, or remove one with --unset`,

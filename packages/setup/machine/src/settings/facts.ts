@@ -25,6 +25,8 @@ export interface SettingsFacts {
   readonly settings: ClusterSettings;
   /** In the order in which they take a change. */
   readonly members: readonly Member[];
+  /** The addresses of the store members that serve. They are probed only for a change that restarts them. */
+  readonly servingStores?: readonly string[];
 }
 
 export async function observeSettings(state: StateDir, client: ApiClient): Promise<SettingsFacts & StoredRecord> {

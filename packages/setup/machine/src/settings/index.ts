@@ -1,10 +1,10 @@
 export { changeSettings } from '../operations/change-settings.js';
 export { previewCluster } from '../remote/create-cluster.js';
-export { isFirstSetup, keepSettings, keptText, machineMentions, withoutDefaults } from './keep-settings.js';
+export { isFirstSetup, keepSettings, keptText, lackingText, machineMentions, withoutDefaults } from './keep-settings.js';
 export { clusterValues } from './machine-values.js';
 export { readSettingsText } from './print-settings.js';
 export { readRequest } from './read-request.js';
 export type { SettingsRequest } from './request.js';
-export { canRollOut, documentMentions } from './setup.js';
+export { canRollOut, checkSharedMentions, withDocument } from './setup.js';
 export { readVacancies } from './vacancies.js';
 export { assignmentsOf } from './values.js';

@@ -1,8 +1,9 @@
+import type { ClusterSettings } from '@flotilla/cluster';
 import { controlPlaneTaint, type Machine } from '@flotilla/cluster';
 import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import type { MachineFlags, MachineOptions } from '../bootstrap/machine-options.js';
-import { flagAssignments, machineValues, withAssignments } from './machine-values.js';
+import { clusterValues, flagAssignments, machineValues, withAssignments } from './machine-values.js';
 import {
   appliesTo,
   assign,
@@ -112,4 +113,13 @@ export function removalsOf(name: string, values: Values): readonly Assignment[] 
 
 export function keptText(kept: readonly string[]): string {
   return `[settings] Keeping what this command does not mention: ${kept.join(', ')}. To remove a setting, run "flotilla change settings --unset NAME"`;
+}
+
+/** Names the cluster's settings that a repeated `join` does not give this machine, because it keeps its own. */
+export function lackingText(machine: Machine, published: ClusterSettings): string | undefined {
+  const keys = difference(clusterValues(machine.settings), clusterValues(published))
+    .filter(({ key, value }) => value !== undefined && appliesTo(key, machine))
+    .map(({ key }) => key);
+  if (keys.length === 0) return undefined;
+  return `[settings] This machine differs from the cluster in ${keys.join(', ')}. To change that, see "flotilla settings" on a control plane, and run "flotilla change settings" there`;
 }

@@ -18,7 +18,7 @@ const withinMs = 2 * settingsTrial.waitMsMax;
 export function planRollout(proposal: Proposal, facts: SettingsFacts, act: RolloutActions): Plan {
   const { revision, entries } = proposal;
   const { record, members } = facts;
-  if (entries.length === 0 || record.revision >= revision) return planEnd(proposal, facts);
+  if (entries.length === 0 || record.revision >= revision) return planEnd(proposal, facts, act);
 
   const failed = members.find(({ report }) => report?.failure?.revision === revision);
   if (failed !== undefined)
@@ -41,11 +41,17 @@ export function planRollout(proposal: Proposal, facts: SettingsFacts, act: Rollo
   );
   // A machine that returns meanwhile waits for the one whose turn it is.
   pending.sort((a, b) => Number(turns.includes(b.name)) - Number(turns.includes(a.name)));
+  const [next] = pending;
+  const refusal = next === undefined || turns.includes(next.name) ? undefined : refuseToLoseQuorum(next, facts);
+  if (refusal !== undefined) return refusal;
+
+  const catchingUp = members.find(({ isReady, report }) => isReady && (report?.trying ?? revision) !== revision);
   const apply = ({ name }: Member): PlannedStep => ({
     id: 'apply',
     title: `Apply the change on ${name}`,
     withinMs,
     async run() {
+      if (catchingUp !== undefined) return wait(`${catchingUp.name} to apply an earlier change`);
       if (!turns.includes(name)) await act.write({ ...record, trial: { revision, entries, machines: [...turns, name] } });
       return wait(`${name} to restart the daemons whose settings change`);
     },
@@ -54,8 +60,6 @@ export function planRollout(proposal: Proposal, facts: SettingsFacts, act: Rollo
     id: 'commit',
     title: "Save the cluster's settings",
     async run() {
-      for (const { key, machine, value } of entries)
-        if (key === 'schedulable' && machine !== undefined) await act.setSchedulable(machine.name, value === true);
       await act.write({ ...committed(record, proposal), required: proposal.changesValues ? revision : record.required });
       return undefined;
     },
@@ -63,34 +67,64 @@ export function planRollout(proposal: Proposal, facts: SettingsFacts, act: Rollo
   return {
     kind: 'steps',
     steps: [...pending.map(apply), commit],
-    warnings: turns.length === 0 && pending.length > 0 ? warningsOf(proposal, facts) : [],
+    warnings: turns.length === 0 && proposal.changesValues ? warningsOf(proposal, facts) : [],
   };
 }
 
-function planEnd({ changesValues }: Proposal, { members, record }: SettingsFacts): Plan {
+/** A store of one or two members cannot restart one without a pause, so it only gets a warning. */
+function refuseToLoseQuorum(next: Member, { members, servingStores }: SettingsFacts): Plan | undefined {
+  const stores = members.filter(({ controlPlane }) => controlPlane);
+  if (servingStores === undefined || !next.controlPlane || stores.length < 3) return undefined;
+  const down = stores.filter((member) => member !== next && !servingStores.includes(member.address)).map(({ name }) => name);
+  if (2 * (stores.length - down.length - 1) > stores.length) return undefined;
+  return refuse(
+    `the store would lose its quorum while ${next.name} restarts, because it is down on ${down.join(', ')}`,
+    'start or replace those machines first',
+  );
+}
+
+/** Taints change only now, so that a change that is taken back has not touched them. */
+function planEnd({ changesValues, entries }: Proposal, { members, record }: SettingsFacts, act: RolloutActions): Plan {
+  const taints = members
+    .filter((member) => willRunPods(member, entries) !== member.isSchedulable)
+    .map(({ name, isSchedulable }) => ({
+      id: 'taint',
+      title: isSchedulable ? `Keep new pods off ${name}` : `Let ${name} take pods`,
+      run: () => act.setSchedulable(name, !isSchedulable).then(() => undefined),
+    }));
   const isFollowing = ({ isReady, report }: Member) =>
     isReady && report !== undefined && report.failure === undefined && report.revision < record.required;
   const names = changesValues ? members.filter(isFollowing).map(({ name }) => name) : [];
   const lags = members.flatMap((member) => lagOf(member, record.required) ?? []).map((text) => `Warning: ${text}`);
   return {
     kind: 'steps',
-    steps: waitStep('await-machines', 'Wait for every machine to confirm', names.length > 0 ? names.join(', ') : undefined),
+    steps: [
+      ...taints,
+      ...waitStep('await-machines', 'Wait for every machine to confirm', names.length > 0 ? names.join(', ') : undefined),
+    ],
     notes: [...lags, changesValues ? 'The settings are changed' : 'No setting changes'],
   };
 }
 
-function warningsOf({ entries }: Proposal, { members }: SettingsFacts): readonly string[] {
+function willRunPods({ name, isSchedulable }: Member, entries: Proposal['entries']): boolean {
+  const entry = entries.find(({ key, machine }) => key === 'schedulable' && machine?.name === name);
+  return entry === undefined ? isSchedulable : entry.value === true;
+}
+
+function warningsOf({ entries, machines }: Proposal, { members }: SettingsFacts): readonly string[] {
   const changes = (section: string) => entries.some(({ key }) => sectionOf(key) === section);
   const controlPlanes = members.filter(({ controlPlane }) => controlPlane);
   const othersReady = controlPlanes.filter(({ isReady }) => isReady).length - 1;
-  const willRunPods = ({ name, isSchedulable }: Member) =>
-    entries.find(({ key, machine }) => key === 'schedulable' && machine?.name === name)?.value ?? isSchedulable;
+  const isTried = members.some(({ name, isReady }) => isReady && machines.includes(name));
+  if (!isTried) return ['no running machine can try this change; each takes it back on its own if it fails there'];
   return [
     ...(changes('apiServerArgs') && othersReady < 1 ? ['the API stops while its only server restarts; pods keep running'] : []),
     ...(changes('etcdArgs') && 2 * othersReady <= controlPlanes.length
       ? ['the store has no quorum while a member restarts; pods keep running']
       : []),
-    ...(changes('schedulable') && !members.some(willRunPods) ? ['no machine will take new pods'] : []),
+    ...(changes('schedulable') && !members.some((member) => willRunPods(member, entries))
+      ? ['no machine will take new pods']
+      : []),
     ...(changes('criSocket') ? ['pods in the previous runtime are stopped without their grace period'] : []),
   ];
 }

@@ -50,7 +50,12 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
   const decisions = decide(request, facts);
   const candidates = decisions.map((decision) => ({ ...entryOf(decision, decisions, facts), revision, origin }));
   const effective = candidates.filter((entry) => effectsOf(entry, facts).length > 0);
-  const entries = candidates.filter((entry) => effective.includes(entry) || changesRecord(entry, recorded, effective));
+  // A machine of an earlier release may have any value, so it needs an entry even where all others have the wanted one.
+  const unknown = facts.members.filter(({ report }) => report === undefined);
+  const mayDiffer = (entry: Entry) =>
+    !recorded.some(({ key, machine }) => key === entry.key && machine === undefined) &&
+    unknown.some((member) => entriesFor(member, [entry]).length > 0);
+  const entries = candidates.filter((entry) => effective.includes(entry) || mayDiffer(entry) || changesRecord(entry, recorded));
   checkChange(
     { revision, entries },
     effective.map(({ key }) => key),
@@ -133,9 +138,7 @@ function entryOf(decision: Decision, all: readonly Decision[], facts: SettingsFa
   const { key, value, isRemoval } = decision;
   const decisionFor = (name: string | undefined) => all.find((other) => other.key === key && other.machine === name);
   if (decision.machine === undefined) {
-    const hasOwn = (member: Member) =>
-      decisionFor(member.name) !== undefined ||
-      facts.record.entries.some((old) => old.key === key && old.isOwn && isSameTarget(old.machine, member));
+    const hasOwn = (member: Member) => decisionFor(member.name) !== undefined || hasOwnValue(member, decision, facts);
     return { key, value, except: facts.members.filter(hasOwn).map(targetOf) };
   }
 
@@ -148,6 +151,15 @@ function entryOf(decision: Decision, all: readonly Decision[], facts: SettingsFa
   const isClusterWide = pathOf(key).length === 1 && !machineKeys.includes(key);
   if (isClusterWide) throw new ConfigError(`${nameOf(decision)}: this is a setting of the whole cluster; set ${key}`);
   return { key, machine, value, isOwn: true };
+}
+
+/** A kubelet's flags may also come from its `join`. Any other difference without an entry is a change that never reached the machine. */
+function hasOwnValue(member: Member, { key, value }: Decision, facts: SettingsFacts): boolean {
+  if (facts.record.entries.some((old) => old.key === key && old.isOwn && isSameTarget(old.machine, member))) return true;
+  const own = eventualValues(member, facts.record)[key];
+  return (
+    sectionOf(key) === 'kubeletArgs' && ![undefined, value, sharedValues(facts)[key]].some((other) => isSameValue(own, other))
+  );
 }
 
 function effectsOf(entry: Entry, facts: SettingsFacts): readonly Effect[] {
@@ -165,13 +177,13 @@ function effectsOf(entry: Entry, facts: SettingsFacts): readonly Effect[] {
 }
 
 /** Whether an entry that changes no value still changes who decides on that value. */
-function changesRecord(entry: Entry, recorded: readonly Entry[], effective: readonly Entry[]): boolean {
+function changesRecord(entry: Entry, recorded: readonly Entry[]): boolean {
   const old = recorded.find(({ key, machine }) => key === entry.key && isSameTarget(machine, entry.machine));
   if (entry.origin === 'cluster file') return old?.origin !== 'cluster file';
   if (entry.machine === undefined) return false;
   // kubectl or a repeated `join` has given the machine this value already.
   if (old !== undefined && !isSameValue(old.value, entry.value)) return true;
-  return entry.isOwn ? effective.some(({ key, machine }) => key === entry.key && machine === undefined) : old?.isOwn === true;
+  return !machineKeys.includes(entry.key) && entry.isOwn !== old?.isOwn;
 }
 
 function changeLines(entry: Entry, facts: SettingsFacts): readonly string[] {
@@ -184,8 +196,8 @@ function changeLines(entry: Entry, facts: SettingsFacts): readonly string[] {
     ([from, names]) =>
       `${entry.key}: ${from} -> ${from === to && isCopiedFile(entry.value) ? 'new contents' : to} (${names.join(', ')})`,
   );
-  const kept = entry.except?.map(({ name }) => name) ?? [];
-  return [...lines, ...(kept.length > 0 ? [`${entry.key} is set separately for ${kept.join(', ')}`] : [])];
+  if (isCopiedFile(entry.value)) lines.push(`After you edit ${entry.value.path}, run this command again`);
+  return lines;
 }
 
 function remarks({ origin }: SettingsRequest, entries: readonly Entry[], facts: SettingsFacts): readonly string[] {
@@ -193,10 +205,34 @@ function remarks({ origin }: SettingsRequest, entries: readonly Entry[], facts: 
     .filter(({ key, value }) => takesFile(key) && typeof value === 'string' && value !== '')
     .map(({ key, value }) => `${key}: each machine reads its own ${value}; to copy one file to all, name it by a relative path`);
 
+  const separate = entries
+    .filter(({ except = [] }) => except.length > 0)
+    .map(
+      ({ key, except = [] }) =>
+        `${key} is set separately for ${except.map(({ name }) => name).join(', ')}, as machines.NAME.${key}`,
+    );
+
   // A file that was printed and edited has lost these lines on purpose. `init` says the same for a cluster file.
   const sections = entries.filter(({ machine }) => machine === undefined).map(({ key }) => sectionOf(key));
   const kept = Object.keys(sharedValues(facts)).filter(
     (key) => sections.includes(sectionOf(key)) && !entries.some((entry) => entry.key === key),
   );
-  return [...local, ...(kept.length > 0 && origin === 'command' ? [`Not mentioned, and kept: ${kept.join(', ')}`] : [])];
+  return [
+    ...local,
+    ...separate,
+    ...evictionWarnings(entries, facts),
+    ...(kept.length > 0 && origin === 'command' ? [`Not mentioned, and kept: ${kept.join(', ')}`] : []),
+  ];
+}
+
+/** As in Kubernetes, the first threshold that is set replaces all the default ones. */
+function evictionWarnings(entries: readonly Entry[], facts: SettingsFacts): readonly string[] {
+  const merge = 'kubelet.mergeDefaultEvictionSettings';
+  const isThreshold = (key: string) => isWithin(key, 'kubelet.evictionHard');
+  const earlier = Object.keys(sharedValues(facts));
+  const given = entries.filter(({ value }) => value !== undefined).map(({ key }) => key);
+  if (!given.some(isThreshold) || earlier.some(isThreshold) || [...earlier, ...given].includes(merge)) return [];
+  return [
+    `Warning: kubelet.evictionHard turns off the default thresholds that it does not list; to keep them, set ${merge}=true`,
+  ];
 }

@@ -65,8 +65,15 @@ function readFile(path: string): ReturnType<typeof requestOfConfig> {
   return requestOfConfig(config, dirname(path));
 }
 
-/** What the documents of a configuration file mention. */
-export function requestOfConfig(config: KubeadmConfig, directory: string): Pick<SettingsRequest, 'set' | 'addedSANs' | 'fixed'> {
+/**
+ * What the documents of a configuration file mention.
+ * @param ownFiles the paths that are not to be copied
+ */
+export function requestOfConfig(
+  config: KubeadmConfig,
+  directory: string,
+  ownFiles: readonly unknown[] = [],
+): Pick<SettingsRequest, 'set' | 'addedSANs' | 'fixed'> {
   const settings = readSettings({}, config, 'unused');
   const wishes = [...withoutDefaults({ ...clusterValues(settings), certSANs: [] }), ...readWishes(config.settings ?? {})];
   const endpoint = textAt(config.cluster, 'controlPlaneEndpoint');
@@ -76,7 +83,11 @@ export function requestOfConfig(config: KubeadmConfig, directory: string): Pick<
     controlPlaneEndpoint: endpoint && checkEndpoint(endpoint, 'controlPlaneEndpoint'),
     ...{ ...settings.externalStore, endpoints: undefined },
   };
-  return { set: withFiles(wishes, directory), addedSANs: settings.certSANs, fixed };
+  return {
+    set: wishes.flatMap((wish) => (ownFiles.includes(wish.value) ? wish : withFiles([wish], directory))),
+    addedSANs: settings.certSANs,
+    fixed,
+  };
 }
 
 /** A flag's value is text. Any other is YAML. */
@@ -106,6 +117,8 @@ export function withFiles(wishes: readonly Wish[], directory: string): readonly 
       if (bytes.length === 0 || !isUtf8(bytes)) throw new Error('it is empty, or is not UTF-8 text');
       return { ...wish, value: { path, id: randomBytes(6).toString('hex'), content: bytes.toString() } };
     } catch (error) {
+      // The path may be meant for the machines, where root reads it.
+      if (isAbsolute(path) && error instanceof Error && 'code' in error && error.code === 'EACCES') return wish;
       throw new ConfigError(`${nameOf(wish)}: cannot copy ${path}: ${errorMessage(error)}`);
     }
   });

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { resourceTypes } from '@flotilla/api';
+import { hasReason, resourceTypes } from '@flotilla/api';
 import { errorMessage, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
+import { ConnectionError } from '@flotilla/client';
 import { clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
 import { pollDelayMs } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
@@ -44,15 +45,24 @@ async function waitUntilWorking(
   const deadline = new ProgressDeadline(systemClock, settingsTrial.stalledMs, settingsTrial.waitMsMax);
   const keepsExiting = ({ name, healthy, restarts }: ProcessStatus) =>
     !healthy && restarts - (before.find((old) => old.name === name)?.restarts ?? 0) >= settingsTrial.restartsMax;
+  let rejections = 0;
   let failedMs = systemClock.monotonicMs();
 
   const check = async () => {
     const all = (await new ControlClient(state).processes()) ?? [];
     const processes = all.filter(({ name }) => names.includes(name));
     for (const milestone of processMilestones(processes)) deadline.reached(milestone);
-    const problem = processCause(state, processes) ?? (await apiProblem(state));
+    if (processes.some(keepsExiting)) throw new ConfigError(`${processCause(state, processes)}`);
+
+    const isDown = (wanted: string) => processes.some(({ component, healthy }) => component === wanted && !healthy);
+    const api = isDown('store') ? undefined : await apiProblem(state);
+    // An API server forbids requests until it has loaded the roles.
+    const isRejected = api?.cause === 'credentials' || (api?.cause === 'forbidden' && !isDown('apiserver'));
+    // Waiting out a rejection would let the nodes miss their heartbeats.
+    if (isRejected && ++rejections >= settingsTrial.rejectionsMax) throw new ConfigError(api.text);
+
+    const problem = processCause(state, processes) ?? api?.text;
     if (problem === undefined) return systemClock.monotonicMs() - failedMs >= settingsTrial.stableMs || new NotYet();
-    if (processes.some(keepsExiting)) throw new ConfigError(problem);
     failedMs = systemClock.monotonicMs();
     return new NotYet(`the daemons: ${problem}`);
   };
@@ -60,13 +70,18 @@ async function waitUntilWorking(
 }
 
 /** A healthy API server can still lock out the cluster's own clients, and then nothing else could take the setting back. */
-async function apiProblem(state: StateDir): Promise<string | undefined> {
+async function apiProblem(
+  state: StateDir,
+): Promise<{ readonly text: string; readonly cause?: 'credentials' | 'forbidden' } | undefined> {
   const machine = loadMachine(state);
   const clients = [() => connectAsKubelet(state, machine), ...(machine.controlPlane ? [() => connectAsAdmin(state.pki)] : [])];
   try {
     for (const open of clients) await withClient(open(), (client) => client.resource(resourceTypes.nodes).get(machine.host.name));
     return undefined;
   } catch (error) {
-    return `this machine cannot use the API: ${errorMessage(error)}`;
+    const text = `this machine cannot use the API: ${errorMessage(error)}`;
+    if (hasReason(error, 'Unauthorized') || (error instanceof ConnectionError && error.isCertificateError))
+      return { text, cause: 'credentials' };
+    return hasReason(error, 'Forbidden') ? { text, cause: 'forbidden' } : { text };
   }
 }

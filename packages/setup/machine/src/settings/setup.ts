@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, isAbsolute } from 'node:path';
 import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { controlPlaneTaint, type Machine, type StateDir } from '@flotilla/cluster';
@@ -11,15 +11,17 @@ import { downloadSettings, markControlPlane, settingsMap, uploadSettings } from 
 import type { KubeadmConfig } from '../joining/config-file.js';
 import { readEntries } from '../steps/journal.js';
 import { loadMachine } from '../steps/preconditions.js';
+import { refuseNewIdentity } from './conflicts.js';
+import { firstRecord } from './first-record.js';
 import { clusterValues, machineValues, withAssignments, withClusterValues } from './machine-values.js';
 import { withFiles } from './read-request.js';
-import { emptyRecord, type SettingsRecord, sharedAssignments } from './record.js';
+import { sharedAssignments } from './record.js';
 import { announcedSequence, nextNumber, publishRecord, readRecord, unreadableRecord, writeRecord } from './record-store.js';
 import { sendReport } from './report.js';
 import { readWishes } from './request.js';
 import { setSchedulable } from './schedulable.js';
 import { fillVacancy } from './vacancies.js';
-import { appliesTo, assign, assignmentsOf, isSameValue, pathOf, sectionOf } from './values.js';
+import { appliesTo, assign, assignmentsOf, isSameValue, sectionOf } from './values.js';
 
 /** Labels a control plane's Node. A repeated command that does not mention taints leaves them, also those set with kubectl. */
 export async function markOwnNode(client: ApiClient, { host, taints, setup }: Machine): Promise<void> {
@@ -34,21 +36,35 @@ export async function confirmSetup(state: StateDir, client: ApiClient): Promise<
   await sendReport(client, loadMachine(state));
 }
 
-/** The settings in a document of kind Settings that is given to `init`. */
-export function documentMentions({ settings = {} }: KubeadmConfig, path = '.'): readonly Assignment[] {
+/**
+ * Adds the document of kind Settings, and the files to copy. As in kubeadm, an absolute path in one of its documents is each machine's own file.
+ * @param mentioned what the flags of `init` and kubeadm's documents set for all machines
+ */
+export function withDocument(
+  mentioned: readonly Assignment[],
+  { settings = {} }: KubeadmConfig,
+  path = '.',
+): readonly Assignment[] {
   const wishes = readWishes(settings);
   if (wishes.some(({ machine }) => machine !== undefined))
     throw new ConfigError(
       `${path}: "init" does not take "machines"; apply that part with "flotilla change settings" once they have joined`,
     );
-  return withFiles(wishes, dirname(path));
+  const copied = (list: readonly Assignment[]) => withFiles(list, dirname(path));
+  return [...mentioned.flatMap((given) => (isAbsolute(String(given.value)) ? given : copied([given]))), ...copied(wishes)];
+}
+
+/** Refuses what `changeSettings` would, before a repeated `init` gives it to this machine. */
+export function checkSharedMentions(before: Machine, shared: readonly Assignment[]): void {
+  const current = machineValues(before);
+  refuseNewIdentity(shared.filter(({ key, value }) => !isSameValue(current[key], value)).map(({ key }) => key));
 }
 
 /** Whether this control plane works, and its supervisor follows changes of the settings. */
 export async function canRollOut(state: StateDir): Promise<boolean> {
   if (readEntries(state).some(({ name }) => name === 'init') || loadMachine(state).settingsProgress === undefined) return false;
   const processes = await new ControlClient(state).processes();
-  return processes?.every(({ healthy }) => healthy) === true;
+  return processes?.every(({ component, healthy }) => healthy || !['store', 'apiserver', 'kubelet'].includes(component)) === true;
 }
 
 /**
@@ -63,41 +79,26 @@ export async function publishInitSettings(
   shared: readonly Assignment[],
 ): Promise<void> {
   const { settings, setup } = machine;
-  const published = setup?.isFirst === false ? await downloadSettings(client).catch(ignoreNotFound) : undefined;
-  await uploadSettings(client, published === undefined ? settings : withClusterValues(settings, clusterValues(published)));
-
+  const published = await downloadSettings(client).catch(ignoreNotFound);
   await retryLostRaces(async () => {
     const stored = await readRecord(state, client, true);
     if (setup?.isFirst !== true) {
+      await uploadSettings(client, setup && published ? withClusterValues(settings, clusterValues(published)) : settings);
       // After a replacement of the CA, machines can join only once the record is signed again.
       if (!stored.isPublished && !stored.isOutdated && stored.record.sequence > 0) await publishRecord(state, client, stored);
       return;
     }
-    const revision = nextNumber(stored.record);
-    const entries = firstAssignments(machine, shared, stored.record).map(({ key, value }) => ({
-      key,
-      value,
-      revision,
-      origin: 'init' as const,
-    }));
-    await writeRecord(state, client, stored, { ...emptyRecord, revision, entries });
-    saveMachine(state, { ...loadMachine(state), settingsProgress: { revision, sequence: revision } });
+    const record = firstRecord(
+      machine,
+      shared,
+      stored.record,
+      published === undefined ? {} : clusterValues(published),
+      nextNumber(stored.record),
+    );
+    await uploadSettings(client, withClusterValues(settings, assign(clusterValues(settings), sharedAssignments(record))));
+    await writeRecord(state, client, stored, record);
+    saveMachine(state, { ...loadMachine(state), settingsProgress: { revision: record.revision, sequence: record.revision } });
   });
-}
-
-/**
- * The flags and fields that every machine of a new cluster gets.
- * @param restored a backup's record, which alone says which of this kubelet's flags and files were those of all kubelets
- */
-function firstAssignments(machine: Machine, shared: readonly Assignment[], restored: SettingsRecord): readonly Assignment[] {
-  const ofKubelets = restored.entries.filter(({ key }) => sectionOf(key) === 'kubeletArgs' && key in machineValues(machine));
-  const wasOwn = ({ key, value }: Assignment) =>
-    ofKubelets.some((old) => old.isOwn && old.key === key && isSameValue(old.value, value));
-  const values = assign({}, [
-    ...ofKubelets.filter((old) => old.machine === undefined),
-    ...shared.filter((given) => !wasOwn(given)),
-  ]);
-  return assignmentsOf(values).filter(({ key }) => pathOf(key).length > 1);
 }
 
 /**

@@ -34,7 +34,8 @@ export function lastProblem(state: StateDir, name: string): string | undefined {
 }
 
 function problemIn(line: string): string | undefined {
-  if (line.startsWith('Error: ')) return line.slice('Error: '.length);
+  // The parser of flags writes the word in lower case.
+  if (/^error: /i.test(line)) return line.slice('Error: '.length);
   try {
     const { level, msg, err, error, reason }: LogRecord = JSON.parse(line);
     return level === 'error' || level === 'warn' ? [msg, err?.message ?? error ?? reason].filter(Boolean).join(': ') : undefined;

@@ -1,0 +1,36 @@
+import type { Machine } from '@flotilla/cluster';
+import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import { machineValues } from './machine-values.js';
+import { emptyRecord, type SettingsRecord, sharedAssignments } from './record.js';
+import { assign, assignmentsOf, isSameValue, pathOf, sectionOf, type Values } from './values.js';
+
+/**
+ * The record of a new cluster. After a restore, `init` has the values of the machine that created the backup, and
+ * only the backup's record says which of those were the cluster's.
+ * @param mentioned what `init` sets for all machines
+ * @param restored empty, unless the store is from a backup
+ * @param published the values in that backup's `kubeadm-config`
+ */
+export function firstRecord(
+  machine: Machine,
+  mentioned: readonly Assignment[],
+  restored: SettingsRecord,
+  published: Values,
+  revision: number,
+): SettingsRecord {
+  const values = machineValues(machine);
+  const formerShared = assign(published, sharedAssignments(restored));
+  const isInSection = ({ key }: Assignment) => pathOf(key).length > 1;
+  const wasOwn = ({ key, value }: Assignment) =>
+    restored.entries.some((old) => old.isOwn && old.key === key && isSameValue(old.value, value));
+  const own = assignmentsOf(values).filter(isInSection).filter(wasOwn);
+
+  const ofKubelets = assignmentsOf(formerShared).filter(({ key }) => sectionOf(key) === 'kubeletArgs' && key in values);
+  const shared = [...ofKubelets, ...mentioned.filter(isInSection), ...own.map(({ key }) => ({ key, value: formerShared[key] }))];
+  const target = { name: machine.host.name, id: machine.id, controlPlane: true };
+  const entries = [
+    ...new Map(shared.map(({ key, value }) => [key, { key, value }])).values(),
+    ...own.map((assignment) => ({ ...assignment, machine: target, isOwn: true })),
+  ];
+  return { ...emptyRecord, revision, entries: entries.map((entry) => ({ ...entry, revision, origin: 'init' })) };
+}
