@@ -30,6 +30,8 @@ export class AuditTrail {
   readonly #clock: Clock;
   readonly #receivedMs: number;
   readonly #user: UserInfo;
+  /** Read at the start, because a request loses its socket once its body has been proxied. */
+  readonly #sourceIPs: readonly string[];
   readonly #annotations: Record<string, string> = {};
   readonly #latenciesMs = new Map<string, number>();
   #impersonated: UserInfo | undefined;
@@ -48,6 +50,7 @@ export class AuditTrail {
     this.#sink = sink;
     this.#clock = clock;
     this.#user = exchange.user;
+    this.#sourceIPs = sourceIPs(exchange);
     Object.assign(this.#annotations, exchange.credentialAnnotations);
     // Converts the request's start time from the monotonic clock to the wall clock.
     this.#receivedMs = clock.wallMs() - (clock.monotonicMs() - exchange.startMs);
@@ -169,7 +172,7 @@ export class AuditTrail {
       user: auditUser(this.#user),
       ...(this.#impersonated === undefined ? {} : { impersonatedUser: auditUser(this.#impersonated) }),
       ...(this.#constraint === undefined ? {} : { authenticationMetadata: { impersonationConstraint: this.#constraint } }),
-      sourceIPs: sourceIPs(this.#exchange),
+      sourceIPs: this.#sourceIPs,
       ...(userAgent === undefined ? {} : { userAgent: shortened(userAgent) }),
       ...(info.isResourceRequest ? { objectRef: this.#objectRef() } : {}),
       ...(answered ? { responseStatus: this.#responseStatus(response.statusCode) } : {}),

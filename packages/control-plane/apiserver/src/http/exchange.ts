@@ -175,7 +175,8 @@ export class Exchange {
   }
 
   #isClientGone(): boolean {
-    return this.response.destroyed || this.request.socket.destroyed;
+    // A request loses its socket once its body has been proxied.
+    return this.response.destroyed || this.request.socket?.destroyed === true;
   }
 }
 
