@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileRequires, isolatedNetwork } from '@flotilla/testing';
+import { fileRequires, isolatedNetwork, program } from '@flotilla/testing';
 import { output } from './harness/command.js';
 import { Site } from './harness/operations.js';
 import { machineHosts, recentKubectl } from './harness/requirements.js';
@@ -12,7 +12,13 @@ import { SettingsRecipes } from './harness/settings-recipes.js';
 import { releasedPackage, releaseInHistory } from './systemd/artifacts.js';
 
 const release = '67b3e653';
-const { after, before, describe, test } = fileRequires(machineHosts, isolatedNetwork, recentKubectl, releaseInHistory(release));
+const { after, before, describe, test } = fileRequires(
+  machineHosts,
+  isolatedNetwork,
+  recentKubectl,
+  program('curl'),
+  releaseInHistory(release),
+);
 
 describe(`the settings of a cluster that release ${release} made with init and join`, () => {
   let site: Site;
@@ -89,12 +95,36 @@ describe(`the settings of a cluster that release ${release} made with init and j
     assert.doesNotMatch(await taints(), /control-plane/);
   });
 
+  test("add-ons, the store's flags and the certificate's names change in a running cluster", async () => {
+    assert.match(
+      await sh('flotilla init --disable=gateway --apiserver-cert-extra-sans=api.example.org'),
+      /Apply the change on n1/,
+    );
+    await sh('kubectl --tls-server-name=api.example.org get nodes');
+    await site.soon('cp1', '! kubectl -n kube-system get service gateway');
+    await sh('test ! -e /var/lib/flotilla/pids/gateway.pid', 'n1');
+
+    await sh('flotilla change settings --unset disabledAddons --set etcdArgs.quota-backend-bytes=3000000000');
+    await site.soon('n1', 'test -e /var/lib/flotilla/pids/gateway.pid');
+    await site.soon('cp1', `curl --fail --max-time 5 http://${site.machines.address('n1')}/`);
+  });
+
   test('added control planes get the settings, and a replacement also gets its role', async () => {
     for (const name of ['cp2', 'cp3']) await sh(await site.joinCommand('cp1', 'control plane'), name);
+    await site.machines.powerOff('n1');
     await recipes.replace('cp3', 'cp1');
     await sh(await site.machines.output('cp1', 'flotilla', 'certs', 'upload'), 'cp4');
-    await recipes.check(['cp1', 'cp2', 'cp4'], ['n1']);
+    await recipes.check(['cp1', 'cp2', 'cp4']);
     assert.doesNotMatch(await sh('flotilla certs upload'), /--schedulable/);
+  });
+
+  test('a machine that is off is named until it has caught up', async () => {
+    assert.match(await sh('flotilla change settings --set machines.n1.kubelet.maxPods=90'), /n1 is not ready/);
+    assert.match(await sh('flotilla why'), /n1 does not have the cluster's latest settings/);
+    await site.machines.reboot('n1');
+    await sh('flotilla start', 'n1');
+    await site.soon('cp1', 'kubectl get node n1 -o jsonpath={.status.capacity.pods}', /^90$/);
+    await site.soon('cp1', '! flotilla why 2>&1 | grep "latest settings"');
   });
 
   test('a backup restores the settings with their files', async () => {
