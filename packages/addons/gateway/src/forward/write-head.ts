@@ -6,7 +6,7 @@ import { joinRepeated } from './headers.js';
 /** The last part that a response can have; 'headers' for gRPC's Trailers-Only responses. */
 export type LastPart = 'headers' | 'body' | 'trailers';
 
-export interface ResponseHead {
+interface ResponseHead {
   readonly code: number;
   readonly reason: string | undefined;
   /** Has each name once, in lower case. Writing the head modifies it. */
