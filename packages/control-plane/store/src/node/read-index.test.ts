@@ -34,20 +34,44 @@ test('reads that arrive during a ReadIndex request share the next one and wait f
   assert.deepEqual(done, ['a', 'b', 'c']);
 });
 
-test('resends a ReadIndex request after a timeout or leader change, and ignores late responses', async () => {
+test('resends a ReadIndex request after a timeout or leader change', async () => {
   const { clock, asked, reads, done, read } = setUp();
   reads.leaderChanged(true);
   read('a');
   clock.advance(500);
   assert.deepEqual(asked, [1, 2]);
-  reads.confirmed(1, 10);
-  await settled();
-  assert.deepEqual(done, []);
   reads.leaderChanged(true);
   assert.deepEqual(asked, [1, 2, 3]);
   reads.confirmed(3, 10);
   await settled();
   assert.deepEqual(done, ['a']);
+});
+
+test('a late response confirms only the reads that preceded its request', async () => {
+  const { clock, reads, done, read } = setUp();
+  read('a');
+  read('b');
+  clock.advance(500);
+  read('c');
+  clock.advance(500);
+  for (const [context, expected] of [
+    [1, 'a'],
+    [1, 'a'],
+    [2, 'ab'],
+    [3, 'abc'],
+  ] as const) {
+    reads.confirmed(context, 10);
+    await settled();
+    assert.equal(done.join(''), expected);
+  }
+});
+
+test('a response to a request from before a restart confirms nothing', async () => {
+  const { reads, done, read } = setUp();
+  read('a');
+  for (const context of [0, 2]) reads.confirmed(context, 10);
+  await settled();
+  assert.deepEqual(done, []);
 });
 
 test('fails reads without a leader or on timeout, and leaves no timer behind', async () => {

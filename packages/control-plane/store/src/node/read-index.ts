@@ -2,6 +2,8 @@ import type { AbortSignalLike, Cancel, Clock } from '@flotilla/base';
 import { StoreError, storeErrors } from '@flotilla/mvcc';
 
 interface Waiter {
+  /** The first request that is sent after this read arrived. An earlier one could miss a completed write. */
+  readonly firstContext: number;
   readonly deadlineMs: number;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
@@ -11,7 +13,7 @@ interface Batch {
   readonly context: number;
   readonly waiters: Set<Waiter>;
   /** The read index, set once the leader has confirmed it. */
-  index: number | undefined;
+  readonly index: number | undefined;
 }
 
 export interface ReadLimits {
@@ -73,6 +75,7 @@ export class ReadIndexBatcher {
         this.#forget(waiter);
       };
       const waiter: Waiter = {
+        firstContext: this.#context + 1,
         deadlineMs: this.#clock.monotonicMs() + this.#limits.timeoutMs,
         resolve: () => {
           settle();
@@ -91,13 +94,21 @@ export class ReadIndexBatcher {
     });
   }
 
-  /** Handles the leader's ReadIndex response. */
+  /**
+   * Handles the leader's ReadIndex response. A response to a request that was since repeated still confirms the reads that
+   * preceded that request. Otherwise, no read would finish while responses take longer than `retryMs`.
+   */
   confirmed(context: number, index: number): void {
-    if (this.#current?.context !== context) return; // ignore a late response to a superseded ReadIndex request
-    this.#current.index = index;
-    this.#confirmed.push(this.#current);
-    this.#current = undefined;
+    const current = this.#current;
+    if (current === undefined || context > current.context) return;
+
+    const waiters = new Set([...current.waiters].filter(({ firstContext }) => firstContext <= context));
+    for (const waiter of waiters) current.waiters.delete(waiter);
+    if (waiters.size > 0) this.#confirmed.push({ context, waiters, index });
     this.#release();
+    if (current.waiters.size > 0) return;
+
+    this.#current = undefined;
     if (this.#next.size > 0) this.#sendRequest();
   }
 
