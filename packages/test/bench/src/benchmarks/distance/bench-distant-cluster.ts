@@ -48,7 +48,9 @@ const delay = { delayMs: 15, jitterMs: 5 };
 
 /** The log messages that a stable cluster does not write, by column. */
 const disturbances = {
-  elections: /"(elected|lost) leader"|"became leader"|acquired the virtual IP/,
+  elections: /"(elected|lost) leader"|"became leader"/,
+  'IP claims': /acquired the virtual IP/,
+  'unready API': /backend is down/,
   avoided: /Services avoid endpoints|avoiding an unreachable pod/,
   'lost peers': /lost connection with remote peer/,
 };
