@@ -33,6 +33,23 @@ export interface Release {
 /** Newest first. */
 export const releases: readonly Release[] = [
   {
+    name: '0.8',
+    advisories: {
+      'Pods deleted after a short outage': [],
+      'No backup found after a restore': ['volumes'],
+      'Settings that a repeated command removes': [],
+      'An open resolver': [],
+    },
+    changes: {
+      'Outages and reboots': [],
+      'Settings and advice': [],
+      'Backups and the store': [],
+      'The gateway': ['sites'],
+      'Rented VMs': [],
+    },
+    nodeSwitches: [],
+  },
+  {
     name: '0.7',
     advisories: { 'Backups that lack files': ['volumes'] },
     changes: { 'Moves and restores need room': ['volumes'], 'Partial backups': [], 'Replaced machines': [] },
