@@ -135,9 +135,10 @@ export class RaftNode {
    * Reports that bulk data is flowing to or from member `id`. It stands in for the heartbeats that wait behind that data, but
    * only to postpone an election or a resignation: it confirms no read and commits nothing.
    */
-  reportProgress(id: NodeId): void {
+  reportProgress(id: NodeId, direction: 'from' | 'to'): void {
     const { role } = this.#machine;
-    if (role.name === 'follower' && role.leader === id) role.timer.standDown();
+    // A leader that has resigned still receives forwarded proposals, so only data from it shows that it leads.
+    if (direction === 'from' && role.name === 'follower' && role.leader === id) role.timer.standDown();
 
     const replica = this.#asLeader()?.replica(id);
     if (replica !== undefined) replica.responsive = true;

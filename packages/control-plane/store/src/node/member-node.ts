@@ -364,7 +364,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       guard: this.guard,
       onMessage: (message: Message) => this.#receive(message),
       onUnreachable: (id: bigint) => raft.reportUnreachable(id),
-      onProgress: (id: bigint) => raft.reportProgress(id),
+      onProgress: (id: bigint, direction: 'from' | 'to') => raft.reportProgress(id, direction),
       onUp: (id: bigint) => this.#runAndWake(() => this.#peerUp(id)),
       onDown: (id: bigint) => this.#runAndWake(() => raft.reportLeaderLost(id)),
       onRemoved: (by: bigint) => {

@@ -120,7 +120,7 @@ export class PeerTransport implements Transport {
     socket.on('error', () => socket.terminate());
     this.#peers.get(from)?.dialNow();
     socket.on('message', (data: Buffer, isBinary) => (isBinary ? this.#receive(from, data, socket) : this.#hear(data, socket)));
-    confirmProgress(socket, wire, this.#options.clock, () => this.#events.onProgress(from));
+    confirmProgress(socket, wire, this.#options.clock, () => this.#events.onProgress(from, 'from'));
     // Close the member's previous connection. By redialing it has abandoned that one, even if TCP has not noticed yet.
     this.#incoming.get(from)?.terminate();
     this.#incoming.set(from, socket);

@@ -110,7 +110,7 @@ export class Peer {
     this.#readsHellos = readsHellos;
     this.announce(); // the hello may have changed during the handshake
     watchLiveness(socket, this.#options.clock);
-    watchProgress(socket, () => this.#options.events.onProgress(this.id));
+    watchProgress(socket, () => this.#options.events.onProgress(this.id, 'to'));
     this.#failures = 0;
     this.#lastError = '';
     this.#options.log.info({ peer: formatId(this.id), url }, 'established connection with remote peer');

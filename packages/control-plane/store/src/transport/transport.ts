@@ -48,7 +48,7 @@ export interface TransportEvents {
   /** A message to `id` was dropped. */
   onUnreachable(id: bigint): void;
   /** Bulk data is flowing to or from `id`, so heartbeats may be waiting behind it. */
-  onProgress(id: bigint): void;
+  onProgress(id: bigint, direction: 'from' | 'to'): void;
   onUp(id: bigint): void;
   /** Called when the inbound or the outbound connection with the member `id` breaks. */
   onDown(id: bigint): void;
