@@ -72,6 +72,12 @@ describe('docker compose up', () => {
     assert.equal(await compose('exec', '-T', 'loadbalancer', 'node', '--version'), `${process.version}\n`);
   });
 
+  test("the image's runc has no known escapes", async () => {
+    const report = await compose('exec', '-T', 'node-1', 'sh', '-c', 'flotilla doctor || true');
+    assert.match(report, /OK: Containers are isolated/);
+    assert.doesNotMatch(report, /CVE-/);
+  });
+
   test('Flotilla takes less than 60 MB of the image', async () => {
     const bytes = Number.parseInt(await compose('exec', '-T', 'loadbalancer', 'du', '-sb', '/opt/flotilla'), 10);
     assert.ok(bytes < 60e6, `${bytes} bytes`);
