@@ -105,7 +105,7 @@ export function namesCopiedFile(current: unknown, value: unknown): boolean {
 }
 
 /** @throws ConfigError if `name` is neither a setting nor a section with settings */
-export function removalsOf(name: string, values: Values): readonly Assignment[] {
+function removalsOf(name: string, values: Values): readonly Assignment[] {
   const keys = Object.keys(values).filter((key) => isWithin(key, name));
   if (keys.length === 0) throw new ConfigError(`--unset: "${name}" is not set; "flotilla settings" prints the settings`);
   return keys.map((key) => ({ key, value: defaultValues[key] }));

@@ -27,7 +27,10 @@ export async function restartDaemons(state: StateDir, next: Machine, signal: Abo
 
     const changed = (state.load()?.specs ?? []).filter((spec) => !specsBefore.some((old) => isDeepStrictEqual(old, spec)));
     // A daemon that was failing already, and keeps its settings, says nothing about them.
-    const watched = [...changed, ...before.filter(({ healthy }) => healthy)].map(({ name }) => name);
+    // Nor does a newly enabled add-on, which gets its permissions only once the change is the cluster's.
+    const watched = before
+      .filter(({ name, healthy }) => healthy || changed.some((spec) => spec.name === name))
+      .map(({ name }) => name);
     await waitUntilWorking(state, watched, before, signal);
     return undefined;
   } catch (error) {
