@@ -1,5 +1,6 @@
 import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
 import { isIP } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '@flotilla/base';
 import { headerObject } from '@flotilla/http';
 import { initialWindowSize, ReceiveWindows, type TrackStream } from '../connections/receive-windows.js';
@@ -115,6 +116,8 @@ async function dispatch({ session, track }: Connection, relay: Relay): Promise<v
       relay.start({ body: endStream ? null : stream, pause: () => stream.pause(), resume: () => stream.resume(), abort: reject });
     });
     relay.end(trailers);
+    // A finished stream closes within this turn. Resetting each one looks like a rapid-reset attack to the pod.
+    if (!stream.closed) await setImmediate();
   } finally {
     if (!stream.closed) cancel.abort();
     else stream.destroy();
