@@ -209,7 +209,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       ...nodeLoadBalancerArgs(plan.cluster),
       ...(pool === undefined ? [] : [`--reserved-serving-hosts=${pool.join(',')}`]),
     ],
-    dns: machine.controlPlane ? [] : [...viaBalancer, `--client-cidrs=${settings.podSubnet}`],
+    dns: viaBalancer,
     gateway: viaBalancer,
     proxy: [
       ...viaBalancer,
