@@ -66,7 +66,7 @@ const directoryLayers = {
   machine: [
     ['distribution', 'joining', 'preflight', 'steps'],
     ['bootstrap'],
-    ['identity'],
+    ['identity', 'settings'],
     ['keys', 'remote', 'store-repair', 'upgrade', 'users'],
     ['follow'],
     ['operations'],

@@ -4,11 +4,11 @@ import { createServer as createHttp2Server, type Http2Server, type Http2ServerRe
 import type { Duplex } from 'node:stream';
 import type { Clock } from '@flotilla/base';
 import { abortResponse, type Exchange } from '../forward/exchange.js';
+import { initialWindowSize, ReceiveWindows } from '../forward/receive-windows.js';
 import { upgradeExchange, upgradeOptions } from '../forward/upgrade.js';
 import { headBytesMax, idleTimeoutMs, keepAliveMs, sessionMegabytesMax, streamsMax, tcpKeepAlive } from '../limits.js';
 import { closeOnClientError } from './client-errors.js';
 import { restoreFirstTarget } from './non-ascii-targets.js';
-import { initialWindowSize, ReceiveWindows } from './receive-windows.js';
 
 // The servers for both versions of HTTP, side by side because they enforce the same limits.
 

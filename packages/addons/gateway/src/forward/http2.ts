@@ -3,12 +3,12 @@ import { isIP } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '@flotilla/base';
 import { headerObject } from '@flotilla/http';
-import { initialWindowSize, ReceiveWindows, type TrackStream } from '../connections/receive-windows.js';
 import { podIdleMs, sessionMegabytesMax } from '../limits.js';
 import { originOf, poolKeyOf, type Target } from './backend.js';
 import type { DialedSocket, Dialer } from './dialer.js';
 import { hasBody } from './exchange.js';
 import { requestHeaders } from './headers.js';
+import { initialWindowSize, ReceiveWindows, type TrackStream } from './receive-windows.js';
 import type { HttpLease, Relay } from './relay.js';
 
 interface Connection {

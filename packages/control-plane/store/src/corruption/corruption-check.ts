@@ -4,7 +4,6 @@ import type { Alarms } from '../alarms.js';
 import { hashBytesPerMsMin, requestTimeoutMs } from '../limits.js';
 import type { ClusterMember, Member } from '../member.js';
 import { formatId } from '../membership/ids.js';
-import type { QueryMember } from '../node/membership-changes.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
 import type { HashRounds } from './hash-rounds.js';
 
@@ -18,7 +17,7 @@ export interface CorruptionCheckOptions {
    * GETs a path from another member's peer listener.
    * @returns the parsed JSON response
    */
-  readonly ask: QueryMember;
+  readonly ask: (member: ClusterMember, path: string, timeoutMs?: number) => Promise<unknown>;
   readonly log: Logger;
 }
 

@@ -81,7 +81,8 @@ export function requestOfConfig(
     ...givenCidrs({}, config),
     dnsDomain: textAt(config.cluster, 'networking.dnsDomain'),
     controlPlaneEndpoint: endpoint && checkEndpoint(endpoint, 'controlPlaneEndpoint'),
-    ...{ ...settings.externalStore, endpoints: undefined },
+    ...settings.externalStore,
+    endpoints: undefined,
   };
   return {
     set: wishes.flatMap((wish) => (ownFiles.includes(wish.value) ? wish : withFiles([wish], directory))),

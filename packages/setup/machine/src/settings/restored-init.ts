@@ -1,7 +1,7 @@
 import { type Machine, splitEndpoint } from '@flotilla/cluster';
 import { stringifyYaml } from '@flotilla/yaml';
-import { nest } from '../settings/values.js';
-import { namedArgs, writeSettings } from './cluster-settings.js';
+import { namedArgs, writeSettings } from '../joining/cluster-settings.js';
+import { nest } from './values.js';
 
 /**
  * The configuration file and the flags with which `flotilla init` creates a cluster like that of a backup. They leave out

@@ -12,18 +12,18 @@ import {
 import { apiServerAddresses } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
+import { announceNetwork } from '../bootstrap/announce-network.js';
+import { connect, connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
+import { configureMachine } from '../bootstrap/configure-machine.js';
+import { downloadCertificates } from '../bootstrap/publish-cluster-config.js';
+import { reportProcessProgress, waitForControlPlane, waitForNode, withProcessDiagnostics } from '../bootstrap/readiness.js';
+import { startService } from '../bootstrap/service.js';
+import { type StoreMembers, withStore } from '../bootstrap/store-members.js';
 import { inboundProblemText, isContactedByStore, outboundProblem } from '../preflight/peer-ports.js';
 import { isIgnoredCheck } from '../preflight/preflight.js';
 import { confirmSetup, markOwnNode, withRecordedSettings } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
-import { announceNetwork } from './announce-network.js';
-import { connect, connectAsAdmin, withClient } from './api-clients.js';
-import { configureMachine } from './configure-machine.js';
-import { downloadCertificates } from './publish-cluster-config.js';
-import { reportProcessProgress, waitForControlPlane, waitForNode, withProcessDiagnostics } from './readiness.js';
-import { startService } from './service.js';
-import { type StoreMembers, withStore } from './store-members.js';
 
 /** Joins this machine as an additional control plane. */
 export function joinControlPlaneSteps(

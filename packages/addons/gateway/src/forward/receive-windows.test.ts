@@ -6,9 +6,9 @@ import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { until } from '@flotilla/testing';
-import { Forwarder } from '../forward/forwarder.js';
+import { http2Server } from '../connections/http-servers.js';
 import { testDialer } from '../testing/test-dialer.js';
-import { http2Server } from './http-servers.js';
+import { Forwarder } from './forwarder.js';
 import { backlogCheckMs, busyMs, initialWindowSize, ReceiveWindows } from './receive-windows.js';
 
 const mebibyte = 2 ** 20;

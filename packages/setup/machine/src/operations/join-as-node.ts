@@ -4,18 +4,18 @@ import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import { certificateNames, kubeconfigNames, type Machine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import { parseCertificate, pathExists } from '@flotilla/system';
+import { addonsServing } from '../bootstrap/addons-serving.js';
+import { announceNetwork } from '../bootstrap/announce-network.js';
+import { connect, withClient } from '../bootstrap/api-clients.js';
+import { configureMachine, stopDaemons } from '../bootstrap/configure-machine.js';
+import { recordApiServers } from '../bootstrap/known-api-servers.js';
+import { registerNode } from '../bootstrap/node-credentials.js';
+import { waitForNode } from '../bootstrap/readiness.js';
+import { startService } from '../bootstrap/service.js';
 import type { ClusterInfo } from '../joining/cluster-info.js';
 import { confirmSetup, withRecordedSettings } from '../settings/setup.js';
 import type { NamedStep, Print } from '../steps/operation.js';
 import { retryWhileBusy } from '../wait-for.js';
-import { addonsServing } from './addons-serving.js';
-import { announceNetwork } from './announce-network.js';
-import { connect, withClient } from './api-clients.js';
-import { configureMachine, stopDaemons } from './configure-machine.js';
-import { recordApiServers } from './known-api-servers.js';
-import { registerNode } from './node-credentials.js';
-import { waitForNode } from './readiness.js';
-import { startService } from './service.js';
 
 /** Joins this machine as a node, or gives a node that was off for long new credentials. */
 export function joinNodeSteps(

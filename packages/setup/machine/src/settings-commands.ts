@@ -1,0 +1,10 @@
+export { changeSettings } from './operations/change-settings.js';
+export { previewCluster } from './remote/create-cluster.js';
+export { isFirstSetup, keepSettings, keptText, lackingText, machineMentions, withoutDefaults } from './settings/keep-settings.js';
+export { clusterValues } from './settings/machine-values.js';
+export { readSettingsText } from './settings/print-settings.js';
+export { readRequest } from './settings/read-request.js';
+export type { SettingsRequest } from './settings/request.js';
+export { canRollOut, checkSharedMentions, withDocument } from './settings/setup.js';
+export { readVacancies } from './settings/vacancies.js';
+export { assignmentsOf } from './settings/values.js';
