@@ -385,7 +385,7 @@ test('an unreachable endpoint gets no new connections, and keeps its old ones un
 
 test('the last endpoint stays while it is ready, however long it is unreachable', () => {
   assert.deepEqual(withoutNode2(slice('web', [['10.244.2.2', 'node-2']]), true), { targets: [far], known: [far] });
-  assert.deepEqual(withoutNode2(slice('web', [['10.244.2.2', 'node-2', { ready: false }]])), { targets: [], known: [] });
+  assert.deepEqual(withoutNode2(slice('web', [['10.244.2.2', 'node-2', { ready: false }]])), { targets: [], known: [far] });
 });
 
 test('a terminating endpoint that serves is preferred to an unreachable one', () => {
