@@ -155,13 +155,23 @@ test('supports every label and field selector syntax', async () => {
   assert.match(unknown.status.message, /"data\.a" is not a known field selector/);
 });
 
-/** Compacts the store up to the current revision. */
+/** Records the current revision and compacts up to it, as an API server does. Continue tokens outlive a compaction without that record. */
 async function compact(): Promise<void> {
   const { metadata } = await core.listNamespacedConfigMap({ namespace });
   const env = await cluster.environment();
   const credentials = ['--cacert', env['ETCDCTL_CACERT']!, '--cert', env['ETCDCTL_CERT']!, '--key', env['ETCDCTL_KEY']!];
-  const body = JSON.stringify({ revision: metadata?.resourceVersion });
-  await output('curl', ['-sS', '--fail-with-body', ...credentials, '-d', body, `${env['ETCDCTL_ENDPOINTS']}/v3/kv/compaction`]);
+  const call = (method: string, body: object) =>
+    output('curl', [
+      '-sS',
+      '--fail-with-body',
+      ...credentials,
+      '-d',
+      JSON.stringify(body),
+      `${env['ETCDCTL_ENDPOINTS']}/v3/kv/${method}`,
+    ]);
+  const revision = metadata!.resourceVersion!;
+  await call('put', { key: btoa('compact_rev_key'), value: btoa(revision) });
+  await call('compaction', { revision });
 }
 
 test('a watch or list from a compacted resourceVersion fails as expired', async () => {
