@@ -46,6 +46,12 @@ function described() {
 /** Fastify requires these on demand: its schema compilers, which every server replaces, and `inject()`, which is for tests. */
 const unusedByFastify = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'];
 
+/**
+ * A call from one chunk to another goes through a getter, and V8 does not inline it. The ciphers of Secrets and backups
+ * call a helper five times per byte, so their modules stay together.
+ */
+const ciphersChunk = { name: 'ciphers', test: /node_modules\/@noble\/ciphers\// };
+
 const define = { 'globalThis.flotillaBuild': JSON.stringify(JSON.stringify(described())) };
 
 function bundle(input, outputOptions) {
@@ -78,7 +84,7 @@ function bundle(input, outputOptions) {
 rmSync(output, { recursive: true, force: true });
 const testCluster = entrySources['@flotilla/test-cluster'];
 const builds = await Promise.all([
-  bundle({ ...Object.fromEntries(programs), testing: testCluster }),
+  bundle({ ...Object.fromEntries(programs), testing: testCluster }, { codeSplitting: { groups: [ciphersChunk] } }),
   // Each script is bundled into a single file, because one such process runs per container.
   ...helperScripts.map((script) => bundle(script, { codeSplitting: false })),
   buildPage(fromSources),

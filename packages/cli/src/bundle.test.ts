@@ -49,6 +49,13 @@ for (const name of ['scheduler', 'controller-manager', 'metrics', 'proxy'])
     assert.equal(sources.match(/.*\/(re2js|ajv)\/.*/g), null);
   });
 
+test('each cipher is in one chunk with the helpers of its inner loop', () => {
+  const chunks = readdirSync(folder).map((file) => sourcesOf([file]).join('\n'));
+  const withCiphers = chunks.filter((sources) => /@noble\/ciphers\/(salsa|chacha)\.js/.test(sources));
+  assert.notEqual(withCiphers.length, 0);
+  for (const sources of withCiphers) assert.match(sources, /@noble\/ciphers\/_arx\.js/);
+});
+
 test('bundled modules use their own URL only to find a helper script that the bundle has', () => {
   const files = readdirSync(folder);
   const sources = sourcesOf(files).filter((path) => /^(?!.*node_modules).*\.ts$/.test(path) && existsSync(resolve(folder, path)));
