@@ -174,7 +174,7 @@ async function start(daemon: Daemon, command: Command): Promise<void> {
       featureGates,
       flagValues: flagValues(command),
     };
-    collectWhenQuiet(systemClock, ownHeap(daemon.heapSize));
+    collectWhenQuiet(systemClock, ownHeap(daemon.heapSize), systemRandom.next());
     const isGiven: IsGiven = (option) => ![undefined, 'default'].includes(command.getOptionValueSource(option));
     await daemon.run(command.opts() as never, context, isGiven);
   } catch (error) {

@@ -96,6 +96,20 @@ test('periodic work and idle noise cause no collections', () => {
   }
 });
 
+test('processes that start together collect at different times', () => {
+  const clock = new ManualClock();
+  const heaps = [0, 0.3, 0.6].map((phase) => {
+    const heap = heapOf(10);
+    collectWhenQuiet(clock, heap, phase);
+    return Object.assign(heap, { total: 80 * mebibyte });
+  });
+  const collected = [minuteMs, 3_000, 3_000].map((ms) => {
+    clock.advance(ms);
+    return heaps.filter(({ collections }) => collections > 0).length;
+  });
+  assert.deepEqual(collected, [1, 2, 3]);
+});
+
 test('skips a large heap, whose collection would pause the process for too long', () => {
   const clock = new ManualClock();
   const heap = heapOf(10);

@@ -49,8 +49,9 @@ export interface HeapView {
  * Collects garbage when the process becomes idle, and returns free memory to the operating system
  * regularly while it stays idle. V8 collects only under allocation pressure, so an idle process
  * would otherwise keep its peak memory.
+ * @param phase delays the polls by this part of their period, so that processes which start together do not pause together
  */
-export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Cancel {
+export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap(), phase = 0): Cancel {
   let keptBytes = heap.totalBytes();
   let settling = 0;
   let left = 0;
@@ -83,7 +84,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
       collect();
     }
   };
-  cancel = clock.after(firstPollMs, poll);
+  cancel = clock.after(firstPollMs + phase * periodMs, poll);
   return () => cancel();
 }
 
