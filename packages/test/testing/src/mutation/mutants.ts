@@ -1,0 +1,83 @@
+import { readFileSync } from 'node:fs';
+import { SourceMap } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { Instrumenter } from '@stryker-mutator/instrumenter';
+import { compiledPath } from '../runner/test-files.js';
+
+export interface Mutant {
+  /** Activates it in the instrumented modules. */
+  readonly id: string;
+  /** The path of the source, relative to the checkout. */
+  readonly source: string;
+  readonly line: number;
+  readonly original: string;
+  readonly replacement: string;
+  /** Identifies it across runs, for as long as its line stays the same. */
+  readonly key: string;
+}
+
+export interface Instrumented {
+  readonly mutants: readonly Mutant[];
+  /** Code that contains every mutant behind a switch, by the URL of the module that it replaces. */
+  readonly modules: Readonly<Record<string, string>>;
+}
+
+/** Stryker's mutators that never change a condition. */
+const excludedMutations = [
+  ...['ArithmeticOperator', 'ArrayDeclaration', 'ArrowFunction', 'AssignmentOperator', 'BlockStatement', 'ObjectLiteral'],
+  ...['OptionalChaining', 'Regex', 'StringLiteral', 'UnaryOperator', 'UpdateOperator'],
+];
+
+/** Mutates the conditions of compiled sources. */
+export async function instrument(checkout: string, sources: readonly string[]): Promise<Instrumented> {
+  const inputs = sources.map((source) => {
+    const name = join(checkout, compiledPath(source));
+    return { source, name, content: readFileSync(name, 'utf8'), mutate: true };
+  });
+  const result = await new Instrumenter(silentLogger()).instrument(inputs, { plugins: null, excludedMutations, ignorers: [] });
+
+  const mutants: Mutant[] = [];
+  const keys = new Set<string>();
+  for (const { source, name, content } of inputs) {
+    const lines = content.split('\n');
+    const map = new SourceMap(JSON.parse(readFileSync(`${name}.map`, 'utf8')));
+    for (const { id, fileName, status, mutatorName, replacement, location } of result.mutants) {
+      if (fileName !== name || status === 'Ignored') continue;
+      const { start, end } = location;
+      const upToEnd = [...lines.slice(start.line, end.line), lines[end.line]?.slice(0, end.column)];
+      const original = upToEnd.join('\n').slice(start.column);
+      if (!changesCondition(mutatorName, original, replacement)) continue;
+
+      const entry = map.findEntry(start.line, start.column);
+      const line = ('originalLine' in entry ? entry.originalLine : start.line) + 1;
+      let key = JSON.stringify([source, lines[start.line]?.trim(), original, replacement]);
+      while (keys.has(key)) key += '+';
+      keys.add(key);
+      mutants.push({ id, source, line, original, replacement, key });
+    }
+  }
+  return { mutants, modules: Object.fromEntries(result.files.map(({ name, content }) => [pathToFileURL(name).href, content])) };
+}
+
+/** Some mutators also change plain values: `true` in an option, a default after `??`, a call of `trim`. */
+function changesCondition(mutator: string, original: string, replacement: string): boolean {
+  const changes = (pattern: RegExp) => String(original.match(pattern)) !== String(replacement.match(pattern));
+  if (mutator === 'BooleanLiteral') return original.startsWith('!');
+  if (mutator === 'LogicalOperator') return !changes(/\?\?/g);
+  if (mutator === 'MethodExpression') return changes(/\.(some|every|filter|startsWith|endsWith)\(/g);
+  return true;
+}
+
+function silentLogger(): ConstructorParameters<typeof Instrumenter>[0] {
+  const no = () => false;
+  const levels = {
+    isTraceEnabled: no,
+    isDebugEnabled: no,
+    isInfoEnabled: no,
+    isWarnEnabled: no,
+    isErrorEnabled: no,
+    isFatalEnabled: no,
+  };
+  return { ...levels, trace: no, debug: no, info: no, warn: no, error: no, fatal: no };
+}
