@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
+import { findProgram } from '../find-program.js';
 import { findTestFiles, packageOf } from '../runner/test-files.js';
 import { packages, sourceFiles } from '../source-files.js';
 import { matching, readGuardLists } from './guards.js';
@@ -116,6 +117,9 @@ if (flags.help) {
 }
 for (const pattern of flags.tests ?? [])
   if (matching(unitTests, [pattern]).length === 0) fail(`"${pattern}" matches no unit test.`);
+
+if (findProgram('bwrap') === undefined)
+  fail('Mutants run in bubblewrap, which protects your files from them. Install "bubblewrap".');
 
 const { mutants, modules } = await instrument(checkout, chooseSources());
 const chosen = chooseMutants(mutants);

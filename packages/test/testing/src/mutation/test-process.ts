@@ -85,8 +85,22 @@ export class TestProcess {
   }
 
   #start(): ChildProcess {
-    const [command = '', ...args] = [...this.#sandbox, process.execPath, '--expose-gc', worker, this.#modulesFile];
+    // A mutant may delete or change the wrong files, so only the temp directory is writable. The sandbox mounts its own /proc.
+    const mounts = [
+      '--ro-bind',
+      '/',
+      '/',
+      '--dev',
+      '/dev',
+      '--bind',
+      '/proc',
+      '/proc',
+      '--bind',
+      this.#directory,
+      this.#directory,
+    ];
+    const args = [...mounts, ...this.#sandbox, process.execPath, '--expose-gc', worker, this.#modulesFile];
     // The sandbox uses descriptor 3 itself.
-    return spawn(command, args, { env: this.#env, stdio: ['ignore', 'ignore', 'ignore', 'ignore', 'ipc'], detached: true });
+    return spawn('bwrap', args, { env: this.#env, stdio: ['ignore', 'ignore', 'ignore', 'ignore', 'ipc'], detached: true });
   }
 }

@@ -25,6 +25,7 @@ export const portableTools: Packages = {
 export const systemTools: Packages = {
   ...portableTools,
   age: 'age',
+  bwrap: 'bubblewrap',
   chromium: 'chromium',
   containerd: 'containerd',
   crun: 'crun',

@@ -1,0 +1,66 @@
+// @test tier=all
+
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { fileRequires, program, userNamespaces } from '../index.js';
+import { Judge } from './judge.js';
+import { instrument } from './mutants.js';
+import { TestProcess } from './test-process.js';
+
+const { test } = fileRequires(program('bwrap'), userNamespaces);
+
+/** The verdicts on the mutants of a module that exports `guard`, by their replacement. */
+async function verdicts(t: TestContext, source: string, tests: string) {
+  const checkout = mkdtempSync(join(tmpdir(), 'checkout-'));
+  t.after(() => rmSync(checkout, { recursive: true }));
+  mkdirSync(join(checkout, 'a/dist'), { recursive: true });
+  const write = (name: string, text: string) => writeFileSync(join(checkout, 'a/dist', name), text);
+  write('package.json', '{ "type": "module" }');
+  write('guard.js', source);
+  write('guard.js.map', JSON.stringify({ version: 3, sources: [], names: [], mappings: '' }));
+  write(
+    'guard.test.js',
+    `import assert from 'node:assert'; import { test } from 'node:test'; import { guard } from './guard.js'; ${tests}`,
+  );
+
+  const { mutants, modules } = await instrument(checkout, ['a/src/guard.ts']);
+  const testProcess = new TestProcess(modules);
+  t.after(() => testProcess.close());
+  const judge = new Judge(checkout, testProcess);
+  const results: Record<string, string> = {};
+  for (const mutant of mutants) results[mutant.replacement] = await judge.decide(mutant, ['a/src/guard.test.ts'], 1);
+  return results;
+}
+
+const adult = 'export const guard = (age) => age >= 18;';
+const withoutChild = { true: 'survived', false: 'killed', 'age > 18': 'survived', 'age < 18': 'killed' };
+
+test('a mutant survives unless a test has the case that it changes', async (t) => {
+  const results = await verdicts(t, `${adult} export const unused = (is) => !is;`, "test('adult', () => assert(guard(30)));");
+  assert.deepEqual(results, { ...withoutChild, is: 'not reached' });
+});
+
+test('a test that needs the one before it does not kill every mutant', async (t) => {
+  const tests = "let person; test('born', () => { person = { age: 30 }; }); test('adult', () => assert(guard(person.age)));";
+  assert.deepEqual(await verdicts(t, adult, tests), withoutChild);
+});
+
+test('a condition that runs while its module loads is mutated too', async (t) => {
+  const results = await verdicts(
+    t,
+    'const isOpen = false; export const guard = !isOpen;',
+    "test('closed', () => assert(guard));",
+  );
+  assert.deepEqual(results, { isOpen: 'killed' });
+});
+
+test("a mutant cannot delete the user's files", async (t) => {
+  const kept = mkdtempSync(join(tmpdir(), 'kept-'));
+  t.after(() => rmSync(kept, { recursive: true }));
+  const source = `import fs from 'node:fs'; export function guard(isOurs) { if (isOurs) fs.rmdirSync(${JSON.stringify(kept)}); }`;
+  assert.deepEqual(await verdicts(t, source, "test('foreign', () => guard(false));"), { true: 'killed', false: 'survived' });
+  assert.ok(existsSync(kept));
+});
