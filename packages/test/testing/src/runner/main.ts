@@ -105,6 +105,7 @@ function saveTimes(results: readonly FileResult[]): void {
 async function runOnce(plan: Plan, flags: Flags, signal: AbortSignal): Promise<number> {
   const passes = plan.resumes ? openRecordedPasses(checkout, console.error) : undefined;
   if (plan.batches.some(({ files }) => files.some(({ bundle }) => bundle)) && !build('bundle')) return 1;
+
   const scratch = mkdtempSync(join(tmpdir(), 'flotilla-'));
   chmodSync(scratch, 0o711);
   let results: readonly FileResult[];
@@ -123,8 +124,10 @@ async function runOnce(plan: Plan, flags: Flags, signal: AbortSignal): Promise<n
   } finally {
     removeDirectory(scratch);
   }
+
   printSummary({ ...plan, resumes: passes !== undefined }, results, flags, signal.aborted);
   if (flags['record-times']) saveTimes(results);
+
   if (signal.aborted) return 130;
   const tests = results.flatMap((result) => result.tests);
   if (tests.length === 0 && flags.title !== undefined) {
@@ -140,6 +143,7 @@ async function main(args: string[]): Promise<number> {
     console.log(usage);
     return 0;
   }
+
   const cwd = process.cwd();
   const currentPlan = () => planRun(positionals, checkout, cwd, flags);
   const plan = currentPlan();
@@ -147,6 +151,7 @@ async function main(args: string[]): Promise<number> {
     throw new UsageError(
       `"${plan.mode}" installs packages and creates a user, which requires root. Run: sudo env "PATH=$PATH" scripts/test ${plan.mode}`,
     );
+
   process.chdir(checkout);
   process.umask(0o022); // tests assert on the modes of files that they create
   const interruption = new AbortController();
@@ -154,6 +159,7 @@ async function main(args: string[]): Promise<number> {
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort());
   process.stdout.on('error', () => interruption.abort()); // stop the run if stdout is a pipe that was closed
   if (!flags.watch) return runOnce(plan, flags, signal);
+
   const run = async () => {
     try {
       if (build('modules')) await runOnce(currentPlan(), flags, signal);

@@ -60,6 +60,7 @@ export async function runFile(files: string | readonly string[], options: RunOpt
   try {
     chmodSync(directory, 0o1777); // make it world-writable like /tmp, because some tests switch to another user
     mkdirSync(home);
+
     const reporters = [
       ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
       ...[`--test-reporter=${reporter}`, `--test-reporter-destination=${report}`],
@@ -72,12 +73,14 @@ export async function runFile(files: string | readonly string[], options: RunOpt
       FLOTILLA_TEST_CPU_USAGE: cgroup?.usageFile,
     };
     const node = [options.node, '--expose-gc', ...reporters, ...nodeFlags(paths.length, options)];
+
     const startMs = performance.now();
     const problem = await execute([...(cgroup?.enter ?? []), ...sandbox, ...node, loader, ...paths], log, { ...options, env });
     const output = readFileSync(log, 'utf8');
     const cpuSeconds = cgroup === undefined ? readCpuSeconds(directory) : readCgroupCpuSeconds(cgroup.usageFile);
     const times = { seconds: (performance.now() - startMs) / 1_000, cpuSeconds };
     const fileTimes = readFileTimes(directory, times);
+
     const { tests, complete } = existsSync(report) ? readReport(report) : { tests: [], complete: false };
     if (complete && (tests.length > 0 || options.title !== undefined) && (problem === undefined || count(tests, 'failed') > 0))
       return { tests, output, times, fileTimes };
