@@ -48,6 +48,11 @@ test('a test that needs the one before it does not kill every mutant', async (t)
   assert.deepEqual(await verdicts(t, adult, tests), withoutChild);
 });
 
+test('a test that fails once by chance kills no mutant', async (t) => {
+  const tests = "globalThis.runs ??= 0; test('adult', () => assert(guard(30) && ++globalThis.runs !== 2));";
+  assert.deepEqual(await verdicts(t, adult, tests), withoutChild);
+});
+
 test('a condition that runs while its module loads is mutated too', async (t) => {
   const results = await verdicts(
     t,

@@ -5,10 +5,12 @@ import type { PassedTest, TestProcess } from './test-process.js';
 
 export type Verdict = 'killed' | 'survived' | 'not reached';
 
+type Tests = readonly PassedTest[];
+
 /** A test file, and what it did without a mutant. */
 interface Baseline {
   readonly path: string;
-  readonly tests: readonly PassedTest[];
+  readonly tests: Tests;
   readonly reachedOutsideTests: ReadonlySet<string>;
   /** Set once a test has failed without those before it. */
   needsAllTests: boolean;
@@ -68,46 +70,46 @@ export class Judge {
     return baseline;
   }
 
-  #testsFor({ id }: Mutant, { tests, reachedOutsideTests, needsAllTests }: Baseline): readonly PassedTest[] {
+  #testsFor({ id }: Mutant, { tests, reachedOutsideTests, needsAllTests }: Baseline): Tests {
     if (reachedOutsideTests.has(id) || this.#reachedByLoad.has(id)) return tests;
     const reaching = tests.filter(({ reached }) => reached.includes(id));
     return needsAllTests && reaching.length > 0 ? tests : reaching;
   }
 
-  /** A failure counts only if the test then passes without the mutant. Otherwise its cause may be a test that did not run. */
+  /** Tests must fail with the mutant, pass without it, and fail again. One failure may come from a stall or an earlier mutant. */
   async #kills(baseline: Baseline, mutant: Mutant): Promise<boolean> {
-    const tests = this.#testsFor(mutant, baseline);
-    const failure = await this.#failureWith(mutant, baseline, tests);
-    if (failure === undefined) return false;
-
-    const control = baseline.needsAllTests ? tests.filter(({ index }) => index <= failure.index) : [failure];
-    if ((await this.#firstFailure(baseline, control)) === undefined) return true;
-
-    // A mutant may have damaged the process.
-    this.#process.stop();
-    if ((await this.#firstFailure(baseline, control)) === undefined) {
-      const failsAgain = (await this.#failureWith(mutant, baseline, tests)) !== undefined;
-      this.#process.stop();
-      return failsAgain;
-    }
+    const failing = await this.#runWith(mutant, baseline, this.#testsFor(mutant, baseline));
+    if (failing.length === 0) return false;
+    if (await this.#passWithoutMutant(baseline, failing)) return (await this.#runWith(mutant, baseline, failing)).length > 0;
 
     if (baseline.needsAllTests) return false;
     baseline.needsAllTests = true;
     return this.#kills(baseline, mutant);
   }
 
-  /** Code that runs while a module loads needs a process of its own. */
-  async #failureWith({ id }: Mutant, baseline: Baseline, tests: readonly PassedTest[]): Promise<PassedTest | undefined> {
-    if (!this.#reachedByLoad.has(id)) return this.#firstFailure(baseline, tests, id);
+  async #passWithoutMutant(baseline: Baseline, tests: Tests): Promise<boolean> {
+    if ((await this.#run(baseline, tests)).length === 0) return true;
+    // A mutant may have damaged the process.
     this.#process.stop();
-    return this.#firstFailure(baseline, tests, id).finally(() => this.#process.stop());
+    return (await this.#run(baseline, tests)).length === 0;
   }
 
-  async #firstFailure({ path }: Baseline, tests: readonly PassedTest[], mutant?: string): Promise<PassedTest | undefined> {
+  /** Code that runs while a module loads needs a process of its own. */
+  async #runWith({ id }: Mutant, baseline: Baseline, tests: Tests): Promise<Tests> {
+    if (!this.#reachedByLoad.has(id)) return this.#run(baseline, tests, id);
+    this.#process.stop();
+    return this.#run(baseline, tests, id).finally(() => this.#process.stop());
+  }
+
+  /** @returns the tests that reproduce a failure, which are those up to it; none if all have passed */
+  async #run({ path }: Baseline, tests: Tests, mutant?: string): Promise<Tests> {
     const timeoutsMs = Object.fromEntries(tests.map((test) => [test.index, timeoutMs(test)]));
     const deadlineMs = tests.reduce((sum, { ms }) => sum + 3 * ms, hooksMs);
     const result = await this.#process.run({ file: this.#fileOf(path), mutant, timeoutsMs }, deadlineMs);
-    return tests.find(({ index }) => !result?.passed.some((test) => test.index === index));
+    if (result === undefined) return tests;
+
+    const passed = new Set(result.passed.map(({ index }) => index));
+    return tests.slice(0, tests.findIndex(({ index }) => !passed.has(index)) + 1);
   }
 
   #fileOf(path: string): string {

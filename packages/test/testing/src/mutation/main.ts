@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findProgram } from '../find-program.js';
 import { findTestFiles, packageOf } from '../runner/test-files.js';
 import { packages, sourceFiles } from '../source-files.js';
 import { matching, readGuardLists } from './guards.js';
@@ -17,7 +16,7 @@ A LIST is the name of a file in packages/test/testing/guards. The default is all
 
   --tests PATH   use only these tests; may be repeated
   --files N      try up to N test files that reach a mutant (default: 4)
-  --again        leave out the mutants that an earlier run has killed
+  --again        leave out the mutants that any earlier run has killed, even if their tests have changed
   --sample N     draw N mutants at random
   --seed TEXT    determines the sample (default: 1)
   --count        only print the number of mutants of each source`;
@@ -72,7 +71,7 @@ function testsOf(source: string): string[] {
   if (flags.tests !== undefined) return matching(unitTests, flags.tests);
   const ownPackage = unitTests.filter((path) => packageOf(path) === packageOf(source));
   const listed = lists.filter(({ sources }) => matching([source], sources).length > 0).flatMap(({ tests }) => tests);
-  const nearest = matching(ownPackage, [`${dirname(source)}/*.test.ts`, ...listed]);
+  const nearest = matching(unitTests, [`${dirname(source)}/*.test.ts`, ...listed]);
   return nearest.length > 0 ? nearest : ownPackage;
 }
 
@@ -118,13 +117,12 @@ if (flags.help) {
 for (const pattern of flags.tests ?? [])
   if (matching(unitTests, [pattern]).length === 0) fail(`"${pattern}" matches no unit test.`);
 
-if (findProgram('bwrap') === undefined)
-  fail('Mutants run in bubblewrap, which protects your files from them. Install "bubblewrap".');
-
 const { mutants, modules } = await instrument(checkout, chooseSources());
 const chosen = chooseMutants(mutants);
 const testProcess = new TestProcess(modules);
 process.on('exit', () => testProcess.close());
+const obstacle = testProcess.checkIsolation();
+if (obstacle !== undefined) fail(`Mutants must be kept from your files and network, but ${obstacle}`);
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 
 const survivors = await printSurvivors(chosen, new Judge(checkout, testProcess));

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -55,6 +55,15 @@ export class TestProcess {
     writeFileSync(this.#modulesFile, JSON.stringify(modules));
   }
 
+  /** @returns why mutants cannot be isolated on this machine, if so */
+  checkIsolation(): string | undefined {
+    if (!this.#sandbox.includes('--pid'))
+      return 'you may not create namespaces, or "ip" is missing. Install iproute2, or run as root.';
+    const { error, status, stderr } = spawnSync('bwrap', this.#bubblewrapArgs('true'), { env: this.#env, encoding: 'utf8' });
+    if (error !== undefined) return `bwrap does not start (${error.message}). Install bubblewrap.`;
+    return status === 0 ? undefined : `bwrap fails. Run as root, or correct this: ${stderr}`;
+  }
+
   /** @returns undefined if the process crashed or missed the deadline */
   async run(trial: Trial, deadlineMs: number): Promise<TrialResult | undefined> {
     if (++this.#trials > trialsMax || this.#child?.connected === false) this.stop();
@@ -84,7 +93,7 @@ export class TestProcess {
     removeDirectory(this.#directory);
   }
 
-  #start(): ChildProcess {
+  #bubblewrapArgs(...command: readonly string[]): string[] {
     // A mutant may delete or change the wrong files, so only the temp directory is writable. The sandbox mounts its own /proc.
     const mounts = [
       '--ro-bind',
@@ -99,7 +108,11 @@ export class TestProcess {
       this.#directory,
       this.#directory,
     ];
-    const args = [...mounts, ...this.#sandbox, process.execPath, '--expose-gc', worker, this.#modulesFile];
+    return [...mounts, ...this.#sandbox, ...command];
+  }
+
+  #start(): ChildProcess {
+    const args = this.#bubblewrapArgs(process.execPath, '--expose-gc', worker, this.#modulesFile);
     // The sandbox uses descriptor 3 itself.
     return spawn('bwrap', args, { env: this.#env, stdio: ['ignore', 'ignore', 'ignore', 'ignore', 'ipc'], detached: true });
   }
