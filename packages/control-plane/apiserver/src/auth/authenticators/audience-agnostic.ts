@@ -11,7 +11,7 @@ export function audienceAgnostic(sort: TokenAuthenticator, apiAudiences: readonl
       const audiences = wanted.length === 0 ? apiAudiences : wanted.filter((audience) => apiAudiences.includes(audience));
       if (audiences.length === 0 && wanted.length > 0) return undefined;
       const identity = await sort.authenticateToken(token, wanted);
-      return identity === undefined ? undefined : { user: identity.user, audiences };
+      return identity === undefined ? undefined : { ...identity, audiences };
     },
   };
 }
