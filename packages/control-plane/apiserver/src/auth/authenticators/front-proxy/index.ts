@@ -44,10 +44,10 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
     if (options.allowedNames.length > 0 && !options.allowedNames.includes(certificate.commonName)) {
       throw statusErrors.unauthorized();
     }
-    const [username = ''] = valuesOf(request, headers.username);
+    const username = firstValueOf(request, headers.username);
     if (username === '') return undefined;
     exchange.isRevoked = () => !isProxy(certificate);
-    const [uid = ''] = valuesOf(request, headers.uid);
+    const uid = firstValueOf(request, headers.uid);
     const groups = valuesOf(request, headers.group);
     return {
       username,
@@ -66,6 +66,12 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
       }
     },
   };
+}
+
+/** Skips a header whose first value is empty: its later values may come from the proxy's client. */
+function firstValueOf({ headersDistinct }: Request, names: readonly string[]): string {
+  const values = names.map((name) => headersDistinct[name]?.[0] ?? '');
+  return fromHeader(values.find((value) => value !== '') ?? '');
 }
 
 function valuesOf({ headersDistinct }: Request, names: readonly string[]): readonly string[] {
