@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { statusErrors } from '@flotilla/api';
 import type { Loose } from '../testing/registries.js';
 import { boundObject } from './bound-objects.js';
 
@@ -10,4 +11,19 @@ test("reads a token's Secret from the store if the cache cannot be filled", asyn
     get: async () => ({ object }),
   };
   assert.equal(await boundObject(registry, 'secrets', 'default', 'token'), object);
+});
+
+test('a cached object needs no read from the store', async () => {
+  const object = { metadata: { name: 'web' } };
+  const registry: Loose = { cached: () => ({ get: () => object }), get: assert.fail };
+  assert.equal(await boundObject(registry, 'pods', 'default', 'web'), object);
+});
+
+test('an object counts as deleted only if the store reports NotFound', async () => {
+  const failingWith = (error: Error) => {
+    const registry: Loose = { cached: () => new Map(), get: () => Promise.reject(error) };
+    return boundObject(registry, 'pods', 'default', 'web');
+  };
+  assert.equal(await failingWith(statusErrors.notFound({ group: '', resource: 'pods' }, 'web')), undefined);
+  await assert.rejects(failingWith(new Error('no leader')), /no leader/);
 });

@@ -138,3 +138,66 @@ test('merges the values of extra headers whose keys differ only in escaping', as
   const result = await listPods(deputy, { ...alice, 'extra-a': ['1'], 'extra-%61': ['2'] }, granted);
   assert.deepEqual(result?.user.extra['a'], ['1', '2']);
 });
+
+test('a group, UID or extra without a user is a bad request, while empty headers impersonate no one', async () => {
+  for (const header of ['group', 'uid', 'extra-scope'])
+    await assert.rejects(listPods(deputy, { [header]: ['a'] }, []), { code: 400 });
+  await assert.rejects(listPods(deputy, { user: [''], uid: ['7'] }, []), /impersonate-uid: without/);
+  assert.equal(await listPods(deputy, { user: [''], uid: [''], other: ['a'] }, []), undefined);
+});
+
+test('an impersonated user gets only the groups that its name implies', async () => {
+  const bot = 'system:serviceaccount:ci:bot';
+  const targets = [
+    'serviceaccounts bot',
+    'users system:anonymous',
+    'users system:node:n1',
+    'groups ops',
+    'groups system:unauthenticated',
+  ];
+  const granted = targets.map((target) => `impersonate ${target}`);
+  const groupsOf = async (user: string, ...group: string[]) =>
+    (await listPods(deputy, { user: [user], group }, granted))?.user.groups;
+  assert.deepEqual(await groupsOf(bot), ['system:serviceaccounts', 'system:serviceaccounts:ci', 'system:authenticated']);
+  assert.deepEqual(await groupsOf(bot, 'ops'), ['ops', 'system:authenticated']);
+  assert.deepEqual(await groupsOf('system:node:n1'), ['system:authenticated']);
+  assert.deepEqual(await groupsOf('system:anonymous', 'ops'), ['ops', 'system:unauthenticated']);
+  assert.deepEqual(await groupsOf('system:anonymous', 'system:unauthenticated'), ['system:unauthenticated']);
+});
+
+test('a name that only resembles a service account or a node is impersonated as a plain user', async () => {
+  const accounts = ['system:serviceaccount:ci:bot:x', 'system:serviceaccount:CI:bot', 'tenant:serviceaccount:ci:bot'];
+  for (const name of [...accounts, 'system:node:N_1', 'tenant:node:n1']) {
+    const result = await listPods(deputy, { user: [name] }, [...asAlice, `impersonate:user-info users.authn ${name}`]);
+    assert.deepEqual(result?.user.groups, ['system:authenticated'], name);
+  }
+});
+
+test('associated-node does not apply to a requester with several node names', async () => {
+  const granted = ['impersonate:associated-node nodes.authn *', 'impersonate-on:associated-node:list pods'];
+  const requester = { ...agent, extra: { 'authentication.kubernetes.io/node-name': ['n1', 'n2'] } };
+  await assert.rejects(listPods(requester, { user: ['system:node:n1'] }, granted), { code: 403 });
+});
+
+function asAliceWith(headers: Record<string, string[]>, ...targets: string[]) {
+  return listPods(deputy, { ...alice, ...headers }, [...asAlice, ...targets.map((target) => `impersonate:user-info ${target}`)]);
+}
+
+test('without a wildcard permission, each of many groups needs its own', async () => {
+  const group = ['a', 'b', 'c', 'd'];
+  const targets = group.map((name) => `groups.authn ${name}`);
+  assert.ok(await asAliceWith({ group }, ...targets));
+  await assert.rejects(asAliceWith({ group }, ...targets.slice(0, 3)), /"d" is forbidden/);
+});
+
+test('a wildcard permission applies only to four or more values of its own resource', async () => {
+  const values = ['a', 'b', 'c', 'd'];
+  assert.ok(await asAliceWith({ 'extra-a.io%2fb': values }, 'userextras/*.authn *'));
+  await assert.rejects(asAliceWith({ 'extra-a.io%2fb': values, group: ['ops'] }, 'userextras/*.authn *'), /"ops" is forbidden/);
+  await assert.rejects(asAliceWith({ group: values.slice(0, 3) }, 'groups.authn *'), /"a" is forbidden/);
+});
+
+test('an extra needs a lowercase key, and its value may be the name of any group', async () => {
+  assert.ok(await asAliceWith({ 'extra-a.io%2fb': ['system:masters'] }, 'userextras/a.io/b.authn system:masters'));
+  await assert.rejects(asAliceWith({ 'extra-a.io%2f%42': ['c'] }, 'userextras/a.io/B.authn c'), /non-lowercase key/);
+});

@@ -35,3 +35,20 @@ test('the last of several common names is the username', () => {
   assert.equal((authenticate(requestOf({ CN: ['Users', 'ann'] })) as UserInfo).username, 'ann');
   assert.throws(() => authenticate(requestOf({ CN: undefined })), { code: 401 });
 });
+
+test('a subject may omit the UID, but not leave it empty', () => {
+  const { authenticate } = clientCertificateAuthenticator(() => true, new ManualClock());
+  assert.equal((authenticate(requestOf({})) as UserInfo).uid, '');
+  assert.throws(() => authenticate(requestOf({ [uid]: '' })), { code: 401 });
+});
+
+test('a certificate that failed the handshake is rejected, and a missing one is left to other authenticators', () => {
+  const { authenticate } = clientCertificateAuthenticator(() => true, new ManualClock());
+  const withSocket = (fields: object) => {
+    const exchange = requestOf({});
+    Object.assign(exchange.request.socket, fields);
+    return authenticate(exchange);
+  };
+  assert.throws(() => withSocket({ authorized: false }), { code: 401 });
+  assert.equal(withSocket({ authorized: false, getPeerCertificate: () => ({}) }), undefined);
+});

@@ -28,3 +28,17 @@ test('describeRules prints the missing verbs for the same resource name as one r
     '{APIGroups:[""], Resources:["secrets"], ResourceNames:["a"], Verbs:["get" "patch"]}',
   ]);
 });
+
+test('a user can grant a subresource only by holding that subresource', () => {
+  const rule = (...resources: string[]) => ({ verbs: ['get'], apiGroups: [''], resources });
+  const wanted = rule('pods', 'nodes/status', 'pods/exec', 'secrets', '*');
+  assert.deepEqual(missingRules([rule('pods', '*/status', '*s')], [wanted]), [rule('pods/exec'), rule('secrets'), rule('*')]);
+});
+
+test('each URL that a user cannot grant is reported', () => {
+  const rule = (...nonResourceURLs: string[]) => ({ verbs: ['get'], nonResourceURLs });
+  assert.deepEqual(describeRules(missingRules([rule('/logs/*')], [rule('/logs/a', '/metrics', '/*')])), [
+    '{NonResourceURLs:["/*"], Verbs:["get"]}',
+    '{NonResourceURLs:["/metrics"], Verbs:["get"]}',
+  ]);
+});
