@@ -25,6 +25,7 @@ export const daemon = defineDaemon<Options>({
       .option('-f, --haproxy-config <file>', 'a haproxy.cfg, instead of the flags for listener, servers and health checks')
       .option('--keepalived-config <file>', 'a keepalived.conf, instead of the flags for the virtual IP')
       .option('-c, --check', 'validate the configuration and exit');
+
     command.option('--bind-address <ip>', 'address to accept connections on', '127.0.0.1');
     integerFlag(command, 'port', 'port to accept connections on', 6443, { min: 0, max: 65_535 });
     listFlag(command, 'backends', "the API servers: 'host:port,host:port weight 2 maxconn 100 backup,…'");
@@ -47,12 +48,14 @@ export const daemon = defineDaemon<Options>({
       connectionsMaxDefault,
       { min: 1 },
     );
+
     command.option('--health-check-path <path>', 'HTTPS path that returns 2xx when a backend is ready', '/readyz');
     durationFlag(command, 'health-check-interval', 'interval between health checks of a backend', '2s');
     durationFlag(command, 'health-check-timeout', 'timeout of a health check', '2s');
     integerFlag(command, 'health-check-fall', 'consecutive failures that mark a backend down', 3, { min: 1 });
     integerFlag(command, 'health-check-rise', 'consecutive successes that mark a backend up', 2, { min: 1 });
     command.option('--health-check-ca <file>', 'verify backends against this CA (default: not verified)');
+
     command
       .option('--virtual-ip <address>', 'virtual IP, held by the balancer with the highest --priority that has a healthy backend')
       .option('--virtual-ip-interface <name>', 'interface for the virtual IP (default: the one whose subnet contains it)')
@@ -69,6 +72,7 @@ export const daemon = defineDaemon<Options>({
       'interval between advertisements; the virtual IP fails over after three missed ones',
       '500ms',
     );
+
     durationFlag(command, 'drain-timeout', 'how long open connections may continue after SIGTERM', '2s');
     command.option(
       '--stats-address <host:port>',

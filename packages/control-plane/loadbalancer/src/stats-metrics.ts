@@ -17,6 +17,7 @@ export function registerStats(metrics: Metrics, read: () => Stats): void {
         for (const backend of read().backends) this.set({ backend: backend.address }, value(backend));
       },
     });
+
   total('loadbalancer_connections_active', 'Connections being relayed.', (stats) => stats.active);
   total('loadbalancer_connections_accepted_total', 'Connections accepted.', (stats) => stats.accepted);
   total('loadbalancer_connections_refused_total', 'Connections refused at the limit.', (stats) => stats.refused);
@@ -26,6 +27,7 @@ export function registerStats(metrics: Metrics, read: () => Stats): void {
     (stats) => stats.unserved,
   );
   total('loadbalancer_connections_queued', 'Connections queued for a backend.', (stats) => stats.queued);
+
   perBackend('loadbalancer_backend_up', '1 while health checks pass.', (backend) => (backend.state === 'up' ? 1 : 0));
   perBackend('loadbalancer_backend_connections_active', 'Connections relayed to the backend.', (backend) => backend.active);
   perBackend(

@@ -134,6 +134,7 @@ export function readConfig(flags: StoreFlags): StoreConfig {
   const listenMetricsUrls = parseUrls('--listen-metrics-urls', flags.listenMetricsUrls ?? '', true);
   const clientTls = tlsConfig(flags, '', [...listenClientUrls, ...listenMetricsUrls]);
   const peerTls = tlsConfig(flags, 'peer-', listenPeerUrls);
+
   const { heartbeatInterval: heartbeatMs, electionTimeout: electionMs } = flags;
   if (electionMs < electionPerHeartbeatMin * heartbeatMs) {
     throw new ConfigError(
@@ -142,9 +143,11 @@ export function readConfig(flags: StoreFlags): StoreConfig {
   }
   if (electionMs > electionMaxMs)
     throw new ConfigError(`--election-timeout[${electionMs}ms] is too long, and should be set less than ${electionMaxMs}ms`);
+
   const advertise = flags.advertiseClientUrls ?? flags.listenClientUrls;
   parseUrls('--advertise-client-urls', advertise, false);
   if (flags.authToken !== 'simple') throw new ConfigError('auth: invalid auth options');
+
   return {
     name: flags.name,
     dataDir: flags.dataDir ?? `${flags.name}.etcd`,

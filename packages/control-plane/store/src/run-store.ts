@@ -39,6 +39,7 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
     onFatal = reject;
   });
   failed.catch(() => {}); // prevents an unhandled rejection before the caller awaits `failed`
+
   const openMachine = (backend: Parameters<typeof MvccStore.open>[0]) =>
     MvccStore.open(backend, { defer: (work) => void setImmediate(work) });
   let lessor: Lessor | undefined;
@@ -49,12 +50,14 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
     [diskSpacePath]: async (): Promise<DiskSpaceResponse> => ({ hasRoom: space?.hasRoom === true }),
     [leaseTtlPath]: (query: URLSearchParams) => handleTtlRequest(lessor, query),
   });
+
   const tracer = await tracerOf(config, context);
   const running = await startMember({ config, openMachine, clock, random, log, onFatal, peerPages, signal: context.signal });
   const { member, ask } = running;
   const alarms = new Alarms(member, log);
   rounds = new HashRounds(member.store);
   registerNodeMetrics(metrics, member);
+
   let stopBackground: Cancel = () => {};
   let servers: ClientServer;
   try {
@@ -73,6 +76,7 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
     await running.close();
     throw error;
   }
+
   log.info(
     { 'local-member-name': member.name, 'local-member-id': formatId(member.id), 'cluster-id': formatId(member.clusterId) },
     'ready to serve client requests',

@@ -79,6 +79,7 @@ export function readAuthorizationModes(
     );
   }
   if (flags.authorizationConfig) return readAuthorizationConfig(flags.authorizationConfig, report, log);
+
   reportDuplicates(report, '--authorization-mode', flags.authorizationMode);
   if (flags.authorizationMode.length === 0) return ['Node', 'RBAC'];
   return flags.authorizationMode.map((mode) =>
@@ -106,12 +107,14 @@ function builtInMode(name: string, where: string): AuthorizationMode {
 function readAuthorizationConfig(path: string, report: ReportMistake, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
   const versions = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `apiserver.config.k8s.io/${version}`);
   const config = readConfigDocument(path, 'AuthorizationConfiguration', versions);
+
   const authorizers = config.nodes('authorizers');
   const modes = authorizers.map((authorizer) => {
     for (const problem of dns1123SubdomainProblems(authorizer.requiredText('name')))
       report(`${authorizer.where}.name: ${problem}`);
     const type = authorizer.requiredText('type');
     if (type !== 'Webhook') return builtInMode(type, `${authorizer.where}.type`);
+
     const webhook = authorizer.node('webhook');
     if (webhook === undefined) throw authorizer.problem('webhook: Required value');
     const settings = webhookOf(webhook, dirname(path), log);
@@ -121,6 +124,7 @@ function readAuthorizationConfig(path: string, report: ReportMistake, log?: Pick
   });
   if (modes.length === 0) throw config.problem('authorizers: Required value');
   config.end();
+
   reportDuplicates(
     report,
     `${path}: names of authorizers`,
@@ -143,6 +147,7 @@ function webhookOf(webhook: ConfigNode, directory: string, log?: Pick<Logger, 'w
       throw webhook.problem(`${name}: ${errorMessage(error)}`);
     }
   };
+
   const matchConditions = webhook.nodes('matchConditions').map((condition) => {
     const expression = condition.requiredText('expression');
     try {
@@ -153,10 +158,12 @@ function webhookOf(webhook: ConfigNode, directory: string, log?: Pick<Logger, 'w
   });
   if (matchConditions.length > 0) webhook.oneOf('matchConditionSubjectAccessReviewVersion', ['v1']);
   else webhook.text('matchConditionSubjectAccessReviewVersion');
+
   const connection = webhook.node('connectionInfo');
   if (connection === undefined) throw webhook.problem('connectionInfo: Required value');
   // Kubernetes also has `InClusterConfig`, for API servers that run in a pod of another cluster.
   connection.oneOf('type', ['KubeConfigFile']);
+
   const authorizedTtlMs = duration('authorizedTTL', defaultTtlMs.authorized);
   const unauthorizedTtlMs = duration('unauthorizedTTL', defaultTtlMs.unauthorized);
   return {

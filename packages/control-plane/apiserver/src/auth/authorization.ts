@@ -70,6 +70,7 @@ export function authorization(
         return unreachable(mode);
     }
   };
+
   let authorizers = new Map(modes.map((mode) => [mode, create(mode)]));
   let chain = authorizerChain([...authorizers.values()]);
   const policy = new Startup();

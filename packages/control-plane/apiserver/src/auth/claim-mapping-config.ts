@@ -15,6 +15,7 @@ export function readClaimMapping(jwt: ConfigNode, report: ReportMistake): ClaimM
   const username = sourceOf(mappings?.node('username'), prefixOf);
   if (mappings === undefined || username === undefined)
     throw jwt.problem('claimMappings.username: Required value: claim or expression is required');
+
   const rules = jwt.nodes('claimValidationRules');
   const required = rules.filter((rule) => !hasExpression(rule)).map(requiredClaimOf);
   reportDuplicates(
@@ -23,6 +24,7 @@ export function readClaimMapping(jwt: ConfigNode, report: ReportMistake): ClaimM
     required.map(([claim]) => claim),
   );
   const claimRules = rules.filter(hasExpression).map((rule) => ruleOf(rule, 'claims'));
+
   const extra = extraOf(mappings);
   if (!('claim' in username) && username.selects('claims', 'email')) {
     const programs = [username, ...Object.values(extra), ...claimRules.map(({ program }) => program)];
@@ -31,6 +33,7 @@ export function readClaimMapping(jwt: ConfigNode, report: ReportMistake): ClaimM
         'username.expression: claims.email may be unverified; add the claim validation rule "claims.?email_verified.orValue(true) == true"',
       );
   }
+
   return {
     username,
     groups: sourceOf(mappings.node('groups'), prefixOf),

@@ -70,6 +70,7 @@ async function listAndWatch(options: FollowOptions, known: Map<string, Tombstone
   const { registry, definition, follower, selection, signal, clock } = options;
   const request = { ...listAllOptions, ...selection, user: apiServerUser, signal };
   const list = await registry.list(definition, request);
+
   const gone = new Map(known);
   for (const [i, { object }] of list.items.entries()) {
     // Yield to other work, and let the objects decoded so far be garbage collected.
@@ -79,11 +80,13 @@ async function listAndWatch(options: FollowOptions, known: Map<string, Tombstone
     known.set(key, remembered(object));
     follower.set(object);
   }
+
   for (const [key, object] of gone) {
     known.delete(key);
     follower.delete(object);
   }
   synced();
+
   const watch = await registry.watch(definition, {
     ...request,
     resourceVersion: list.metadata.resourceVersion,

@@ -48,6 +48,7 @@ export async function impersonate(
   const wanted = wantedUser(exchange);
   if (wanted === undefined) return undefined;
   const plain = { user: withImpliedGroups(wanted), constraint: undefined };
+
   const known = plainImpersonators.get(authorizer) ?? new Set<string>();
   plainImpersonators.set(authorizer, known);
   let denial: StatusError | undefined;
@@ -55,6 +56,7 @@ export async function impersonate(
     denial = await plainDenial(requester, wanted, authorizer);
     if (denial === undefined) return plain;
   }
+
   // If the requester has only some of the permissions for a constrained impersonation mode, this error names the missing one.
   let missing: StatusError | undefined;
   for (const mode of constrained ? modesFor(requester, wanted) : []) {
@@ -69,8 +71,10 @@ export async function impersonate(
     }
     if (outcome.partial) missing ??= outcome.error;
   }
+
   denial ??= await plainDenial(requester, wanted, authorizer);
   if (denial !== undefined) throw missing ?? denial;
+
   if (known.size >= plainImpersonatorsMax) known.clear();
   known.add(requester.username);
   return plain;

@@ -21,6 +21,7 @@ export function reloadingIssuers(
 ): TokenAuthenticator & { close(): void } {
   let current = new Map<string, OidcAuthenticator>();
   let pending: AbortController | undefined;
+
   const authenticatorsOf = (issuers: readonly OidcOptions[]) => {
     const entries = issuers.map((issuer) => {
       // Reuse the authenticator of an unchanged issuer, so that its cached keys survive a reload while the provider is down.
@@ -29,6 +30,7 @@ export function reloadingIssuers(
     });
     return new Map(entries);
   };
+
   const useWhenReady = async (issuers: readonly OidcOptions[], signal: AbortSignal) => {
     const next = authenticatorsOf(issuers);
     const changed = [...next].filter(([key]) => !current.has(key));
@@ -41,6 +43,7 @@ export function reloadingIssuers(
     current = next;
     if (tools.metrics !== undefined) jwksMetrics(tools.metrics).retain(issuers.map(({ issuerUrl }) => issuerUrl));
   };
+
   current = authenticatorsOf(initial.jwt);
   const file = reloadingFile(path, tools.log);
   file.onChange(() => {
@@ -48,10 +51,12 @@ export function reloadingIssuers(
     if (!isDeepStrictEqual(anonymous, initial.anonymous)) {
       throw new ConfigError(`${path}: anonymous cannot change while the API server runs; restart it`);
     }
+
     pending?.abort();
     pending = new AbortController();
     useWhenReady(jwt, pending.signal).catch(() => {}); // rejects only on abort
   });
+
   return {
     name: 'oidc',
     authenticateToken: (token, audiences) => authenticateToken([...current.values()], token, audiences),

@@ -54,8 +54,10 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
       throw statusErrors.serviceUnavailable(
         'cannot issue tokens: the API server was started without --service-account-signing-key-file',
       );
+
     const rendering = negotiateObject(exchange.header('accept'));
     const sent = await readTokenRequest(exchange);
+
     const context = { user, signal, namespace: info.namespace };
     // The cast only widens the ServiceAccount definition to the generic type that the registry takes.
     const accounts = kinds.serviceAccounts as unknown as Definition;
@@ -71,6 +73,7 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
       writeOptions: writeOptions(exchange),
       prepare: async (draft) => completeTokenRequest(draft, account, issuer.audiences),
     });
+
     const { audiences = [], expirationSeconds } = request.spec ?? {};
     const wantedSeconds = Number(expirationSeconds);
     const reference = request.spec?.boundObjectRef;
@@ -79,10 +82,12 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
     if (seconds < wantedSeconds) {
       exchange.warn(`requested expiration of ${wantedSeconds} seconds shortened to ${seconds} seconds`);
     }
+
     const nowSeconds = Math.floor(issuer.clock.wallMs() / 1_000);
     const id = randomUUID();
     const token = await sign(issuer, account, bound, { id, audiences, nowSeconds, seconds });
     exchange.annotate('authentication.kubernetes.io/issued-credential-id', `JTI=${id}`);
+
     const answer = {
       kind: 'TokenRequest',
       apiVersion: 'authentication.k8s.io/v1',

@@ -37,6 +37,7 @@ export function parseBlocks(text: string, path: string): readonly Block[] {
       }
     }
   }
+
   const unclosed = open.at(-1);
   if (unclosed !== undefined) throw new ConfigError(`${unclosed.where}: this block is not closed`);
   return top;

@@ -67,6 +67,7 @@ export async function openStorage(parts: StorageParts, options: OpenOptions): Pr
   const marked = { ...parts, database };
   const metadata = database.intact ? intactMetadata(marked) : 'damaged';
   const known = metadata === 'damaged' ? undefined : metadata;
+
   const promised = known !== undefined && !isNew(known);
   const opened = await WriteAheadLog.open(files, promised ? known.identity : undefined);
   if (!database.intact) log.error({ dataDir }, 'the database is damaged: it has lost writes');
@@ -74,11 +75,13 @@ export async function openStorage(parts: StorageParts, options: OpenOptions): Pr
     if (metadata !== 'damaged' && !promised) return created(marked, await options.resolve());
     throw new ConfigError(`data directory ${dataDir} has a database but no write-ahead log: ${remedy}`);
   }
+
   const identity = decodeIdentity(opened.log.identity);
   // The database names a forced cluster before the log does, so a start that was interrupted is completed.
   const interrupted = known?.identity?.origin === 'forced' ? parseId(known.identity.clusterId) : identity.clusterId;
   const forcedClusterId = interrupted === identity.clusterId ? options.forcedClusterId : interrupted;
   if (request.founding !== undefined) checkIdentity(identity, dataDir, request.founding);
+
   logWalDamage(opened, log);
   const healed = known && reconcileWalWithDatabase(opened.image, known, opened.damages.length > 0);
   if (forcedClusterId !== undefined) {
@@ -89,6 +92,7 @@ export async function openStorage(parts: StorageParts, options: OpenOptions): Pr
     const forced: Identity = { ...identity, clusterId: forcedClusterId, origin: 'forced' };
     return restart(marked, opened.log, forced, asSingleMember(identity.memberId, identity.clusterId, healed));
   }
+
   if (healed !== undefined) return restart(marked, opened.log, identity, healed);
   const contacts = known?.membership.list() ?? (request.askUrls.length > 0 ? [] : (request.founding?.initialMembers ?? []));
   const membership = new Membership(contacts, emptyConf);
@@ -223,6 +227,7 @@ async function restart(
       `data directory ${dataDir} is damaged, and there is no other member to recover the lost data from: ${remedy}`,
     );
   }
+
   if (repaired) {
     // Record the loss of log entries (the fence) in the database first, because resetting the WAL erases the
     // only other evidence.
@@ -234,6 +239,7 @@ async function restart(
     await wal.reset(contents.start, contents);
   } else if (metadata.identity === undefined) await database.write([identityChange(identity)]);
   await dropOtherGenerations(database, generation);
+
   if (fence !== undefined)
     log.warn({ fence, from: applied.index }, 'not voting until the lost log entries are recovered from the leader');
   return {

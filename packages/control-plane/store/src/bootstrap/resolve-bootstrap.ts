@@ -111,6 +111,7 @@ async function replaceSelf({ request, membersFile, fetch, clock, log, signal }: 
     throw new ConfigError(
       `the data directory is empty, but ${membersFile} shows that this member had data, and no other member has a copy; run "flotilla restore" with a snapshot, or delete that file to start an empty store`,
     );
+
   log.warn({}, 'the data directory is empty, but the cluster already exists; replacing this member');
   let reason = '';
   let hasWarned = false;
@@ -128,6 +129,7 @@ async function replaceSelf({ request, membersFile, fetch, clock, log, signal }: 
       hasWarned = true;
       continue;
     }
+
     const query = new URLSearchParams({ peerURLs: request.ownPeerUrls.join(), id: ownEntry(answer.cluster, request)?.id ?? '' });
     try {
       // The cast is safe, because members respond with this type at that path.

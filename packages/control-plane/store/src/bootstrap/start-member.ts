@@ -72,6 +72,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
   const tls = peerMaterial(config, log);
   const fetch: FetchPeer = (url, method) =>
     requestFromPeer(url, tls, method === 'POST' ? 2 * requestTimeoutMs : dialTimeoutMs, method);
+
   const { isManaged, membersFile, waitsForAll } = config;
   const known = readMembersFile(membersFile);
   const request = withKnownMembers(config.bootstrap, known);
@@ -83,6 +84,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
     resolve,
     forcedClusterId,
   });
+
   const { memberId: id, clusterId, name } = storage.identity;
   const raft = newRaft(config, id, restored, budget, random);
   const pages = { ...options.peerPages?.(machine, clusterId), ...memberEndpoints(() => member, isManaged) };
@@ -121,10 +123,12 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
     log,
     onFatal: options.onFatal,
   });
+
   if (membersFile !== undefined) {
     const write = membersFileWriter(membersFile, log);
     member.onMembersChanged = () => member.raftStatus().conf.voters.length > 0 && write(describeCluster(member));
   }
+
   let stopJoining: Cancel | undefined;
   const close = async () => {
     stopJoining?.();
@@ -138,6 +142,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
     throw error;
   }
   stopJoining = finishJoining({ member, request, fetch, clock, log });
+
   const bytes = Math.floor(Math.min(config.diskReserveBytes, diskBytes * logReserve.diskFraction));
   const dir = join(config.dataDir, 'member', 'wal');
   return {

@@ -113,6 +113,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     this.store = options.machine;
     this.#raft = raft;
     this.#storage = storage;
+
     const timeoutMs = requestTimeoutMs + 2 * options.electionMs;
     // Let requests wait long enough for an election: the randomized timeout of up to twice `electionMs`, plus the voting.
     const leaderWaitMs = 2.5 * options.electionMs;
@@ -126,6 +127,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       this.driver.wake();
       return asked;
     });
+
     this.changes = new MembershipChanges(raft, storage, this.proposals, () => this.driver.wake(), options.ask);
     this.leadership = new LeadershipWatch(options.id, () => raft.term);
     this.#quorumClock = new QuorumClock(options.id, clock, Math.max(options.electionMs / 2, 2 * options.heartbeatMs));
@@ -140,6 +142,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       wake: () => this.driver.wake(),
       onMembersChanged: () => this.#membersChanged(),
     });
+
     this.origin = storage.identity.origin;
     this.guard = new PeerGuard({
       ...options,
@@ -157,6 +160,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       onReceived: (from, staged) => this.#receivedSnapshot(from, staged),
       busy: () => this.driver.staged !== undefined,
     });
+
     storage.state.onDamage = options.onFatal;
     this.disk = new DiskWriter({ reserve: options.reserve, clock, log, onFull: () => this.onDiskFull() });
     this.driver = this.#newDriver();

@@ -48,6 +48,7 @@ export function registerNodeMetrics<S extends StateMachine<unknown>>(metrics: Me
     'Proposals that ended in an error.',
     () => member.proposals.failed,
   );
+
   registerFailureMetrics(registers, member);
   registerDisk(registers, member);
   registerPeers(registers, member);
@@ -167,6 +168,7 @@ function registerRaft<S extends StateMachine<unknown>>(registers: Metrics['regis
         for (const [of, value] of read()) label === undefined ? this.set(value) : this.set({ [label]: of }, value);
       },
     });
+
   const status = () => member.raftStatus();
   gauge('term', 'The current Raft term of this member.', undefined, () => [['', status().term]]);
   gauge('role', 'The Raft role of this member, such as follower, candidate or leader.', 'role', () => [[status().role, 1]]);

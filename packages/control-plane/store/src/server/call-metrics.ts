@@ -51,6 +51,7 @@ export class CallMetrics {
     counter('grpc_server_started_total', 'gRPC calls that have begun.', ({ started }) => started);
     counter('grpc_server_msg_received_total', 'Incoming gRPC messages.', (c) => c.received);
     counter('grpc_server_msg_sent_total', 'Outgoing gRPC messages.', ({ sent }) => sent);
+
     new Counter({
       name: 'grpc_server_handled_total',
       help: 'gRPC calls that have ended, by status code.',
@@ -65,6 +66,7 @@ export class CallMetrics {
         }
       },
     });
+
     new Counter({
       name: 'etcd_server_client_requests_total',
       help: 'Calls from clients, by their API version.',

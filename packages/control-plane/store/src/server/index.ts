@@ -96,6 +96,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
     metrics: serverMetrics,
     tracer: options.tracer,
   });
+
   const native = new NativeServer(service, log);
   const pages = new MonitoringEndpoints(service, metrics, clock, log);
   // The gateway and gRPC are loaded on first use, because they cost start-up time and memory.
@@ -122,6 +123,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
       grpc.then((server) => server.accept(socket));
     },
   };
+
   const material = options.tls === undefined ? undefined : reloadingTls(tlsPaths(options.tls), log);
   const listeners: Listener[] = [];
   const close = async () => {
@@ -132,6 +134,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
     leaseClock.close();
     auth.close();
   };
+
   try {
     const tls = material?.current();
     for (const url of options.listenClientUrls) listeners.push(await listen(url, tlsFor(url, tls), handlers, log));
@@ -142,6 +145,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
     await close();
     throw error;
   }
+
   material?.onChange((next) => {
     for (const listener of listeners) listener.setTls(next);
   });

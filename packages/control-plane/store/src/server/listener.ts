@@ -46,6 +46,7 @@ export async function listen(
   const timeouts = { keepAliveTimeout: 60_000, requestTimeout: readTimeoutMs, connectionsCheckingInterval: readTimeoutMs / 2 };
   const http = createHttpServer(timeouts, (request, response) => handlers.request(request, response));
   http.on('upgrade', (request, socket, head) => handlers.upgrade(request, socket, head));
+
   const server = tls === undefined ? plainServer(http, handlers) : secureServer(tls, http, handlers, log);
   server.on('connection', (socket: Socket) => {
     socket.setNoDelay(true);
@@ -54,9 +55,11 @@ export async function listen(
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ err: error }, 'client connection failed'));
   });
+
   const address = await bind(server, url);
   // Emit `listening` manually: this HTTP server never binds a port, and Node.js enforces its timeouts only after that event.
   http.emit('listening');
+
   return {
     address,
     setTls(next) {

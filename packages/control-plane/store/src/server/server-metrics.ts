@@ -32,11 +32,13 @@ export function registerServerMetrics(metrics: Metrics, member: Member<MvccStore
   const registers = [metrics.registry];
   registerInfoGauges(registers, member, quotaBytes);
   registerStore(registers, member.store);
+
   const grpcTraffic = { sentBytes: 0, receivedBytes: 0 };
   const traffic = (direction: 'sent' | 'received', help: string) =>
     readCounter(registers, `etcd_network_client_grpc_${direction}_bytes_total`, help, () => grpcTraffic[`${direction}Bytes`]);
   traffic('sent', 'Bytes in gRPC responses.');
   traffic('received', 'Bytes in gRPC requests.');
+
   const count = (name: string, help: string) => new Counter({ name, help, registers });
   const seconds = (name: string, help: string, first: number) =>
     new Histogram({ name, help, registers, buckets: Array.from({ length: 13 }, (_, i) => first * 2 ** i) });
@@ -44,6 +46,7 @@ export function registerServerMetrics(metrics: Metrics, member: Member<MvccStore
   readGauge(registers, 'etcd_debugging_mvcc_watch_stream_total', 'Open watch streams.', () =>
     calls.inFlight('etcdserverpb.Watch/Watch'),
   );
+
   return {
     calls,
     grpcTraffic,
@@ -135,12 +138,14 @@ function registerStore(registers: Registers, store: MvccStore): void {
     ],
   ];
   for (const [name, help, read] of gauges) readGauge(registers, name, help, read);
+
   for (const prefix of ['etcd_mvcc', 'etcd_debugging_mvcc']) {
     readCounter(registers, `${prefix}_range_total`, 'Range operations served.', () => counts.ranges);
     readCounter(registers, `${prefix}_put_total`, 'Put operations applied.', () => counts.puts);
     readCounter(registers, `${prefix}_delete_total`, 'Delete operations applied.', () => counts.deletes);
     readCounter(registers, `${prefix}_txn_total`, 'Transactions executed.', () => counts.txns);
   }
+
   const counters: readonly (readonly [name: string, help: string, read: Read])[] = [
     ['etcd_debugging_mvcc_events_total', 'Events delivered to watches.', () => counts.events],
     ['etcd_debugging_mvcc_db_compaction_keys_total', 'Key versions that compaction has removed.', () => counts.scrubbed],

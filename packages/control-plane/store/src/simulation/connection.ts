@@ -27,6 +27,7 @@ export function request<T>(
         reject(new StoreError('unavailable', 'connection refused'));
         return;
       }
+
       const forget = member.onDeath(() => queue.after(travelMs(), lost));
       const answer = (settle: () => void) => {
         forget();

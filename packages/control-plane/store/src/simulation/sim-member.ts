@@ -186,11 +186,13 @@ export class SimMember {
     const { host, address, name } = this;
     const log = this.recorder.logger(name);
     const { clock } = host;
+
     const request = withKnownMembers(this.#options.request, this.membersFile);
     const fetch: FetchPeer = (url, method) => this.#fetch(url, method);
     const { storage, restored, machine, reserve, records } = await this.#openDisk(request, plant.fetch?.(fetch) ?? fetch);
     this.#onForced?.(storage.applied.index);
     this.#onForced = undefined;
+
     const { recorder } = this;
     const { memberId: id, clusterId } = storage.identity;
     storage.wal.segmentBytes = segmentBytes;
@@ -200,6 +202,7 @@ export class SimMember {
       { id, electionTicks, heartbeatTicks: 1, random: own, restored: plant.restored?.(restored) ?? restored, limits },
       recorder.raft,
     );
+
     const pages = memberEndpoints(() => node, true);
     const node: MemberNode<MvccStore> = new MemberNode({
       ...settings,
@@ -220,12 +223,14 @@ export class SimMember {
       ask: ({ peerUrls }, path) => fetch(`${peerUrls[0]}${path}`),
       onFatal: (error) => this.#died(error),
     });
+
     node.onMembersChanged = () => {
       if (node.raftStatus().conf.voters.length > 0) this.membersFile = describeCluster(node);
     };
     node.onLeadership(({ leading }) => {
       if (leading) recorder.lastElectionMs = queue.nowMs;
     });
+
     const { lessor } = startLeaseClock(node, clock, log, {
       promotionMarginMs: electionMs,
       checkpointIntervalMs: leaseCheckpointIntervalMs,
@@ -251,6 +256,7 @@ export class SimMember {
       quotaBytes: 0,
       watchProgressMs: 700,
     });
+
     plant.assembled?.({ member: this, node, raft, machine, service, lessor });
     this.#observe(machine);
     await node.start();

@@ -112,6 +112,7 @@ async function run({ queue, random, recorder, cluster, durationMs, scenario, fau
       if (recorder.failure !== undefined) throw recorder.failure;
     }
   };
+
   cluster.start();
   await advance(1_000);
   abandonLease({ queue, random, cluster });
@@ -121,11 +122,13 @@ async function run({ queue, random, recorder, cluster, durationMs, scenario, fau
     operator.imageDisk();
     await advance(1_000);
   }
+
   const nemesis = new Nemesis(queue, random, storeFaults({ queue, random, cluster, recorder, operator }, scenario, faults), {
     minMs: 50,
     maxMs: 700,
   });
   await advance(durationMs);
+
   nemesis.stop();
   recorder.note('nemesis', 'mends everything');
   healFaults(cluster);
@@ -139,6 +142,7 @@ async function run({ queue, random, recorder, cluster, durationMs, scenario, fau
       operator.rejoinStopped(true);
     }
   }
+
   workload.settle();
   await writeOne({ queue, random, cluster });
   await advance(recoveryMs);
@@ -212,16 +216,19 @@ function check(
     checkKv(history, operations);
     for (const watch of watches) checkWatch(history.model, watch);
   }
+
   const { commands, operations, watches } = recorder;
   const history = new CommittedHistory(commands);
   checkKv(history, operations);
   for (const watch of watches) checkWatch(history.model, watch);
   for (const watch of watches) checkWatchComplete(history.model, watch);
+
   // A leader without a majority sends heartbeats for up to two election timeouts, and a minority counts that time.
   const unnoticedMs = (2.6 * electionMs) / clockRates.min;
   const noticed = outages.map(({ fromMs, toMs }) => ({ fromMs: fromMs + unnoticedMs, toMs }));
   const leaseLimits = { clockRateMin: clockRates.min, clockRateMax: clockRates.max, graceMs: 2_500 };
   checkLeases(commands, healthySinceMs, queue.nowMs, leaseLimits, noticed);
+
   return {
     commands: commands.length,
     operations: operations.length,

@@ -37,6 +37,7 @@ export async function extractSnapshot(dataDir: string, path: string): Promise<Me
   if (!pathExists(walDir)) throw noData;
   const segments = readdirSync(walDir).filter((name) => name.endsWith('.wal'));
   const writtenMs = Math.max(...segments.map((name) => statSync(join(walDir, name)).mtimeMs));
+
   const database = await openDatabase(dataDir, silentLogger);
   try {
     const files = nodeFiles(walDir);
@@ -49,10 +50,12 @@ export async function extractSnapshot(dataDir: string, path: string): Promise<Me
     await storage.wal.close();
     const { index, term } = restored.entries.at(-1) ?? restored.logStart;
     if (restored.conf.voters.length === 0 || (index <= 1 && storage.identity.origin !== 'restored')) throw noData;
+
     const store = await MvccStore.open(storage.state, { defer: (work) => void setImmediate(work) });
     for (const entry of restored.entries) if (entry.index > restored.applied) applyCommand(store, entry);
     const members = storage.membership.list();
     await writeSnapshotFile(path, (await encodeState(store, { ...storage.identity, applied: { index, term }, members })).blobs);
+
     return {
       revision: store.revision,
       term,

@@ -37,8 +37,10 @@ export async function sendSnapshot(
 ): Promise<void> {
   const { index, term, generation } = source;
   const send = (frame: string | Uint8Array) => withinStall(stream.send(frame), clock);
+
   const header: Header = { index, term, membership: Buffer.from(source.membership).toString() };
   await send(JSON.stringify(header));
+
   const range = { from: stateKey(generation), to: stateKey(generation + 1) };
   let chunk = new FrameWriter();
   let bytes = 0;
@@ -54,6 +56,7 @@ export async function sendSnapshot(
     }
   }
   if (bytes > 0) await send(chunk.finish());
+
   await send('end');
   const answer = await withinStall(stream.receive(), clock);
   if (answer === undefined) throw new Error('the receiver closed the snapshot stream');

@@ -70,6 +70,7 @@ export async function serveForTest(
     metrics: createMetrics(),
     tracer: options.tracer,
   });
+
   const { port } = server.addresses[0]!;
   const metricsUrl = `http://127.0.0.1:${server.addresses[1]?.port}`;
   const url = `${scheme}://127.0.0.1:${port}`;

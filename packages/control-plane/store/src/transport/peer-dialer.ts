@@ -47,6 +47,7 @@ export function dialPeer(
     maxPayload: peerFrameBytesMax,
     ...(tls?.current() ?? {}),
   });
+
   return new Promise((resolve, reject) => {
     socket.once('upgrade', ({ headers }) => socket.once('open', () => resolve({ socket, readsHellos: helloHeader in headers })));
     socket.once('error', reject);

@@ -59,6 +59,7 @@ export async function dial(url: URL, options: DialOptions): Promise<Socket> {
     const expire = () => deadline.abort(connectTimeoutError({ host: urlHost(url), port: portOf(url) }));
     const timeoutMs = route.timeoutMs ?? options.timeoutMs ?? defaults.timeoutMs;
     const extensionMs = slowHandshakes?.extensionMs(url) ?? 0;
+
     let socket: Socket | undefined;
     let isExtended = false;
     let cancel = clock.after(timeoutMs, () => {
@@ -66,6 +67,7 @@ export async function dial(url: URL, options: DialOptions): Promise<Socket> {
       if (isExtended) cancel = clock.after(extensionMs, expire);
       else expire();
     });
+
     try {
       socket = await follow(route, url, options, deadline.signal).catch((error: unknown) => void failures.push(error));
       if (socket === undefined) continue;

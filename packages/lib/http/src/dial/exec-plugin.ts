@@ -123,6 +123,7 @@ function run(config: ExecConfig, clock: Clock, signal: AbortSignal): Promise<str
   const { apiVersion, command, args, interactiveMode, installHint, cluster } = config;
   const interactive = interactiveMode !== 'Never' && isatty(0);
   if (interactiveMode === 'Always' && !interactive) throw new Error('is interactive, but standard input is not a terminal');
+
   const info = JSON.stringify({ kind: 'ExecCredential', apiVersion, spec: { interactive, cluster } });
   const child = spawn(command, args, {
     env: { ...process.env, ...config.env, KUBERNETES_EXEC_INFO: info },
@@ -131,6 +132,7 @@ function run(config: ExecConfig, clock: Clock, signal: AbortSignal): Promise<str
     killSignal: 'SIGKILL',
     signal,
   });
+
   let [stdout, stderr] = ['', ''];
   let cancelTimeout = () => {};
   return new Promise<string>((resolve, reject) => {
@@ -140,6 +142,7 @@ function run(config: ExecConfig, clock: Clock, signal: AbortSignal): Promise<str
       reject(new Error([why, stderr.trim()].filter(Boolean).join(': ')));
     };
     if (!interactive) cancelTimeout = clock.after(timeoutMs, () => fail(`did not finish within ${timeoutMs / 1_000} s`));
+
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       stdout += text;
       if (stdout.length > outputCharsMax) fail('printed too much output');
@@ -147,6 +150,7 @@ function run(config: ExecConfig, clock: Clock, signal: AbortSignal): Promise<str
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       stderr = (stderr + text).slice(-stderrCharsMax);
     });
+
     child.once('error', ({ code }: NodeJS.ErrnoException) =>
       fail(
         code === 'ENOENT' ? `not found; ${installHint?.trim() ?? 'install it, or correct the kubeconfig'}` : `failed (${code})`,

@@ -48,6 +48,7 @@ function readAndWrite(check: Check): void {
     const second = await kv.put({ key: bytes('/a/1'), value: bytes('two'), prevKv: true });
     assert.equal(second.revision, first.revision + 1);
     assert.equal(text(second.prevKv?.value ?? bytes('')), 'one');
+
     await kv.put({ key: bytes('/a/2'), value: bytes('') });
     const { kvs, count, more, revision } = await kv.range({ ...under('/a/'), limit: 1 });
     assert.deepEqual({ count, more, revision }, { count: 2, more: true, revision: first.revision + 2 });
@@ -55,12 +56,15 @@ function readAndWrite(check: Check): void {
     assert.deepEqual([text(key), text(value)], ['/a/1', 'two']);
     const { createRevision, modRevision, version, lease } = numbers;
     assert.deepEqual([createRevision, modRevision, version, lease], [first.revision, second.revision, 2, 0n]);
+
     const past = await kv.range({ key: bytes('/a/1'), revision: first.revision });
     assert.equal(text(past.kvs[0]?.value ?? bytes('')), 'one');
+
     const deleted = await kv.deleteRange({ ...under('/a/'), prevKv: true });
     assert.deepEqual([deleted.deleted, deleted.prevKvs.length], [2, 2]);
     assert.equal((await kv.range(all)).count, 0);
   });
+
   check('a range applies its sort, limit, revision filter and countOnly options', async (kv) => {
     for (const [key, value] of [
       ['c', '1'],
@@ -69,6 +73,7 @@ function readAndWrite(check: Check): void {
     ] as const) {
       await kv.put({ key: bytes(key), value: bytes(value) });
     }
+
     const keys = async (options: object) => (await kv.range({ ...all, ...options })).kvs.map(({ key }) => text(key)).join('');
     assert.equal(await keys({}), 'abc');
     assert.equal(await keys({ sortTarget: 'mod', sortOrder: 'descend' }), 'bac');
@@ -79,6 +84,7 @@ function readAndWrite(check: Check): void {
     const { kvs } = await kv.range({ ...all, keysOnly: true });
     assert(kvs.every(({ value }) => value.length === 0));
   });
+
   check('stores binary keys and a 1 MB value unchanged', async (kv) => {
     const key = Uint8Array.from({ length: 256 }, (_, i) => i);
     const value = Uint8Array.from({ length: 1_000_000 }, (_, i) => i % 251);
@@ -87,11 +93,13 @@ function readAndWrite(check: Check): void {
     assert.deepEqual(kvs[0]?.key, key);
     assert(Buffer.from(kvs[0]?.value ?? bytes('')).equals(value));
   });
+
   check('concurrent requests each get their own response', async (kv) => {
     await Promise.all(Array.from({ length: 500 }, (_, i) => kv.put({ key: bytes(`k${i}`), value: bytes(`v${i}`) })));
     const answers = await Promise.all(Array.from({ length: 500 }, (_, i) => kv.range({ key: bytes(`k${i}`) })));
     for (const [i, { kvs }] of answers.entries()) assert.equal(text(kvs[0]?.value ?? bytes('')), `v${i}`);
   });
+
   check('reports the member status', async (kv) => {
     await kv.put({ key: bytes('a'), value: bytes('1') });
     const status = await kv.status();
@@ -117,6 +125,7 @@ function transactions(check: Check): void {
     assert(seen !== undefined && 'range' in seen);
     assert.equal(seen.range.kvs[0]?.modRevision, revision + 1);
   });
+
   check('a nested transaction writes all its keys at one revision', async (kv) => {
     const response = await kv.txn({
       compare: [{ key: bytes('a'), result: 'equal', target: { version: 0 } }],
@@ -139,6 +148,7 @@ function transactions(check: Check): void {
       [2, 2],
     );
   });
+
   check('a read-only transaction does not advance the revision', async (kv) => {
     await kv.put({ key: bytes('a'), value: bytes('1') });
     const target = { value: bytes('1') };
@@ -153,6 +163,7 @@ function refusals(check: Check): void {
     await kv.put({ key: bytes('a'), value: bytes('1') });
     await kv.put({ key: bytes('a'), value: bytes('2') });
     await kv.compact(3);
+
     const compacted = 'etcdserver: mvcc: required revision has been compacted';
     await assert.rejects(kv.range({ key: bytes('a'), revision: 2 }), {
       code: 'compacted',
@@ -163,10 +174,12 @@ function refusals(check: Check): void {
     await assert.rejects(kv.compact(99), { code: 'future-revision' });
     const future = 'etcdserver: mvcc: required revision is a future revision';
     await assert.rejects(kv.range({ key: bytes('a'), revision: 99 }), { code: 'future-revision', message: future });
+
     const empty = { code: 'invalid', message: 'etcdserver: key is not provided' };
     await assert.rejects(kv.put({ key: bytes(''), value: bytes('1') }), empty);
     await assert.rejects(kv.range({ key: bytes('') }), empty);
     await assert.rejects(kv.deleteRange({ key: bytes('') }), empty);
+
     const lost = { code: 'lease-not-found', message: 'etcdserver: requested lease not found' };
     await assert.rejects(kv.put({ key: bytes('a'), value: bytes('1'), lease: 42n }), lost);
     const put = { put: { key: bytes('a'), value: bytes('1') } };
@@ -174,6 +187,7 @@ function refusals(check: Check): void {
     await assert.rejects(kv.txn({ compare: [], success: [put, put], failure: [] }), duplicate);
     assert.equal((await kv.range(all)).revision, 3);
   });
+
   check('an aborted request rejects with the signal’s reason', async (kv) => {
     await kv.range(all);
     const reason = new Error('not wanted any more');
@@ -219,6 +233,7 @@ function watches(check: Check): void {
     assert.equal(text(responses[1]?.events[1]?.prevKv?.value ?? bytes('')), '1');
     watch.cancel();
   });
+
   check('a watch replays history and continues with live events', async (kv) => {
     for (let i = 0; i < 1_200; i++) await kv.put({ key: bytes(`k${i % 7}`), value: bytes(String(i)) });
     const watch = kv.watch({ ...all, startRevision: 2 });
@@ -231,6 +246,7 @@ function watches(check: Check): void {
     );
     watch.cancel();
   });
+
   check('a watch delivers all events to a consumer that starts reading late', async (kv) => {
     const watch = kv.watch(all);
     await watch.created;
@@ -245,6 +261,7 @@ function watches(check: Check): void {
     );
     watch.cancel();
   });
+
   check('watch filters omit events by type', async (kv) => {
     const watch = kv.watch({ ...all, filters: ['noput'] });
     await watch.created;
@@ -253,6 +270,7 @@ function watches(check: Check): void {
     assert.deepEqual((await take(watch, 1)).map(describeEvents), [['delete a']]);
     watch.cancel();
   });
+
   check('a progress notification reports the revision of an idle watch', async (kv) => {
     const watch = kv.watch(under('/quiet/'));
     await watch.created;
@@ -262,6 +280,7 @@ function watches(check: Check): void {
     assert.deepEqual([mark?.events, mark?.revision], [[], revision]);
     watch.cancel();
   });
+
   check('a watch from a compacted revision throws', async (kv) => {
     for (const value of ['1', '2', '3']) await kv.put({ key: bytes('a'), value: bytes(value) });
     await kv.compact(4);

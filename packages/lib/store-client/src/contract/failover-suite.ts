@@ -77,6 +77,7 @@ function brokenWatches(check: Stage): void {
     assert.deepEqual(await revisions, consecutive(first, count));
     assert.equal((await kv.range({ key })).kvs[0]?.version, count);
   });
+
   check('a watch resumes after all members were unreachable', async ({ kv, witness, relays }) => {
     const watch = kv.watch({ key });
     const first = (await watch.created) + 1;
@@ -88,6 +89,7 @@ function brokenWatches(check: Stage): void {
     await witness.put({ key, value });
     assert.deepEqual(await takeRevisions(watch, 21), consecutive(first + 1, 21));
   });
+
   check('a watch fails if its revision is compacted while it is disconnected', async ({ kv, witness, relays }) => {
     const watch = kv.watch({ key });
     await watch.created;
@@ -98,6 +100,7 @@ function brokenWatches(check: Stage): void {
     up(relays);
     await assert.rejects(take(watch, 1), { code: 'compacted', compactRevision: revision });
   });
+
   check('a progress request during a disconnect is served after reconnecting', async ({ kv, witness, relays }) => {
     const watch = kv.watch({ key });
     await watch.created;
@@ -121,6 +124,7 @@ function brokenRequests(check: Stage): void {
     await write;
     assert.equal((await witness.range({ key })).kvs[0]?.version, 1);
   });
+
   check('a write whose response is lost has an unknown outcome and is not retried', async ({ kv, witness, relays }) => {
     await kv.put({ key, value: bytes('before') });
     const watch = witness.watch({ key });
@@ -135,6 +139,7 @@ function brokenRequests(check: Stage): void {
     const { kvs } = await kv.range({ key });
     assert.deepEqual([kvs[0]?.version, text(kvs[0]?.value ?? bytes(''))], [2, 'after']);
   });
+
   check('a read whose response is lost is retried', async ({ kv, relays }) => {
     await kv.put({ key, value });
     for (const relay of relays) relay.holdAnswers();
@@ -143,6 +148,7 @@ function brokenRequests(check: Stage): void {
     up(relays);
     assert.equal((await read).count, 1);
   });
+
   check('aborting ends a request at once, whether it was sent or not', async ({ kv, relays }) => {
     await kv.range({ key });
     for (const relay of relays) relay.holdAnswers();
@@ -151,6 +157,7 @@ function brokenRequests(check: Stage): void {
     const sent = [kv.put({ key, value }, abort.signal), kv.range({ key }, abort.signal)];
     abort.abort(reason);
     for (const request of sent) await assert.rejects(request, reason);
+
     down(relays);
     const later = new AbortController();
     const waiting = [kv.put({ key, value }, later.signal), kv.range({ key }, later.signal)];

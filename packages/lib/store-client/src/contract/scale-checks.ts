@@ -21,6 +21,7 @@ export function scale(check: Check): void {
     assert.deepEqual([kvs.length, count, more], [keysMany, keysMany, false]);
     for (const [i, { key, value }] of kvs.entries()) assert.deepEqual([text(key), text(value)], [name(i), String(i)]);
   });
+
   check('many watches each see their own keys', async (kv) => {
     const watches = consecutive(0, watchesMany).map((i) => kv.watch({ key: bytes(`w${i}`) }));
     await Promise.all(watches.map(({ created }) => created));
@@ -33,6 +34,7 @@ export function scale(check: Check): void {
     );
     for (const watch of watches) watch.cancel();
   });
+
   check('a watch that is not read delays no other', async (kv) => {
     const unread = kv.watch(under('/big/'));
     const read = kv.watch(under('/small/'));
@@ -52,12 +54,14 @@ export function scale(check: Check): void {
     unread.cancel();
     read.cancel();
   });
+
   check('progress is never told ahead of an event', async (kv) => {
     const started = await kv.put({ key: bytes('/x/0'), value: bytes('0') });
     const watches = ['/x/', '/y/', '/z/'].map((prefix) => ({
       prefix,
       watch: kv.watch({ ...under(prefix), startRevision: started.revision }),
     }));
+
     const written = new Map<string, number[]>(watches.map(({ prefix }) => [prefix, prefix === '/x/' ? [started.revision] : []]));
     let last = started.revision;
     let writing = true;
@@ -68,12 +72,14 @@ export function scale(check: Check): void {
         last = Math.max(last, revision);
       }
     };
+
     const followers = watches.map(async ({ prefix, watch }) => {
       const marks = await follow(watch, () => (writing ? undefined : last));
       return { prefix, ...marks };
     });
     await Promise.all([write('/x/', 1), write('/y/', 30)]);
     writing = false;
+
     for (const { prefix, seen, marks } of await Promise.all(followers)) {
       assert.deepEqual(seen, written.get(prefix), `${prefix}: every event, once`);
       for (const { revision, seenBefore } of marks) {
@@ -82,6 +88,7 @@ export function scale(check: Check): void {
       }
     }
   });
+
   check('progress of everything is told too', async (kv) => {
     const { revision } = await kv.put({ key: bytes('a'), value: bytes('1') });
     const watch = kv.watch({ ...all, startRevision: revision + 1 });

@@ -76,6 +76,7 @@ interface AccessQuery {
 function accessQueryOf({ metadata, spec }: SubmittedReview, user: UserInfo, scope: Scope): AccessQuery {
   const resource = isRecord(spec['resourceAttributes']) ? spec['resourceAttributes'] : undefined;
   const nonResource = isRecord(spec['nonResourceAttributes']) ? spec['nonResourceAttributes'] : undefined;
+
   const problems = [
     ...attributesProblems(resource, nonResource),
     ...(scope.self || user.username !== '' || user.groups.length > 0
@@ -87,6 +88,7 @@ function accessQueryOf({ metadata, spec }: SubmittedReview, user: UserInfo, scop
   ];
   // Leave the kind empty to match Kubernetes' error message.
   if (problems.length > 0) throw statusErrors.invalid({ group, kind: '' }, '', problems);
+
   const source: Record<string, unknown> = resource ?? nonResource ?? {};
   const { fieldSelector, labelSelector, ignored } = readSelectors(source);
   const attributes = {

@@ -47,6 +47,7 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
       if (!over) counts.ended(code);
       over = true;
     };
+
     counts.started++;
     const session = open(
       call,
@@ -70,6 +71,7 @@ function countedStream(open: StreamOperation, counts: CallCounts): StreamOperati
       },
       clock,
     );
+
     return {
       request(message) {
         counts.received++;

@@ -51,6 +51,7 @@ class Server implements GrpcServer {
       socket.destroy();
       return;
     }
+
     const { clock, log, service } = this.#shared;
     const { grpcTraffic } = service.metrics;
     const output = new SocketOutput(socket, this.#turns);
@@ -62,6 +63,7 @@ class Server implements GrpcServer {
       onError: (error) => log.debug({ err: error, peer: socket.remoteAddress }, 'HTTP/2 protocol error from client'),
     });
     this.#connections.set(socket, connection);
+
     socket.on('data', (chunk: Buffer) => {
       grpcTraffic.receivedBytes += chunk.length;
       connection.receive(chunk);

@@ -20,6 +20,7 @@ export function clientCertificateAuthenticator(
   const known = (socket: Socket) => {
     const found = users.get(socket);
     if (found !== undefined) return found;
+
     const certificate = peerCertificate(socket);
     if (certificate === 'none') return undefined;
     if (certificate === 'invalid' || certificate.commonName === '') throw statusErrors.unauthorized();
@@ -27,17 +28,20 @@ export function clientCertificateAuthenticator(
     users.set(socket, identity);
     return identity;
   };
+
   return {
     name: 'x509',
     authenticate(exchange) {
       const found = known(exchange.request.socket);
       if (found === undefined) return undefined;
+
       // Checked for each request: the CA may be removed from the file while the connection lasts.
       if (found.isRevoked()) throw statusErrors.unauthorized();
       const remainingMs = found.certificate.notAfterMs - clock.wallMs();
       used(remainingMs / 1_000);
       // Check expiry on every request, because a connection may outlive its certificate.
       if (remainingMs < 0) throw statusErrors.unauthorized();
+
       exchange.isRevoked = found.isRevoked;
       return found.user;
     },

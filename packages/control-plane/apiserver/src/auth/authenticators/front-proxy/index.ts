@@ -35,6 +35,7 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
     group: lower(options.groupHeaders),
     extra: lower(options.extraHeaderPrefixes),
   };
+
   const userOf = (exchange: Exchange): UserInfo | undefined => {
     const { request } = exchange;
     const certificate = peerCertificate(request.socket);
@@ -44,9 +45,11 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
     if (options.allowedNames.length > 0 && !options.allowedNames.includes(certificate.commonName)) {
       throw statusErrors.unauthorized();
     }
+
     const username = firstValueOf(request, headers.username);
     if (username === '') return undefined;
     exchange.isRevoked = () => !isProxy(certificate);
+
     const uid = firstValueOf(request, headers.uid);
     const groups = valuesOf(request, headers.group);
     return {
@@ -56,6 +59,7 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
       extra: extraOf(request, headers.extra),
     };
   };
+
   return {
     name: 'front-proxy',
     authenticate(exchange) {

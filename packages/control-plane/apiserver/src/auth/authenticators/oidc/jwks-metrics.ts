@@ -44,10 +44,12 @@ function register(registry: Metrics['registry']): JwksMetrics {
   const keySets = gauge('key_set_info', "The hash of an issuer's last fetched key set.", 'hash');
   /** The hash of each observed issuer's key set; empty until a fetch succeeds. */
   const hashes = new Map<string, string>();
+
   return {
     observe(issuerUrl, keySet, atMs) {
       const labels = labelsOf(issuerUrl);
       times.set({ ...labels, result: keySet === undefined ? 'failure' : 'success' }, Math.floor(atMs / 1_000));
+
       const lastHash = hashes.get(issuerUrl) ?? '';
       const hash = keySet === undefined ? lastHash : hashOf(keySet);
       hashes.set(issuerUrl, hash);
@@ -55,6 +57,7 @@ function register(registry: Metrics['registry']): JwksMetrics {
       keySets.remove({ ...labels, hash: lastHash });
       keySets.set({ ...labels, hash }, 1);
     },
+
     retain(issuerUrls) {
       for (const [issuerUrl, hash] of hashes) {
         if (issuerUrls.includes(issuerUrl)) continue;

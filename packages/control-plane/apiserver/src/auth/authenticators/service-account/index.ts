@@ -33,11 +33,13 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
       const issuer = unverifiedPart(token, 'payload')?.['iss'];
       if (typeof issuer !== 'string') return undefined;
       if (issuer !== legacyIssuer && !options.issuers.includes(issuer)) return undefined;
+
       const verified = await verifySignature(token, keysFor(token, options.keys()));
       if (verified === undefined) return undefined;
       const { payload, keyId } = verified;
       const nowMs = options.clock.wallMs();
       checkTimes(payload, nowMs);
+
       // `--service-account-issuer` may name the legacy issuer, so the claims decide the token's type.
       const isBound = options.issuers.includes(issuer) && 'kubernetes.io' in payload;
       const isLegacy = issuer === legacyIssuer && !isBound;
@@ -45,6 +47,7 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
       const addressed = isLegacy ? options.audiences : [payload.aud ?? []].flat();
       const audiences = commonAudiences(addressed, wanted.length === 0 ? options.audiences : wanted);
       const identity = await (isLegacy ? legacyIdentity(token, payload, options) : boundIdentity(payload, options, nowMs));
+
       const isRevoked = async () => {
         if (!options.keys().some(({ id }) => id === keyId)) return true;
         const claims = isLegacy ? undefined : readClaims(payload);

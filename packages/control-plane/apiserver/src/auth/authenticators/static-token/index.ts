@@ -25,9 +25,11 @@ export function staticTokenAuthenticator(
       log.warn({ path, line: index + 1 }, 'ignoring a line with an empty token');
       continue;
     }
+
     const problem = `${path}:${index + 1}: want at least three columns: token, user name, user uid`;
     if (username === '') throw new ConfigError(problem);
     if (uid === undefined && !line.trimEnd().endsWith(',')) reportNonportable(problem);
+
     const key = digest(token);
     if (users.has(key)) log.warn({ path, line: index + 1 }, 'duplicate token; the last line counts');
     const named = groups
@@ -36,6 +38,7 @@ export function staticTokenAuthenticator(
       .filter((group) => group !== '');
     users.set(key, { username, uid: uid ?? '', groups: withAuthenticatedGroup(username, named), extra: {} });
   }
+
   return {
     name: 'tokenfile',
     authenticateToken(token) {

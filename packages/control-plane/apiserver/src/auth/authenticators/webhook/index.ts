@@ -15,14 +15,17 @@ export function webhookAuthenticator(client: ReviewClient, apiAudiences: readonl
         log.error({ error: errorMessage(error) }, 'the authentication webhook failed');
         throw new TokenRejectedError(errorMessage(error));
       });
+
       const reason = text(status['error']);
       if (status['authenticated'] !== true && reason !== '') throw new TokenRejectedError(reason);
       const user = status['user'];
       if (status['authenticated'] !== true || !isRecord(user) || text(user['username']) === '') return undefined;
+
       // If the webhook returns no audiences, the token is valid for those of the API server.
       const reported = texts(status['audiences']);
       const audiences = (reported.length === 0 ? apiAudiences : reported).filter((audience) => wanted.includes(audience));
       if (audiences.length === 0 && wanted.length > 0) return undefined;
+
       const extra = Object.entries(isRecord(user['extra']) ? user['extra'] : {});
       return {
         audiences,

@@ -21,6 +21,7 @@ export function rbacAuthorizer(policy: PolicyIndex): Authorizer {
       }
       return { verdict: 'no-opinion', reason: missing === undefined ? '' : `RBAC: ${reasonsOf(missing)}` };
     },
+
     rulesFor(user: UserInfo, namespace: string): RuleSet {
       const rules: PolicyRule[] = [];
       const missing: string[] = [];

@@ -35,11 +35,13 @@ export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, l
     kind: 'SubjectAccessReview',
     ttlMs: (status) => (status['allowed'] === true ? webhook.authorizedTtlMs : webhook.unauthorizedTtlMs),
   });
+
   return {
     name: 'Webhook',
     async authorize(attributes) {
       try {
         if (!matchesConditions(webhook.matchConditions ?? [], attributes)) return noOpinion;
+
         const { allowed, denied, reason } = await client.review(specOf(attributes, webhook.version));
         if (denied === true && allowed === true)
           return {
