@@ -33,7 +33,7 @@ function nameMatches(allowed: readonly string[] | undefined, name: string): bool
 export function pathMatches(allowed: readonly string[] | undefined, path: string): boolean {
   if (allowed === undefined) return false;
   for (const pattern of allowed) {
-    if (pattern === '*' || pattern === path) return true;
+    if (pattern === path) return true;
     if (pattern.endsWith('*') && path.startsWith(withoutTrailingStars(pattern))) return true;
   }
   return false;
