@@ -124,6 +124,7 @@ test('a returning user of the impersonate verb skips the constrained checks, but
   // safe cast: the fake has every field that is read
   const run = () => impersonate(exchange as unknown as Exchange, authorizer, true);
   await run();
+  await impersonate(exchange as unknown as Exchange, authorizer, true, agent);
   verbs.length = 0;
   await run();
   assert.deepEqual(verbs, ['impersonate']);
@@ -200,4 +201,9 @@ test('a wildcard permission applies only to four or more values of its own resou
 test('an extra needs a lowercase key, and its value may be the name of any group', async () => {
   assert.ok(await asAliceWith({ 'extra-a.io%2fb': ['system:masters'] }, 'userextras/a.io/b.authn system:masters'));
   await assert.rejects(asAliceWith({ 'extra-a.io%2f%42': ['c'] }, 'userextras/a.io/B.authn c'), /non-lowercase key/);
+});
+
+test('a constrained permission takes precedence over the impersonate verb', async () => {
+  const result = await listPods(deputy, alice, [...asAlice, 'impersonate users alice']);
+  assert.equal(result?.constraint, 'impersonate:user-info');
 });

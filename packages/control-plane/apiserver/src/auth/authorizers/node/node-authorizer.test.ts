@@ -209,3 +209,13 @@ test("a replaced machine is denied its node's objects, except for reading the No
     assert.deepEqual(verdicts(request), ['deny', 'allow', 'allow']);
   for (const request of ['get nodes n1', 'list services']) assert.deepEqual(verdicts(request), ['allow', 'allow', 'allow']);
 });
+
+test('a node keeps nothing of a pod whose successor on that node shares no reference with it', () => {
+  const { graph, whoMay } = newCluster();
+  for (const serviceAccountName of ['old', 'new'])
+    graph.setPod({ metadata: { namespace: 'shop', name: 'job' }, spec: { nodeName: 'n1', serviceAccountName } } as Loose);
+  assert.deepEqual(
+    [whoMay('create serviceaccounts/token shop/old'), whoMay('create serviceaccounts/token shop/new')],
+    [[], ['n1']],
+  );
+});
