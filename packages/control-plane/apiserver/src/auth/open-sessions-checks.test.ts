@@ -75,6 +75,6 @@ test('a slow check is not started twice, and does not close a request that has c
   assert.equal(checks.length, 1);
 
   complete();
-  checks[0](true);
+  checks[0]?.(true);
   assert.deepEqual(await closedByNextCheck(), []);
 });

@@ -9,7 +9,7 @@ const clock = new ManualClock(Date.parse('2030-05-01T12:00:00Z'));
 async function userOf({ token = `join42.${password}`, fields = {}, secret = {} }) {
   const values = { 'token-id': 'join42', 'token-secret': password, 'usage-bootstrap-authentication': 'true', ...fields };
   const data = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, btoa(value)]));
-  const stored = { metadata: {}, type: 'bootstrap.kubernetes.io/token', data, ...secret };
+  const stored = { apiVersion: 'v1', kind: 'Secret', metadata: {}, type: 'bootstrap.kubernetes.io/token', data, ...secret };
   const find = async (name: string) => (name === 'bootstrap-token-join42' ? stored : undefined);
   return (await bootstrapTokenAuthenticator({ clock, secret: find }).authenticateToken(token, []))?.user;
 }

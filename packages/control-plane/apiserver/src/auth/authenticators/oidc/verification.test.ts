@@ -9,7 +9,8 @@ import type { Loose } from '../../../testing/registries.js';
 import { type OidcOptions, oidcAuthenticator } from './index.js';
 import { withoutAccountTokens } from './without-account-tokens.js';
 
-const [first, second] = ['first', 'second'].map((id) => new JwtSigner(id));
+const first = new JwtSigner('first');
+const second = new JwtSigner('second');
 const keySetOf = (...signers: JwtSigner[]) => ({
   keys: signers.map(({ id, key }) => ({ ...key.export({ format: 'jwk' }), kid: id })),
 });

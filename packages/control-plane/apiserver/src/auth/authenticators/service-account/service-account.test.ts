@@ -6,7 +6,9 @@ import type { Loose } from '../../../testing/registries.js';
 import { serviceAccountAuthenticator } from './index.js';
 import { legacyIssuer } from './legacy.js';
 
-const [oldKey, key, foreignKey] = ['old', 'current', 'foreign'].map((id) => new JwtSigner(id));
+const oldKey = new JwtSigner('old');
+const key = new JwtSigner('current');
+const foreignKey = new JwtSigner('foreign');
 const issuer = 'https://cluster.invalid';
 const sub = 'system:serviceaccount:shop:web';
 const nowSeconds = 1_800_000_000;

@@ -194,11 +194,13 @@ test('a Secret reference without a namespace does not grant that name in every n
 
 test("a replaced machine is denied its node's objects, except for reading the Node", () => {
   const { machines, decide } = newCluster();
-  const [former, current] = [1_000, 2_000].map((joinedMs) => ({
+  const joinedAt = (joinedMs: number) => ({
     ...kubelet('n1'),
     uid: machineId(joinedMs, 'ab'),
     extra: { [credentialIdKey]: ['X509SHA256=00'] },
-  }));
+  });
+  const former = joinedAt(1_000);
+  const current = joinedAt(2_000);
   assert.equal(decide('get secrets shop/web', former).verdict, 'allow');
 
   const annotations = { [machineIdAnnotation]: current.uid };

@@ -17,7 +17,7 @@ function newPolicy() {
 
   const bind = (key: string, role: string, subjects: StoredBinding['subjects'] = [{ kind: 'User', name: 'ann' }]) => {
     const [name, namespace] = key.split('/').reverse();
-    const [kind, roleName] = role.split(' ');
+    const [kind = '', roleName = ''] = role.split(' ');
     policy.setBinding({ metadata: { namespace, name }, roleRef: { kind, name: roleName }, subjects });
   };
   const decide = (request: string, user = ann) => authorize(requestBy(user, request)) as Decision;
