@@ -16,6 +16,7 @@ export function proxyWebSocket(upstream: Upstream, request: IncomingMessage, cli
   const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
   const bearer = offered.find((name) => name.startsWith(bearerPrefix));
   const protocols = offered.filter((name) => name !== '' && name !== bearer && name !== plainProtocol);
+
   const { 'sec-websocket-protocol': _, ...headers } = request.headers;
   const outgoing = upstream.open('GET', request.url ?? '/', {
     ...headers,
@@ -28,6 +29,7 @@ export function proxyWebSocket(upstream: Upstream, request: IncomingMessage, cli
   outgoing.setHeader('upgrade', 'websocket');
   client.once('error', () => outgoing.destroy());
   client.once('close', () => outgoing.destroy());
+
   outgoing.once('upgrade', (response, server, first) => {
     const chosen = response.headers['sec-websocket-protocol'] ?? (offered.includes(plainProtocol) ? plainProtocol : undefined);
     const lines = ['Connection: Upgrade', 'Upgrade: websocket'];
@@ -42,6 +44,7 @@ export function proxyWebSocket(upstream: Upstream, request: IncomingMessage, cli
     refuseUpgrade(client, response);
     response.resume();
   });
+
   outgoing.once('error', () => client.destroy());
   outgoing.end();
 }

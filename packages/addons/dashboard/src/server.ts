@@ -30,6 +30,7 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
   if (secure !== undefined) explainPlainHttp(secure);
   tls?.onChange((next) => secure?.setSecureContext(next));
   const server = secure ?? createServer();
+
   const app = createApp(server, {
     upgrades: true,
     // A pod's host name is a separate origin, on which no route of the dashboard may be reachable.
@@ -55,6 +56,7 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
         .send(status);
     },
   });
+
   // Respond with 405 instead of 404: a catch-all route matches every GET, so an unmatched request has the wrong method.
   app.setNotFoundHandler(() => {
     throw statusErrors.methodNotAllowed();
@@ -63,6 +65,7 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
   for (const url of apiProxyRoutes) app.all(url, (request, reply) => proxyToApi(upstream, request, reply));
   app.register(async (scope) => jsonRoutes(scope, options));
   app.get<{ Params: { '*': string } }>('/*', (request, reply) => page.send(`/${request.params['*']}`, request.headers, reply));
+
   await app.ready();
   await listen(server, port, address);
   return () => {

@@ -28,6 +28,7 @@ export function hostWarnings(state: StateDir, nowMs: number, kubeconfig?: string
   const selected = environment['KUBECONFIG']?.split(delimiter).filter(Boolean) ?? [];
   const saved = ifReadable(() => state.load());
   if (saved === undefined) return kubeconfigWarnings(selected, nowMs);
+
   const copies = [...selected, ...homes(environment).map((home) => join(home, '.kube/config'))].map((path) => resolve(path));
   const { bavail, blocks, bsize, files, ffree } = statfsSync(state.root);
   const disk = { availableBytes: bavail * bsize, capacityBytes: blocks * bsize, inodes: files, inodesFree: ffree };
@@ -35,6 +36,7 @@ export function hostWarnings(state: StateDir, nowMs: number, kubeconfig?: string
     saved.host === undefined
       ? 'Run "flotilla certs renew", which names the cause if it fails.'
       : 'Run "docker compose up -d", or "flotilla certificates" where the CA is.';
+
   return [
     ...unfinishedOperations(state).map((fix) => ({
       reason: 'UnfinishedOperation',

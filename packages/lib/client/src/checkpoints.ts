@@ -63,6 +63,7 @@ export class Checkpoints {
   ): Checkpoint<T> {
     const hash = createHash('sha256').update(selectionKey(type, options)).digest('hex').slice(0, 32);
     const path = join(this.#options.directory, `${type.plural}-${hash}${suffix}`);
+
     let cancelSave: Cancel | undefined;
     let delayMs: number = checkpointLimits.saveDelayMs;
     let isDirty = false;
@@ -81,9 +82,11 @@ export class Checkpoints {
         if (!(await this.#write(path, text))) saveSoon();
       });
     };
+
     const entry = { path, flush };
     this.#open.add(entry);
     this.#sweepLater();
+
     return {
       // Informers that depend on each other must not each wait in turn.
       waitMs: this.#isOffline ? 0 : checkpointLimits.listWaitMs,

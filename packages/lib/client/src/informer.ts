@@ -128,6 +128,7 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
     const { client, type } = this.resource;
     // Metadata is only used to detect changes, of which there are none without the API.
     const checkpoint = this.options.metadataOnly ? undefined : client.checkpoints?.open(type, this.options, () => this.list());
+
     let mayRestore = true;
     const restore = () => {
       const objects = mayRestore && !this.#synced ? checkpoint?.restore() : undefined;
@@ -137,6 +138,7 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
       this.#replace(objects);
     };
     const cancelRestore = checkpoint && client.clock.after(checkpoint.waitMs, restore);
+
     const target: ReflectorTarget<T> = {
       replace: (objects) => {
         this.#isRestored = false;
@@ -155,6 +157,7 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
         this.#resourceVersion = resourceVersion;
       },
     };
+
     const onError = (error: unknown) => {
       if (!this.#synced && hasReason(error, 'Forbidden', 'NotFound')) {
         mayRestore = false;
@@ -163,6 +166,7 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
       restore();
       this.options.onError?.(error);
     };
+
     try {
       await reflect(this.resource, { ...this.options, onError }, target, signal);
     } finally {

@@ -254,6 +254,7 @@ export class Transport {
           if (this.#options.clock.monotonicMs() - startMs >= pingSuspectMs) this.failed(server);
           throw request.signal.reason;
         }
+
         const failure = new ConnectionError(server, mayHaveBeenSent(error), error);
         this.failed(server);
         this.reachability.failed(server, failure);
@@ -294,6 +295,7 @@ export class Transport {
     };
     const payload = !hasBody || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
     if (this.wire !== undefined) return this.wire.request({ server, method, url, headers, body: payload?.toString() }, request);
+
     const agent = request.streaming === true ? this.#streams : this.#agent;
     if (signal !== undefined) setMaxListeners(0, signal); // Requests share signals, and each adds two listeners.
     const pending = requestWith(agent, {
@@ -305,6 +307,7 @@ export class Transport {
       ...(signal !== undefined && { signal }),
       ...(request.streaming === true && { bodyTimeout: 0 }),
     });
+
     // A connection attempt outlives an aborted request, and its failure must still cause a failover.
     pending.catch((error: unknown) => {
       if (signal?.aborted && !mayHaveBeenSent(error)) this.failed(server);

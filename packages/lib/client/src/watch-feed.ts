@@ -21,6 +21,7 @@ export function feedWatch(
     isClosed = true;
     feed?.close();
   };
+
   const fail = (error: unknown) => {
     if (isClosed) return;
     transport.failed(server);
@@ -31,6 +32,7 @@ export function feedWatch(
   };
   stream.onPause = () => feed?.pause();
   stream.onResume = () => feed?.resume();
+
   const open = async () => {
     if (transport.wire !== undefined) {
       const headers = { accept, ...transport.identity() };
@@ -42,6 +44,7 @@ export function feedWatch(
     const { WatchSocket } = await import('./watch-socket.js'); // loaded lazily to save memory
     return new WatchSocket(transport, clock, server, pathAndQuery, accept, stream, fail);
   };
+
   open().then((opened) => {
     feed = opened;
     if (isClosed) feed.close();

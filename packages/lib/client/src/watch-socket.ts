@@ -67,6 +67,7 @@ export class WatchSocket implements WatchFeed {
     this.#socket.on('pong', () => {
       this.#receivedSincePing = true;
     });
+
     this.#socket.on('unexpected-response', (_request, response) => {
       this.#plain = response;
       response.socket.setTimeout(0); // clear the handshake timeout: a watch may be idle
@@ -80,6 +81,7 @@ export class WatchSocket implements WatchFeed {
           () => {}, // reported by the response's error listener
         );
     });
+
     this.#socket.on('error', this.#fail);
     this.#socket.on('close', (code) => {
       this.#cancelPing();

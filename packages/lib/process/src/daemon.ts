@@ -157,12 +157,14 @@ async function start(daemon: Daemon, command: Command): Promise<void> {
   const log = await createLogger(logOptions(daemon.name, command));
   for (const { level, message, variable } of notices) log[level]({ variable }, message);
   warnIgnored(log, ignored);
+
   const stop = new AbortController();
   installSignals(stop, log);
   process.on('uncaughtException', (error) => {
     log.error({ err: error }, 'uncaught exception');
     process.exit(2);
   });
+
   try {
     const context: DaemonContext = {
       name: daemon.name,

@@ -43,18 +43,21 @@ export function relayDatagrams(
     session?.cancelIdle();
     session?.socket.close();
   };
+
   const markUsed = (key: string, session: Session) => {
     sessions.delete(key);
     sessions.set(key, session);
     session.cancelIdle();
     session.cancelIdle = clock.after(idleMs, () => close(key));
   };
+
   const open = (key: string, from: RemoteInfo, target: Target): Session => {
     const [oldest = ''] = sessions.keys();
     if (sessions.size >= sessionsMax) close(oldest);
     const socket = createSocket(isIPv6(target.host) ? 'udp6' : 'udp4');
     const session: Session = { socket, target, early: [], cancelIdle: () => {} };
     const isOpen = () => sessions.get(key) === session;
+
     socket.on('message', (data) => {
       markUsed(key, session); // a reply counts as activity: some clients only listen
       onReply?.(target);
@@ -69,6 +72,7 @@ export function relayDatagrams(
     socket.connect(target.port, target.host);
     return session;
   };
+
   listener.on('message', (data: Buffer, from: RemoteInfo) => {
     if (from.port === 0) return; // replying to this port would throw
     const key = `${from.address}:${from.port}`;
@@ -76,12 +80,14 @@ export function relayDatagrams(
     const target = targetFor(current);
     if (target?.host !== current?.host || target?.port !== current?.port) close(key);
     if (target === undefined) return;
+
     const session = sessions.get(key) ?? open(key, from, target);
     markUsed(key, session);
     if (session.early !== undefined) session.early.push(data);
     else if (session.socket.getSendQueueCount() < queuedMax) session.socket.send(data);
   });
   listener.on('error', (error) => log.warn({ err: error }, 'socket error on a UDP port'));
+
   return () => {
     for (const key of [...sessions.keys()]) close(key);
     listener.close();

@@ -48,6 +48,7 @@ export function watchMonitor(
   let child: ChildProcess | undefined;
   let timer: NodeJS.Timeout | undefined;
   let restartMs = 250;
+
   const start = () => {
     const monitor = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
       stdio: ['ignore', 'pipe', 'ignore'],
@@ -61,6 +62,7 @@ export function watchMonitor(
       createInterface(monitor.stdout).on('line', (line) => isRelevant(line) && changed());
     }
     timer = setTimeout(changed, subscribeMs).unref();
+
     monitor.on('error', () => {}); // The 'close' handler also handles a failed spawn.
     monitor.once('close', (code, signal) => {
       clearTimeout(timer);
@@ -73,6 +75,7 @@ export function watchMonitor(
       restartMs = Math.min(2 * restartMs, restartMsMax);
     });
   };
+
   start();
   return () => {
     clearTimeout(timer);

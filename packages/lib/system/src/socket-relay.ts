@@ -37,6 +37,7 @@ export function relaySockets(
       abortSocket(backend);
     },
   };
+
   let open = 2;
   let cancelHalfClosed = () => {};
   /** Closes a half-closed connection that is idle. A reader that is merely slow keeps it open. */
@@ -52,6 +53,7 @@ export function relaySockets(
       relayed.reset();
     });
   };
+
   for (const [side, other] of [
     [client, backend],
     [backend, client],

@@ -19,6 +19,7 @@ export function connectFirst<Target, Connection extends { destroy(): void } = So
     let pending = 0;
     let isConnected = false;
     let cancelDelay: Cancel | undefined;
+
     const attempt = (): void => {
       cancelDelay?.();
       const target = queue.shift();
@@ -26,6 +27,7 @@ export function connectFirst<Target, Connection extends { destroy(): void } = So
         if (pending === 0) resolve(undefined);
         return;
       }
+
       pending++;
       cancelDelay = clock.after(attemptDelayMs, () => {
         if (retries-- > 0) queue.push(target);
@@ -44,6 +46,7 @@ export function connectFirst<Target, Connection extends { destroy(): void } = So
         },
       );
     };
+
     attempt();
   });
 }

@@ -28,6 +28,7 @@ export const daemon = defineDaemon<Options>({
   async run(options, context) {
     const { clock, random, log, metrics, signal } = context;
     const config = readConfig(options);
+
     // The callback may use `services` and `recorder`, which are declared below, because it is called only for
     // Service ports, which are published after both exist.
     const ports = new PublishedPorts(supervisor(), context, (key, reason, message) => {
@@ -43,6 +44,7 @@ export const daemon = defineDaemon<Options>({
       metrics,
       log,
     });
+
     const connection = await loadKubeconfig(requiredFlag('kubeconfig', options.kubeconfig));
     const client = new ApiClient({ connection, clock, random, log, userAgent: 'flotilla-doors' });
     const recorder = new EventRecorder({
@@ -55,6 +57,7 @@ export const daemon = defineDaemon<Options>({
     const factory = new InformerFactory(client);
     const services = factory.informer(resourceTypes.services);
     const nodes = factory.informer(resourceTypes.nodes);
+
     const { loadBalancerAddress, reservedPorts = [] } = options;
     const ipv6Of = (address: string) =>
       ofFamily(
@@ -69,6 +72,7 @@ export const daemon = defineDaemon<Options>({
         ? nodePortMappings([...services.list()], config.nodes, options.anyNodeAddress, ipv6Of)
         : balancedPorts(services.list(), nodeAddresses(nodes.list()), loadBalancerAddress, reservedPorts.map(Number));
     const sync = () => services.hasSynced && ports.update([...fixed, ...servicePorts()]);
+
     const route = (node: Node) => {
       routeToPods(node).catch((error: unknown) => log.warn({ err: error }, "failed to add the route to a node's pod CIDR"));
       sync();
@@ -79,6 +83,7 @@ export const daemon = defineDaemon<Options>({
     services.addHandler({ added: sync, updated: sync, deleted: sync });
     // Handlers see the initial list before hasSynced is true, so sync once more when it is.
     services.synced(signal).then(sync, () => {});
+
     await factory.run(signal);
     ports.close();
     await health.close();

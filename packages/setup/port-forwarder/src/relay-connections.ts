@@ -20,11 +20,13 @@ export function relayConnections(
    * one connection.
    */
   let lastHost: string | undefined;
+
   const serve = async (client: Socket) => {
     client.on('error', () => {}); // the client may disconnect while the target is dialed; `close` follows
     // Set the options here, because a server that is received over IPC does not carry those of the sending process.
     client.allowHalfOpen = true;
     client.setNoDelay(true);
+
     const ordered = targets().toSorted((a, b) => Number(b.host === lastHost) - Number(a.host === lastHost));
     const connected = await connectFirst(ordered, (target) => connectTcp(target, connectTimeoutMs, clock), clock);
     lastHost = connected?.target.host;
@@ -32,6 +34,7 @@ export function relayConnections(
     else if (client.destroyed) connected.socket.destroy();
     else relayed.add(relaySockets(client, connected.socket, clock, (closed) => relayed.delete(closed)));
   };
+
   server.on('connection', (client) => void serve(client));
   server.on('error', (error) => log.warn({ err: error }, 'socket error on a published port'));
   return () => {

@@ -23,6 +23,7 @@ export function keepCertificatesValid({ clock, log, everyMs, onClockStep, isDue,
   let ended = false;
   let isChecking = false;
   let hasStepped = false;
+
   const check = async () => {
     isChecking = true;
     hasStepped = false;
@@ -39,12 +40,14 @@ export function keepCertificatesValid({ clock, log, everyMs, onClockStep, isDue,
     isChecking = false;
     if (!ended) cancel = clock.after(hasStepped ? 0 : delayMs, () => void check());
   };
+
   const unsubscribe = onClockStep?.(() => {
     hasStepped = true;
     cancel();
     if (!isChecking) void check();
   });
   void check();
+
   return () => {
     ended = true;
     unsubscribe?.();

@@ -66,10 +66,12 @@ export async function runSupervisor(
   closeInheritedDescriptors();
   const log = givenLog ?? (await createLogger({ name: 'supervisor', level: 'info', format: 'json' }));
   makeRoomForPods();
+
   const ending = new AbortController();
   const shutdown = () => ending.abort(new Error('the cluster is shutting down'));
   process.on('SIGTERM', shutdown);
   process.on('SIGINT', shutdown);
+
   await machine?.start(log, ending.signal);
   state.makeSockets();
   mkdirSync(state.pids, { recursive: true, mode: 0o700 });
@@ -78,6 +80,7 @@ export async function runSupervisor(
       ? undefined
       : await NamespaceHosts.open(state, cluster, cluster.bridge, { clock: systemClock, log });
   if (cluster.privateHostPaths !== undefined) await clearRunDirectories(saved, log);
+
   const sandboxes = isMachine(saved) && isRoot() ? new Sandboxes(state, log) : undefined;
   const supervisor = new Supervisor({
     state,
@@ -91,6 +94,7 @@ export async function runSupervisor(
     random: systemRandom,
     log,
   });
+
   const setup = await detectNodeSetup(saved);
   const nodeChecks = setup && startChecks({ ...setup, proxyReports: () => supervisor.proxyReports() });
   const checks = async () => [...((await nodeChecks?.(saved.machine && state.load())) ?? []), ...(sandboxes?.checks() ?? [])];
@@ -109,6 +113,7 @@ export async function runSupervisor(
     if (!isDiskFull(error)) throw error;
     log.warn({ err: error }, "failed to write the supervisor's pid file; commands find it by its socket");
   }
+
   const endCollector = collectWhenQuiet(systemClock);
   const endRenewal = renewalOf(state, machine, log);
   const endRotation = keepLogsRotated(state.logs, systemClock, log);
@@ -119,6 +124,7 @@ export async function runSupervisor(
           log,
         )
       : () => {};
+
   const ended = once(ending.signal, 'abort');
   const backups = { state, clock: systemClock, random: systemRandom, log, signal: ending.signal };
   let addonTasks: Promise<AddonManager | undefined> | undefined;
@@ -137,6 +143,7 @@ export async function runSupervisor(
   supervisor
     .monitor(ending.signal)
     .catch((err: unknown) => log.error({ err }, 'failed to monitor the processes; restart the supervisor'));
+
   const addons = await startAddons();
   if (specs.some(({ component }) => component === 'apiserver')) {
     void runBackupTasks({ ...backups, mayHaveSchedules: addons?.mayHaveBackupSchedules }, saved);
@@ -145,6 +152,7 @@ export async function runSupervisor(
     void (await import('@flotilla/cluster/apply-manifests')).keepManifestsApplied(backups, saved);
   }
   if (specs.some(({ component }) => component === 'store')) void keepReplacedDataPruned(state, systemClock, log, ending.signal);
+
   await ended;
   addons?.hurry();
   endRenewal();

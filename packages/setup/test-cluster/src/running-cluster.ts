@@ -127,6 +127,7 @@ export class RunningCluster {
       // No simulated node has an ExternalDNS address, so logs and exec fail immediately instead of dialing a kubelet.
       '--kubelet-preferred-address-types=ExternalDNS',
     ];
+
     const { signal } = this.#ending;
     return new Promise((resolve, reject) => {
       let wire: Wire;

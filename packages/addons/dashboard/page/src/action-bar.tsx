@@ -30,6 +30,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
   const [draining, setDraining] = useState<AbortController>();
   // Abort a drain on unmount: the user could no longer see what blocks it, or stop it.
   useEffect(() => () => draining?.abort(), [draining]);
+
   const { plural } = resource;
   const { name } = object.metadata;
   const run = (doing: string, action: () => Promise<unknown>) => async () => {
@@ -42,10 +43,12 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
       setSaid({ text: (error as Error).message, isError: true });
     }
   };
+
   const askReplicas = () => {
     const answer = prompt(`Number of replicas for ${name}:`, String(object['spec']?.replicas ?? 1));
     if (answer !== null && /^\d+$/.test(answer.trim())) void run('Scaling', () => scale(resource, object, Number(answer)))();
   };
+
   const askDrain = async () => {
     const lost = (await podsToEvict(object))
       .filter(({ metadata }) => metadata.ownerReferences === undefined)
@@ -57,6 +60,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
     setDraining(stop);
     void run('Draining', () => drain(resource, object, showMessage, stop.signal))().then(() => setDraining(undefined));
   };
+
   const askDelete = () => {
     if (!confirm(`Delete ${resource.kind} ${name}?`)) return;
     void run('Deleting', async () => {
@@ -64,6 +68,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
       navigate(listPath(resource, namespaceQuery()));
     })();
   };
+
   const isClosed = object['spec']?.unschedulable === true;
   return (
     <div class="actions">

@@ -74,6 +74,7 @@ export async function drain(
   await cordon(resource, node, true);
   const pods = resourceOf('', 'pods');
   if (pods === undefined) return;
+
   const leaving = await podsToEvict(node);
   for (const [index, { metadata }] of leaving.entries()) {
     const { name, namespace } = metadata;
@@ -94,6 +95,7 @@ export async function drain(
       }
     }
   }
+
   tell(`Evicted ${countText(leaving.length, 'pod')}`);
 }
 

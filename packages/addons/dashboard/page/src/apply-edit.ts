@@ -32,10 +32,12 @@ export async function applyEdit({ path, base, text, dryRun }: Edit, call: typeof
     if (duplicate !== undefined) throw new Error(`Remove the duplicate key: ${duplicate.message}.`);
     return first?.value;
   };
+
   const original = parse(await objectText(base));
   const edited = parse(text);
   if (typeof edited !== 'object' || edited === null || Array.isArray(edited))
     throw new Error('The document must be a YAML mapping with apiVersion, kind and metadata.');
+
   const patch = mergePatch(original, edited) ?? {};
   const url = `${path}?fieldValidation=Strict${dryRun ? '&dryRun=All' : ''}`;
   let before = base;
@@ -46,6 +48,7 @@ export async function applyEdit({ path, base, text, dryRun }: Edit, call: typeof
     } catch (error) {
       if (!(error instanceof ApiError) || error.code !== 409 || attempt === attemptsMax) throw error;
     }
+
     const latest = await call(path);
     const conflicts =
       latest.metadata.uid === base.metadata.uid

@@ -42,6 +42,7 @@ export function ChangesView() {
   const [minutes, setMinutes] = useState(10);
   const [found, setFound] = useState<Found>();
   const [error, setError] = useState<string>();
+
   useEffect(() => {
     setFound(undefined);
     setError(undefined);
@@ -54,6 +55,7 @@ export function ChangesView() {
       isWanted = false;
     };
   }, [minutes]);
+
   return (
     <section class="changes">
       <header class="bar">

@@ -21,6 +21,7 @@ export function CreateView() {
   const [loaded] = useState({ text: draft.value });
   const [outcome, setOutcome] = useState<{ readonly dryRun: boolean; readonly results: readonly CreateResult[] }>();
   const [isBusy, setBusy] = useState(false);
+
   const send = (dryRun: boolean) => async () => {
     setOutcome(undefined);
     setBusy(true);
@@ -34,6 +35,7 @@ export function CreateView() {
   const edit = (text: string) => {
     draft.value = text;
   };
+
   const isDisabled = isBusy || draft.value.trim() === '';
   return (
     <section class="yaml">

@@ -66,6 +66,7 @@ export function openEditor(host: HTMLElement, { text, schemaFor, onChange, onCur
       }),
     ],
   });
+
   return {
     setText(next) {
       const changes = changeBetween(view.state.doc.toString(), next);

@@ -13,6 +13,7 @@ export function JourneyTab({ pod }: { readonly pod: KubeObject }) {
   const lanes = [...new Set(steps.map(({ who }) => who))];
   const step = steps[Math.min(chosen, steps.length - 1)];
   const move = (by: number) => setChosen(Math.min(steps.length - 1, Math.max(0, chosen + by)));
+
   return (
     <section class="journey">
       <p class="quiet">{`${steps.length} steps in ${((endMs - startMs) / 1_000).toFixed(1)} s, from events and conditions.`}</p>

@@ -53,6 +53,7 @@ export function journeyOf(pod: KubeObject, events: readonly KubeObject[]): reado
           : `requested by ${creator ?? 'a controller'} for ${owner.kind} ${owner.name}`,
     },
   ];
+
   if (pod['status']?.startTime !== undefined)
     steps.push({
       atMs: Date.parse(pod['status'].startTime),
@@ -64,6 +65,7 @@ export function journeyOf(pod: KubeObject, events: readonly KubeObject[]): reado
     const what = conditionSteps[type];
     if (what !== undefined && status === 'True') steps.push({ atMs: Date.parse(lastTransitionTime), who: 'kubelet', what });
   }
+
   for (const event of events) {
     const [who, what] = eventSteps[event['reason']] ?? [
       event['source']?.component ?? event['reportingComponent'] ?? '?',
@@ -71,6 +73,7 @@ export function journeyOf(pod: KubeObject, events: readonly KubeObject[]): reado
     ];
     steps.push({ atMs: timeOf(event), who, what, detail: event['message'] });
   }
+
   // Steps within the same second are sorted in causal order.
   const order = [
     'stored the pod',

@@ -164,6 +164,7 @@ async function follow(
 ): Promise<void> {
   const pods = resourceOf('', 'pods');
   if (pods === undefined) return;
+
   const selector = podSelectorOf(resource, object);
   const chosen =
     resource.plural === 'pods'
@@ -174,6 +175,7 @@ async function follow(
   const sources = chosen.flatMap((pod) =>
     (pod['spec'].containers as { name: string }[]).map(({ name }) => ({ pod: pod.metadata, container: name })),
   );
+
   for (const { pod, container } of sources.slice(0, streamsMax)) {
     const query = new URLSearchParams({
       container,
@@ -182,6 +184,7 @@ async function follow(
     });
     const path = `${apiPath(pods, pod.namespace, pod.name)}/log?${query}`;
     const opened = socket(`/k8s${path}`);
+
     const from = chosen.length > 1 ? pod.name : container;
     const decoder = new TextDecoder();
     let rest = '';
@@ -190,6 +193,7 @@ async function follow(
       rest = parts.pop() ?? '';
       for (const text of parts) add({ from, text });
     };
+
     opened.onclose = () => rest !== '' && add({ from, text: rest });
     // Browsers hide why a WebSocket was rejected, so repeat the request over HTTP for the error.
     opened.onerror = () => api(path, { signal }).catch(({ message }: Error) => signal.aborted || add({ from, text: message }));

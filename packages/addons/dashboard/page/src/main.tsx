@@ -27,6 +27,7 @@ function App() {
   const [error, setError] = useState<string>();
   const heartbeat = usePoll(isSignedIn ? '/k8s/version' : undefined, connectionEveryMs);
   const isConnected = heartbeat.error === undefined || isDenied(heartbeat.error);
+
   useEffect(() => {
     if (isSignedIn && isConnected)
       loadResources().then(
@@ -34,8 +35,10 @@ function App() {
         (failure: Error) => setError(failure.message),
       );
   }, [isSignedIn, isConnected]);
+
   const [isMenuOpen, setMenuOpen] = useState(false);
   useEffect(() => setMenuOpen(false), [currentUrl.value.pathname]);
+
   if (!isSignedIn) return <SignIn />;
   return (
     <>

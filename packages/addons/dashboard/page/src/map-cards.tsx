@@ -32,6 +32,7 @@ export function HostCard({ lab, name, processes, title = name, status, children 
   const host = lab.hosts.find((one) => one.name === name);
   const selected = processes.find((one) => one.name === selectedName);
   const faults = [status, host?.cut && 'cut off', host?.slow && 'slow'].filter(Boolean).join(', ');
+
   return (
     <article class={`host ${faults === '' ? '' : 'wrong'} ${host?.cut ? 'cut' : ''}`} aria-label={`Host ${name}`}>
       <h3>

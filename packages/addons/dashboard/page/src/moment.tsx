@@ -30,6 +30,7 @@ export function TimePicker() {
       </button>
     );
   }
+
   const ago = Math.round((Date.now() - at) / 1_000);
   return (
     <span class="moment">

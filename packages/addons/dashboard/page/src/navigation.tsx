@@ -43,6 +43,7 @@ export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
   const daily = Object.values(sections).flat();
   const rest = resources.value.filter(({ group, plural }) => !daily.some(([g, p]) => g === group && p === plural));
   const groups = [...new Set(rest.map(({ group }) => group))].sort();
+
   return (
     <nav class={isOpen ? 'side open' : 'side'} aria-label="Main">
       <Link to="/" class="brand">

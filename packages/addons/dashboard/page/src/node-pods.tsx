@@ -14,6 +14,7 @@ export function NodePods({ pods, nodeName }: { readonly pods: Resource; readonly
   const keyOf = ({ object: { metadata } }: Row) => `${metadata.namespace}/${metadata.name}`;
   const onNode = [...rows.values()].filter((row) => cell(row, 'Node') === nodeName);
   onNode.sort((a, b) => compareText(keyOf(a), keyOf(b)));
+
   return (
     <section aria-label="Pods on this node">
       <h2>Pods</h2>

@@ -24,6 +24,7 @@ interface Found {
 export function PastObject({ resource, namespace, name, atMs }: PastObjectProps) {
   const [found, setFound] = useState<Found>();
   const [error, setError] = useState<string>();
+
   useEffect(() => {
     let isWanted = true;
     setError(undefined);
@@ -35,6 +36,7 @@ export function PastObject({ resource, namespace, name, atMs }: PastObjectProps)
       isWanted = false;
     };
   }, [resource, namespace, name, atMs]);
+
   return (
     <section class="object">
       <header class="bar">

@@ -39,6 +39,7 @@ export function Ports({ resource, object }: { readonly resource: Resource; reado
   const obstacle = whyNoPodPages(location);
   const isPod = resource.plural === 'pods';
   if (!isPod && declared.length === 0) return null;
+
   if (obstacle !== undefined) {
     const target = `${isPod ? 'pod' : 'service'}/${name}`;
     return (
@@ -49,6 +50,7 @@ export function Ports({ resource, object }: { readonly resource: Resource; reado
       </section>
     );
   }
+
   const link = (port: number, text: string) => (
     <a
       key={port}

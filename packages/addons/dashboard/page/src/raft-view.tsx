@@ -12,6 +12,7 @@ export function RaftView() {
   const [members, setMembers] = useState<readonly Member[]>([]);
   const [said, setSaid] = useState<readonly string[]>([]);
   const [error, setError] = useState<string>();
+
   useEffect(() => {
     let before: readonly Member[] = [];
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -36,6 +37,7 @@ export function RaftView() {
       clearTimeout(timer);
     };
   }, []);
+
   const last = Math.max(0, ...members.map(({ state }) => state?.log['last'] ?? 0));
   return (
     <section class="raft">

@@ -40,6 +40,7 @@ export async function relationsOf(resource: Resource, object: KubeObject): Promi
       ? []
       : [{ resource: owner, namespace: owner.namespaced ? namespace : undefined, name, how: 'owner' }];
   });
+
   if (resource.plural === 'pods') {
     const services = await list('', 'services', namespace);
     const policies = await list('networking.k8s.io', 'networkpolicies', namespace);
@@ -60,6 +61,7 @@ export async function relationsOf(resource: Resource, object: KubeObject): Promi
       after: podDependencies(object['spec'], namespace),
     };
   }
+
   const selector = podSelectorOf(resource, object);
   const children = resource.plural === 'deployments' ? await list('apps', 'replicasets', namespace) : [];
   const pods = selector === undefined ? [] : await list('', 'pods', namespace);

@@ -39,6 +39,7 @@ export function Search() {
   const [isOpen, setOpen] = useState(false);
   const [chosen, setChosen] = useState(0);
   const input = useRef<HTMLInputElement>(null);
+
   useEffect(() => {
     const listen = (event: KeyboardEvent) => {
       const target = event.target as HTMLElement;
@@ -49,6 +50,7 @@ export function Search() {
     addEventListener('keydown', listen);
     return () => removeEventListener('keydown', listen);
   }, []);
+
   const found = searched.flatMap(([group, plural]) => resourceOf(group, plural) ?? []);
   // Watch the searched resources only while the search is open.
   useEffect(() => {
@@ -59,6 +61,7 @@ export function Search() {
     };
     // `found` is omitted from the dependencies, because it does not change while the search is open.
   }, [isOpen]);
+
   const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
   const open = (hit: Hit | undefined) => {
     if (hit === undefined) return;
@@ -74,6 +77,7 @@ export function Search() {
     } else if (event.key === 'Enter') open(hits[chosen]);
     else if (event.key === 'Escape') input.current?.blur();
   };
+
   return (
     <div class="search">
       <input

@@ -14,6 +14,7 @@ export function SignIn() {
   const code = /^\/login\/([\w-]+)$/.exec(currentUrl.value.pathname)?.[1];
   const [error, setError] = useState<string>();
   const [text, setText] = useState('');
+
   useEffect(() => {
     if (code === undefined) return;
     fetchFromServer<{ token: string }>('/sign-in', { method: 'POST', body: { code } }).then(
@@ -24,12 +25,14 @@ export function SignIn() {
       (failure: Error) => setError(explain(failure)),
     );
   }, [code]);
+
   if (code !== undefined && error === undefined) return <p class="quiet">Signing in…</p>;
   const submit = (event: Event) => {
     event.preventDefault();
     signIn(text.trim());
     if (code !== undefined) navigate('/', 'replace');
   };
+
   return (
     <main class="sign-in">
       <h1>Flotilla</h1>

@@ -60,12 +60,14 @@ export function Chart({ points, resource, marks = {} }: ChartProps) {
   const [label, text] = resource === 'cpu' ? ['CPU', coresText] : ['Memory', bytesText];
   const last = points.at(-1);
   if (last === undefined) return null;
+
   const shown = points.filter(({ atMs }) => atMs >= last.atMs - spans[span.value]);
   const fromMs = Math.min(shown[0]?.atMs ?? last.atMs, last.atMs - 120_000);
   const peak = Math.max(...shown.map((point) => point[resource]));
   const top = axisTop(Math.max(peak, ...Object.values(marks)), resource);
   const x = (atMs: number) => (size.width * (atMs - fromMs)) / (last.atMs - fromMs);
   const y = (value: number) => size.height * (1 - value / top);
+
   const distance = ({ atMs }: UsagePoint) => Math.abs(atMs - (hoverMs ?? last.atMs));
   const current = shown.reduce((best, point) => (distance(point) < distance(best) ? point : best), last);
   const fullWidth = margin.left + size.width + margin.right;
@@ -74,6 +76,7 @@ export function Chart({ points, resource, marks = {} }: ChartProps) {
     const offset = ((event.clientX - box.left) / box.width) * fullWidth - margin.left;
     setHoverMs(fromMs + (offset / size.width) * (last.atMs - fromMs));
   };
+
   return (
     <figure class="chart">
       <figcaption>

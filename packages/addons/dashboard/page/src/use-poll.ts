@@ -25,6 +25,7 @@ export interface PollState<T> {
 export function usePoll<T>(path: string | undefined, everyMs: number, revision?: unknown): PollState<T> {
   const [state, setState] = useState<{ readonly value?: T; readonly error?: Error }>({});
   const [refreshes, setRefreshes] = useState(0);
+
   useEffect(() => {
     if (path === undefined) return;
     const stop = new AbortController();
@@ -40,18 +41,21 @@ export function usePoll<T>(path: string | undefined, everyMs: number, revision?:
         setState((before) => ({ ...before, error: shown }));
         if (isDenied(error)) return;
       }
+
       const tookMs = performance.now() - startMs;
       // Polls with a short interval do not back off: they display faults, so they must stay current when a
       // fault slows the responses.
       const pauseMs = everyMs < 2_000 ? everyMs : Math.min(pauseMsMax, Math.max(everyMs, idleFactor * tookMs));
       if (!stop.signal.aborted) timer = setTimeout(poll, pauseMs);
     };
+
     void poll();
     return () => {
       stop.abort();
       clearTimeout(timer);
     };
   }, [path, revision, refreshes]);
+
   return { ...state, refresh: () => setRefreshes((count) => count + 1) };
 }
 

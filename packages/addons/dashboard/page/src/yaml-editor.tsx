@@ -18,6 +18,7 @@ export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
   const [editor, setEditor] = useState<Editor>();
   const [error, setError] = useState<string>();
   const [field, setField] = useState<Field>();
+
   useEffect(() => {
     const schemaFor = async (document: string) => {
       const found = resource ?? resourceInVersion(typeField(document, 'apiVersion'), typeField(document, 'kind'));
@@ -36,8 +37,10 @@ export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
         () => {},
       );
   }, []);
+
   // A layout effect runs before the next keystroke, which would otherwise edit the previous text.
   useLayoutEffect(() => editor?.setText(loaded.text), [editor, loaded]);
+
   return (
     <div class="editor">
       <div class="code" ref={host} />

@@ -18,6 +18,7 @@ export async function runAlerts(state: StateDir): Promise<void> {
   const localCopy = localCopyIn(alertsFile(state), log);
   const plane = findControlPlane(state);
   if (plane === undefined) return localCopy.remove();
+
   const retired = new AbortController();
   let warnings: readonly Warning[] = [];
   const checkHost = () => {
@@ -31,6 +32,7 @@ export async function runAlerts(state: StateDir): Promise<void> {
   };
   checkHost();
   collectWhenQuiet(clock);
+
   const clients = new Map<string, ApiClient>();
   const openPorts = new Set<string>();
   await runNotifier(

@@ -125,6 +125,7 @@ const restore: Subcommand = {
       throw new ConfigError('--restore-access needs --namespace; a new cluster always gets all access of the backup');
     const isFile = name !== undefined && name !== '-' && flags.repository === undefined;
     if (isFile) await refuseSnapshot(name, flags.selection ?? '');
+
     const state = stateOf(flags);
     const reporter = consoleReporter();
     const source = sourceOf(name, flags, reporter, { isForRestore: true });
@@ -136,6 +137,7 @@ const restore: Subcommand = {
       );
       return 0;
     }
+
     const contents = await prepareRestore(
       state,
       source,
@@ -145,6 +147,7 @@ const restore: Subcommand = {
         ? undefined
         : repositorySettings(flags.repository, flags.passwordFile, process.env),
     );
+
     for (const { kind, message } of contents.notes) if (kind === 'warning') reporter.warn(message);
     const pressure = contents.setup?.machine === undefined ? undefined : await pressureWarning(state.root);
     if (pressure !== undefined) reporter.warn(pressure);
@@ -153,6 +156,7 @@ const restore: Subcommand = {
       reporter.warn(
         `these come back with the roles of the backup; revoke again what you have revoked since: ${credentials.join(', ')}`,
       );
+
     console.log(`Prepared ${state.root} from the backup: ${summaryOf(contents)}${partialText(contents)}
 Left out: events, Leases of the system, volume attachments, pods that a controller replaces or that were being deleted,
 loaded images that no workload named, and the Nodes ${contents.manifest.nodes.map((node) => node.name).join(', ')} with their labels and taints. Other pods are scheduled again.

@@ -13,9 +13,11 @@ export const clusters: Subcommand = {
   options: (command) => void command.option('-o, --output <format>', 'output format: json'),
   async run(_, { stateDir: given, selection, output }) {
     if (output !== undefined && output !== 'json') throw new ConfigError(`unknown output format "${output}"; use json`);
+
     const paths = process.env['KUBECONFIG'] ?? '';
     const followed = selection === '' ? followKubeconfig(paths, String(given), 'api') : {};
     const selected = followed.stateDir ?? (followed.kubeconfig === undefined ? resolve(String(given)) : undefined);
+
     const contexts = readContexts([paths, join(homedir(), '.kube/config')].join(delimiter)).all;
     const known = knownClusters([String(given), ...contexts.map(({ path }) => dirname(path))]);
     const others = contexts.filter((context) => isFlotillaCa(context.ca) && clusterOf(context, known) === undefined);
@@ -37,6 +39,7 @@ export const clusters: Subcommand = {
         }),
       ),
     ];
+
     const rows = items.map(({ isSelected, name, status, server, location }) => ({
       CURRENT: isSelected ? '*' : '',
       NAME: name || '<none>',

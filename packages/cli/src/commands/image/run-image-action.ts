@@ -29,6 +29,7 @@ export async function runImageAction(
   const { registries, imageDir, stateDir } = options;
   const { data } = new StateDir(String(stateDir));
   const cri = imageDir === undefined ? CriNodeImages.of(join(data, 'kubelet'), systemClock) : undefined;
+
   if (cri === undefined) {
     const hosts = registries === undefined ? {} : await readRegistryHosts(String(registries));
     const mirrorCredentials = (image: string) => dockerCredentials(image, log);
@@ -40,6 +41,7 @@ export async function runImageAction(
       options,
     );
   }
+
   try {
     if (registries !== undefined)
       throw new Error("--registries does not apply to containerd or CRI-O; set mirrors in the runtime's configuration");

@@ -186,6 +186,7 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
     if (token === undefined) throw new ConfigError(`--tls-bootstrap-token is required, because ${file} has no token`);
     return { server: info.server, token: parseToken(token), discover: async () => ({ info, clusterMs: undefined }) };
   }
+
   const endpoint = argument ?? textAt(fields, 'discovery.bootstrapToken.apiServerEndpoint');
   if (endpoint === undefined)
     throw new ConfigError(
@@ -194,6 +195,7 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
   const text = flags.discoveryToken ?? flags.token ?? textAt(fields, 'discovery.bootstrapToken.token') ?? bootstrapToken;
   if (text === undefined)
     throw new ConfigError('--token is required; create one with "flotilla token create" on a control plane');
+
   const hashes = [...flags.discoveryTokenCaCertHash, ...listAt(fields, 'discovery.bootstrapToken.caCertHashes').map(String)];
   const pins = hashes.map((hash) => hash.toLowerCase());
   const wrong = pins.find((hash) => !/^sha256:[0-9a-f]{64}$/.test(hash));
@@ -205,6 +207,7 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
     throw new ConfigError(
       '--discovery-token-ca-cert-hash is required to verify the cluster CA; to join without verification, use --discovery-token-unsafe-skip-ca-verification',
     );
+
   const address = checkEndpoint(endpoint, 'endpoint');
   const token = parseToken(text);
   return {

@@ -23,14 +23,17 @@ export const status: Subcommand = {
     ]);
     const version = running && (supervisor?.version ?? unnumberedVersion);
     const processes = running ?? stopped(state);
+
     if (options['output'] === 'json') console.log(JSON.stringify({ version, processes, checks }, null, 2));
     else if (processes.length > 0) console.log(renderColumns(processes.map(row)));
     else if (!isMachine(state.load())) console.log(hint(`No cluster in ${state.root}; create one with "flotilla up".`));
+
     // Every other finding would follow from this one, and its advice would be wrong.
     if (replaced !== undefined) {
       console.error(`\nError: ${replaced}`);
       return 1;
     }
+
     if (running !== undefined && options['output'] !== 'json') {
       console.log(
         `\nFlotilla ${version}${version === flotillaVersion ? '' : ` is running, and ${flotillaVersion} is installed`}`,
@@ -38,6 +41,7 @@ export const status: Subcommand = {
       printProcessProblems(state, running);
       await printClusterProblems(state);
     }
+
     if (options['output'] !== 'json') await printHostWarnings(state, hint);
     const warnings = warningText(state, checks);
     if (warnings !== undefined && options['output'] !== 'json') console.error(warnings);
@@ -48,6 +52,7 @@ export const status: Subcommand = {
           : hint('The cluster is not running; start it with "flotilla up".'),
       );
     }
+
     const problem = machineProblem(state);
     if (problem !== undefined) console.error(`\nError: ${problem}`);
     return problem === undefined && running !== undefined && processes.every(({ healthy }) => healthy) ? 0 : 1;

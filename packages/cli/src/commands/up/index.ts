@@ -116,6 +116,7 @@ async function startCluster(
   const interrupt = () => interrupted.abort(new Error('interrupted'));
   process.once('SIGINT', interrupt);
   process.once('SIGTERM', interrupt);
+
   const before = state.load();
   if (running !== undefined) {
     try {
@@ -126,12 +127,14 @@ async function startCluster(
       return undefined;
     }
   }
+
   try {
     checkWritable(state.root);
     const saved = await prepare(options, state, progress);
     await checkAddressesFree(saved.specs);
     await ensureOciRuntime(saved, (line) => progress.step(line));
     interrupted.signal.throwIfAborted();
+
     rmSync(state.upFinished, { force: true });
     spawnSupervisor(state);
     await finishSetup(options, state, saved, progress, interrupted.signal);
@@ -189,10 +192,12 @@ async function finishSetup(
       state.save({ ...saved, up: rest });
       progress.step(`${removedNodes.join(', ')} removed`);
     }
+
     await retryTransientErrors('the add-ons to be applied', context, () => applyAddons(client, cluster, state.pki));
     // A registry that was killed, or that of a restored backup, has left its announcement.
     if (!specs.some(({ component }) => component === 'registry'))
       await retryTransientErrors('the API', context, () => announceRegistry(client, undefined));
+
     await waitForNodes(context, client, cluster, progress);
     const bare = options.bare ?? !(await until('the API', context, () => servesExample(client)));
     if (record !== undefined && record.bare === undefined) state.save({ ...saved, up: { bare, extraArgs: record.extraArgs } });
@@ -202,6 +207,7 @@ async function finishSetup(
   } finally {
     await client.close();
   }
+
   writeFileSync(state.upFinished, '');
 }
 

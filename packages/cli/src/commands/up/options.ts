@@ -121,11 +121,13 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
     }
     return value;
   };
+
   const controlPlanes = count('controlPlanes', 1, controlPlanesMax);
   const externalStore = readExternalStore(given);
   if (controlPlanes % 2 === 0 && externalStore === undefined)
     throw new ConfigError('--control-planes: want an odd number; an even number tolerates no additional failures');
   const size = { controlPlanes, nodes: count('nodes', 1, nodesMax), apiPort: count('apiPort', 1, 65_535) };
+
   const range = (name: string, otherwise: string) => String(given[name] ?? otherwise);
   const loopback = (name: string, otherwise: string) => {
     const wanted = range(name, otherwise);
@@ -157,6 +159,7 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
       ...common,
     },
   ]);
+
   return {
     stateDir: String(given['stateDir']),
     bare: given['bare'] === undefined ? undefined : given['bare'] === true,

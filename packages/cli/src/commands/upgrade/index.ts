@@ -25,6 +25,7 @@ const plan: Subcommand = {
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
     console.log(`This release: ${flotillaVersion}, built ${buildInfo.buildDate || 'from a checkout'}\n`);
+
     const machines =
       saved.machine === undefined
         ? [
@@ -43,6 +44,7 @@ const plan: Subcommand = {
       NOTE: note,
     }));
     console.log(renderColumns(rows));
+
     const notes = saved.machine === undefined ? [] : await clusterNotes(state, saved, saved.machine, machines);
     if (notes.length > 0)
       console.log(
@@ -54,6 +56,7 @@ const plan: Subcommand = {
     if (saved.machine?.controlPlane !== true)
       console.log("\nRun this command on a control plane to see every machine, and the cluster's release notes.");
     else if (notes.length === 0) console.log('\nNo release note or legacy switch concerns this cluster.');
+
     const instructions = upgradeInstructions({
       stateDir: state.root,
       installCommand: process.env['FLOTILLA_INSTALL_COMMAND'] || undefined,

@@ -46,16 +46,19 @@ const create: Subcommand = {
     } = options as { role: string; namespace?: string[]; ttl: number; server?: string };
     if (server !== undefined && !(server.startsWith('https://') && URL.canParse(server)))
       throw new ConfigError('--server: want https://HOST:PORT');
+
     if (options['filename'] !== undefined) {
       const flags = [`--role=${role}`, `--ttl=${ttl}ms`, ...namespaces.map((namespace) => `--namespace=${namespace}`)];
       return runOverSsh(options, ['user', 'create', name, ...flags, ...(server === undefined ? [] : [`--server=${server}`])]);
     }
+
     return withClient(openCluster(options), async (client) => {
       const { servers, ca = '' } = client.transport.connection;
       const serverUrl = server ?? withoutLocalDomain(servers[0] ?? '');
       // The names are unique, so that the kubeconfigs of several clusters can be merged.
       const cluster = new URL(serverUrl).host;
       const context = `${name}@${cluster}`;
+
       const steps = await createUserSteps(client, { name, role, namespaces }, ttl, ({ token, expirationTimestamp }) => {
         const text = kubeconfig({
           serverUrl,
@@ -68,6 +71,7 @@ const create: Subcommand = {
         });
         process.stdout.write(`# Valid until ${expirationTimestamp}.\n${text}`);
       });
+
       // Standard output is the kubeconfig. With --filename, SSH forwards only the progress lines of standard error.
       const notify = (text: string) => console.error(process.stderr.isTTY ? text : progressPrefix + text);
       const safety = await planSafety(client, { name, role, namespaces }, notify);

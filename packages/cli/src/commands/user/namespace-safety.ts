@@ -37,23 +37,27 @@ export async function planSafety(
   const warnings: string[] = [];
   const powers = namespaces.length === 0 ? undefined : await powersOf(client, role);
   if (powers?.getsTokens !== true) return { steps, warnings };
+
   const api = client.resource(resourceTypes.namespaces);
   const isLegacy = (await api.get('kube-system')).metadata.annotations?.[trustedNamespacesAnnotation] === 'true';
   if (isLegacy && powers.runsPods)
     warnings.push(
       `${name} can take the addresses and hostnames of other namespaces, because this upgraded cluster trusts their users. "flotilla why" shows how to opt in`,
     );
+
   for (const namespace of new Set(namespaces)) {
     const administrator = `${name} can become the cluster's administrator`;
     if (systemNamespaces.includes(namespace)) {
       warnings.push(`${administrator}, through the credentials in namespace ${namespace}. Choose another namespace`);
       continue;
     }
+
     const accounts = await accountsBoundElsewhere(client, namespace, namespaces);
     if (accounts.length > 0)
       warnings.push(
         `${name} can act as these ServiceAccounts of namespace ${namespace}, which have roles outside it: ${accounts.join(', ')}. Move them, or choose another namespace`,
       );
+
     if (!powers.runsPods) continue;
     const level = (await api.get(namespace)).metadata.labels?.[enforceLabel];
     const privileged = await privilegedWorkloads(client, namespace);

@@ -42,6 +42,7 @@ async function inNamespace(client: ApiClient, namespace: string, powers: Powers)
       `${kubectl} get all`,
     );
   }
+
   if (powers.bindsRoles) {
     const bindings = await client.resource(resourceTypes.roleBindings).list({ namespace, labelSelector: '!flotilla.local/user' });
     if (bindings.items.length > 0)
@@ -50,6 +51,7 @@ async function inNamespace(client: ApiClient, namespace: string, powers: Powers)
         `${kubectl} get rolebindings -o wide`,
       );
   }
+
   const accounts = powers.getsTokens ? names(await client.resource(resourceTypes.serviceAccounts).list({ namespace })) : '';
   if (accounts !== '')
     lines.push(

@@ -38,9 +38,11 @@ export const welcome: Subcommand = {
     const waiting = { clock: systemClock, deadline: startupDeadline(undefined) };
     const withHint = (error: unknown) =>
       `${errorMessage(error)}; run "${composeCommand(cluster)} exec control-plane-1 flotilla why"`;
+
     try {
       // The example's pods are spread over the nodes that are Ready when they are created.
       await retry('the nodes', waiting, () => checkNodesReady(client, cluster));
+
       const isNew = await retry('the example to be applied', waiting, () => createExampleOnce(client));
       const showsExample = await retry('the API', waiting, () => servesExample(client));
       if (showsExample) {
@@ -53,6 +55,7 @@ export const welcome: Subcommand = {
           },
         );
       }
+
       const link = await retry('the dashboard', waiting, () => createSignInLink(client, String(options['dashboardUrl'])));
       console.log(summary(cluster, showsExample ? String(options['exampleUrl']) : undefined, link));
       return 0;

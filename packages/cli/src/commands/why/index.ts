@@ -35,12 +35,14 @@ export const why: Subcommand = {
     const flags: Flags = options;
     if (flags.output !== 'text' && flags.output !== 'json')
       throw new ConfigError(`unknown output format "${flags.output}"; use text or json`);
+
     const isWholeCluster = first === undefined && flags.namespace === undefined;
     const state = new StateDir(String(options['stateDir']));
     const warnings = (isWholeCluster ? hostWarnings(state, systemClock.wallMs(), flags.kubeconfig) : []).map((warning) => ({
       ...warning,
       fix: withSelectedCluster(warning.fix, options['selection']),
     }));
+
     let client: ApiClient | undefined;
     const openAndDiagnose = async () => {
       try {
@@ -55,6 +57,7 @@ export const why: Subcommand = {
       }
       return reportOn(client, second === undefined ? first : `${first}/${second}`, flags);
     };
+
     try {
       const report = await openAndDiagnose();
       warnings.push(...(report.warnings ?? []));

@@ -14,9 +14,11 @@ export function startNodeLifecycleController(
 ): Runnable {
   const nodes = informers.informer(resourceTypes.nodes);
   const events = recorder(name);
+
   const reconcile = async (key: string, signal: AbortSignal) => {
     const node = nodes.get(key);
     if (node === undefined) return done;
+
     const state = isReady(node) ? 'running' : await instances.state(node);
     if (state === 'gone') {
       events.normal(node, 'DeletingNode', `Deleting node ${key} because it does not exist in the cloud provider`);
@@ -27,6 +29,7 @@ export function startNodeLifecycleController(
       });
       return done;
     }
+
     const taints = node.spec?.taints ?? [];
     const others = taints.filter((taint) => taint.key !== shutdownTaint.key);
     const isTainted = others.length < taints.length;
@@ -38,6 +41,7 @@ export function startNodeLifecycleController(
       );
     return isReady(node) ? done : { requeueAfterMs: periodMs };
   };
+
   return newController(name, { retry: { baseMs: 5, maxMs: periodMs } })
     .for(
       nodes,

@@ -19,6 +19,7 @@ export function startNodeController(
 ): Runnable {
   const nodes = informers.informer(resourceTypes.nodes);
   const events = recorder(name);
+
   const reconcile = async (key: string, signal: AbortSignal) => {
     let node = nodes.get(key);
     if (node !== undefined && !isUninitialized(node) && missingLabels(node).length > 0) {
@@ -26,12 +27,14 @@ export function startNodeController(
       node = await nodes.resource.patch(key, patch, { type: 'merge', signal });
     }
     if (node === undefined || (!isUninitialized(node) && node.spec?.providerID === undefined)) return done;
+
     const metadata = await instances.metadata(node);
     if (metadata === undefined) {
       if (isUninitialized(node))
         throw new Error('the cloud provider has no instance for this node, so it stays tainted; add it to --cloud-config');
       return { requeueAfterMs: periodMs };
     }
+
     const addresses = addressesOf(node, metadata);
     // Set the addresses before removing the uninitialized taint, so that no pod is scheduled to a node without addresses.
     if (!equalJson(addresses, node.status?.addresses ?? []))
@@ -42,6 +45,7 @@ export function startNodeController(
     }
     return { requeueAfterMs: periodMs };
   };
+
   return newController(name, { retry: { baseMs: 5, maxMs: periodMs } })
     .for(nodes, { update: (_before, node) => isUninitialized(node) || missingLabels(node).length > 0 })
     .complete(reconcile);

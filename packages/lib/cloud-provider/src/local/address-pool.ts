@@ -45,9 +45,11 @@ export class AddressPool implements LoadBalancers {
             }
           : change,
       );
+
     const settled = services.filter((service) => isServed(service) && !changes.has(keyOf(service)));
     this.#held = new Map(settled.map((service) => [service.metadata.uid, new Set(portsOf(service))]));
     if (this.#announcer === undefined) return changes;
+
     // Announces only addresses in a Service's status: the proxies have no rules for others.
     const ingressOf = (service: Service) => service.status?.loadBalancer?.ingress ?? [];
     const used = new Set(services.filter(isServed).flatMap((service) => ingressOf(service).map(({ ip }) => ip)));
@@ -56,6 +58,7 @@ export class AddressPool implements LoadBalancers {
       if (!this.#warned.has(service.metadata.uid))
         changes.set(keyOf(service), { ingress: ingressOf(service), warning: localPolicy });
     this.#warned = new Set(local.map(({ metadata }) => metadata.uid));
+
     await this.#announcer.set(this.#pool.filter((address) => used.has(address)));
     return changes;
   }

@@ -48,6 +48,7 @@ function assignFrom(
   const placesOf = (address: string, { spec }: Service) =>
     (spec.ports ?? []).map(({ protocol = 'TCP', port }) => `${protocol} ${address}:${port}`);
   const isFree = (address: string, service: Service) => placesOf(address, service).every((place) => !taken.has(place));
+
   const assigned = new Map<Service, string>();
   const namespaces = new SetMap<string, string | undefined>();
   const mayJoin = (address: string, service: Service) =>
@@ -61,6 +62,7 @@ function assignFrom(
     namespaces.add(address, service.metadata.namespace);
     for (const place of placesOf(address, service)) taken.add(place);
   };
+
   const sorted = services.toSorted(byAge);
   const ordered = [...sorted.filter(isUnchanged), ...sorted.filter((service) => !isUnchanged(service))];
   for (const service of ordered)
@@ -68,6 +70,7 @@ function assignFrom(
       addressesOf(service).filter((address) => pool.includes(address)),
       service,
     );
+
   for (const service of ordered)
     if (!assigned.has(service))
       take(

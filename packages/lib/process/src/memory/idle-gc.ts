@@ -57,12 +57,14 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap(), phase
   let left = 0;
   let history: readonly number[] = [];
   let cancel: Cancel;
+
   const collect = () => {
     heap.collect();
     history = [];
     left--;
     settling = periodsToSettle;
   };
+
   const poll = () => {
     cancel = clock.after(periodMs, poll);
     const utilization = heap.busyPart();
@@ -74,6 +76,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap(), phase
       settling = 0;
       return;
     }
+
     heap.trim();
     if (settling > 0 && !hasLoadEnded) {
       if (--settling > 0) return;
@@ -84,6 +87,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap(), phase
       collect();
     }
   };
+
   cancel = clock.after(firstPollMs + phase * periodMs, poll);
   return () => cancel();
 }

@@ -80,6 +80,7 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
       response.destroy();
     });
   };
+
   const material = options.tls === undefined ? undefined : await tlsMaterial(options.tls, options.log);
   const server =
     material === undefined
@@ -97,6 +98,7 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
   // Use Kubernetes' keep-alive timeout, so that connections stay open between probes and scrapes.
   server.keepAliveTimeout = 90_000;
   if (material !== undefined && 'setSecureContext' in server) followTls(server, material, options.tlsPolicy);
+
   const destroySockets = trackSockets(server);
   await listen(server, options.port, options.address);
   const bound = server.address() as AddressInfo; // The cast is safe, because a TCP server's address is always an AddressInfo.
@@ -126,6 +128,7 @@ async function answer(
   if (request.method !== 'GET' && request.method !== 'HEAD') return reply(response, 405, 'method not allowed\n');
   const refusal = await refusalOf(options, request, url.pathname);
   if (refusal !== undefined) return reply(response, refusal.code, refusal.text);
+
   if (url.pathname === '/metrics' && options.metrics !== undefined) {
     response.setHeader('content-type', options.metrics.registry.contentType);
     return reply(response, 200, await metricsText(options.metrics));
@@ -134,6 +137,7 @@ async function answer(
     response.setHeader('content-type', HealthMetrics.contentType);
     return reply(response, 200, slis.text());
   }
+
   const zPage = await options.zPages?.get(url.pathname)?.(request.headers.accept);
   if (zPage !== undefined) {
     for (const [name, value] of Object.entries(zPage.headers)) response.setHeader(name, value);
@@ -141,6 +145,7 @@ async function answer(
   }
   const page = Object.hasOwn(options.pages ?? {}, url.pathname) ? await options.pages?.[url.pathname]?.(request) : undefined;
   if (page !== undefined) return reply(response, page.code, page.text);
+
   const root = [...roots].find((path) => url.pathname === path || url.pathname.startsWith(`${path}/`));
   if (root === undefined) return reply(response, 404, '404 page not found\n');
   const report = await runChecks(options.checks, root.slice(1), url.pathname.slice(root.length + 1), url.searchParams, slis);

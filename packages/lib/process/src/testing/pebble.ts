@@ -31,6 +31,7 @@ export async function startPebble(address: string, validitySeconds: number, http
     certificateValidityPeriod: validitySeconds,
   };
   writeFileSync(join(directory, 'config.json'), JSON.stringify({ pebble }));
+
   const disabled = ['http01', 'https01', 'tlsalpn01', 'defaultIPv4', 'defaultIPv6'].map((name) => `-${name}=`);
   // Every order is validated again, so that renewals need the gateways too.
   const env = { ...process.env, PEBBLE_VA_NOSLEEP: '1', PEBBLE_AUTHZREUSE: '0' };
@@ -38,6 +39,7 @@ export async function startPebble(address: string, validitySeconds: number, http
     spawn('pebble-challtestsrv', [...disabled, '-dns01=127.0.0.1:8053', '-management=127.0.0.1:8055'], { stdio: 'ignore' }),
     spawn('pebble', ['-config=config.json', '-dnsserver=127.0.0.1:8053', '-strict'], { cwd: directory, env, stdio: 'ignore' }),
   ];
+
   const curl = (...args: readonly string[]) =>
     eventually('Pebble responds', async () => (await promisify(execFile)('curl', ['-fsS', ...args])).stdout);
   const caBundle = authority.pair.cert;

@@ -24,14 +24,17 @@ export async function followPlacement(
   const movable = specs.filter(({ placement }) => placement !== undefined);
   const [first] = movable;
   if (first === undefined) return;
+
   const own = specs.filter(({ component }) => component === 'apiserver').map(({ address }) => `https://${address}`);
   const servers = machine?.controlPlane === false ? workerServers(machine) : own;
   const connection = await loadKubeconfig(join(pki, kubeconfigNames.proxy(first.host)), servers.length > 0 ? { servers } : {});
   const client = new ApiClient({ ...context, connection, userAgent: 'flotilla-supervisor' });
+
   const informers = new InformerFactory(client);
   const slices = informers.informer(resourceTypes.endpointSlices, { fieldSelector: `metadata.namespace=${addonNamespace}` });
   const wakeup = new Wakeup();
   slices.addHandler({ added: wakeup.wake, updated: wakeup.wake });
+
   const follow = async () => {
     while (!signal.aborted) {
       let needsRetry = false;
@@ -54,6 +57,7 @@ export async function followPlacement(
       await wakeup.pause(client.clock, needsRetry ? probePeriodMs : resyncMs, signal);
     }
   };
+
   await Promise.all([informers.run(signal), follow()]).finally(() => client.close());
 }
 

@@ -44,11 +44,13 @@ export function gatewayReferences(list: ListOf): readonly Reference[] {
     classes.some(({ metadata }) => metadata.name === valueAt(gateway, 'spec.gatewayClassName')),
   );
   if (gateways.length === 0) return [];
+
   const listenerSets = list('ListenerSet').filter((listenerSet) => {
     const name = valueAt(listenerSet, 'spec.parentRef.name');
     const namespace = valueAt(listenerSet, 'spec.parentRef.namespace') ?? listenerSet.metadata.namespace;
     return gateways.some(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
   });
+
   const grants = list('ReferenceGrant');
   const follow = (objects: readonly KubernetesObject[], kind: Reference['kind'], path: string) =>
     objects.flatMap((from) =>
@@ -60,6 +62,7 @@ export function gatewayReferences(list: ListOf): readonly Reference[] {
         return namespace === from.metadata.namespace || grants.some((grant) => allows(grant, from, to)) ? [to] : [];
       }),
     );
+
   return [
     ...follow([...gateways, ...listenerSets], 'Secret', 'spec.listeners.tls.certificateRefs'),
     ...follow(gateways, 'Secret', 'spec.tls.backend.clientCertificateRef'),

@@ -31,6 +31,7 @@ export function httpProber(caPem: () => string): Prober {
     if (trust?.ca !== ca) trust = { ca, secureContext: createSecureContext({ ca }) };
     return trust;
   };
+
   const passes = ({ healthPort: port, serverName: servername }: AddonService, { address, outside }: Member, path: string) =>
     new Promise<boolean>((resolve, reject) => {
       const target = { host: outside ?? address, port, path, signal: AbortSignal.timeout(probeTimeoutMs) };
@@ -41,6 +42,7 @@ export function httpProber(caPem: () => string): Prober {
       request.on('error', reject);
       request.on('response', (response) => resolve(response.resume().statusCode === 200));
     });
+
   return {
     async probe(service, member) {
       try {

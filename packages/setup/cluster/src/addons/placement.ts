@@ -96,6 +96,7 @@ export function joinedHosts(cluster: Cluster, informers: InformerFactory): Hosts
     fieldSelector: 'metadata.name=kubeadm-config',
   });
   const serverAddresses = () => (servers.list()[0]?.endpoints ?? []).flatMap(({ addresses }) => addresses);
+
   return {
     isEnabled(name) {
       const stored = settings.list()[0]?.data?.[disabledAddonsKey];

@@ -86,6 +86,7 @@ function clusterCertificates(cluster: Cluster): Named[] {
     [certificateNames.apiserverKubeletClient, client('kube-apiserver-kubelet-client', 'system:masters')],
     [certificateNames.healthClient, client('flotilla-health')],
   ];
+
   const serviceNames = [
     'kubernetes',
     'kubernetes.default',
@@ -108,6 +109,7 @@ function clusterCertificates(cluster: Cluster): Named[] {
       [certificateNames.controllerManager(name), server(name, own)],
     );
   }
+
   const metricsHosts = [...new Set([...cluster.controlPlanes, ...addonHosts(cluster, 'metrics')])];
   if (cluster.dnsAddress !== undefined)
     named.push(
@@ -124,6 +126,7 @@ function clusterCertificates(cluster: Cluster): Named[] {
         server('gateway', ['localhost', '*.localhost', '127.0.0.1', ...cluster.nodes.map(({ address }) => address)]),
       ],
     );
+
   for (const { name, address, outside = address } of cluster.nodes) {
     named.push([certificateNames.kubelet(name), server(`system:node:${name}`, [...new Set([name, address, outside])])]);
   }

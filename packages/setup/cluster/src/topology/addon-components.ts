@@ -75,6 +75,7 @@ export function gateway({ cluster, paths, member }: Plan, host: Host, index?: nu
     `--tls-cert-file=${cert(paths, certificateNames.gateway)}`,
     `--tls-private-key-file=${key(paths, certificateNames.gateway)}`,
   ];
+
   const health = { url: `http://${host.address}:${healthPort}`, path: '/healthz' };
   const address = `${host.address}:${port}`;
   return {

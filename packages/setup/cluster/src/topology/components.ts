@@ -47,6 +47,7 @@ export function store(
   const members = cluster.controlPlanes.map(({ address }, i) => `store-${i + 1}=${storePeerUrl(address)}`);
   const certName = certificateNames.store(host.name);
   const peerName = certificateNames.storePeer(host.name);
+
   const args = [
     `--name=${member?.name ?? name}`,
     `--data-dir=${join(paths.data, name)}`,
@@ -77,6 +78,7 @@ export function store(
     ...(quiet ? [...quietElection, `--snapshot-count=${entriesRemembered}`] : []),
     ...storeTracingArgs(paths, name),
   ];
+
   const address = `${host.address}:${componentPorts.storeClient}`;
   return {
     name,
@@ -167,6 +169,7 @@ export function apiserver({ cluster, paths, quiet, bindPort = apiserverPort }: P
     ...(quiet ? [`--history-retention=${historyKept}`, `--default-watch-cache-size=${eventsRemembered}`] : []),
     ...tracingArgs(paths),
   ];
+
   const address = `${host.address}:${bindPort}`;
   return {
     name: numberedName('apiserver', index),
@@ -318,6 +321,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
   const name = numberedName('kubelet', index);
   const podsRootDir = join(paths.data, name);
   const certName = certificateNames.kubelet(host.name);
+
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.kubelet(host.name))}`,
     `--hostname-override=${host.name}`,
@@ -348,6 +352,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
     ...(paths.resolvConf === undefined ? [] : [`--resolv-conf=${paths.resolvConf}`]),
     ...(paths.tracing === undefined ? [] : [`--config=${paths.tracing.kubeletConfig}`]),
   ];
+
   const address = `${host.address}:${port}`;
   return {
     name,

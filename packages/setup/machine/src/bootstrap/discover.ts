@@ -37,6 +37,7 @@ export async function discoverCluster(
   ownAddress?: string,
 ): Promise<Discovery> {
   await checkListening(endpoint, ownAddress);
+
   const agent = agentWith({ rejectUnauthorized: false });
   let deadlineMs: number | undefined;
   try {
@@ -51,6 +52,7 @@ export async function discoverCluster(
         if (pins.length > 0) await confirmOtherCas(endpoint, info, pinnedCas(info, pins), data);
         return { info, clusterMs };
       }
+
       if (systemClock.monotonicMs() > deadlineMs)
         throw new ConfigError(
           `the cluster at ${endpoint} does not know the token "${token.id}": it has expired or belongs to another cluster; ` +

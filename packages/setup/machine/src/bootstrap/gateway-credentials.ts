@@ -32,6 +32,7 @@ export async function requestGatewayCredentials(
     client.request<{ readonly gitVersion: string }>({ method: 'GET', path: '/version' }),
   );
   if (isOlderVersion(flotillaVersionIn(gitVersion) ?? '', '0.5.0')) return 0;
+
   const userName = gatewayIdentity.user(node);
   const pair = await requestCertificate(client, {
     commonName: userName,
@@ -40,6 +41,7 @@ export async function requestGatewayCredentials(
     signerName: proxyIdentity.signer,
     usages: ['client auth', 'digital signature'],
   });
+
   const { CertificateAuthority } = await import('@flotilla/pki');
   const nowMs = client.clock.wallMs();
   const { authority } = await CertificateAuthority.create(userName, defaultCertificateDays, nowMs);
@@ -50,6 +52,7 @@ export async function requestGatewayCredentials(
     validDays: defaultCertificateDays,
   } as const;
   writeKeyPair(join(pki, certificateNames.gateway), await authority.issue(request, nowMs));
+
   const text = kubeconfig({ serverUrl: info.server, userName, caCert: info.ca, pair, json: true });
   writePrivate(join(pki, kubeconfigNames.nodeGateway(node)), text);
   return 3;

@@ -87,6 +87,7 @@ export function readMachineOptions(
   if (address === undefined)
     throw new ConfigError('this machine has no routable address; specify one with --apiserver-advertise-address');
   if (isIP(address) !== 4) throw new ConfigError(`--apiserver-advertise-address: "${address}" is not an IPv4 address`);
+
   const name = (flags.nodeName ?? textAt(config, 'nodeRegistration.name') ?? savedName ?? hostname()).toLowerCase();
   return {
     host: { name, address },

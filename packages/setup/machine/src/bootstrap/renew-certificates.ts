@@ -82,10 +82,12 @@ async function requestNodeCertificates(state: StateDir, machine: Machine, renewa
     const published = await readClusterInfo(client);
     const own = readCaBundle(pki);
     const info = continuesBundle(published.ca, own) ? published : { ...published, ca: own };
+
     const due = readCertificates(pki).filter((certificate) => all || needsRenewal(certificate, nowMs));
     const isDueFile = (file: string) => due.some(({ name }) => name === file);
     const serving = certificateNames.kubelet(host.name);
     const hasNewCa = info.ca !== connection.ca;
+
     let written = 0;
     const renewsClient =
       hasNewCa || isDueFile(kubeconfigNames.kubelet(host.name)) || isDueFile(`${certificateNames.healthClient}.crt`);
@@ -95,6 +97,7 @@ async function requestNodeCertificates(state: StateDir, machine: Machine, renewa
       writeNodeClient(pki, host.name, info, pair, !proxyHasOwnIdentity(pki, host.name));
       written += 2;
     }
+
     const renewsProxy = hasNewCa || isDueFile(kubeconfigNames.proxy(host.name)) || !proxyHasOwnIdentity(pki, host.name);
     const isProxyRefused = renewsProxy && !(await requestProxyCredentials(client, pki, host.name, info));
     if (isDueFile(`${serving}.crt`) || servesForOldAddress(state, machine)) {
@@ -102,10 +105,12 @@ async function requestNodeCertificates(state: StateDir, machine: Machine, renewa
       writePair(pki, serving, await requestServingCertificate(client, host, current));
       written++;
     }
+
     if (isProxyRefused)
       throw new ConfigError(
         'the cluster does not issue certificates to proxies; run "flotilla upgrade apply" on every control plane',
       );
+
     if (hasNewCa || isDueFile(kubeconfigNames.nodeGateway(host.name)) || !hasGatewayCredentials(pki, host.name))
       written += await requestGatewayCredentials(client, pki, host.name, info);
     return written + Number(renewsProxy);

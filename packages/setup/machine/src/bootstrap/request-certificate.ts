@@ -74,6 +74,7 @@ export async function requestCertificate(client: ApiClient, wanted: CertificateS
   const { request, key } = await createSigningRequest(wanted);
   const { signerName, usages, annotations = {} } = wanted;
   const requests = client.resource<CertificateSigningRequest>(resourceTypes.certificateSigningRequests);
+
   const { metadata } = await retryWhileBusy('accept the certificate request', () =>
     requests.create({
       apiVersion: 'certificates.k8s.io/v1',
@@ -82,6 +83,7 @@ export async function requestCertificate(client: ApiClient, wanted: CertificateS
       spec: { request: Buffer.from(request).toString('base64'), signerName, usages },
     }),
   );
+
   const cert = await waitFor(
     `the certificate of ${wanted.commonName} (check "kubectl get csr ${metadata.name}")`,
     certificateWaitMs,

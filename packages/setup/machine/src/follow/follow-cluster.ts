@@ -76,12 +76,14 @@ async function followOnce(
   if (machine?.isRetired === true) return stopRemovedMember(state, saved);
   if (placeOf(saved)?.move !== undefined) return recordMove(state);
   if (machine === undefined || (await followStoreHosts(state, machine))) return;
+
   const connection = await (machine.controlPlane ? adminConnection(state.pki) : kubeletConnection(state, machine));
   await kept.use(connection, async (client) => {
     const node = await client.resource(resourceTypes.nodes).get(machine.host.name).catch(ignoreNotFound);
     const owner = node && nodeOwner(registrationOf(node), machine.id, systemClock.wallMs());
     if (node !== undefined && owner === 'successor')
       return yieldToSuccessor(state, saved, { name: machine.host.name, address: internalAddress(node) });
+
     const listMembers = () => withStore([machine.host.address], state.pki, (store) => store.hosts());
     if (node !== undefined && isRetired(node)) {
       if (hasStoreMember(machine))
@@ -90,12 +92,14 @@ async function followOnce(
         );
       return stopForGood(state, saved, machine, client, node);
     }
+
     // A Node that was deleted and has registered again has its taints, but a kubelet may not set these labels.
     if (node !== undefined && machine.controlPlane && !isControlPlane(node))
       await markControlPlane(client, machine.host.name, []);
     if (machine.controlPlane) await republishCa(state, client);
     else if (node !== undefined) await followPublishedCa(state, client, node);
     if (node === undefined) return;
+
     const settings = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
     await followEndpoint(state, machine, client, node, settings);
     await followWireguard(state, client, node, settings);

@@ -23,9 +23,11 @@ export async function followWireguard(
   const configMaps = client.resource(resourceTypes.configMaps);
   const machine = state.load()?.machine;
   if (machine === undefined) return;
+
   const { annotations = {} } = node.metadata;
   const annotate = (changed: Readonly<Record<string, string | null>>) =>
     client.resource(resourceTypes.nodes).patch(machine.host.name, { metadata: { annotations: changed } });
+
   const published = parseWireguardSettings(data[wireguardKeys.settings]);
   const own = machine.settings.wireguard;
   if (own !== undefined && own.revision > (published?.revision ?? 0)) {
@@ -43,6 +45,7 @@ export async function followWireguard(
       await annotate({ [wireguardProgress.revision]: revision, ...(!published.enabled && { [wireguardAnnotation]: null }) });
     }
   }
+
   const check = data[wireguardKeys.check];
   if (check !== undefined && !annotations[wireguardProgress.check]?.startsWith(`${check} `))
     await annotate({ [wireguardProgress.check]: `${check} ${(await wireguardProblem()) ?? (await blockedPort(machine)) ?? ''}` });

@@ -26,6 +26,7 @@ export function keepAddress(
   let own: OwnInterface | undefined;
   let isMissing = false;
   let sightings = 0;
+
   const whilePresent = () => {
     if (isMissing) log.info({ address }, 'this machine has its address');
     [isMissing, sightings] = [false, 0];
@@ -37,6 +38,7 @@ export function keepAddress(
     own = observeInterface(address, readNetworkInfo());
     if (own !== undefined) saveInterface(state, own);
   };
+
   const whileMissing = () => {
     if (!isMissing) log.warn({}, missingAddressText(state, address));
     [isMissing, own] = [true, undefined];
@@ -44,6 +46,7 @@ export function keepAddress(
     sightings = hasMoved ? sightings + 1 : 0;
     if (sightings === addressPoll.sightings) onMoved();
   };
+
   return new Promise((resolve, reject) => {
     const watch = async () => {
       for (;;) {

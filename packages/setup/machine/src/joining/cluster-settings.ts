@@ -55,15 +55,18 @@ export function readSettings(
   const clusterName = textAt(cluster, 'clusterName');
   if (clusterName !== undefined && !/^[\w.:@/-]+$/.test(clusterName))
     throw new ConfigError(`clusterName: want letters, digits and "._-:@/", not "${clusterName}"`);
+
   const extraArgs: ExtraArgs = Object.fromEntries(
     Object.entries({ ...components, 'etcd.local': 'store' })
       .map(([field, component]) => [component, argsAt(cluster, `${field}.extraArgs`)] as const)
       .filter(([, args]) => args.length > 0),
   );
   checkSubnets({ podSubnet, serviceSubnet, extraArgs });
+
   const { virtualIp } = flags;
   if (virtualIp !== undefined && isIP(virtualIp) !== 4)
     throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
+
   const { loadBalancerAddresses = [], disabledAddons = [] } = flags;
   return {
     ...readStoreSettings(cluster, flags.storeHosts),

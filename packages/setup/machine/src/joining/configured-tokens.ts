@@ -25,16 +25,19 @@ export function readTokens(
     ...(flags.token !== undefined && { token: flags.token }),
     ...(flags.tokenTtl !== undefined && { ttl: flags.tokenTtl, expires: undefined }),
   };
+
   return [flagged, ...others].map((fields) => {
     const token = textAt(fields, 'token');
     if (token !== undefined) parseToken(token);
     const list = (name: 'usages' | 'groups') =>
       listAt(fields, name).length === 0 ? defaults[name] : listAt(fields, name).map(String);
+
     const ttlMs = readTtl('--token-ttl', textAt(fields, 'ttl'));
     const expires = textAt(fields, 'expires');
     if (expires !== undefined && (ttlMs !== undefined || Number.isNaN(Date.parse(expires))))
       throw new ConfigError(`bootstrapTokens: expires must be a time such as 2030-01-01T00:00:00Z, and excludes ttl`);
     const byTtl = ttlMs === undefined ? defaults.expiresMs : ttlMs === 0 ? undefined : nowMs + ttlMs;
+
     const options = {
       description: textAt(fields, 'description') ?? defaults.description,
       usages: list('usages'),

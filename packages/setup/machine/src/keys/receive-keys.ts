@@ -23,6 +23,7 @@ export async function startReceivingKeys(state: StateDir, log: Logger, signal: A
 async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
   const receiver = new KeyReceiver((update) => installKeys(state, update));
   let isFailing = false;
+
   const poll = async (store: KeyValueStore) => {
     const wakeup = new Wakeup();
     let idleMs = idlePollMs;
@@ -35,6 +36,7 @@ async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): P
       void watchRequests(store, () => setIdleMs(watchedPollMs))
         .catch((err: unknown) => log.debug({ err }, 'the watch of key requests ended; polling instead'))
         .then(() => setIdleMs(idlePollMs));
+
     for (let busyUntilMs = 0; !signal.aborted; ) {
       // The address can change while the supervisor runs.
       if (await receiver.respond(store, placeOf(state.load())?.host.address ?? '', signal))
@@ -43,6 +45,7 @@ async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): P
       await wakeup.pause(systemClock, systemClock.monotonicMs() < busyUntilMs ? pollMs : idleMs, signal);
     }
   };
+
   for (;;) {
     await sleepUnlessAborted(systemClock, idlePollMs, signal);
     if (signal.aborted) return;

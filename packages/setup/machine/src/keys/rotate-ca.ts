@@ -60,12 +60,14 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
       // The previous keys are gone here, so there is nothing left to protect.
       if (!files[keyFileNames.rotation] && unfinished?.command.endsWith('--finish')) return checkKeyHolders(state);
       if (!files[keyFileNames.rotation]) throw new ConfigError(`no rotation is in progress; start one with "${command}"`);
+
       await checkKeyHolders(state);
       // The CAs are published only once every control plane signs with the new keys.
       const isPublished =
         machine === undefined || bundleId((await withApi(state, readClusterInfo)).ca) === bundleId(readCaBundle(state.pki));
       if (!signsWithNextKeys(files) || !isPublished || unfinished?.command === command)
         throw new ConfigError(`the new keys are not in use everywhere yet; run "${command}" again first`);
+
       // A node that has just joined or returned confirms the CAs within seconds.
       if (!force) await waitForNodesToTrustCas(state);
       const behind = force ? [] : (await nodesWithStaleCas(state)).map(({ metadata }) => metadata.name);

@@ -37,16 +37,19 @@ export function changeAddress(
   if (saved === undefined || host === undefined)
     throw new ConfigError(`${state.root} was not created by "flotilla init", "join" or "init-store"; check --state-dir`);
   refuseRetired(saved.machine);
+
   const address = wanted ?? (hasAddress(host.address) ? host.address : primaryAddress(readNetworkInfo())) ?? '';
   if (!isIPv4(address) || address.startsWith('127.') || !hasAddress(address) || address === saved.machine?.settings.virtualIp)
     throw new ConfigError(
       `"${address}" is not an IPv4 address that belongs to this machine; add it to a network interface first`,
     );
+
   const member = storeMemberOf(saved);
   if (member === undefined && peers.length > 0)
     throw new ConfigError('--peers: this machine runs no store member; omit the flag');
   const readyPeers = () => readyMembers(member?.peerAddresses ?? [], state.pki);
   const peersFlag = peers.length === 0 ? '' : ` --peers ${peers.map((peer) => `${peer.name}=${peer.address}`).join()}`;
+
   return {
     name: 'address',
     command: `flotilla change address ${address}${peersFlag}`,

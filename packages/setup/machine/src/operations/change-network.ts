@@ -32,11 +32,13 @@ function planNetwork(
   const current = settings.network ?? formerNetwork;
   const isPublished = hasNetwork(current, wanted);
   const next = isPublished ? current : { ...current, ...wanted, revision: Math.max(current.revision + 1, Math.floor(nowMs)) };
+
   const hasFollowed = (node: (typeof nodes)[number]) => networkOfNode(node).revision >= next.revision;
   const followers = awaitFollowers(
     'Wait for every machine to follow',
     nodes.filter((node) => !hasFollowed(node)),
   );
+
   const title = `Use ${next.podRouting} routes to pods, and port ${next.dnsPort} for cluster DNS`;
   const ports = [
     ...(next.podRouting === 'vxlan' && current.podRouting !== 'vxlan' ? [`${vxlan.port}/UDP`] : []),
@@ -45,6 +47,7 @@ function planNetwork(
   const direct = nodes
     .filter((node) => isReady(node) && hasFollowed(node) && networkOfNode(node).podRouting !== next.podRouting)
     .map(({ metadata }) => `Warning: ${metadata.name} keeps its direct routes; "flotilla doctor" there says why`);
+
   return (
     olderMachine(nodes) ?? {
       kind: 'steps',

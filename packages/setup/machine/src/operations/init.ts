@@ -29,6 +29,7 @@ export function initSteps(
   const { pki } = state;
   const { settings, host, taints } = machine;
   const cluster = clusterOf(machine);
+
   return [
     {
       id: 'certificates',

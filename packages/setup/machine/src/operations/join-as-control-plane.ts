@@ -42,6 +42,7 @@ export function joinControlPlaneSteps(
     const addresses = servers.filter((address) => address !== host.address);
     return withStore(addresses, pki, (store) => use(store, addresses));
   };
+
   const portProblem = async (store: StoreMembers, addresses: readonly string[]) => {
     const listMembers = async () => (await store.hosts()).map(({ address }) => address);
     const outbound = await outboundProblem(host, addresses, listMembers);
@@ -52,6 +53,7 @@ export function joinControlPlaneSteps(
     await store.remove(host);
     return inboundProblemText(machine, addresses);
   };
+
   return [
     {
       id: 'certificates',

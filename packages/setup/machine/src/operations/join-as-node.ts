@@ -30,6 +30,7 @@ export function joinNodeSteps(
   const isRetry = state.load() !== undefined;
   const identity = join(pki, kubeconfigNames.kubelet(host.name));
   const asNode = async () => connect({ ...(await loadKubeconfig(identity, { servers: [server] })), ca: info.ca });
+
   return [
     { id: 'save', title: 'Save the configuration', run: () => configureMachine(state, machine) },
     {

@@ -66,6 +66,7 @@ async function leaveAsControlPlane(
   const isStacked = hasStoreMember(machine);
   if (!isStacked && (await controlPlaneHosts(client, machine, state.pki)).every((other) => other.name === name))
     return print("[reset] The cluster's data stays in the external store; delete it there before reusing the store");
+
   const nodes = client.resource(resourceTypes.nodes);
   const servers = await apiServerAddresses(client);
   const members = isStacked ? await withStore(servers, state.pki, (store) => store.identified()) : [];
@@ -74,11 +75,13 @@ async function leaveAsControlPlane(
   const { member } = own;
   const isLastMember = isStacked && members.every((other) => other === member || other.name === '');
   if (isLastMember) return;
+
   if (member !== undefined && own.node === node)
     await recordMemberLeaving(client, machine.host, () => withStore(servers, state.pki, (store) => store.hosts())).catch(
       (error: unknown) =>
         print(`[reset] Failed to record the departure (${errorMessage(error)}), so the cluster may report ${name} as lost`),
     );
+
   if (own.node !== undefined) {
     await nodes.delete(name, { preconditions: { uid: own.node.metadata.uid } }).catch(ignoreNotFound);
     print(`[reset] Removed the node ${name} from the cluster`);
@@ -87,6 +90,7 @@ async function leaveAsControlPlane(
       `[reset] Kept the node ${name}, which may be another machine's; if not, run "flotilla retire ${name}" on a control plane`,
     );
   }
+
   if (member === undefined) return;
   // Stop the API server before removing its store member, because it would otherwise wait for that member.
   await stopAllButStore(state);

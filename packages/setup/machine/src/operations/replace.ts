@@ -38,6 +38,7 @@ export function replaceNode(state: StateDir, request: ReplaceRequest, access: Ba
       return { settings, endpointAddresses };
     },
   };
+
   const controller = replaceController(request, site, flags);
   return {
     ...controller,

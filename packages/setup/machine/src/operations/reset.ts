@@ -24,6 +24,7 @@ export function resetSteps(
   const { machine } = saved ?? {};
   const host = placeOf(saved)?.host;
   const hasLeft = machine?.isRetired === true && machine.successor === undefined && saved?.specs.length === 0;
+
   return [
     {
       id: 'leave',

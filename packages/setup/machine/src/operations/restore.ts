@@ -27,10 +27,12 @@ export async function restoreSteps(
 ): Promise<readonly NamedStep[]> {
   const { saved, members } = localMembers(state, 'restore');
   const isControlPlane = saved.kind === 'machine';
+
   runStoreCommand('snapshot', 'status', snapshot);
   await refuseUnreadableSnapshot(state, snapshot);
   for (const member of members) await refuseRunningPeers(saved, member, state.pki);
   requireRoomForStore(pathExists(state.data) ? state.data : state.root, members.length * statSync(snapshot).size, isControlPlane);
+
   return [
     {
       id: 'stop',

@@ -57,6 +57,7 @@ export async function openAgent(shell: RemoteShell): Promise<AgentSession | unde
     const reply: Reply = JSON.parse(line.slice(replyPrefix.length));
     waiting.get(reply.id)?.(reply);
   };
+
   // Earlier releases give no other sign than their help text.
   const script = `case $(${flotilla} check-host --help 2>/dev/null </dev/null) in *check-host*) exec ${flotilla} check-host "\${1%% *}" ;; esac`;
   const exited = shell.run(script, { stream, onLine, passesSshClient: true }).then(() => undefined);
@@ -66,9 +67,11 @@ export async function openAgent(shell: RemoteShell): Promise<AgentSession | unde
     stream.write(`${JSON.stringify({ id, name, args })}\n`);
     return Promise.race([replied, exited]);
   };
+
   const greeting = await send('sshClient', []);
   if (greeting === undefined) return undefined;
   const client = String(greeting.result);
+
   return {
     workstation: isIPv4(client) ? client : undefined,
     async call<Name extends keyof Methods>(name: Name, ...args: Parameters<Methods[Name]>): Promise<Result<Name>> {

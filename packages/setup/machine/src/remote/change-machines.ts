@@ -25,19 +25,23 @@ export async function changeAddresses({ file, machines, flotilla }: RemoteCluste
   const machine = first && (await machines.saved(first))?.machine;
   if (first === undefined || machine === undefined)
     throw new ConfigError('the first control plane of the file is not part of a cluster; run "flotilla create cluster"');
+
   const stacked = machine.settings.externalStore === undefined ? file.controlPlanes : [];
   const members = file.stores.length > 0 ? file.stores : stacked;
   const peers = `--peers=${members.map(({ name, internalAddress }) => `${name}=${internalAddress}`).join()}`;
   // A dry run leaves the machines at their old addresses, where these commands' checks would fail.
   const point = async (host: RemoteHost, ...args: readonly string[]) =>
     dryRun ? machines.report(host.name, `[dry-run] flotilla change ${args.join(' ')}`) : change(host, ...args);
+
   const domain = dryRun ? undefined : localDomain(file, machine.settings.controlPlaneEndpoint);
   for (const host of domain === undefined ? [] : [...file.controlPlanes, ...file.nodes]) {
     const target = file.controlPlanes.includes(host) ? host : first;
     await machines.run(host, hostsEntryScript(domain ?? '', file.endpoint.address ?? target.internalAddress));
   }
+
   // Members that have lost each other regain their quorum only together.
   await allOrEveryError(members.map((host) => change(host, 'address', host.internalAddress, peers)));
+
   // A machine needs both its own address and that of what it depends on, so it is awaited only after the second.
   for (const host of file.controlPlanes.filter((candidate) => !members.includes(candidate))) {
     await change(host, 'address', host.internalAddress, ...(file.stores.length > 0 ? ['--no-wait'] : []));

@@ -54,6 +54,7 @@ export async function findProblems(
     existing,
     async (given) => (await firstAgent?.call('chooseCidrs', given)) ?? { ...standardCidrs, ...given },
   );
+
   const identityOf = ({ name, internalAddress }: RemoteHost) => ({ name, address: internalAddress });
   const plannedMachine = ({ host, role }: HostState): Machine => ({
     host: identityOf(host),
@@ -71,6 +72,7 @@ export async function findProblems(
       machine: state.role === 'store host' ? undefined : (state.saved?.machine ?? plannedMachine(state)),
     }),
   );
+
   const clusterAheadMs = firstAgent && (await firstAgent.call('wallMs')) - systemClock.wallMs();
   const localProblems = async ({ host, machine, agent, progress }: CheckedHost): Promise<readonly FailedCheck[]> => {
     if (progress === 'member') return [];
@@ -81,6 +83,7 @@ export async function findProblems(
     const request = { host: identityOf(host), machine, isNewCluster: existing === undefined };
     return [...(await failedChecks([clock])), ...(await agent.call('check', request))];
   };
+
   // All local checks end before any host listens for probes, because they test that the same ports are free.
   const local = await allOrEveryError(hosts.map(localProblems));
   const ports = await allOrEveryError(hosts.map((host) => checkPorts(host, hosts)));

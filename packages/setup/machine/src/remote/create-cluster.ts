@@ -197,6 +197,7 @@ async function installEverywhere(
         for (const version of versions) refuseDowngrade(host.name, saved, version);
       }),
     );
+
     const installer = archives.length > 0 ? archiveInstaller(machines, archives) : await packageInstaller(machines, folder);
     const bringRunc = runcSupplier(folder);
     await allOrEveryError(
@@ -210,6 +211,7 @@ async function installEverywhere(
           machines.report(shell.host.name, '[install] runc copied');
       }),
     );
+
     await check();
     for (const shell of machines.shells.filter((candidate) => running.includes(candidate))) await installer.upgrade(shell);
   } finally {

@@ -52,6 +52,7 @@ export function readInitPlan(file: Fields, stores: readonly { readonly internalA
     'dns-port': textAt(file, 'spec.network.dnsPort'),
     'store-hosts': stores.map(({ internalAddress }) => internalAddress).join(','),
   };
+
   const extraArgs = (field: string, ...more: readonly string[]) => ({
     extraArgs: [...more, ...listAt(file, `spec.kubernetes.${field}`)].map((arg) => {
       const [name, value = 'true'] = String(arg).replace(/^--/, '').split(/=(.*)/s);
@@ -76,6 +77,7 @@ export function readInitPlan(file: Fields, stores: readonly { readonly internalA
     },
     ...(maxPods === undefined ? [] : [{ apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', maxPods }]),
   ];
+
   return {
     endpoint: readEndpoint(file),
     initFlags: Object.entries(flags).flatMap(([name, value]) => (value ? [`--${name}=${value}`] : [])),

@@ -20,11 +20,13 @@ export async function plannedSettings(
   const flag = (name: string) => flags.find((text) => text.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
   const bindPort = Number(flag('apiserver-bind-port') ?? 6443);
   if (existing !== undefined) return { settings: existing, bindPort };
+
   const podSubnet = flag('pod-network-cidr');
   const serviceSubnet = flag('service-cidr');
   const virtualIp = flag('virtual-ip');
   const cidrs = await chooseCidrs({ ...(podSubnet && { podSubnet }), ...(serviceSubnet && { serviceSubnet }) });
   const network = readNetworkFlags({ podRouting: flag('pod-routing'), dnsPort: flag('dns-port') }, bindPort);
+
   const settings = readSettings(
     {
       podNetworkCidr: cidrs.podSubnet,

@@ -64,11 +64,13 @@ export class RemoteShell {
       env: { ...process.env, ...this.#passwordEnvironment() },
       stdio: ['pipe', 'pipe', 'pipe'],
     });
+
     child.stdin.on('error', () => {}); // EPIPE if ssh exits early; its exit code reports the failure
     if (sendsPassword) child.stdin.write(`${password}\n${inputStarts}\n`);
     const upload: Readable | undefined = input === undefined ? stream : createReadStream(input);
     if (upload === undefined) child.stdin.end(text);
     else upload.pipe(child.stdin);
+
     let output = '';
     let errors = '';
     let line = '';
@@ -84,6 +86,7 @@ export class RemoteShell {
       line = lines.pop() ?? '';
       for (const complete of lines) onLine?.(complete);
     });
+
     const code = await new Promise<number | null>((resolve, reject) => {
       child.once('error', (error) =>
         reject(
@@ -98,6 +101,7 @@ export class RemoteShell {
       });
       child.once('close', resolve);
     }).finally(() => upload?.destroy());
+
     if (code === 0) return output;
     if (code === noConnection) throw this.#connectionError(errors.trim());
     const words = errors.trim().replace(/^Error: /, '') || output.trim().split('\n').at(-1) || `exit code ${code}`;

@@ -16,6 +16,7 @@ export function restoredInit(
   const { virtualIp, storeHosts, loadBalancerAddresses, disabledAddons, kubeletConfiguration, proxyConfiguration } = settings;
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint).host;
   const isImplied = [...addresses, machine.host.address].includes(endpoint);
+
   const nodeRegistration = {
     ...(runtime !== 'auto' && { criSocket: runtime === 'builtin' ? 'builtin://' : runtime }),
     ...(taints.length > 0 && { taints: taints.map(taintOf) }),
@@ -30,6 +31,7 @@ export function restoredInit(
     ...(Object.keys(files).length > 0 ? [stringifyYaml({ kind: 'Settings', ...nest(files) })] : []),
     ...[kubeletConfiguration, proxyConfiguration].flatMap((json) => (json === undefined ? [] : stringifyYaml(JSON.parse(json)))),
   ];
+
   const values = {
     'virtual-ip': virtualIp,
     'store-hosts': storeHosts,

@@ -62,6 +62,7 @@ export function machineJournal(state: StateDir, cluster: Journal | undefined, ne
     for (const entry of readEntries(state))
       if (entry.name === name && !isRunningElsewhere(entry)) rmSync(entry.path, { force: true });
   };
+
   return {
     async read() {
       return [...unfinished(state), ...((await cluster?.read()) ?? [])];

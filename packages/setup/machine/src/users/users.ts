@@ -61,6 +61,7 @@ export async function createUserSteps(
   for (const granted of namespaces)
     if (granted === '' || !(await exists(client.resource(resourceTypes.namespaces).get(granted))))
       throw new ConfigError(`--namespace: the cluster has no namespace "${granted}"; create it first`);
+
   return [
     {
       title: `Create the ServiceAccount ${namespace}/${name}`,

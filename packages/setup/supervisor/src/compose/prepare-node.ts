@@ -45,6 +45,7 @@ export function prepareNode({ state, isNew, nameServers, gateway, warn }: NodePr
       else if (existsSync(optIn)) delegateV1();
     },
   };
+
   for (const [purpose, step] of Object.entries(steps)) {
     try {
       step();

@@ -39,10 +39,12 @@ export class Namespaces {
     mkdirSync(join(this.#folder, 'hosts'), { recursive: true, mode: 0o700 });
     writeFileSync(join(this.#folder, 'bridge'), `${bridge.join('\n')}\n`);
     for (const [name, commands] of hosts) writeFileSync(join(this.#folder, 'hosts', name), `${commands.join('\n')}\n`);
+
     const child = spawn('unshare', [...unshareFlags(), '/bin/sh', script, this.#folder], {
       detached: true,
       stdio: ['ignore', 'ignore', 'pipe'],
     });
+
     let problem = '';
     let ended = false;
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -59,6 +61,7 @@ export class Namespaces {
       if (ended) throw new ConfigError(`failed to create the cluster's namespaces: ${problem.trim()}; run "flotilla doctor"`);
       await sleep(clock, pollMs);
     }
+
     child.stderr.destroy();
     child.unref();
     // The unshare process is no longer needed: it would only wait for the init process, which keeps running.

@@ -97,6 +97,7 @@ export function firewalldCommands(needs: RequiredTraffic): readonly string[] {
       .flatMap((port) => perProtocol([port], (protocol, range) => `--add-port=${range}/${protocol}`));
     return flags.length === 0 ? [] : [`f ${target} ${flags.join(' ')}`];
   };
+
   const commands = ['f() { firewall-cmd --permanent "$@" >/dev/null; }', ...createPolicy('flotilla-in', 'HOST')];
   commands.push(...addPorts('--policy=flotilla-in', 'anywhere'));
   if (ports.some((port) => port.from === 'machines'))
@@ -107,6 +108,7 @@ export function firewalldCommands(needs: RequiredTraffic): readonly string[] {
     );
   if (workstation !== undefined)
     commands.push(accept('flotilla-in', `source address=${workstation.address} port port=${workstation.port.port} protocol=tcp`));
+
   if (usesTunnel(needs)) commands.push(`f --zone=trusted --add-interface=${wireguard.device}`);
   if (pods !== undefined) commands.push(...createPolicy('flotilla-pods', 'ANY'));
   // firewalld applies a forwarding policy only between zones that have an interface or a source.

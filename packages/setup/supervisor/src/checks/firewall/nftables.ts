@@ -15,6 +15,7 @@ export function blockedByNftables(table: string, listing: string, needs: Require
       body.split('\n').map((rule) => rule.trim()),
     ]),
   );
+
   const dropping = (hook: string) =>
     [...chains].find(
       ([, rules]) =>
@@ -25,6 +26,7 @@ export function blockedByNftables(table: string, listing: string, needs: Require
   const forward = dropping('forward');
   const inputRules = rulesFrom(input, chains);
   const forwardRules = rulesFrom(forward, chains);
+
   const ports =
     input === undefined
       ? []
@@ -32,6 +34,7 @@ export function blockedByNftables(table: string, listing: string, needs: Require
   const forwards = (match: string) =>
     forwardRules.some((rule) => rule === 'accept' || (rule.includes(`${match} `) && acceptVerdict.test(rule)));
   const forwarding = forward !== undefined && !podMatches(table, needs).every(forwards);
+
   if (table === 'inet firewalld') {
     const mayForward = forwardRules.some((rule) => mayAcceptPods(rule, needs));
     return { firewall: 'firewalld', ports, forwarding, mayForward, commands: firewalldCommands(needs), isManaged: true };
