@@ -20,9 +20,9 @@ export function namedStateDir(name: string): string {
  * Adds the flag that selects a cluster to the commands that a message suggests. Without it, a hint such as
  * "flotilla down --wipe" would act on the default cluster.
  */
-export function withSelectedCluster(message: string, flag: unknown): string {
+export function withSelectedCluster(message: string, flag: string): string {
   return message.replace(
     /(?<!created by )"flotilla (up|down|status|certs rotate-ca|secrets-encrypt enable)( --wipe| --force| --finish)?(?=")/g,
-    (hint) => `${hint}${flag ?? ''}`,
+    (hint) => `${hint}${flag}`,
   );
 }

@@ -7,6 +7,9 @@ const flags = {
   nodes: 'd=192.0.2.4,e=192.0.2.5',
   apiServer: '192.0.2.9:6443',
   apiHosts: '',
+  pkiDir: 'unused',
+  clusterCidr: '10.244.0.0/16',
+  serviceClusterIpRange: '10.96.0.0/16',
 };
 
 test('without high availability, the first control plane and node run, and the other nodes keep their places as spares', () => {

@@ -3,13 +3,13 @@ import type { Cluster, ExtraArgs, Host } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type Command, Option } from 'commander';
 import { daemonNamed, daemonNames } from '../daemons.js';
-import type { SubcommandOptions } from './command.js';
 import { readExtraArgs } from './component-args.js';
 
 /** Where Docker Compose mounts `CONFIG_DIR`. */
 const configDir = '/etc/flotilla';
 
-interface Options {
+export type ClusterFlags = {
+  readonly pkiDir: string;
   readonly controlPlanes: string;
   readonly nodes: string;
   readonly spareNodes?: string;
@@ -25,7 +25,7 @@ interface Options {
   readonly highAvailability?: string;
   readonly componentArgs?: string;
   readonly registriesFile?: string;
-}
+};
 
 /**
  * The flags that describe a cluster of several hosts; every host is given the same ones. Each may come from the
@@ -72,8 +72,7 @@ export function addClusterFlags(command: Command): void {
 }
 
 /** @throws ConfigError for a host that is not written as name=address */
-export function readClusterFlags(given: SubcommandOptions): Cluster {
-  const options = given as unknown as Options; // The cast is safe, because `addClusterFlags` declares these flags.
+export function readClusterFlags(options: ClusterFlags): Cluster {
   const [apiHost = '', apiPort = '6443'] = options.apiServer.split(':');
   const spareNodes = options.spareNodes === undefined ? [] : parseHosts(options.spareNodes);
   checkNodePorts(options.publishedNodePorts);
@@ -99,17 +98,17 @@ export function readClusterFlags(given: SubcommandOptions): Cluster {
 }
 
 /** @returns the path of `--registries-file`, if it is set */
-export function registriesPath(given: SubcommandOptions): string | undefined {
-  return given['registriesFile'] ? resolve(configDir, String(given['registriesFile'])) : undefined;
+export function registriesPath(options: Pick<ClusterFlags, 'registriesFile'>): string | undefined {
+  return options.registriesFile ? resolve(configDir, options.registriesFile) : undefined;
 }
 
 /**
  * The flags that `--component-args` and `--registries-file` add to the components'.
  * @throws ConfigError for an unknown component
  */
-export function readComponentArgs(given: SubcommandOptions): ExtraArgs {
-  const registries = registriesPath(given);
-  const words = String(given['componentArgs'] ?? '').match(/\S+/g) ?? [];
+export function readComponentArgs(options: Pick<ClusterFlags, 'componentArgs' | 'registriesFile'>): ExtraArgs {
+  const registries = registriesPath(options);
+  const words = options.componentArgs?.match(/\S+/g) ?? [];
   const extra = readExtraArgs(
     [...(registries === undefined ? [] : [`kubelet:--registries=${registries}`]), ...words],
     'COMPONENT_ARGS',

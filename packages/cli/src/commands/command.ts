@@ -16,7 +16,7 @@ export interface Subcommand {
    * @returns the process's exit code
    * @throws ConfigError, StatusError or ConnectionError, which become one line on standard error and exit code 1
    */
-  run(positional: readonly string[], options: SubcommandOptions, program: Command): Promise<number>;
+  run(positional: readonly string[], options: never, program: Command): Promise<number>;
 }
 
 /** A command that has subcommands: `flotilla image list`. */
@@ -26,5 +26,19 @@ export interface SubcommandGroup {
   readonly subcommands: readonly Subcommand[];
 }
 
-/** Parsed flags, camel-cased. Each command casts them to its own type. `selection` is the argument for `withSelectedCluster`. */
-export type SubcommandOptions = Readonly<Record<string, unknown>>;
+/** A subcommand whose `run` receives its parsed flags, camel-cased as commander does. */
+export interface TypedCommand<Flags> extends Omit<Subcommand, 'run'> {
+  run(positional: readonly string[], options: Flags, program: Command): Promise<number>;
+}
+
+/** Defines a subcommand. Its `options(command)` must declare flags that match `Flags`, apart from `SelectionFlags`. */
+export function defineCommand<Flags>(command: TypedCommand<Flags>): Subcommand {
+  return command;
+}
+
+/** What every command receives unless it is `stateless`. */
+export type SelectionFlags = {
+  readonly stateDir: string;
+  /** The argument for `withSelectedCluster`. */
+  readonly selection: string;
+};

@@ -2,12 +2,11 @@ import type { StateDir } from '@flotilla/cluster';
 import { runOperation } from '@flotilla/machine';
 import type { Command } from 'commander';
 import { interruptible } from './backup/signals.js';
+import type { SelectionFlags } from './command.js';
 
-export interface OperationFlags {
-  readonly stateDir: string;
-  readonly dryRun: boolean;
-  readonly filename?: string;
-}
+export type DryRunFlags = SelectionFlags & { readonly dryRun: boolean };
+
+export type OperationFlags = DryRunFlags & { readonly filename?: string };
 
 export function addDryRunFlag(command: Command): Command {
   return command.option('--dry-run', 'only run the checks, and show the steps', false);

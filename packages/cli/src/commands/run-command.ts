@@ -3,7 +3,7 @@ import { ConfigError } from '@flotilla/process';
 import { Command, CommanderError } from 'commander';
 import { withSelectedCluster } from '../cluster-name.js';
 import { daemonNames } from '../daemons.js';
-import type { Subcommand, SubcommandOptions } from './command.js';
+import type { Subcommand } from './command.js';
 import { errorLine } from './error-line.js';
 import { helpGroups } from './help-groups.js';
 import { subcommands } from './index.js';
@@ -74,7 +74,7 @@ export async function createProgram(
 function addSubcommand(
   program: Command,
   subcommand: Subcommand,
-  run: (positional: readonly string[], options: SubcommandOptions) => Promise<void>,
+  run: (positional: readonly string[], options: never) => Promise<void>,
 ): void {
   const command = program
     .command(subcommand.arguments === undefined ? subcommand.name : `${subcommand.name} ${subcommand.arguments}`, {
@@ -85,8 +85,9 @@ function addSubcommand(
   subcommand.options?.(command);
   command.action(async () => {
     const selected = await selectCluster(command);
-    await run(command.args, { ...command.opts(), ...selected }).catch((error: unknown) => {
-      if (error instanceof ConfigError) error.message = withSelectedCluster(error.message, selected['selection']);
+    const options = { ...command.opts(), ...selected };
+    await run(command.args, options as never).catch((error: unknown) => {
+      if (error instanceof ConfigError) error.message = withSelectedCluster(error.message, selected.selection ?? '');
       throw error;
     });
   });

@@ -4,7 +4,7 @@ import { ConfigError } from '@flotilla/process';
 import type { Command } from 'commander';
 import { isClusterName, namedStateDir } from '../cluster-name.js';
 import type { ClusterUse, Followed } from '../follow-kubeconfig.js';
-import type { SubcommandOptions } from './command.js';
+import type { KubeconfigFlags } from './kubeconfig-flag.js';
 
 /** These set up or run a host, so there is no cluster to select: they take only `--state-dir`. */
 const ofHost = ['init', 'join', 'init-store', 'create cluster', 'certificates', 'host', 'welcome', 'supervise', 'backup task'];
@@ -12,6 +12,18 @@ const ofHost = ['init', 'join', 'init-store', 'create cluster', 'certificates', 
 const creating = ['up', 'env', 'doctor'];
 /** These never take their cluster from `KUBECONFIG`. */
 const destructive = ['down', 'stop', 'reset', 'retire', 'restore', 'recover', 'backup restore'];
+
+/** The flags that affect the selection, in the commands that have them. */
+interface GivenFlags {
+  readonly stateDir?: string;
+  readonly name?: string;
+  readonly kubeconfig?: string;
+  readonly tag?: string;
+  readonly local?: boolean;
+  readonly imageDir?: string;
+}
+
+type Selected = Partial<KubeconfigFlags> & { readonly unselectedName?: string };
 
 function pathOf(command: Command): string {
   return command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
@@ -32,16 +44,16 @@ export function addSelectionFlags(command: Command): void {
  * @returns the options to override, and `selection` for `withSelectedCluster`
  * @throws ConfigError
  */
-export async function selectCluster(command: Command): Promise<SubcommandOptions> {
+export async function selectCluster(command: Command): Promise<Selected> {
   const path = pathOf(command);
-  const options: SubcommandOptions = command.opts();
-  if (options['stateDir'] === undefined) return {};
+  const options = command.opts<GivenFlags>();
+  if (options.stateDir === undefined) return {};
   const isDirGiven = command.getOptionValueSource('stateDir') === 'cli';
-  const givenName = options['name']?.toString();
-  const isImageName = path === 'image load' && givenName !== undefined && options['tag'] === undefined && !hasCluster(givenName);
+  const givenName = options.name;
+  const isImageName = path === 'image load' && givenName !== undefined && options.tag === undefined && !hasCluster(givenName);
   const name = isImageName ? undefined : givenName;
   const dirOfName = name === undefined ? undefined : namedStateDir(name);
-  const stateDir = isDirGiven || dirOfName === undefined ? String(options['stateDir']) : dirOfName;
+  const stateDir = isDirGiven || dirOfName === undefined ? options.stateDir : dirOfName;
   if (name !== undefined) checkName(name, new StateDir(stateDir), path);
 
   const isChosen = isDirGiven || name !== undefined;
@@ -68,12 +80,12 @@ function checkName(name: string, state: StateDir, path: string): void {
 
 async function follow(command: Command, stateDir: string, isChosen: boolean): Promise<Followed> {
   const path = pathOf(command);
-  const { kubeconfig, local, imageDir }: SubcommandOptions = command.opts();
+  const { kubeconfig, local, imageDir } = command.opts<GivenFlags>();
   const paths = process.env['KUBECONFIG'];
   if ([...ofHost, ...creating, 'clusters'].includes(path) || imageDir !== undefined) return {};
   // Imported lazily, because most runs read no kubeconfig here.
   const load = () => import('../follow-kubeconfig.js');
-  if (kubeconfig !== undefined) return (await load()).followKubeconfigFlag(String(kubeconfig), stateDir, isChosen);
+  if (kubeconfig !== undefined) return (await load()).followKubeconfigFlag(kubeconfig, stateDir, isChosen);
   if (!paths) return {};
   const usesApi = local !== true && command.options.some(({ long }) => long === '--kubeconfig');
   if (isChosen) {

@@ -4,27 +4,17 @@ import type { StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { Option } from 'commander';
-import { addPkiFlag, stateOf } from '../backup/flags.js';
-import type { Subcommand, SubcommandGroup } from '../command.js';
+import { addPkiFlag, type PkiFlags, stateOf } from '../backup/flags.js';
+import { defineCommand, type SubcommandGroup } from '../command.js';
 import { controlPlaneOf, openAsAdmin } from './control-plane.js';
 import { promptUrl, readUrl } from './read-url.js';
-
-interface Flags {
-  readonly stateDir?: string;
-  readonly pkiDir?: string;
-  readonly webhookFile?: string;
-  readonly heartbeatFile?: string;
-  readonly format?: string;
-  readonly cluster?: string;
-  readonly includeLogs?: boolean;
-}
 
 async function asAdmin<T>(state: StateDir, work: (client: ApiClient) => Promise<T>): Promise<T> {
   const client = await openAsAdmin(state, controlPlaneOf(state).servers);
   return work(client).finally(() => client.close());
 }
 
-async function readUrls({ webhookFile, heartbeatFile }: Flags): Promise<Record<'webhook' | 'heartbeat', string | undefined>> {
+async function readUrls({ webhookFile, heartbeatFile }: SetFlags): Promise<Record<'webhook' | 'heartbeat', string | undefined>> {
   if (webhookFile === '-' && heartbeatFile === '-') throw new ConfigError('only one URL can come from standard input');
   const [webhook, heartbeat] = [await readUrl('webhook', webhookFile), await readUrl('heartbeat', heartbeatFile)];
   if (webhook !== undefined) return { webhook, heartbeat };
@@ -33,7 +23,15 @@ async function readUrls({ webhookFile, heartbeatFile }: Flags): Promise<Record<'
   return { webhook: await promptUrl('Webhook URL: '), heartbeat: heartbeat ?? (await promptUrl('Heartbeat URL (optional): ')) };
 }
 
-const set: Subcommand = {
+type SetFlags = PkiFlags & {
+  readonly webhookFile?: string;
+  readonly heartbeatFile?: string;
+  readonly format?: string;
+  readonly cluster: string;
+  readonly includeLogs: boolean;
+};
+
+const set = defineCommand<SetFlags>({
   name: 'set',
   description: 'Send a test message to a webhook, and from then on what "flotilla why" finds; replaces all earlier settings',
   options(command) {
@@ -45,7 +43,7 @@ const set: Subcommand = {
       .option('--cluster <name>', "the cluster's name in messages", 'flotilla')
       .option('--include-logs', 'quote the output of containers, probes and hooks, which can contain secrets', false);
   },
-  async run(_, flags: Flags) {
+  async run(_, flags) {
     const state = stateOf(flags);
     controlPlaneOf(state);
     const data = { ...(await readUrls(flags)), format: flags.format, cluster: flags.cluster, logs: String(flags.includeLogs) };
@@ -65,29 +63,29 @@ const set: Subcommand = {
     );
     return 0;
   },
-};
+});
 
-const unset: Subcommand = {
+const unset = defineCommand<PkiFlags>({
   name: 'unset',
   description: 'Stop alerts and the heartbeat, and delete their URLs',
   options: addPkiFlag,
-  async run(_, flags: Flags) {
+  async run(_, flags) {
     console.log((await asAdmin(stateOf(flags), deleteSettings)) ? 'Alerts are off.' : 'Alerts were already off.');
     return 0;
   },
-};
+});
 
-const run: Subcommand = {
+const run = defineCommand<PkiFlags>({
   name: 'run',
   description: 'Used by the supervisor: check the cluster and send the alerts',
   options: addPkiFlag,
-  async run(_, flags: Flags) {
+  async run(_, flags) {
     // Standard input closes when the supervisor dies, and the next one starts its own process.
     process.stdin.once('end', () => process.exit(1)).resume();
     await (await import('./run.js')).runAlerts(stateOf(flags));
     return 0;
   },
-};
+});
 
 export const alerts: SubcommandGroup = {
   name: 'alerts',

@@ -3,10 +3,12 @@ import type { ApiClient, ServedResource } from '@flotilla/client';
 import { checkAppliedName, openCluster, readManifests, resourceMapper } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { displayName } from '../../resources.js';
-import type { Subcommand } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
+import { defineCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 
-export const apply: Subcommand = {
+type Flags = KubeconfigFlags & { readonly filename: string };
+
+export const apply = defineCommand<Flags>({
   name: 'apply',
   description: 'Create or update the objects of a manifest; removes fields that an earlier apply set and the manifest omits',
   options(command) {
@@ -16,7 +18,7 @@ export const apply: Subcommand = {
   async run(_, options) {
     const client = await openCluster(options);
     try {
-      const path = String(options['filename']);
+      const { filename: path } = options;
       const objects = readManifests(path, (warning) => console.error(`Warning: ${warning}`));
       if (objects.length === 0) throw new ConfigError('no objects passed to apply');
       const resourceOf = resourceMapper(client);
@@ -30,7 +32,7 @@ export const apply: Subcommand = {
       await client.close();
     }
   },
-};
+});
 
 /** Server-side apply. The manifest wins over other field managers, as with `kubectl apply`. */
 async function applyOnServer(

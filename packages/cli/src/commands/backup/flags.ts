@@ -2,24 +2,16 @@ import { decrypted, fileSource, type Reporter, Repository, reportBytes, reposito
 import { StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type Command, Option } from 'commander';
+import type { SelectionFlags } from '../command.js';
 
-export interface Flags {
-  readonly stateDir?: string;
-  readonly selection?: string;
-  readonly pkiDir?: string;
+export interface RepositoryFlags {
   readonly repository?: string;
   readonly passwordFile?: string;
-  readonly recipient?: readonly string[];
-  readonly identity?: string;
-  readonly namespace?: string;
-  readonly restoreAccess?: boolean;
-  readonly schedule?: boolean;
-  readonly node?: readonly string[];
-  readonly otherStateDirs?: readonly string[];
-  readonly every?: number;
-  readonly keep?: string;
-  readonly host?: string;
 }
+
+export type SourceFlags = RepositoryFlags & { readonly identity?: string };
+
+export type PkiFlags = SelectionFlags & { readonly pkiDir?: string };
 
 export function addRepositoryFlags(command: Command): void {
   command
@@ -39,12 +31,12 @@ export function addPkiFlag(command: Command): void {
   );
 }
 
-export function stateOf({ stateDir, pkiDir }: Flags): StateDir {
-  return new StateDir(String(stateDir), pkiDir);
+export function stateOf({ stateDir, pkiDir }: PkiFlags): StateDir {
+  return new StateDir(stateDir, pkiDir);
 }
 
 export function repositoryOf(
-  { repository, passwordFile, recipient = [], identity }: Flags,
+  { repository, passwordFile, recipient = [], identity }: SourceFlags & { readonly recipient?: readonly string[] },
   reporter: Reporter,
 ): Repository | undefined {
   if (repository === undefined) return undefined;
@@ -59,7 +51,7 @@ export function repositoryOf(
  */
 export function sourceOf(
   name: string | undefined,
-  flags: Flags,
+  flags: SourceFlags,
   reporter: Reporter,
   { isForRestore = false } = {},
 ): AsyncIterable<Buffer> {

@@ -21,9 +21,19 @@ import {
 import { StateDir } from '@flotilla/cluster';
 import { ConfigError, listFlag, withProgress } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
-import type { Subcommand, SubcommandGroup } from '../command.js';
+import { defineCommand, type SubcommandGroup } from '../command.js';
 import { refuseSnapshot } from '../wrong-restore.js';
-import { addPkiFlag, addRepositoryFlags, addSourceFlags, type Flags, repositoryOf, sourceOf, stateOf } from './flags.js';
+import {
+  addPkiFlag,
+  addRepositoryFlags,
+  addSourceFlags,
+  type PkiFlags,
+  type RepositoryFlags,
+  repositoryOf,
+  type SourceFlags,
+  sourceOf,
+  stateOf,
+} from './flags.js';
 import { setupLines, startText } from './next-steps.js';
 import { consoleReporter, describeOutline, openingRepositoryText, partialText, summaryOf } from './output.js';
 import { schedule, unschedule } from './schedule.js';
@@ -32,7 +42,9 @@ import { exitOnSignals, interruptible } from './signals.js';
 /** As restic's, when it could not read some of its source. */
 const partialExitCode = 3;
 
-const create: Subcommand = {
+type CreateFlags = PkiFlags & RepositoryFlags & { readonly recipient: readonly string[] };
+
+const create = defineCommand<CreateFlags>({
   name: 'create',
   arguments: '[file]',
   description: 'Save the store, the keys and all local volumes to a file, "-" or a repository; pods that use them pause briefly',
@@ -41,7 +53,7 @@ const create: Subcommand = {
     addRepositoryFlags(command);
     listFlag(command, 'recipient', 'encrypt the file with age, for these public keys');
   },
-  async run([file], flags: Flags) {
+  async run([file], flags) {
     if (!file === (flags.repository === undefined))
       throw new ConfigError('name one destination: a file, "-" for standard output, or --repository');
     const reporter = consoleReporter();
@@ -63,15 +75,15 @@ const create: Subcommand = {
       reporter.step('It is not encrypted, and contains the CA keys and all Secrets');
     return isPartial(contents) ? partialExitCode : 0;
   },
-};
+});
 
-const list: Subcommand = {
+const list = defineCommand<SourceFlags>({
   name: 'list',
   stateless: true,
   arguments: '[backup]',
   description: "Show a backup's contents, or the backups in a repository",
   options: addSourceFlags,
-  async run([name], flags: Flags) {
+  async run([name], flags) {
     exitOnSignals();
     const reporter = consoleReporter();
     const repository = repositoryOf(flags, reporter);
@@ -88,23 +100,32 @@ const list: Subcommand = {
     console.log(rows.length === 0 ? 'The repository has no backups.' : renderColumns(rows));
     return 0;
   },
-};
+});
 
-const verify: Subcommand = {
+const verify = defineCommand<SourceFlags>({
   name: 'verify',
   stateless: true,
   arguments: '[backup]',
   description: 'Check every byte of a backup: a file, "-", or an ID in a repository (default: latest)',
   options: addSourceFlags,
-  async run([name], flags: Flags) {
+  async run([name], flags) {
     exitOnSignals();
     const contents = await readArchive(sourceOf(name, flags, consoleReporter()));
     console.log(`The backup is intact: ${summaryOf(contents)}${partialText(contents)}`);
     return 0;
   },
-};
+});
 
-const restore: Subcommand = {
+type RestoreFlags = PkiFlags &
+  SourceFlags & {
+    readonly namespace?: string;
+    readonly restoreAccess: boolean;
+    readonly schedule: boolean;
+    readonly node: readonly string[];
+    readonly otherStateDirs: readonly string[];
+  };
+
+const restore = defineCommand<RestoreFlags>({
   name: 'restore',
   arguments: '[backup]',
   description:
@@ -118,13 +139,13 @@ const restore: Subcommand = {
     listFlag(command, 'node', 'OLD=NEW: the node that gets the volumes of an old node');
     listFlag(command, 'other-state-dirs', 'used by Docker Compose: the state directories of the other control planes');
   },
-  async run([name], flags: Flags) {
+  async run([name], flags) {
     exitOnSignals();
-    const { namespace, node: nodePairs = [], otherStateDirs = [], restoreAccess: restoresAccess = false } = flags;
+    const { namespace, node: nodePairs, otherStateDirs, restoreAccess: restoresAccess } = flags;
     if (restoresAccess && namespace === undefined)
       throw new ConfigError('--restore-access needs --namespace; a new cluster always gets all access of the backup');
     const isFile = name !== undefined && name !== '-' && flags.repository === undefined;
-    if (isFile) await refuseSnapshot(name, flags.selection ?? '');
+    if (isFile) await refuseSnapshot(name, flags.selection);
 
     const state = stateOf(flags);
     const reporter = consoleReporter();
@@ -164,7 +185,7 @@ Volumes are copied to the nodes as they become ready, and get new paths; "flotil
     for (const line of [startText(state, contents, otherStateDirs.length > 0), ...setupLines(state, contents)]) console.log(line);
     return 0;
   },
-};
+});
 
 const tasks = new Map<string, typeof restoreVolumes>([
   ['import-store', importStore],
@@ -174,12 +195,12 @@ const tasks = new Map<string, typeof restoreVolumes>([
   ['scheduled-backup', runSchedules],
 ]);
 
-const task: Subcommand = {
+const task = defineCommand<PkiFlags>({
   name: 'task',
   arguments: '<name>',
   description: 'Used by the supervisor: run a scheduled backup or a step of a restore',
   options: addPkiFlag,
-  async run([name = ''], flags: Flags) {
+  async run([name = ''], flags) {
     const run = tasks.get(name);
     if (run === undefined) throw new ConfigError(`unknown task "${name}"; use one of ${[...tasks.keys()].join(', ')}`);
     exitOnSignals();
@@ -188,7 +209,7 @@ const task: Subcommand = {
     await withControlPlane(stateOf(flags), (plane) => run(plane, { ...consoleReporter(), progress: () => {} }));
     return 0;
   },
-};
+});
 
 export const backup: SubcommandGroup = {
   name: 'backup',

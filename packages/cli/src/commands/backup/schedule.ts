@@ -1,11 +1,13 @@
 import { removeSchedule, reportChecks, repositorySettings, setSchedule, withControlPlane } from '@flotilla/backup';
 import { ConfigError, durationFlag, withProgress } from '@flotilla/process';
-import type { Subcommand } from '../command.js';
-import { addPkiFlag, addRepositoryFlags, type Flags, stateOf } from './flags.js';
+import { defineCommand } from '../command.js';
+import { addPkiFlag, addRepositoryFlags, type PkiFlags, type RepositoryFlags, stateOf } from './flags.js';
 import { consoleReporter, openingRepositoryText } from './output.js';
 import { exitOnSignals } from './signals.js';
 
-export const schedule: Subcommand = {
+type ScheduleFlags = PkiFlags & RepositoryFlags & { readonly every: number; readonly keep: string };
+
+export const schedule = defineCommand<ScheduleFlags>({
   name: 'schedule',
   description: 'Have this control plane save backups to a repository, starting now; the others take over while it is lost',
   options(command) {
@@ -14,11 +16,11 @@ export const schedule: Subcommand = {
     durationFlag(command, 'every', 'the interval between backups', '24h');
     command.option('--keep <count>', "how many of this cluster's backups stay in the repository", '7');
   },
-  async run(_, flags: Flags) {
+  async run(_, flags) {
     if (flags.repository === undefined) throw new ConfigError('pass --repository with a directory or s3:https://ENDPOINT/BUCKET');
     exitOnSignals();
     const repository = repositorySettings(flags.repository, flags.passwordFile, process.env);
-    const settings = { repository, everyMs: Number(flags.every), keep: Number(flags.keep) };
+    const settings = { repository, everyMs: flags.every, keep: Number(flags.keep) };
     const others = await withControlPlane(stateOf(flags), (plane) =>
       withProgress(openingRepositoryText, setSchedule(plane, settings, consoleReporter())),
     );
@@ -27,22 +29,24 @@ export const schedule: Subcommand = {
     await withControlPlane(stateOf(flags), (plane) => reportChecks(plane, consoleReporter()));
     return 0;
   },
-};
+});
 
-export const unschedule: Subcommand = {
+type UnscheduleFlags = PkiFlags & { readonly host?: string };
+
+export const unschedule = defineCommand<UnscheduleFlags>({
   name: 'unschedule',
   description: "Stop this control plane's scheduled backups, and keep the existing ones",
   options(command) {
     addPkiFlag(command);
     command.option('--host <name>', 'stop the schedule that was set on this other control plane, which may be lost');
   },
-  async run(_, flags: Flags) {
+  async run(_, flags) {
     const others = await withControlPlane(stateOf(flags), (plane) => removeSchedule(plane, flags.host));
     console.log(`${flags.host ?? 'This control plane'} has no backup schedule now.`);
     printRemaining(others);
     return 0;
   },
-};
+});
 
 function printRemaining(hosts: readonly string[]): void {
   for (const host of hosts)

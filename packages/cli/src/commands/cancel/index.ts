@@ -3,21 +3,23 @@ import { StateDir } from '@flotilla/cluster';
 import { cancelOperations, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
 import { consoleReporter } from '../backup/output.js';
 import { interruptible } from '../backup/signals.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 import { addFilenameFlag } from '../operation-flags.js';
 
 const print = (line: string) => console.log(line);
 
-export const cancel: Subcommand = {
+type Flags = SelectionFlags & { readonly filename?: string };
+
+export const cancel = defineCommand<Flags>({
   name: 'cancel',
   description: 'Call off the unfinished operations: undo them, or say why they can only go forward',
   options: (command) => void addFilenameFlag(command),
   async run(_, { stateDir, filename }) {
     if (filename !== undefined) {
-      await withRemoteCluster(String(filename), print, (cluster) => runOnControlPlane(cluster, ['cancel']));
+      await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, ['cancel']));
       return 0;
     }
-    const state = new StateDir(String(stateDir));
+    const state = new StateDir(stateDir);
     const machine = state.load()?.machine;
     const count = await interruptible((signal) =>
       machine?.controlPlane && !machine.isRetired
@@ -27,4 +29,4 @@ export const cancel: Subcommand = {
     if (count === 0) print('[cancel] No operation is unfinished');
     return 0;
   },
-};
+});

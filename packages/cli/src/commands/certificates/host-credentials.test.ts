@@ -11,6 +11,7 @@ import { refuseSubnetChange } from './check-settings.js';
 import { distributeCredentials } from './host-credentials.js';
 
 const cluster = readClusterFlags({
+  pkiDir: 'unused',
   controlPlanes: 'cp1=192.0.2.1,cp2=192.0.2.2,cp3=192.0.2.3',
   nodes: 'n1=192.0.2.11,n2=192.0.2.12,n3=192.0.2.13',
   apiServer: '192.0.2.10:6443',

@@ -1,9 +1,11 @@
 import { systemClock } from '@flotilla/process';
-import { addClusterFlags, readClusterFlags, readComponentArgs, registriesPath } from '../cluster-flags.js';
-import type { Subcommand } from '../command.js';
+import { addClusterFlags, type ClusterFlags, readClusterFlags, readComponentArgs, registriesPath } from '../cluster-flags.js';
+import { defineCommand } from '../command.js';
 import { checkRegistries, refuseSizeChange, refuseSubnetChange } from './check-settings.js';
 
-export const certificates: Subcommand = {
+type Flags = ClusterFlags & { readonly hostsDir?: string };
+
+export const certificates = defineCommand<Flags>({
   name: 'certificates',
   internal: true,
   description: 'Create the CAs, certificates and kubeconfigs of a cluster of several hosts, and renew those that expire soon',
@@ -17,8 +19,7 @@ export const certificates: Subcommand = {
   async run(_, options) {
     const { ensureClusterPki } = await import('@flotilla/cluster/generate-pki');
     const { distributeCredentials } = await import('./host-credentials.js');
-    const pkiDir = String(options['pkiDir']);
-    const hostsDir = options['hostsDir'];
+    const { pkiDir, hostsDir } = options;
     const cluster = readClusterFlags(options);
     if (cluster.compose !== undefined) {
       // Every host waits for this command, so a bad setting is reported once, and no host starts with it.
@@ -29,8 +30,7 @@ export const certificates: Subcommand = {
       if (registries !== undefined) await checkRegistries(registries);
     }
     console.log(`${await ensureClusterPki(pkiDir, cluster, systemClock.wallMs())} files written to ${pkiDir}`);
-    if (typeof hostsDir === 'string')
-      console.log(`${distributeCredentials(pkiDir, hostsDir, cluster)} files copied to ${hostsDir}`);
+    if (hostsDir !== undefined) console.log(`${distributeCredentials(pkiDir, hostsDir, cluster)} files copied to ${hostsDir}`);
     return 0;
   },
-};
+});

@@ -17,16 +17,16 @@ import {
 import { readVacancies } from '@flotilla/machine/internal/settings.js';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
-import type { Subcommand, SubcommandGroup } from '../command.js';
+import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';
 import { rotateCaCommand } from './rotate-ca.js';
 
 const dayMs = 86_400_000;
 
-const checkExpiration: Subcommand = {
+const checkExpiration = defineCommand<SelectionFlags>({
   name: 'check-expiration',
   description: 'Show when each certificate of this machine expires',
   async run(_, options) {
-    const state = openState(options['stateDir']);
+    const state = openState(options.stateDir);
     const rows = readCertificates(state.pki).map(({ name, issuer, isAuthority, validUntilMs }) => ({
       CERTIFICATE: name,
       EXPIRES: `${new Date(validUntilMs).toISOString().slice(0, 19)}Z`,
@@ -36,38 +36,40 @@ const checkExpiration: Subcommand = {
     console.log(renderColumns(rows));
     return 0;
   },
-};
+});
 
-const renew: Subcommand = {
+const renew = defineCommand<SelectionFlags>({
   name: 'renew',
   arguments: '[all]',
   description: 'Renew certificates that expire soon, or all; a running cluster does this automatically, without restarts',
   async run([which], options) {
     if (which !== undefined && which !== 'all') throw new ConfigError(`want "all" or nothing, not "${which}"`);
-    const written = await renewCertificates(openState(options['stateDir']), systemClock.wallMs(), which === 'all');
+    const written = await renewCertificates(openState(options.stateDir), systemClock.wallMs(), which === 'all');
     console.log(written === 0 ? 'No certificate expires soon.' : `${written} certificates and kubeconfig files renewed.`);
     return 0;
   },
-};
+});
 
-const certificateKey: Subcommand = {
+const certificateKey = defineCommand({
   name: 'certificate-key',
   description: 'Print a new key, for "init --certificate-key"',
   async run() {
     console.log(randomBytes(32).toString('hex'));
     return 0;
   },
-};
+});
 
-const upload: Subcommand = {
+type UploadFlags = SelectionFlags & { readonly certificateKey?: string };
+
+const upload = defineCommand<UploadFlags>({
   name: 'upload',
   description: 'Upload the certificates for two hours, and print the join command for control planes',
   options: (command) => void command.option('--certificate-key <key>', 'key that encrypts the certificates (default: a new one)'),
   async run(_, options) {
-    const state = openState(options['stateDir']);
+    const state = openState(options.stateDir);
     if (state.load()?.machine?.controlPlane !== true)
       throw new ConfigError('this machine is not a control plane; run this command on one that "flotilla init" or "join" set up');
-    const text = String(options['certificateKey'] ?? randomBytes(32).toString('hex'));
+    const text = options.certificateKey ?? randomBytes(32).toString('hex');
     const key = parseCertificateKey(text);
     return withClient(connectAsAdmin(state.pki), async (client) => {
       await uploadCertificates(client, state.pki, key, state.load()?.cluster.externalStore);
@@ -79,10 +81,10 @@ const upload: Subcommand = {
       return 0;
     });
   },
-};
+});
 
-function openState(folder: unknown): StateDir {
-  const state = new StateDir(String(folder));
+function openState(stateDir: string): StateDir {
+  const state = new StateDir(stateDir);
   if (state.load() === undefined)
     throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla init" or "flotilla up"`);
   return state;

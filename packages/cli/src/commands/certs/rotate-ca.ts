@@ -2,11 +2,13 @@ import { StateDir } from '@flotilla/cluster';
 import { finishCaRotation, rotateCa } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { withSelectedCluster } from '../../cluster-name.js';
-import type { Subcommand } from '../command.js';
-import { addOperationFlags, runInterruptibly } from '../operation-flags.js';
+import { defineCommand } from '../command.js';
+import { addOperationFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 import { runOverSsh } from '../run-over-ssh.js';
 
-export const rotateCaCommand: Subcommand = {
+type Flags = OperationFlags & { readonly finish: boolean; readonly force: boolean };
+
+export const rotateCaCommand = defineCommand<Flags>({
   name: 'rotate-ca',
   description: "Replace the cluster's CAs and service account key; the previous ones stay trusted until --finish",
   options(command) {
@@ -16,17 +18,22 @@ export const rotateCaCommand: Subcommand = {
     addOperationFlags(command);
   },
   async run(_, options) {
-    const [finish, force, dryRun] = [options['finish'] === true, options['force'] === true, options['dryRun'] === true];
+    const { finish, force, dryRun } = options;
     if (force && !finish) throw new ConfigError('--force needs --finish');
-    if (options['filename'] !== undefined)
-      return runOverSsh(options, ['certs', 'rotate-ca', ...(finish ? ['--finish'] : []), ...(force ? ['--force'] : [])]);
-    const state = new StateDir(String(options['stateDir']));
+    if (options.filename !== undefined)
+      return runOverSsh(options.filename, options, [
+        'certs',
+        'rotate-ca',
+        ...(finish ? ['--finish'] : []),
+        ...(force ? ['--force'] : []),
+      ]);
+    const state = new StateDir(options.stateDir);
     await runInterruptibly(state, finish ? finishCaRotation(state, force) : rotateCa(state), { dryRun });
     const nextSteps = finish
       ? `The previous keys are no longer trusted. Replace your copies of ${state.kubeconfig}, and create a backup.`
       : `The new keys are in use, and the previous ones are still trusted. Replace your copies of ${state.kubeconfig},\n` +
         'and issue other kubeconfigs and tokens again. Then run "flotilla certs rotate-ca --finish".';
-    if (!dryRun) console.log(withSelectedCluster(nextSteps, options['selection']));
+    if (!dryRun) console.log(withSelectedCluster(nextSteps, options.selection));
     return 0;
   },
-};
+});

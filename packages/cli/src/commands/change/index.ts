@@ -11,18 +11,25 @@ import {
 } from '@flotilla/machine';
 import { ConfigError, listFlag } from '@flotilla/process';
 import { interruptible } from '../backup/signals.js';
-import type { Subcommand, SubcommandGroup } from '../command.js';
+import { defineCommand, type SubcommandGroup } from '../command.js';
 import { readMembers } from '../init-store/index.js';
-import { addDryRunFlag, addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
+import {
+  addDryRunFlag,
+  addOperationFlags,
+  type DryRunFlags,
+  forwardedFlags,
+  type OperationFlags,
+  runInterruptibly,
+} from '../operation-flags.js';
 import { network } from './network.js';
 import { settings } from './settings.js';
 import { wireguard } from './wireguard.js';
 
-type Flags = OperationFlags & { readonly virtualIp?: string; readonly peers: readonly string[]; readonly wait: boolean };
-
 const print = (line: string) => console.log(line);
 
-const endpoint: Subcommand = {
+type EndpointFlags = OperationFlags & { readonly virtualIp?: string };
+
+const endpoint = defineCommand<EndpointFlags>({
   name: 'endpoint',
   arguments: '[host:port]',
   description: "On a control plane, change the cluster's API endpoint; on a node that has lost the API, say where it is",
@@ -31,8 +38,7 @@ const endpoint: Subcommand = {
       '--virtual-ip <address>',
       'a free address that fails over between the control planes; also the default endpoint',
     ),
-  async run([text], given) {
-    const { stateDir, filename, virtualIp, dryRun } = given as unknown as Flags; // The type matches the flags above.
+  async run([text], { stateDir, filename, virtualIp, dryRun }) {
     const args = [
       'change',
       'endpoint',
@@ -44,9 +50,11 @@ const endpoint: Subcommand = {
     else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args));
     return 0;
   },
-};
+});
 
-const address: Subcommand = {
+type AddressFlags = OperationFlags & { readonly peers: readonly string[]; readonly wait: boolean };
+
+const address = defineCommand<AddressFlags>({
   name: 'address',
   arguments: '[address]',
   description: 'Move this machine to a new IP address, with its data',
@@ -54,8 +62,7 @@ const address: Subcommand = {
     addOperationFlags(command).option('--no-wait', 'do not wait until the machine works');
     listFlag(command, 'peers', 'where the store members are now, as name=address, if half of them or more have moved');
   },
-  async run([wanted], given) {
-    const { stateDir, filename, peers, wait, dryRun } = given as unknown as Flags; // The type matches the flags above.
+  async run([wanted], { stateDir, filename, peers, wait, dryRun }) {
     if (filename === undefined) {
       const state = new StateDir(stateDir);
       const request = { wanted, peers: peers.length === 0 ? [] : readMembers(peers, '--peers'), waits: wait };
@@ -65,18 +72,19 @@ const address: Subcommand = {
     else await withRemoteCluster(filename, print, (cluster) => changeAddresses(cluster, dryRun));
     return 0;
   },
-};
+});
 
-const cidrs: Subcommand = {
+type CidrsFlags = OperationFlags & { readonly podNetworkCidr: string; readonly serviceCidr: string };
+
+const cidrs = defineCommand<CidrsFlags>({
   name: 'cidrs',
   description: 'On a control plane, add IPv6 to the pod and Service CIDRs of the cluster',
   options: (command) =>
     void addOperationFlags(command)
       .requiredOption('--pod-network-cidr <ranges>', 'the current pod CIDR, a comma and an IPv6 CIDR')
       .requiredOption('--service-cidr <ranges>', 'the current Service CIDR, a comma and an IPv6 CIDR'),
-  async run(_, given) {
-    const { stateDir, filename, dryRun } = given as unknown as Flags; // The type matches the flags above.
-    const wanted = { podSubnet: String(given['podNetworkCidr']), serviceSubnet: String(given['serviceCidr']) };
+  async run(_, { stateDir, filename, dryRun, podNetworkCidr, serviceCidr }) {
+    const wanted = { podSubnet: podNetworkCidr, serviceSubnet: serviceCidr };
     const flags = forwardedFlags({
       'pod-network-cidr': wanted.podSubnet,
       'service-cidr': wanted.serviceSubnet,
@@ -87,19 +95,19 @@ const cidrs: Subcommand = {
     else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, ['change', 'cidrs', ...flags]));
     return 0;
   },
-};
+});
 
-const storeHosts: Subcommand = {
+const storeHosts = defineCommand<DryRunFlags>({
   name: 'store-hosts',
   arguments: '<addresses>',
   description: 'Tell this control plane the addresses of the store hosts, separated by commas, after all of them have moved',
   options: (command) => void addDryRunFlag(command),
   async run([addresses = ''], { stateDir, dryRun }) {
-    const state = new StateDir(String(stateDir));
-    await runOperation(state, changeStoreHosts(state, addresses.split(',')), { print, dryRun: dryRun === true });
+    const state = new StateDir(stateDir);
+    await runOperation(state, changeStoreHosts(state, addresses.split(',')), { print, dryRun });
     return 0;
   },
-};
+});
 
 export const change: SubcommandGroup = {
   name: 'change',

@@ -8,10 +8,10 @@ import {
   withRemoteCluster,
 } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 
-export const network: Subcommand = {
+export const network = defineCommand<OperationFlags & NetworkFlags>({
   name: 'network',
   description: 'Change how pod traffic is routed, or the port of cluster DNS on the nodes; pods keep running',
   options: (command) =>
@@ -21,8 +21,7 @@ export const network: Subcommand = {
         'vxlan tunnels pod traffic; direct routes it within a subnet, which must carry pod addresses',
       )
       .option('--dns-port <port>', `the port of cluster DNS on the nodes; new clusters use ${defaultNetwork.dnsPort}`),
-  async run(_, given) {
-    const { stateDir, filename, podRouting, dnsPort, dryRun } = given as unknown as OperationFlags & NetworkFlags; // The type matches the flags above.
+  async run(_, { stateDir, filename, podRouting, dnsPort, dryRun }) {
     if ((podRouting ?? dnsPort) === undefined) throw new ConfigError('nothing to change; give --pod-routing, --dns-port or both');
     const state = new StateDir(stateDir);
     const wanted = readNetworkFlags(
@@ -34,4 +33,4 @@ export const network: Subcommand = {
     else await withRemoteCluster(filename, console.log, (cluster) => runOnControlPlane(cluster, ['change', 'network', ...flags]));
     return 0;
   },
-};
+});

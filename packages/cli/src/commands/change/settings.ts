@@ -6,7 +6,7 @@ import { changeSettings, readRequest, type SettingsRequest } from '@flotilla/mac
 import { listFlag } from '@flotilla/process';
 import { Option } from 'commander';
 import { interruptible } from '../backup/signals.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
 
 type Flags = OperationFlags & {
@@ -17,7 +17,7 @@ type Flags = OperationFlags & {
 
 const print = (line: string) => console.log(line);
 
-export const settings: Subcommand = {
+export const settings = defineCommand<Flags>({
   name: 'settings',
   arguments: '[file]',
   description: "Change the components' settings, on one machine at a time; what is not mentioned stays",
@@ -28,8 +28,7 @@ export const settings: Subcommand = {
       .addOption(new Option('--forwarded', 'read the request of a workstation, with its files, from standard input').hideHelp());
     listFlag(command, 'unset', 'settings or whole sections to remove, such as apiServerArgs.event-ttl');
   },
-  async run([path], given) {
-    const { stateDir, filename, dryRun, set = [], unset, forwarded } = given as unknown as Flags; // The type matches the flags above.
+  async run([path], { stateDir, filename, dryRun, set = [], unset, forwarded }) {
     const request: SettingsRequest = forwarded ? JSON.parse(await text(process.stdin)) : readRequest(path, set, unset);
     if (forwarded) hangUpWithOutput();
     if (filename === undefined) {
@@ -42,7 +41,7 @@ export const settings: Subcommand = {
     );
     return 0;
   },
-};
+});
 
 /** Over SSH, Ctrl-C on the workstation only closes the output. The command must then take its change back, as for a closed terminal. */
 function hangUpWithOutput(): void {

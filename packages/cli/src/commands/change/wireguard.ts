@@ -2,12 +2,14 @@ import { StateDir } from '@flotilla/cluster';
 import { changeWireguard, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
 import { ConfigError, integerFlag } from '@flotilla/process';
 import { wireguard as tunnel } from '@flotilla/system';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 
 const print = (line: string) => console.log(line);
 
-export const wireguard: Subcommand = {
+type Flags = OperationFlags & { readonly mtu?: number };
+
+export const wireguard = defineCommand<Flags>({
   name: 'wireguard',
   arguments: '<state>',
   description: 'Turn the encryption of traffic between nodes "on" or "off"; pods keep running',
@@ -19,8 +21,7 @@ export const wireguard: Subcommand = {
       undefined,
       tunnel.mtuRange,
     ),
-  async run([word], given) {
-    const { stateDir, filename, mtu, dryRun } = given as unknown as OperationFlags & { readonly mtu?: number }; // The type matches the flags above.
+  async run([word], { stateDir, filename, mtu, dryRun }) {
     if (word !== 'on' && word !== 'off') throw new ConfigError(`want "on" or "off", not "${word}"`);
     if (word === 'off' && mtu !== undefined) throw new ConfigError('--mtu applies only to "on"');
     if (filename === undefined) {
@@ -32,4 +33,4 @@ export const wireguard: Subcommand = {
     }
     return 0;
   },
-};
+});

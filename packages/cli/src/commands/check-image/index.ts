@@ -2,13 +2,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/process';
 import { Option } from 'commander';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { refuseStaleImage } from './stale-image.js';
 
 /** Where the Dockerfile records what it built the image from. */
 const recordDir = '/opt/flotilla/built-from';
 
-export const checkImage: Subcommand = {
+interface Flags {
+  readonly checkImage: string;
+  readonly baseImage?: string;
+}
+
+export const checkImage = defineCommand<Flags>({
   name: 'check-image',
   arguments: '<checkout>',
   internal: true,
@@ -27,7 +32,7 @@ export const checkImage: Subcommand = {
     if (setting !== '1') throw new ConfigError(`CHECK_IMAGE must be 0 or 1, not "${setting}"`);
     const read = (name: string): string => readFileSync(join(recordDir, name), 'utf8');
     const record = { checksums: read('checksums'), baseImage: read('base-image') };
-    console.log(refuseStaleImage(record, checkout, baseImage ? String(baseImage) : undefined));
+    console.log(refuseStaleImage(record, checkout, baseImage || undefined));
     return 0;
   },
-};
+});

@@ -5,9 +5,11 @@ import { ConfigError } from '@flotilla/process';
 import { followKubeconfig } from '../../follow-kubeconfig.js';
 import { clusterOf, knownClusters, readContexts } from '../../known-clusters.js';
 import { renderColumns } from '../columns.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 
-export const clusters: Subcommand = {
+type Flags = SelectionFlags & { readonly output?: string };
+
+export const clusters = defineCommand<Flags>({
   name: 'clusters',
   description: 'List the clusters of this machine and of your kubeconfigs; * marks the one that commands act on',
   options: (command) => void command.option('-o, --output <format>', 'output format: json'),
@@ -15,11 +17,11 @@ export const clusters: Subcommand = {
     if (output !== undefined && output !== 'json') throw new ConfigError(`unknown output format "${output}"; use json`);
 
     const paths = process.env['KUBECONFIG'] ?? '';
-    const followed = selection === '' ? followKubeconfig(paths, String(given), 'api') : {};
-    const selected = followed.stateDir ?? (followed.kubeconfig === undefined ? resolve(String(given)) : undefined);
+    const followed = selection === '' ? followKubeconfig(paths, given, 'api') : {};
+    const selected = followed.stateDir ?? (followed.kubeconfig === undefined ? resolve(given) : undefined);
 
     const contexts = readContexts([paths, join(homedir(), '.kube/config')].join(delimiter)).all;
-    const known = knownClusters([String(given), ...contexts.map(({ path }) => dirname(path))]);
+    const known = knownClusters([given, ...contexts.map(({ path }) => dirname(path))]);
     const others = contexts.filter((context) => isFlotillaCa(context.ca) && clusterOf(context, known) === undefined);
     const items = [
       ...known.map(({ state, saved, server }) => ({
@@ -51,4 +53,4 @@ export const clusters: Subcommand = {
     else console.log(rows.length === 0 ? 'No clusters; create one with "flotilla up".' : renderColumns(rows));
     return 0;
   },
-};
+});

@@ -1,9 +1,9 @@
 import { ConfigError } from '@flotilla/process';
 import type { Command } from 'commander';
 import { daemonNames } from '../../daemons.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 
-export const completion: Subcommand = {
+export const completion = defineCommand({
   name: 'completion',
   arguments: '<shell>',
   description: 'Print a completion script for bash or zsh: source <(flotilla completion bash)',
@@ -14,7 +14,7 @@ export const completion: Subcommand = {
     console.log(bashScript(program));
     return 0;
   },
-};
+});
 
 /** Completes commands and flags. For anything else the shell falls back to file names. */
 function bashScript(program: Command): string {

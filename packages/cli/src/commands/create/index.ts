@@ -13,9 +13,17 @@ import {
 } from '@flotilla/machine';
 import { previewCluster } from '@flotilla/machine/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
-import type { Subcommand, SubcommandGroup } from '../command.js';
+import { defineCommand, type SubcommandGroup } from '../command.js';
 
-const cluster: Subcommand = {
+interface CreateClusterFlags {
+  readonly filename: string;
+  readonly archive?: readonly string[];
+  readonly dryRun: boolean;
+  readonly kubeconfig?: string;
+  readonly ignorePreflightErrors: readonly string[];
+}
+
+const cluster = defineCommand<CreateClusterFlags>({
   name: 'cluster',
   description: 'Create a cluster over SSH; run it again to add machines, upgrade or apply changed settings',
   options(command) {
@@ -30,28 +38,33 @@ const cluster: Subcommand = {
     addIgnorePreflightFlag(command);
   },
   async run(_, options) {
-    if (options['dryRun'] === true) {
-      await withRemoteCluster(String(options['filename']), console.log, previewCluster);
+    if (options.dryRun) {
+      await withRemoteCluster(options.filename, console.log, previewCluster);
       return 0;
     }
-    const file = readClusterFile(String(options['filename']));
-    const archives = ((options['archive'] ?? []) as readonly string[]).flatMap((path) => verifiedArchives(path));
+    const file = readClusterFile(options.filename);
+    const archives = (options.archive ?? []).flatMap((path) => verifiedArchives(path));
     const width = Math.max(...[...file.stores, ...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));
-    const ignored = options['ignorePreflightErrors'] as readonly string[];
+    const ignored = options.ignorePreflightErrors;
     const kubeconfig = await createCluster(
       file,
       (host, line) => console.log(`${host.padEnd(width)}  ${line}`),
       archives,
       ignored,
     );
-    const target = resolve(String(options['kubeconfig'] ?? `${file.name}.kubeconfig`));
+    const target = resolve(options.kubeconfig ?? `${file.name}.kubeconfig`);
     writePrivate(target, kubeconfig);
     console.log(`\nThe cluster ${file.name} is up.\n\n  export KUBECONFIG=${target}`);
     return 0;
   },
-};
+});
 
-const config: Subcommand = {
+interface CreateConfigFlags {
+  readonly filename?: string;
+  readonly name: string;
+}
+
+const config = defineCommand<CreateConfigFlags>({
   name: 'config',
   stateless: true,
   description: 'Write a commented sample file for "create cluster"',
@@ -60,9 +73,9 @@ const config: Subcommand = {
       .option('-f, --filename <file>', 'where to write it; - prints it (default: config-NAME.yaml)')
       .option('--name <name>', "the cluster's name", 'sample'),
   async run(_, options) {
-    const name = String(options['name']);
+    const { name } = options;
     if (!/^\w[\w.-]*$/.test(name)) throw new ConfigError(`--name: want letters, digits, ".", "_" and "-", not "${name}"`);
-    const path = String(options['filename'] ?? `config-${name}.yaml`);
+    const path = options.filename ?? `config-${name}.yaml`;
     if (path === '-') {
       console.log(sampleConfig(name).trimEnd());
       return 0;
@@ -80,7 +93,7 @@ const config: Subcommand = {
       );
     return 0;
   },
-};
+});
 
 export const create: SubcommandGroup = {
   name: 'create',

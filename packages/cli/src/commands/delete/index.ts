@@ -1,10 +1,12 @@
 import { openCluster, readManifests, resourceMapper } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { displayName, findResources } from '../../resources.js';
-import type { Subcommand } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
+import { defineCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 
-export const deleteCommand: Subcommand = {
+type Flags = KubeconfigFlags & { readonly filename?: string; readonly namespace?: string };
+
+export const deleteCommand = defineCommand<Flags>({
   name: 'delete',
   arguments: '[kind] [names...]',
   description: 'Delete objects by kind and name, or those of a manifest',
@@ -16,10 +18,10 @@ export const deleteCommand: Subcommand = {
   },
   async run([kind, ...names], options) {
     const client = await openCluster(options);
-    const namespace = options['namespace'] === undefined ? client.defaultNamespace : String(options['namespace']);
+    const namespace = options.namespace ?? client.defaultNamespace;
     try {
-      if (options['filename'] !== undefined) {
-        const path = String(options['filename']);
+      if (options.filename !== undefined) {
+        const path = options.filename;
         const objects = readManifests(path, (warning) => console.error(`Warning: ${warning}`));
         if (objects.length === 0) console.log('No resources found');
         const resourceOf = resourceMapper(client);
@@ -43,4 +45,4 @@ export const deleteCommand: Subcommand = {
       await client.close();
     }
   },
-};
+});

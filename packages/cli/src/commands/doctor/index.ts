@@ -18,9 +18,11 @@ import {
 } from '@flotilla/supervisor';
 import { checkRuncFixes } from '@flotilla/supervisor/internal/oci-runtime.js';
 import { Option } from 'commander';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 
-export const doctor: Subcommand = {
+type Flags = SelectionFlags & { readonly output?: 'json'; readonly inScope?: boolean };
+
+export const doctor = defineCommand<Flags>({
   name: 'doctor',
   description: 'Check that this machine can run a cluster and print a fix for each failed check; exits 1 if any fails',
   options(command) {
@@ -30,13 +32,13 @@ export const doctor: Subcommand = {
   async run(_, options) {
     requireLinux();
     // A rootless cluster runs in a delegated systemd scope, so the checks must too.
-    const [systemdRun, ...scope] = options['inScope'] === true ? [] : ownCgroup();
+    const [systemdRun, ...scope] = options.inScope === true ? [] : ownCgroup();
     if (systemdRun !== undefined)
       return (
         spawnSync(systemdRun, [...scope, ...flotillaCommand, ...process.argv.slice(2), '--in-scope'], { stdio: 'inherit' })
           .status ?? 1
       );
-    const state = new StateDir(String(options['stateDir']));
+    const state = new StateDir(options.stateDir);
     const cause = machineProblem(state);
     const saved = state.load();
     const setup = saved === undefined ? await newClusterSetup() : await detectNodeSetup(saved);
@@ -45,7 +47,7 @@ export const doctor: Subcommand = {
     const advisories = [setup && (await checkRuncFixes(setup))].filter((advisory) => advisory !== undefined);
     if (cause !== undefined) results.push({ name: 'machine', ok: false, message: 'This machine cannot work', cause });
     const passed = results.filter(({ ok }) => ok).map(({ message }) => `OK: ${message}.`);
-    if (options['output'] === 'json') console.log(JSON.stringify({ checks: results, advisories }, null, 2));
+    if (options.output === 'json') console.log(JSON.stringify({ checks: results, advisories }, null, 2));
     else
       console.log(
         [...passed, ...warningLines([...results, ...advisories])].join('\n') ||
@@ -53,7 +55,7 @@ export const doctor: Subcommand = {
       );
     return passed.length === results.length ? 0 : 1;
   },
-};
+});
 
 /** Checks the machine now, and adds the degraded features and the probe results of the running cluster. */
 async function diagnose(state: StateDir, setup: Omit<CheckContext, 'proxyReports'>): Promise<readonly CheckResult[]> {

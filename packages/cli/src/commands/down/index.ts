@@ -2,11 +2,13 @@ import { isMachine, StateDir } from '@flotilla/cluster';
 import { stopCluster, wipe } from '@flotilla/machine';
 import { ConfigError, withProgress } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 
 export const forceHelp = 'skip preStop hooks and grace periods: containers get SIGTERM, and SIGKILL after 2 seconds';
 
-export const down: Subcommand = {
+type Flags = SelectionFlags & { readonly wipe: boolean; readonly force: boolean };
+
+export const down = defineCommand<Flags>({
   name: 'down',
   description: 'Stop everything that "up" started, or all of this machine until "flotilla start" or the next boot',
   options: (command) =>
@@ -14,13 +16,13 @@ export const down: Subcommand = {
       .option('--wipe', "delete the cluster's data, certificates and logs too", false)
       .option('--force', forceHelp, false),
   async run(_, options) {
-    const state = new StateDir(String(options['stateDir']));
+    const state = new StateDir(options.stateDir);
     const onMachine = isMachine(state.load());
-    if (onMachine && options['wipe'] === true)
+    if (onMachine && options.wipe)
       throw new ConfigError(
         `cannot wipe ${state.root}: this machine is part of a cluster; run "flotilla reset" to remove it from the cluster and delete its data`,
       );
-    const stopping = stopCluster(state, { force: options['force'] === true, remove: options['wipe'] === true });
+    const stopping = stopCluster(state, { force: options.force, remove: options.wipe });
     const stopped = await withProgress(() => 'Stopping pods and processes', stopping);
     if (!stopped && !pathExists(state.root)) {
       console.log(`No cluster in ${state.root}.`);
@@ -28,10 +30,10 @@ export const down: Subcommand = {
     }
     const what = onMachine ? 'This machine' : 'The cluster';
     console.log(stopped ? `${what} is stopped.` : `${what} was not running.`);
-    if (options['wipe'] === true && pathExists(state.root)) {
+    if (options.wipe && pathExists(state.root)) {
       await wipe(state);
       console.log(`Deleted ${state.root}.`);
     }
     return 0;
   },
-};
+});

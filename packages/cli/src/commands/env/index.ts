@@ -1,12 +1,12 @@
 import { certificateNames, hasAdminKubeconfig, StateDir, shellQuote, storeOf } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 
-export const env: Subcommand = {
+export const env = defineCommand<SelectionFlags>({
   name: 'env',
   description: 'Print shell exports for flotilla, kubectl and etcdctl: eval "$(flotilla env)"',
   async run(_, options) {
-    const state = new StateDir(String(options['stateDir']));
+    const state = new StateDir(options.stateDir);
     const saved = state.load();
     if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla up"`);
     const { endpoints, caFile, certFile, keyFile } = storeOf(saved.cluster, state, certificateNames.storeClient, 'outside');
@@ -27,4 +27,4 @@ export const env: Subcommand = {
     }
     return 0;
   },
-};
+});

@@ -5,20 +5,19 @@ import { stringifyYaml } from '@flotilla/yaml';
 import { Option } from 'commander';
 import { displayName, findResources } from '../../resources.js';
 import { renderColumns } from '../columns.js';
-import type { Subcommand } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
-
-interface Options {
-  readonly stateDir: string;
-  readonly namespace?: string;
-  readonly allNamespaces: boolean;
-  readonly output?: string;
-  readonly selector?: string;
-}
+import { defineCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 
 const tableAccept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
-export const get: Subcommand = {
+type Flags = KubeconfigFlags & {
+  readonly namespace?: string;
+  readonly allNamespaces: boolean;
+  readonly selector?: string;
+  readonly output?: 'wide' | 'json' | 'yaml';
+};
+
+export const get = defineCommand<Flags>({
   name: 'get',
   arguments: '<kinds> [name]',
   description: 'Show objects: flotilla get pods -A -o wide',
@@ -30,9 +29,8 @@ export const get: Subcommand = {
       .option('-l, --selector <labels>', 'label selector')
       .addOption(new Option('-o, --output <format>', 'output format').choices(['wide', 'json', 'yaml']));
   },
-  async run([kinds = '', name], given) {
-    const options = given as unknown as Options; // The cast is safe, because the type matches the flags declared above.
-    const client = await openCluster(given);
+  async run([kinds = '', name], options) {
+    const client = await openCluster(options);
     try {
       const resources = await findResources(client, kinds);
       const texts: string[] = [];
@@ -50,9 +48,9 @@ export const get: Subcommand = {
       await client.close();
     }
   },
-};
+});
 
-function namespaceOf(client: ApiClient, options: Options): string {
+function namespaceOf(client: ApiClient, options: Flags): string {
   return options.namespace ?? client.defaultNamespace;
 }
 
@@ -60,7 +58,7 @@ async function show(
   client: ApiClient,
   resource: ServedResource,
   name: string | undefined,
-  options: Options,
+  options: Flags,
   several: boolean,
 ): Promise<string> {
   const path = resourcePath(resource, options.allNamespaces ? undefined : namespaceOf(client, options), name);
@@ -73,7 +71,7 @@ async function show(
   return renderTable(table, resource, options, several);
 }
 
-function renderTable(table: Table, resource: ServedResource, options: Options, several: boolean): string {
+function renderTable(table: Table, resource: ServedResource, options: Flags, several: boolean): string {
   const columns = (table.columnDefinitions ?? [])
     .map((column, index) => ({ ...column, index }))
     .filter((column) => column.priority === 0 || options.output === 'wide');

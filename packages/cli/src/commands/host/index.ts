@@ -17,12 +17,15 @@ import { ConfigError, createLogger } from '@flotilla/process';
 import { ComposeHost, runSupervisor, wasPlaced } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
 import { Option } from 'commander';
-import { addClusterFlags, readClusterFlags, readComponentArgs } from '../cluster-flags.js';
-import type { Subcommand } from '../command.js';
+import { addClusterFlags, type ClusterFlags, readClusterFlags, readComponentArgs } from '../cluster-flags.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 import { summaryLogger } from './summary-logger.js';
 
+type Flags = SelectionFlags &
+  ClusterFlags & { readonly containerRuntimeEndpoint: 'process://' | 'builtin://'; readonly logs: 'json' | 'summary' };
+
 /** The command that runs on each machine or container of a multi-host cluster. */
-export const host: Subcommand = {
+export const host = defineCommand<Flags>({
   name: 'host',
   internal: true,
   arguments: '<name>',
@@ -43,10 +46,10 @@ export const host: Subcommand = {
     );
   },
   async run([name = ''], options) {
-    const state = new StateDir(String(options['stateDir']), String(options['pkiDir']));
+    const state = new StateDir(options.stateDir, options.pkiDir);
     const isNew = state.loadToChange() === undefined;
     const cluster = readClusterFlags(options);
-    const runtime = options['containerRuntimeEndpoint'] === 'builtin://' ? 'builtin' : 'process';
+    const runtime = options.containerRuntimeEndpoint === 'builtin://' ? 'builtin' : 'process';
     const specs = withExtraArgs(processesOf(cluster, name, state, runtime), readComponentArgs(options));
     const saved = { kind: 'compose', cluster, specs, host: name } as const;
     state.save(saved);
@@ -54,7 +57,7 @@ export const host: Subcommand = {
     link(state.pki, new StateDir(state.root).pki);
     if (hasAdminKubeconfig(saved)) link(join(state.pki, kubeconfigNames.admin), state.kubeconfig);
 
-    const isSummary = options['logs'] === 'summary';
+    const isSummary = options.logs === 'summary';
     const log = isSummary ? summaryLogger('error', console.log) : await jsonLogger('supervisor');
     const print = isSummary ? console.log : (line: string) => log.info({}, line);
     print(`Starting ${specs.flatMap((spec) => (wasPlaced(state, spec) ? spec.name : [])).join(', ')}`);
@@ -67,7 +70,7 @@ export const host: Subcommand = {
     await runSupervisor(state, saved, { output: isSummary ? 'files' : 'inherit', log, compose });
     return 0;
   },
-};
+});
 
 function jsonLogger(name: string): Promise<Logger> {
   return createLogger({ name, level: 'info', format: 'json' });

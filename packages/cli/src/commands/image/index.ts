@@ -3,30 +3,36 @@ import { ConfigError } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
 import { needsUserNamespace, rerunInUserNamespace } from '@flotilla/supervisor';
 import type { Command } from 'commander';
-import type { Subcommand, SubcommandGroup, SubcommandOptions } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
-import { type ImageAction, runImageAction } from './run-image-action.js';
+import { defineCommand, type Subcommand, type SubcommandGroup, type TypedCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
+import type { PruneFlags } from './remove-on-nodes.js';
+import { type ImageAction, type ImageFlags, runImageAction } from './run-image-action.js';
+
+/** The flags of the actions that can also run on all nodes. */
+type NodeFlags = ImageFlags & KubeconfigFlags & { readonly local?: boolean; readonly allNodes?: boolean };
+
+type LoadFlags = NodeFlags & { readonly unselectedName?: string };
 
 /** Runs an action on this machine's image store. */
-function runHere(action: ImageAction, positional: readonly string[], options: SubcommandOptions): Promise<number> {
+function runHere(action: ImageAction, positional: readonly string[], options: ImageFlags): Promise<number> {
   if (!needsUserNamespace()) return runImageAction(action, positional, options);
   // Root of the user namespace has another default state directory.
   const hasFlag = action === 'load' || action === 'remove';
-  return rerunInUserNamespace(`--state-dir=${options['stateDir']}`, ...(hasFlag ? ['--local'] : []));
+  return rerunInUserNamespace(`--state-dir=${options.stateDir}`, ...(hasFlag ? ['--local'] : []));
 }
 
-function isLocal(options: SubcommandOptions): boolean {
-  const isChosen = options['local'] === true || options['imageDir'] !== undefined;
-  if (isChosen && (options['kubeconfig'] ?? options['allNodes']) !== undefined)
-    throw new ConfigError(`--${options['allNodes'] ? 'all-nodes' : 'kubeconfig'} cannot be combined with --local or --image-dir`);
+function isLocal(options: NodeFlags): boolean {
+  const isChosen = options.local === true || options.imageDir !== undefined;
+  if (isChosen && (options.kubeconfig ?? options.allNodes) !== undefined)
+    throw new ConfigError(`--${options.allNodes ? 'all-nodes' : 'kubeconfig'} cannot be combined with --local or --image-dir`);
   return isChosen;
 }
 
-function imageCommand(
+function imageCommand<Flags extends ImageFlags>(
   action: ImageAction,
-  subcommand: Pick<Subcommand, 'description' | 'arguments' | 'options'> & Partial<Pick<Subcommand, 'run'>>,
+  subcommand: Pick<Subcommand, 'description' | 'arguments' | 'options'> & Partial<Pick<TypedCommand<Flags>, 'run'>>,
 ): Subcommand {
-  return {
+  return defineCommand<Flags>({
     name: action,
     run: (positional, options) => runHere(action, positional, options),
     ...subcommand,
@@ -37,27 +43,27 @@ function imageCommand(
       );
       subcommand.options?.(command);
     },
-  };
+  });
 }
 
-async function load([file = '']: readonly string[], options: SubcommandOptions): Promise<number> {
+async function load([file = '']: readonly string[], options: LoadFlags): Promise<number> {
   if (file === '-' && isatty(0))
     throw new ConfigError(
       'standard input is a terminal; pipe an archive into this command, and pass -T to "docker compose exec"',
     );
   // `--name` named the image in earlier releases, and still does unless there is such a cluster.
-  const formerTag = options['unselectedName']?.toString();
-  const tag = options['tag']?.toString() ?? formerTag;
+  const formerTag = options.unselectedName;
+  const tag = options.tag ?? formerTag;
   const source = { argument: file, tag, mayBeCluster: formerTag !== undefined && !/[:/.]/.test(formerTag) };
   const exitCode = isLocal(options) ? undefined : await (await import('./load-on-nodes.js')).loadOnNodes(source, options);
   return exitCode ?? runHere('load', [file], { ...options, tag });
 }
 
-async function remove(names: readonly string[], options: SubcommandOptions): Promise<number> {
+async function remove(names: readonly string[], options: NodeFlags): Promise<number> {
   if (isLocal(options)) return runHere('remove', names, options);
-  const state = new StateDir(String(options['stateDir']));
+  const state = new StateDir(options.stateDir);
   const nodes = () => import('./remove-on-nodes.js');
-  if (options['allNodes'] === true || options['kubeconfig'] !== undefined) return (await nodes()).removeOnNodes(names, options);
+  if (options.allNodes === true || options.kubeconfig !== undefined) return (await nodes()).removeOnNodes(names, options);
   if (state.loadSupervisor() !== undefined && (await (await nodes()).isAnyLoaded(names, options))) {
     // The nodes of a local cluster share this machine's store.
     if (state.load()?.kind === 'local') return (await nodes()).removeOnNodes(names, options);
@@ -106,7 +112,7 @@ export const image: SubcommandGroup = {
       },
       run: remove,
     }),
-    {
+    defineCommand<PruneFlags>({
       name: 'prune',
       description: 'Remove from all nodes the replaced images that no workload uses',
       options(command: Command) {
@@ -114,6 +120,6 @@ export const image: SubcommandGroup = {
         command.option('--all', 'also remove the loaded and pushed images that no workload names', false);
       },
       run: async (_, options) => (await import('./remove-on-nodes.js')).pruneOnNodes(options),
-    },
+    }),
   ],
 };

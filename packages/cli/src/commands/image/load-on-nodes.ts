@@ -2,7 +2,7 @@ import { ConfigError, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { isMachine, openCluster, StateDir } from '@flotilla/cluster';
 import { withProgress } from '@flotilla/process';
-import type { SubcommandOptions } from '../command.js';
+import type { KubeconfigFlags } from '../kubeconfig-flag.js';
 import { planUploads, type UploadPlan } from './node-uploads.js';
 import { type ArchiveSource, sendArchive } from './send-archive.js';
 
@@ -11,10 +11,10 @@ import { type ArchiveSource, sendArchive } from './send-archive.js';
  * cannot be reached that way uses its image store directly, as before a cluster starts.
  * @returns the exit code, or undefined if the caller must load the archive on this machine
  */
-export async function loadOnNodes(source: ArchiveSource, options: SubcommandOptions): Promise<number | undefined> {
+export async function loadOnNodes(source: ArchiveSource, options: KubeconfigFlags): Promise<number | undefined> {
   let ownNodes: readonly string[] = [];
-  if (options['kubeconfig'] === undefined) {
-    const state = new StateDir(String(options['stateDir']));
+  if (options.kubeconfig === undefined) {
+    const state = new StateDir(options.stateDir);
     const saved = state.load();
     if (saved === undefined) return warnLocal(`there is no cluster in ${state.root}; for another cluster, pass --kubeconfig`);
     ownNodes = saved.specs.filter(({ component }) => component === 'kubelet').map(({ host }) => host);

@@ -10,15 +10,17 @@ import {
 } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { withClient } from '@flotilla/machine';
-import type { SubcommandOptions } from '../command.js';
+import type { KubeconfigFlags } from '../kubeconfig-flag.js';
 import { planUploads } from './node-uploads.js';
 import { prunedImages, removedImages } from './select-images.js';
 
+export type PruneFlags = KubeconfigFlags & { readonly all: boolean };
+
 /** Removes the images that a tag has moved away from and that no workload uses; with `--all`, also the unused loaded ones. */
-export function pruneOnNodes(options: SubcommandOptions): Promise<number> {
+export function pruneOnNodes(options: PruneFlags): Promise<number> {
   return withClient(openCluster(options), async (client) => {
     const used = await usedImages(client);
-    const dropped = await dropFromCatalog(client, (catalog) => prunedImages(catalog, used, options['all'] === true));
+    const dropped = await dropFromCatalog(client, (catalog) => prunedImages(catalog, used, options.all));
     const remove = dropped.filter(isTaggedImage).map(({ name }) => name);
     const { exitCode, isFound } = await removeEverywhere(client, { remove, pruneExcept: [...used] });
     const hasRemoved = isFound || dropped.length > 0;
@@ -28,7 +30,7 @@ export function pruneOnNodes(options: SubcommandOptions): Promise<number> {
 }
 
 /** Removes images from the catalog and from all nodes. */
-export function removeOnNodes(names: readonly string[], options: SubcommandOptions): Promise<number> {
+export function removeOnNodes(names: readonly string[], options: KubeconfigFlags): Promise<number> {
   return withClient(openCluster(options), async (client) => {
     let hasFailed = false;
     for (const name of names) {
@@ -43,7 +45,7 @@ export function removeOnNodes(names: readonly string[], options: SubcommandOptio
 }
 
 /** Whether the cluster has a loaded image of one of these names. False, with a warning, if that cannot be read. */
-export function isAnyLoaded(names: readonly string[], options: SubcommandOptions): Promise<boolean> {
+export function isAnyLoaded(names: readonly string[], options: KubeconfigFlags): Promise<boolean> {
   const timeoutMs = 5_000;
   return withClient(openCluster(options), (client) => readImageCatalog(client, AbortSignal.timeout(timeoutMs))).then(
     (catalog) => names.some((name) => removedImages(catalog, name).length > 0),
@@ -74,7 +76,6 @@ async function usedImages(client: ApiClient): Promise<ReadonlySet<string>> {
     [status?.containerStatuses, status?.initContainerStatuses, status?.ephemeralContainerStatuses].flatMap((statuses = []) =>
       statuses.map(({ imageID }) => imageID),
     );
-  // The cast is safe, because other kinds lack these fields.
   return new Set(lists.flatMap(({ items }) => items.flatMap((item) => [...workloadImages(item), ...running(item as Pod)])));
 }
 

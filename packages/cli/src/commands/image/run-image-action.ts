@@ -5,9 +5,19 @@ import type { ImageStore, LayerProgress, StoredImage } from '@flotilla/images';
 import { ConfigError, systemClock, withProgress } from '@flotilla/process';
 import type { CriNodeImages } from '@flotilla/runtimes/cri';
 import { renderColumns } from '../columns.js';
-import type { SubcommandOptions } from '../command.js';
+import type { SelectionFlags } from '../command.js';
 
 export type ImageAction = 'list' | 'load' | 'pull' | 'remove';
+
+/** Every action has `--image-dir`. The other flags belong to `list`, `load` or `pull`. */
+export type ImageFlags = SelectionFlags & {
+  readonly imageDir?: string;
+  readonly output?: string;
+  readonly quiet?: boolean;
+  readonly tag?: string | undefined;
+  readonly creds?: string;
+  readonly registries?: string;
+};
 
 type ListedImage = Omit<StoredImage, 'config' | 'layers'>;
 type Store = ImageStore | CriNodeImages;
@@ -19,21 +29,17 @@ const log: Logger = { ...silentLogger, warn: (_, message) => console.error(`Warn
  * Runs an image command on the store that this machine's pods use.
  * @returns the exit code
  */
-export async function runImageAction(
-  action: ImageAction,
-  positional: readonly string[],
-  options: SubcommandOptions,
-): Promise<number> {
+export async function runImageAction(action: ImageAction, positional: readonly string[], options: ImageFlags): Promise<number> {
   const { ImageStore, dockerCredentials, readRegistryHosts } = await import('@flotilla/images');
   const { CriNodeImages } = await import('@flotilla/runtimes/cri');
   const { registries, imageDir, stateDir } = options;
-  const { data } = new StateDir(String(stateDir));
+  const { data } = new StateDir(stateDir);
   const cri = imageDir === undefined ? CriNodeImages.of(join(data, 'kubelet'), systemClock) : undefined;
 
   if (cri === undefined) {
-    const hosts = registries === undefined ? {} : await readRegistryHosts(String(registries));
+    const hosts = registries === undefined ? {} : await readRegistryHosts(registries);
     const mirrorCredentials = (image: string) => dockerCredentials(image, log);
-    const dir = String(imageDir ?? join(data, 'images'));
+    const dir = imageDir ?? join(data, 'images');
     return run(
       await ImageStore.open({ dir, log, clock: systemClock, registries: { hosts, mirrorCredentials } }),
       action,
@@ -53,27 +59,22 @@ export async function runImageAction(
   }
 }
 
-async function run(
-  store: Store,
-  action: ImageAction,
-  positional: readonly string[],
-  options: SubcommandOptions,
-): Promise<number> {
+async function run(store: Store, action: ImageAction, positional: readonly string[], options: ImageFlags): Promise<number> {
   const [first = ''] = positional;
   switch (action) {
     case 'list':
       return list(await store.list(), options);
     case 'load':
-      return load(store, first, options['tag']?.toString());
+      return load(store, first, options.tag);
     case 'pull':
-      return pull(store, first, options['creds'] as string | undefined);
+      return pull(store, first, options.creds);
     case 'remove':
       return remove(store, positional);
   }
 }
 
 /** Prints images in the format of `crictl images`. */
-function list(images: readonly ListedImage[], { output, quiet }: SubcommandOptions): number {
+function list(images: readonly ListedImage[], { output, quiet }: ImageFlags): number {
   if (output !== undefined && output !== 'json') throw new ConfigError(`unknown output format "${output}"; use json`);
   if (output === 'json') {
     const items = images.map(({ id, repoTags, repoDigests, sizeBytes }) => ({

@@ -22,7 +22,7 @@ import {
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { readNetworkInfo } from '@flotilla/system';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 
 interface Flags {
   readonly stateDir: string;
@@ -33,7 +33,7 @@ interface Flags {
 
 const print = (line: string) => console.log(line);
 
-export const initStore: Subcommand = {
+export const initStore = defineCommand<Flags>({
   name: 'init-store',
   description: 'Make this machine a host that runs only a store member, for "init --store-hosts"',
   options(command) {
@@ -41,8 +41,7 @@ export const initStore: Subcommand = {
     addIgnorePreflightFlag(command);
     command.option('--join', 'add this machine to a running store, replacing a lost member that had its address', false);
   },
-  async run(_, given) {
-    const flags = given as unknown as Flags; // The cast is safe, because the type matches the flags declared above.
+  async run(_, flags) {
     const state = new StateDir(flags.stateDir);
     const members = readMembers(flags.members);
     const host = ownMember(members);
@@ -98,7 +97,7 @@ export const initStore: Subcommand = {
     print(`\nThis machine runs the store member ${host.name}. The store serves clients once a majority of its members run.`);
     return 0;
   },
-};
+});
 
 /** `name=https://address:2380` becomes `name=address`. */
 function withoutUrl(entry: string): string {

@@ -70,7 +70,7 @@ import {
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
 import { exitOnSignals, interruptible } from '../backup/signals.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 
 type Flags = MachineFlags &
   NetworkFlags &
@@ -89,7 +89,7 @@ const nothing: KubeadmConfig = { cluster: {}, init: {}, join: {} };
 const withheld = '<value withheld>';
 const print = (line: string) => console.log(line);
 
-export const init: Subcommand = {
+export const init = defineCommand<Flags>({
   name: 'init',
   description: 'Make this machine the first control plane of a new cluster; run it again to resume after an interruption',
   options(command) {
@@ -141,11 +141,10 @@ export const init: Subcommand = {
     listFlag(command, 'disable', disableFlagDescription);
     addKubeadmFlags(command, 'init');
   },
-  async run(_, given) {
-    const flags = given as unknown as Flags; // The cast is safe, because the type matches the flags declared above.
+  async run(_, flags) {
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
-    const { dryRun, skipped, warnings } = readKubeadmFlags('init', given, config.init);
+    const { dryRun, skipped, warnings } = readKubeadmFlags('init', { ...flags }, config.init);
     for (const warning of warnings) console.error(`Warning: ${warning}`);
     const before = state.load()?.machine;
     const options = readMachineOptions(flags, config.init, before?.host.name, before);
@@ -212,7 +211,7 @@ export const init: Subcommand = {
     if (!skipped.includes('show-join-command')) print(nextStepsText(state.kubeconfig, command(), forControlPlanes));
     return 0;
   },
-};
+});
 
 /** Adds the CIDRs that the user has not given: those of the last run, or else free ones. A backup's objects already have addresses. */
 async function withCidrs(flags: Flags, config: KubeadmConfig, state: StateDir): Promise<Flags> {

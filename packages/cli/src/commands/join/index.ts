@@ -45,7 +45,7 @@ import {
 import { keepSettings, keptText, lackingText, machineMentions } from '@flotilla/machine/internal/settings.js';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 
 type Flags = MachineFlags & {
   readonly token?: string;
@@ -71,7 +71,7 @@ interface JoinPlan {
 const nothing: KubeadmConfig = { cluster: {}, init: {}, join: {} };
 const print = (line: string) => console.log(line);
 
-export const join: Subcommand = {
+export const join = defineCommand<Flags>({
   name: 'join',
   arguments: '[api-server-endpoint]',
   description: 'Make this machine a node, or an additional control plane, of a cluster; "flotilla init" prints the command',
@@ -89,11 +89,10 @@ export const join: Subcommand = {
     listFlag(command, 'discovery-token-ca-cert-hash', 'expected hash of the cluster CA: sha256:…');
     addKubeadmFlags(command, 'join');
   },
-  async run([endpoint], given) {
-    const flags = given as unknown as Flags; // The cast is safe, because the type matches the flags declared above.
+  async run([endpoint], flags) {
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
-    const { dryRun, skipped, warnings } = readKubeadmFlags('join', given, config.join);
+    const { dryRun, skipped, warnings } = readKubeadmFlags('join', { ...flags }, config.join);
     const documents = {
       Settings: config.settings,
       KubeletConfiguration: config.kubelet,
@@ -171,7 +170,7 @@ export const join: Subcommand = {
       return 0;
     });
   },
-};
+});
 
 async function readPlan(argument: string | undefined, flags: Flags, { join: fields }: KubeadmConfig): Promise<JoinPlan> {
   const bootstrapToken = flags.tlsBootstrapToken ?? flags.token ?? textAt(fields, 'discovery.tlsBootstrapToken');

@@ -13,7 +13,13 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { type Command, Option } from 'commander';
-import type { SubcommandGroup, SubcommandOptions } from '../command.js';
+import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';
+
+type Flags = SelectionFlags & {
+  readonly file?: string;
+  readonly context?: string;
+  readonly from?: string;
+};
 
 function addFlags(command: Command): void {
   command
@@ -29,13 +35,13 @@ function addFlags(command: Command): void {
 }
 
 /** @returns the state directory only if the credentials are its own */
-function resolveFlags(options: SubcommandOptions): { source: string; merged: MergedContext; state: StateDir | undefined } {
-  const state = options['from'] === undefined ? new StateDir(String(options['stateDir'])) : undefined;
-  const source = state === undefined ? String(options['from']) : sourceOf(state);
+function resolveFlags(options: Flags): { source: string; merged: MergedContext; state: StateDir | undefined } {
+  const state = options.from === undefined ? new StateDir(options.stateDir) : undefined;
+  const source = state === undefined ? String(options.from) : sourceOf(state);
   const { contexts } = readKubeconfigFile(source);
   if (contexts.length !== 1) throw new ConfigError(`${source} is missing, or does not have exactly one context`);
-  const path = resolve(String(options['file'] ?? join(homedir(), '.kube/config')));
-  return { source, state, merged: { path, name: String(options['context'] || contexts[0]?.name) } };
+  const path = resolve(options.file ?? join(homedir(), '.kube/config'));
+  return { source, state, merged: { path, name: String(options.context || contexts[0]?.name) } };
 }
 
 function sourceOf(state: StateDir): string {
@@ -54,7 +60,7 @@ export const kubeconfig: SubcommandGroup = {
   name: 'kubeconfig',
   description: "Add the cluster's context to ~/.kube/config, or remove it",
   subcommands: [
-    {
+    defineCommand<Flags>({
       name: 'merge',
       description: 'Add the administrator\'s context, and switch to it. Renewals update it, and "down --wipe" removes it',
       options: addFlags,
@@ -65,8 +71,8 @@ export const kubeconfig: SubcommandGroup = {
         console.log(`Switched to the context "${merged.name}" in ${merged.path}.`);
         return 0;
       },
-    },
-    {
+    }),
+    defineCommand<Flags>({
       name: 'remove',
       description: 'Remove the context that "merge" added',
       options: addFlags,
@@ -77,6 +83,6 @@ export const kubeconfig: SubcommandGroup = {
         console.log(`${isRemoved ? 'Removed the' : 'This cluster has no'} context "${merged.name}" in ${merged.path}.`);
         return 0;
       },
-    },
+    }),
   ],
 };

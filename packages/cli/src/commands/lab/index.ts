@@ -1,9 +1,9 @@
 import { StateDir } from '@flotilla/cluster';
 import { ControlClient, hostFaults, processFaults } from '@flotilla/supervisor';
 import { renderColumns } from '../columns.js';
-import type { Subcommand, SubcommandGroup, SubcommandOptions } from '../command.js';
+import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';
 
-const control = (options: SubcommandOptions) => new ControlClient(new StateDir(String(options['stateDir'])));
+const control = (options: SelectionFlags) => new ControlClient(new StateDir(options.stateDir));
 
 const descriptions = {
   kill: 'Kill processes, as in a crash; the supervisor restarts them',
@@ -15,8 +15,8 @@ const descriptions = {
 
 const isNotSlow = <T extends string>(fault: T): fault is Exclude<T, 'slow'> => fault !== 'slow';
 
-const ofProcesses = processFaults.filter(isNotSlow).map(
-  (name): Subcommand => ({
+const ofProcesses = processFaults.filter(isNotSlow).map((name) =>
+  defineCommand<SelectionFlags>({
     name,
     description: descriptions[name],
     arguments: '<processes...>',
@@ -27,8 +27,8 @@ const ofProcesses = processFaults.filter(isNotSlow).map(
   }),
 );
 
-const ofHosts = hostFaults.filter(isNotSlow).map(
-  (name): Subcommand => ({
+const ofHosts = hostFaults.filter(isNotSlow).map((name) =>
+  defineCommand<SelectionFlags>({
     name,
     description: descriptions[name],
     arguments: '<hosts...>',
@@ -39,7 +39,7 @@ const ofHosts = hostFaults.filter(isNotSlow).map(
   }),
 );
 
-const slow: Subcommand = {
+const slow = defineCommand<SelectionFlags>({
   name: 'slow',
   description: 'Throttle processes to a tenth of their time, or slow down the network of hosts',
   arguments: '<processes-or-hosts...>',
@@ -49,18 +49,18 @@ const slow: Subcommand = {
     for (const name of names) await (hostNames.includes(name) ? client.breakHost(name, 'slow') : client.act(name, 'slow'));
     return 0;
   },
-};
+});
 
-const undo: Subcommand = {
+const undo = defineCommand<SelectionFlags>({
   name: 'undo',
   description: 'Undo all faults: resume and start processes, and reconnect hosts',
   async run(_, options) {
     await control(options).undo();
     return 0;
   },
-};
+});
 
-const hosts: Subcommand = {
+const hosts = defineCommand<SelectionFlags>({
   name: 'hosts',
   description: 'List the hosts that have their own network namespace',
   async run(_, options) {
@@ -71,7 +71,7 @@ const hosts: Subcommand = {
     console.log(rows.length === 0 ? 'No host of this cluster has its own network namespace.' : renderColumns(rows));
     return 0;
   },
-};
+});
 
 /** Fault injection for a cluster created by `flotilla up` or Docker Compose. */
 export const lab: SubcommandGroup = {

@@ -4,12 +4,11 @@ import { errorMessage } from '@flotilla/base';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { ConfigError, parseDuration } from '@flotilla/process';
-import type { Subcommand } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
+import { defineCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 import { type LogSearch, searchLogs } from './search-logs.js';
 
-/** The flags as commander hands them over. */
-interface LogFlags {
+type LogFlags = KubeconfigFlags & {
   readonly namespace?: string;
   readonly container?: string;
   readonly selector?: string;
@@ -18,9 +17,9 @@ interface LogFlags {
   readonly tail?: string;
   readonly follow: boolean;
   readonly previous: boolean;
-}
+};
 
-export const logs: Subcommand = {
+export const logs = defineCommand<LogFlags>({
   name: 'logs',
   arguments: '[pod]',
   description:
@@ -37,15 +36,14 @@ export const logs: Subcommand = {
       .option('-p, --previous', 'the log of the previous container instance', false)
       .option('--tail <lines>', 'only the last lines');
   },
-  async run([pod], options) {
-    const flags = options as unknown as LogFlags; // The cast is safe, because the type matches the flags declared above.
+  async run([pod], flags) {
     const isSearch = flags.selector !== undefined || flags.since !== undefined || flags.grep !== undefined;
     if (pod === undefined && flags.selector === undefined) throw new ConfigError('specify a pod, or select pods with --selector');
     if (isSearch && (flags.follow || flags.previous))
       throw new ConfigError(
         '--follow and --previous need a single pod, and cannot be combined with --selector, --since or --grep',
       );
-    const client = await openCluster(options);
+    const client = await openCluster(flags);
     const search: LogSearch = {
       pod,
       namespace: flags.namespace ?? client.defaultNamespace,
@@ -62,7 +60,7 @@ export const logs: Subcommand = {
       await client.close();
     }
   },
-};
+});
 
 async function print(client: ApiClient, search: LogSearch, { tail }: LogFlags): Promise<number> {
   const found = await searchLogs(client, search);

@@ -2,12 +2,14 @@ import { isMachine, StateDir } from '@flotilla/cluster';
 import { startMachine } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags, type Subcommand } from '../command.js';
 
 const pastTense = { start: 'Started', stop: 'Stopped', restart: 'Restarted' } as const;
 
+type Flags = SelectionFlags & { readonly wait?: boolean };
+
 function processCommand(name: 'start' | 'stop' | 'restart', description: string): Subcommand {
-  return {
+  return defineCommand<Flags>({
     name,
     description,
     arguments: name === 'start' ? '[processes...]' : '<processes...>',
@@ -15,8 +17,8 @@ function processCommand(name: 'start' | 'stop' | 'restart', description: string)
       if (name === 'start') command.option('--no-wait', 'do not wait until the machine works');
     },
     async run(processes, options) {
-      const state = new StateDir(String(options['stateDir']));
-      if (processes.length === 0) return startAll(state, options['wait'] === true);
+      const state = new StateDir(options.stateDir);
+      if (processes.length === 0) return startAll(state, options.wait === true);
       const control = new ControlClient(state);
       for (const process of processes) {
         await control.act(process, name);
@@ -24,7 +26,7 @@ function processCommand(name: 'start' | 'stop' | 'restart', description: string)
       }
       return 0;
     },
-  };
+  });
 }
 
 async function startAll(state: StateDir, waits: boolean): Promise<number> {

@@ -13,6 +13,9 @@ test('start, stop and restart confirm each process, but not one for which they f
     if (name !== 'proxy') throw new Error('no such process');
   });
   for (const command of [start, stop, restart])
-    await assert.rejects(async () => command.run(['proxy', 'other'], { stateDir: 'unused' }, new Command()), /no such process/);
+    await assert.rejects(
+      async () => command.run(['proxy', 'other'], { stateDir: 'unused' } as never, new Command()),
+      /no such process/,
+    );
   assert.deepEqual(lines, ['Started proxy.', 'Stopped proxy.', 'Restarted proxy.']);
 });

@@ -1,9 +1,11 @@
 import { StateDir } from '@flotilla/cluster';
 import { recoverStore } from '@flotilla/machine';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 import { confirm } from '../confirm.js';
 
-export const recover: Subcommand = {
+type Flags = SelectionFlags & { readonly force: boolean; readonly dryRun: boolean };
+
+export const recover = defineCommand<Flags>({
   name: 'recover',
   description: "Recover from a lost quorum: start a new store from this host's data, after showing what may be lost",
   options: (command) =>
@@ -11,10 +13,10 @@ export const recover: Subcommand = {
       .option('-f, --force', 'do not prompt for confirmation', false)
       .option('--dry-run', 'only show what may be lost', false),
   async run(_, { stateDir, force, dryRun }) {
-    const isDone = await recoverStore(new StateDir(String(stateDir)), {
+    const isDone = await recoverStore(new StateDir(stateDir), {
       print: console.log,
-      confirm: async () => dryRun !== true && (force === true || confirm('[recover] Continue?', 'nothing was changed')),
+      confirm: async () => !dryRun && (force || confirm('[recover] Continue?', 'nothing was changed')),
     });
-    return isDone || dryRun === true ? 0 : 1;
+    return isDone || dryRun ? 0 : 1;
   },
-};
+});

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { errorMessage, sleepUnlessAborted } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { createLogger, integerFlag, listen, listFlag, systemClock, systemRandom } from '@flotilla/process';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { announceRegistry } from './announcement.js';
 import { clusterStorage } from './cluster-storage.js';
 import { createRegistryServer } from './server.js';
@@ -11,13 +11,13 @@ interface Flags {
   readonly kubeconfig: string;
   readonly bindAddress: string;
   readonly port: number;
-  readonly allowedClients?: readonly string[];
+  readonly allowedClients: readonly string[];
 }
 
 const retryMs = 1_000;
 const withdrawTimeoutMs = 3_000;
 
-export const registry: Subcommand = {
+export const registry = defineCommand<Flags>({
   name: 'registry',
   internal: true,
   stateless: true,
@@ -29,8 +29,7 @@ export const registry: Subcommand = {
     integerFlag(command, 'port', 'port to listen on', 5_001, { min: 1, max: 65_535 });
     listFlag(command, 'allowed-clients', 'IP addresses that may push, besides root and this user on 127.0.0.1');
   },
-  async run(_, options) {
-    const { kubeconfig, bindAddress, port, allowedClients = [] } = options as unknown as Flags; // The type matches the flags above.
+  async run(_, { kubeconfig, bindAddress, port, allowedClients }) {
     const log = await createLogger({ name: 'registry', level: 'info', format: 'json' });
     const connection = await loadKubeconfig(kubeconfig);
     const client = new ApiClient({ connection, clock: systemClock, random: systemRandom, log, userAgent: 'flotilla-registry' });
@@ -61,4 +60,4 @@ export const registry: Subcommand = {
     );
     return 0;
   },
-};
+});

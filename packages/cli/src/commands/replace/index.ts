@@ -1,22 +1,22 @@
 import { decrypted, fileSource, lostVolumeAccess, restoreLostImages, withControlPlane } from '@flotilla/backup';
 import { replaceNode } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
-import { addSourceFlags, type Flags as BackupFlags, repositoryOf, stateOf } from '../backup/flags.js';
+import { addSourceFlags, repositoryOf, type SourceFlags, stateOf } from '../backup/flags.js';
 import { consoleReporter } from '../backup/output.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { confirm } from '../confirm.js';
-import { addDryRunFlag, runInterruptibly } from '../operation-flags.js';
+import { addDryRunFlag, type DryRunFlags, runInterruptibly } from '../operation-flags.js';
 import { resumingFlags } from './resuming-flags.js';
 
-type Flags = BackupFlags & {
-  readonly to?: string;
-  readonly backup?: string;
-  readonly withoutBackup?: boolean;
-  readonly force?: boolean;
-  readonly dryRun?: boolean;
-};
+type Flags = DryRunFlags &
+  SourceFlags & {
+    readonly to?: string;
+    readonly backup?: string;
+    readonly withoutBackup: boolean;
+    readonly force: boolean;
+  };
 
-export const replace: Subcommand = {
+export const replace = defineCommand<Flags>({
   name: 'replace',
   arguments: '<node>',
   description: 'Give up a lost machine, and restore its volumes on another node from their last backups; later writes are lost',
@@ -28,8 +28,8 @@ export const replace: Subcommand = {
       .option('--backup <file>', "a backup file to use instead of the schedules' repositories");
     addSourceFlags(command);
   },
-  async run([node = ''], flags: Flags) {
-    const { to, backup, withoutBackup = false, force = false, dryRun = false, passwordFile, identity } = flags;
+  async run([node = ''], flags) {
+    const { to, backup, withoutBackup, force, dryRun, passwordFile, identity } = flags;
     if (backup === '-' || (backup !== undefined && flags.repository !== undefined))
       throw new ConfigError('--backup needs a file, and cannot be combined with --repository');
     if (backup === undefined && flags.repository === undefined && (passwordFile ?? identity) !== undefined)
@@ -53,4 +53,4 @@ export const replace: Subcommand = {
       return 0;
     });
   },
-};
+});

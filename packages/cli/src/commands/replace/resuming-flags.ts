@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Flags } from '../backup/flags.js';
+import type { SourceFlags } from '../backup/flags.js';
 import { forwardedFlags } from '../operation-flags.js';
 
 /** The flags with which a later command, in any working directory, opens the same backups. They hold paths, never secrets. */
@@ -8,7 +8,7 @@ export function resumingFlags({
   repository,
   passwordFile,
   identity,
-}: Flags & { readonly backup?: string }): readonly string[] {
+}: SourceFlags & { readonly backup?: string }): readonly string[] {
   const absolute = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
   return forwardedFlags({
     backup: absolute(backup),

@@ -4,12 +4,18 @@ import { isMachine, type Machine, StateDir } from '@flotilla/cluster';
 import { keptVolumesOf, localVolumes, onlyCopies, replacedProblem, resetSteps, runSteps } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 import { confirm } from '../confirm.js';
 
 const print = (line: string) => console.log(line);
 
-export const reset: Subcommand = {
+type Flags = SelectionFlags & {
+  readonly force: boolean;
+  readonly deleteVolumes: boolean;
+  readonly dryRun: boolean;
+};
+
+export const reset = defineCommand<Flags>({
   name: 'reset',
   description: 'Remove this machine from its cluster, and delete everything that "init" or "join" created',
   options: (command) =>
@@ -18,20 +24,20 @@ export const reset: Subcommand = {
       .option('--delete-volumes', 'also delete the volumes of which this machine has the only copy', false)
       .option('--dry-run', 'only show the steps, and what happens to each volume', false),
   async run(_, options) {
-    const state = new StateDir(String(options['stateDir']));
+    const state = new StateDir(options.stateDir);
     const saved = state.load();
     if (saved !== undefined && !isMachine(saved))
       throw new ConfigError(
         `${state.root} contains a local cluster created by "flotilla up"; delete it with "flotilla down --wipe"`,
       );
-    const deletesVolumes = options['deleteVolumes'] === true;
+    const deletesVolumes = options.deleteVolumes;
     const kept = keptVolumesOf(state);
-    const dryRun = options['dryRun'] === true;
+    const { dryRun } = options;
     if (saved === undefined && !pathExists(state.pki) && !(deletesVolumes && pathExists(kept))) {
       print(`[reset] Nothing to do: ${state.root} contains no cluster`);
     } else {
-      if (dryRun || options['force'] !== true) await printVolumes(state, saved?.machine, deletesVolumes);
-      if (!dryRun && options['force'] !== true && !(await confirmed(state))) return 1;
+      if (dryRun || !options.force) await printVolumes(state, saved?.machine, deletesVolumes);
+      if (!dryRun && !options.force && !(await confirmed(state))) return 1;
       await runSteps(state, 'reset', resetSteps(state, saved, print, deletesVolumes), { print, dryRun });
     }
     if (pathExists(kept) && !deletesVolumes)
@@ -40,7 +46,7 @@ export const reset: Subcommand = {
       );
     return 0;
   },
-};
+});
 
 function confirmed({ root }: StateDir): Promise<boolean> {
   const question = `[reset] The data in ${root} will be deleted, and this machine's pods stopped. Continue?`;

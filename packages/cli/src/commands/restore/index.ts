@@ -7,7 +7,7 @@ import { restoreSteps, runSteps } from '@flotilla/machine';
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 import { forceHelp } from '../down/index.js';
 import { refuseBackup } from '../wrong-restore.js';
 
@@ -18,7 +18,13 @@ const nextSteps: Readonly<Record<SavedCluster['kind'], string>> = {
   compose: 'Run "docker compose up -d" to start the cluster.',
 };
 
-export const restore: Subcommand = {
+type Flags = SelectionFlags & {
+  readonly force: boolean;
+  readonly restoreAccess: boolean;
+  readonly dryRun: boolean;
+};
+
+export const restore = defineCommand<Flags>({
   name: 'restore',
   arguments: '<snapshot>',
   description: 'Restore the store from a snapshot, and keep its current data beside it',
@@ -28,16 +34,16 @@ export const restore: Subcommand = {
       .option('--restore-access', 'also bring back the users, join tokens and roles that have been withdrawn since', false)
       .option('--dry-run', 'only check the snapshot, and show the steps', false),
   async run([file = ''], options) {
-    await refuseBackup(file, String(options['selection'] ?? ''));
-    const state = new StateDir(String(options['stateDir']));
+    await refuseBackup(file, options.selection);
+    const state = new StateDir(options.stateDir);
     const print = console.log;
-    const dryRun = options['dryRun'] === true;
+    const { dryRun } = options;
     const record = {
       id: 'record',
       title: 'Record which objects, users and roles exist now',
-      run: () => recordCluster(state, options['restoreAccess'] === true),
+      run: () => recordCluster(state, options.restoreAccess),
     };
-    const steps = await restoreSteps(state, resolve(file), options['force'] === true, print);
+    const steps = await restoreSteps(state, resolve(file), options.force, print);
     await runSteps(state, 'restore', [record, ...steps], { print, dryRun });
     if (dryRun) return 0;
     print(
@@ -49,11 +55,11 @@ export const restore: Subcommand = {
     const saved = state.load();
     if (saved !== undefined) {
       const text = nextSteps[saved.kind];
-      print(saved.kind === 'local' ? withSelectedCluster(text, options['selection']) : text);
+      print(saved.kind === 'local' ? withSelectedCluster(text, options.selection) : text);
     }
     return 0;
   },
-};
+});
 
 /** The store is often broken when it has to be restored, so a failure only warns. */
 async function recordCluster(state: StateDir, restoresAccess: boolean): Promise<void> {

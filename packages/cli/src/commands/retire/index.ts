@@ -2,14 +2,14 @@ import { volumeAccess, withControlPlane } from '@flotilla/backup';
 import { StateDir } from '@flotilla/cluster';
 import { retireNode, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
 import { consoleReporter } from '../backup/output.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 
 type Flags = OperationFlags & { readonly to?: string; readonly force: boolean };
 
 const print = (line: string) => console.log(line);
 
-export const retire: Subcommand = {
+export const retire = defineCommand<Flags>({
   name: 'retire',
   arguments: '<node>',
   description: 'Drain a machine, move its standard volumes to another node, and remove it and its store member',
@@ -17,8 +17,7 @@ export const retire: Subcommand = {
     void addOperationFlags(command)
       .option('--to <node>', 'the node that gets the volumes (default: a suitable one with the fewest)')
       .option('--force', 'give up pods without a controller, and volumes that cannot move', false),
-  async run([node = ''], given) {
-    const { stateDir, filename, to, force, dryRun } = given as unknown as Flags; // The type matches the flags above.
+  async run([node = ''], { stateDir, filename, to, force, dryRun }) {
     if (filename !== undefined) {
       const args = ['retire', node, ...forwardedFlags({ to, force, 'dry-run': dryRun })];
       await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args, node));
@@ -32,4 +31,4 @@ export const retire: Subcommand = {
     );
     return 0;
   },
-};
+});

@@ -1,15 +1,15 @@
 import { StateDir } from '@flotilla/cluster';
 import { encryptSecrets, importEncryptionKeys, storedSecrets } from '@flotilla/machine';
 import { renderColumns } from '../columns.js';
-import type { Subcommand, SubcommandGroup } from '../command.js';
-import { addDryRunFlag, addOperationFlags, runInterruptibly } from '../operation-flags.js';
+import { defineCommand, type SelectionFlags, type Subcommand, type SubcommandGroup } from '../command.js';
+import { addDryRunFlag, addOperationFlags, type DryRunFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 import { runOverSsh } from '../run-over-ssh.js';
 
-const status: Subcommand = {
+const status = defineCommand<SelectionFlags>({
   name: 'status',
   description: 'Count the stored Secrets by the key that encrypts them',
   async run(_, options) {
-    const names = (await storedSecrets(new StateDir(String(options['stateDir'])))).map(({ keyName }) => keyName);
+    const names = (await storedSecrets(new StateDir(options.stateDir))).map(({ keyName }) => keyName);
     const rows = [...new Set(names)].map((key) => ({
       KEY: key ?? '<unencrypted>',
       SECRETS: String(names.filter((name) => name === key).length),
@@ -17,35 +17,35 @@ const status: Subcommand = {
     console.log(rows.length === 0 ? 'The cluster has no Secrets.' : renderColumns(rows));
     return 0;
   },
-};
+});
 
 function encrypting(name: 'enable' | 'rotate-keys', description: string): Subcommand {
-  return {
+  return defineCommand<OperationFlags>({
     name,
     description,
     options: addOperationFlags,
     async run(_, options) {
-      if (options['filename'] !== undefined) return runOverSsh(options, ['secrets-encrypt', name]);
-      const state = new StateDir(String(options['stateDir']));
-      const dryRun = options['dryRun'] === true;
+      if (options.filename !== undefined) return runOverSsh(options.filename, options, ['secrets-encrypt', name]);
+      const state = new StateDir(options.stateDir);
+      const { dryRun } = options;
       await runInterruptibly(state, encryptSecrets(state, name), { dryRun });
       if (!dryRun) console.log('All Secrets are encrypted. Backups contain the keys, but store snapshots do not.');
       return 0;
     },
-  };
+  });
 }
 
-const importKeys: Subcommand = {
+const importKeys = defineCommand<DryRunFlags>({
   name: 'import',
   arguments: '<file>',
   description: "Add the keys of another cluster's pki/encryption-config.yaml, to restore its snapshots",
   options: addDryRunFlag,
   async run([file = ''], options) {
-    const state = new StateDir(String(options['stateDir']));
-    await runInterruptibly(state, importEncryptionKeys(state, file), { dryRun: options['dryRun'] === true });
+    const state = new StateDir(options.stateDir);
+    await runInterruptibly(state, importEncryptionKeys(state, file), { dryRun: options.dryRun });
     return 0;
   },
-};
+});
 
 export const secretsEncrypt: SubcommandGroup = {
   name: 'secrets-encrypt',

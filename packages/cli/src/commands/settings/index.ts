@@ -2,16 +2,17 @@ import { defined } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
 import { withRemoteCluster } from '@flotilla/machine';
 import { readSettingsText } from '@flotilla/machine/internal/settings.js';
-import type { Subcommand } from '../command.js';
-import { addFilenameFlag, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
+import { addFilenameFlag, forwardedFlags } from '../operation-flags.js';
 
-export const settings: Subcommand = {
+type Flags = SelectionFlags & { readonly filename?: string; readonly fileOf?: string };
+
+export const settings = defineCommand<Flags>({
   name: 'settings',
   description: 'Print the settings of a cluster of machines, in the form that "flotilla change settings" takes',
   options: (command) =>
     void addFilenameFlag(command).option('--file-of <name>', "print the cluster's copy of the file that this setting names"),
-  async run(_, given) {
-    const { stateDir, filename, fileOf } = given as unknown as OperationFlags & { readonly fileOf?: string }; // The type matches the flags above.
+  async run(_, { stateDir, filename, fileOf }) {
     const text =
       filename === undefined
         ? await readSettingsText(new StateDir(stateDir), fileOf)
@@ -24,4 +25,4 @@ export const settings: Subcommand = {
     process.stdout.write(text);
     return 0;
   },
-};
+});

@@ -3,12 +3,14 @@ import { createAdminToken, createSignInLink } from '@flotilla/client/sign-in-lin
 import { openCluster, StateDir } from '@flotilla/cluster';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { clusterOf, knownCluster, readContexts } from '../../known-clusters.js';
-import type { Subcommand, SubcommandOptions } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
+import { defineCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 
 const defaultUrl = process.env['FLOTILLA_DASHBOARD_URL'] ?? 'http://127.0.0.1:8480';
 
-export const signIn: Subcommand = {
+type Flags = KubeconfigFlags & { readonly url?: string; readonly token: boolean };
+
+export const signIn = defineCommand<Flags>({
   name: 'sign-in',
   description: 'Print a link that signs one browser in to the dashboard, once, as the administrator',
   options(command) {
@@ -17,20 +19,24 @@ export const signIn: Subcommand = {
     command.option('--token', 'print a bearer token for the API instead, valid for 12 hours', false);
   },
   async run(_, options) {
-    if (options['token'] === true) return printToken(options);
-    const state = new StateDir(String(options['stateDir']));
+    if (options.token) return printToken(options);
+    const state = new StateDir(options.stateDir);
     const dashboard = state.load()?.specs.find(({ component }) => component === 'dashboard');
     // Warn only for a cluster created by `flotilla up`. In other clusters, the dashboard may run on another host.
-    if (dashboard === undefined && options['url'] === undefined && existsSync(state.upFinished))
+    if (dashboard === undefined && options.url === undefined && existsSync(state.upFinished))
       console.error(
         withSelectedCluster(
           'Warning: this cluster runs no dashboard; run "flotilla down", then "flotilla up" with --dashboard',
-          options['selection'],
+          options.selection,
         ),
       );
-    if (options['kubeconfig'] !== undefined && options['url'] === undefined && !isOwnCluster(state, options))
+    if (
+      options.kubeconfig !== undefined &&
+      options.url === undefined &&
+      !isOwnCluster(state, options.kubeconfig, options.context)
+    )
       console.error("Warning: the address of this cluster's dashboard is not known; if the link fails, pass --url");
-    const url = String(options['url'] ?? (dashboard === undefined ? defaultUrl : `http://${dashboard.address}`));
+    const url = options.url ?? (dashboard === undefined ? defaultUrl : `http://${dashboard.address}`);
     const client = await openCluster(options);
     try {
       console.log(await createSignInLink(client, url.replace(/\/+$/, '')));
@@ -39,16 +45,16 @@ export const signIn: Subcommand = {
       await client.close();
     }
   },
-};
+});
 
-async function printToken(options: SubcommandOptions): Promise<number> {
+async function printToken(options: KubeconfigFlags): Promise<number> {
   const client = await openCluster(options);
   console.log(await createAdminToken(client).finally(() => client.close()));
   return 0;
 }
 
-function isOwnCluster(state: StateDir, { kubeconfig, context }: SubcommandOptions): boolean {
-  const { all, current } = readContexts(String(kubeconfig));
+function isOwnCluster(state: StateDir, kubeconfig: string, context: string | undefined): boolean {
+  const { all, current } = readContexts(kubeconfig);
   const selected = all.find(({ name }) => name === context) ?? current;
   const own = knownCluster(state.root);
   return own !== undefined && selected !== undefined && clusterOf(selected, [own]) !== undefined;

@@ -4,16 +4,18 @@ import { flotillaVersion, systemClock, unnumberedVersion } from '@flotilla/proce
 import { ControlClient, lastProblem, type ProcessStatus, warningText, wasPlaced } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { renderColumns } from '../columns.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 
-export const status: Subcommand = {
+type Flags = SelectionFlags & { readonly output?: string };
+
+export const status = defineCommand<Flags>({
   name: 'status',
   description:
     'Show every process of the cluster with its role, health, memory and restarts, the last and the next backup, and any degraded modes',
   options: (command) => void command.option('-o, --output <format>', 'output format: json'),
   async run(_, options) {
-    const state = new StateDir(String(options['stateDir']));
-    const hint = (text: string) => withSelectedCluster(text, options['selection']);
+    const state = new StateDir(options.stateDir);
+    const hint = (text: string) => withSelectedCluster(text, options.selection);
     const control = new ControlClient(state);
     const [running, checks, supervisor, replaced] = await Promise.all([
       control.processes(),
@@ -24,7 +26,7 @@ export const status: Subcommand = {
     const version = running && (supervisor?.version ?? unnumberedVersion);
     const processes = running ?? stopped(state);
 
-    if (options['output'] === 'json') console.log(JSON.stringify({ version, processes, checks }, null, 2));
+    if (options.output === 'json') console.log(JSON.stringify({ version, processes, checks }, null, 2));
     else if (processes.length > 0) console.log(renderColumns(processes.map(row)));
     else if (!isMachine(state.load())) console.log(hint(`No cluster in ${state.root}; create one with "flotilla up".`));
 
@@ -34,7 +36,7 @@ export const status: Subcommand = {
       return 1;
     }
 
-    if (running !== undefined && options['output'] !== 'json') {
+    if (running !== undefined && options.output !== 'json') {
       console.log(
         `\nFlotilla ${version}${version === flotillaVersion ? '' : ` is running, and ${flotillaVersion} is installed`}`,
       );
@@ -42,9 +44,9 @@ export const status: Subcommand = {
       await printClusterProblems(state);
     }
 
-    if (options['output'] !== 'json') await printHostWarnings(state, hint);
+    if (options.output !== 'json') await printHostWarnings(state, hint);
     const warnings = warningText(state, checks);
-    if (warnings !== undefined && options['output'] !== 'json') console.error(warnings);
+    if (warnings !== undefined && options.output !== 'json') console.error(warnings);
     if (running === undefined && processes.length > 0) {
       console.error(
         isMachine(state.load())
@@ -57,7 +59,7 @@ export const status: Subcommand = {
     if (problem !== undefined) console.error(`\nError: ${problem}`);
     return problem === undefined && running !== undefined && processes.every(({ healthy }) => healthy) ? 0 : 1;
   },
-};
+});
 
 async function printHostWarnings(state: StateDir, hint: (text: string) => string): Promise<void> {
   const [{ hostWarnings }, { renderWarnings }] = await Promise.all([import('../host-warnings.js'), import('@flotilla/why')]);

@@ -3,16 +3,18 @@ import { followAddress, isShuttingDown, keepAddress, storeHostHooks, supervisorH
 import { ConfigError } from '@flotilla/process';
 import { runSupervisor, spawnSupervisor } from '@flotilla/supervisor';
 import { hasSystemd } from '@flotilla/system';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
+
+type Flags = SelectionFlags & { readonly keepPods: boolean };
 
 /** Runs the process supervisor, which `flotilla up` leaves in the background to manage the cluster's components. */
-export const supervise: Subcommand = {
+export const supervise = defineCommand<Flags>({
   name: 'supervise',
   internal: true,
   description: 'Run the processes of a cluster that "up", "init" or "join" prepared, in the foreground',
   options: (command) => void command.option('--keep-pods', 'leave pods running when the supervisor exits', false),
   async run(_, options) {
-    const state = new StateDir(String(options['stateDir']));
+    const state = new StateDir(options.stateDir);
     const saved = state.loadToChange();
     if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; create one with "flotilla up"`);
     const current = await followAddress(state, saved, console.error);
@@ -24,13 +26,13 @@ export const supervise: Subcommand = {
     await runSupervisor(state, current, {
       output: 'files',
       hostReady: (log, signal) => keepAddress(state, current, restart, log, signal),
-      keepPods: () => options['keepPods'] === true && !isShuttingDown(),
+      keepPods: () => options.keepPods && !isShuttingDown(),
       machine: current.machine
         ? supervisorHooks(state, current.machine)
         : current.storeHost && storeHostHooks(state, current.storeHost),
     });
     // The systemd unit restarts by itself.
-    if (hasMoved && !hasSystemd()) spawnSupervisor(state, ...(options['keepPods'] === true ? ['--keep-pods'] : []));
+    if (hasMoved && !hasSystemd()) spawnSupervisor(state, ...(options.keepPods ? ['--keep-pods'] : []));
     return 0;
   },
-};
+});

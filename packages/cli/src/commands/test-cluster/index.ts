@@ -3,11 +3,19 @@ import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { ClusterOptions, TestCluster } from '#test-cluster';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 
 const methods = ['apply', 'setPodFate', 'failNode', 'recoverNode'] as const;
 
-export const testCluster: Subcommand = {
+interface Flags {
+  readonly nodes?: string | number;
+  readonly filename?: readonly string[];
+  readonly webhookPort?: string | number;
+  readonly tolerationSeconds?: string | number;
+  readonly stdin?: boolean;
+}
+
+export const testCluster = defineCommand<Flags>({
   name: 'test-cluster',
   description: 'Run an in-memory cluster with simulated nodes until interrupted; prints one line of JSON when it is ready',
   stateless: true,
@@ -43,7 +51,7 @@ export const testCluster: Subcommand = {
     }
     return 0;
   },
-};
+});
 
 /** Parses an integer flag. Other text is returned unchanged, so that the validation error can quote it. */
 function numeric(text: string): number | string {

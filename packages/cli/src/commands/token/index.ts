@@ -22,10 +22,19 @@ import {
 } from '@flotilla/machine';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
-import type { Subcommand, SubcommandGroup } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
+import { defineCommand, type SubcommandGroup } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 
-const create: Subcommand = {
+type CreateFlags = KubeconfigFlags & {
+  readonly printJoinCommand: boolean;
+  readonly certificateKey?: string;
+  readonly ttl?: string;
+  readonly description: string;
+  readonly usages: readonly string[];
+  readonly groups: readonly string[];
+};
+
+const create = defineCommand<CreateFlags>({
   name: 'create',
   arguments: '[token]',
   description: 'Create and print a bootstrap token',
@@ -40,32 +49,28 @@ const create: Subcommand = {
     listFlag(command, 'groups', 'groups that the token authenticates as', [nodeTokenGroup]);
   },
   async run([text], options) {
-    const given = {
-      description: String(options['description']),
-      usages: options['usages'] as readonly string[], // The casts are safe, because both flags are parsed as lists.
-      groups: options['groups'] as readonly string[],
-    };
+    const { description, usages, groups } = options;
+    const given = { description, usages, groups };
     checkTokenOptions(given);
     if (text !== undefined) parseToken(text);
-    // The cast is safe, because --ttl takes a string.
-    const ttlMs = readTtl('--ttl', options['ttl'] as string | undefined) ?? tokenTtlMs;
+    const ttlMs = readTtl('--ttl', options.ttl) ?? tokenTtlMs;
     const expiresMs = ttlMs === 0 ? undefined : systemClock.wallMs() + ttlMs;
     return withClient(openCluster(options), async (client) => {
       const token = await createToken(client, text, { ...given, expiresMs });
-      if (options['printJoinCommand'] !== true) {
+      if (!options.printJoinCommand) {
         console.log(token);
         return 0;
       }
       const { server, ca } = await readClusterInfo(client);
       if (given.usages.includes('signing')) await waitForTokenSignature(client, token);
-      const key = options['certificateKey'] as string | undefined; // The cast is safe, because the flag takes a string.
+      const key = options.certificateKey;
       console.log(joinCommand(await joinTarget(server, client.transport.server), token, ca, key));
       return 0;
     });
   },
-};
+});
 
-const list: Subcommand = {
+const list = defineCommand<KubeconfigFlags>({
   name: 'list',
   description: 'List bootstrap tokens',
   options: addKubeconfigFlag,
@@ -79,7 +84,7 @@ const list: Subcommand = {
       return 0;
     });
   },
-};
+});
 
 function rowOf({ token: text, expiresMs, usages, description, groups }: ReturnType<typeof describeToken>, nowMs: number) {
   return {
@@ -107,7 +112,7 @@ function leftText(leftMs: number): string {
   return `${Math.floor(leftMs / ms)}${unit}`;
 }
 
-const remove: Subcommand = {
+const remove = defineCommand<KubeconfigFlags>({
   name: 'delete',
   arguments: '<tokens...>',
   description: 'Delete bootstrap tokens, by value or by ID',
@@ -127,16 +132,16 @@ const remove: Subcommand = {
       return 0;
     });
   },
-};
+});
 
-const generate: Subcommand = {
+const generate = defineCommand({
   name: 'generate',
   description: 'Generate a token without creating it, for "init --token" or "token create"',
   async run() {
     console.log(generateToken(randomBytes(64)));
     return 0;
   },
-};
+});
 
 export const token: SubcommandGroup = {
   name: 'token',

@@ -11,12 +11,12 @@ import {
   spawnSupervisor,
 } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand, type SelectionFlags } from '../command.js';
 import { announceRegistry } from '../registry/announcement.js';
 import { bringUp, waitForComponent, waitForNodes } from './bring-up.js';
 import { runExample } from './example.js';
 import { servesExample } from './example-once.js';
-import { addUpOptions, readUpOptions, type UpOptions } from './options.js';
+import { addUpOptions, readUpOptions, type UpFlags, type UpOptions } from './options.js';
 import { checkAddressesFree, checkWritable } from './preflight.js';
 import { prepare } from './prepare.js';
 import { Progress } from './progress.js';
@@ -30,42 +30,42 @@ import { retryTransientErrors, startupDeadline, until, type WaitContext } from '
 
 const interruptedExitCode = 130;
 
-export const up: Subcommand = {
+export const up = defineCommand<SelectionFlags & UpFlags>({
   name: 'up',
   description: 'Start a highly available cluster on this machine and run an example on it',
   options: addUpOptions,
   async run(_, given) {
     requireLinux();
-    const state = new StateDir(String(given['stateDir']));
+    const state = new StateDir(given.stateDir);
     const before = state.loadToChange();
     const local = isMachine(before) ? undefined : before;
-    const instance = await chooseInstance(given['name']?.toString(), before?.cluster.instance);
+    const instance = await chooseInstance(given.name, before?.cluster.instance);
     const options = {
       ...readUpOptions(local === undefined ? given : withRememberedFlags(given, local, state), instance),
-      wantsExample: given['bare'] === false,
+      wantsExample: given.bare === false,
     };
     const progress = new Progress(systemClock);
     const running = await runningCluster(state);
     if (running !== undefined && local !== undefined) checkRunningFlags(options, running);
-    else if (running !== undefined && given['nodes'] !== undefined)
+    else if (running !== undefined && given.nodes !== undefined)
       throw new ConfigError('--nodes: this is a cluster of machines; add nodes with "flotilla join"');
     const isResized = local !== undefined && options.loopbackCluster.nodes.length !== local.cluster.nodes.length;
     const saved =
       running === undefined || isResized
         ? await startCluster(options, state, progress, running)
-        : await confirmRunning(options, state, running, progress, given['selection']);
+        : await confirmRunning(options, state, running, progress, given.selection);
     if (saved === undefined) return interruptedExitCode;
     await printSummary(state, saved);
     return 0;
   },
-};
+});
 
 async function confirmRunning(
   options: UpOptions,
   state: StateDir,
   saved: SavedCluster,
   progress: Progress,
-  selection: unknown,
+  selection: string,
 ): Promise<SavedCluster> {
   const finished = isMachine(saved) || existsSync(state.upFinished);
   console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');

@@ -9,7 +9,7 @@ const file = fileURLToPath(import.meta.url);
 function read(...args: string[]) {
   const command = new Command().exitOverride();
   addUpOptions(command);
-  return readUpOptions({ stateDir: '/s', ...command.parse(args, { from: 'user' }).opts() });
+  return readUpOptions({ stateDir: '/s', ...command.parse(args, { from: 'user' }).opts<object>() });
 }
 
 test('an external etcd replaces the store, and allows an even number of control planes', () => {

@@ -13,9 +13,37 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
-import type { SubcommandOptions } from '../command.js';
 import { readExtraArgs } from '../component-args.js';
 import { dashboardPortOffset, slotDefaults } from './slots.js';
+
+/** The flags of `up`. A number is text if it comes from the command line, and not from `withRememberedFlags`. */
+export interface UpFlags {
+  readonly stateDir: string;
+  readonly name?: string;
+  readonly disable?: readonly string[];
+  readonly bare?: boolean | undefined;
+  readonly nodes?: string | number;
+  readonly controlPlanes?: string | number;
+  readonly etcdServers?: string;
+  readonly etcdCafile?: string;
+  readonly etcdCertfile?: string;
+  readonly etcdKeyfile?: string;
+  readonly apiPort?: string | number;
+  readonly statsPort?: string | number;
+  readonly dashboardPort?: string | number;
+  readonly dashboard?: boolean;
+  readonly registry?: boolean;
+  readonly registryPort?: string | number;
+  readonly hosts?: string;
+  readonly outsideCidr?: string;
+  readonly clusterCidr?: string;
+  readonly serviceClusterIpRange?: string;
+  readonly controlPlaneCidr?: string;
+  readonly registries?: string;
+  readonly tracingEndpoint?: string;
+  readonly componentArg?: readonly string[];
+  readonly timeout?: string;
+}
 
 export interface UpOptions {
   readonly stateDir: string;
@@ -50,7 +78,9 @@ type HostKind = 'namespaces' | 'loopback';
 
 const controlPlanesMax = 7;
 const nodesMax = 200;
-const loopbackRanges = ['clusterCidr', 'controlPlaneCidr', 'serviceClusterIpRange'];
+const loopbackRanges = ['clusterCidr', 'controlPlaneCidr', 'serviceClusterIpRange'] as const;
+
+type RangeFlag = (typeof loopbackRanges)[number] | 'outsideCidr';
 
 const flagName = (name: string) => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
@@ -104,9 +134,9 @@ export function addUpOptions(command: Command): void {
 }
 
 /** @throws ConfigError for an invalid number or CIDR */
-export function readUpOptions(flags: SubcommandOptions, instance?: Instance): UpOptions {
+export function readUpOptions(flags: UpFlags, instance?: Instance): UpOptions {
   const defaults = slotDefaults(instance?.slot ?? 0);
-  const given: SubcommandOptions = {
+  const given: UpFlags = {
     nodes: 3,
     controlPlanes: 3,
     bare: false,
@@ -114,7 +144,7 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
     statsPort: defaults.statsPort,
     ...flags,
   };
-  const count = (name: string, min: number, max: number): number => {
+  const count = (name: keyof UpFlags, min: number, max: number): number => {
     const value = Number(given[name]);
     if (!Number.isInteger(value) || value < min || value > max) {
       throw new ConfigError(`${flagName(name)}: want an integer from ${min} to ${max}`);
@@ -128,8 +158,8 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
     throw new ConfigError('--control-planes: want an odd number; an even number tolerates no additional failures');
   const size = { controlPlanes, nodes: count('nodes', 1, nodesMax), apiPort: count('apiPort', 1, 65_535) };
 
-  const range = (name: string, otherwise: string) => String(given[name] ?? otherwise);
-  const loopback = (name: string, otherwise: string) => {
+  const range = (name: RangeFlag, otherwise: string) => given[name] ?? otherwise;
+  const loopback = (name: RangeFlag, otherwise: string) => {
     const wanted = range(name, otherwise);
     return wanted.startsWith('127.') ? wanted : otherwise;
   };
@@ -161,8 +191,8 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
   ]);
 
   return {
-    stateDir: String(given['stateDir']),
-    bare: given['bare'] === undefined ? undefined : given['bare'] === true,
+    stateDir: given.stateDir,
+    bare: given.bare,
     hosts,
     namespaceCluster: inNamespaces,
     loopbackCluster,
@@ -171,61 +201,57 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
     statsPort: count('statsPort', 1, 65_535),
     dashboardPort: readDashboardPort(given, count),
     registryPort: readRegistryPort(given, count, defaults.registryPort),
-    // The cast is safe, because --disable is parsed as a list.
-    disabledAddons: parseDisabledAddons(given['disable'] as readonly string[] | undefined),
+    disabledAddons: parseDisabledAddons(given.disable),
     extraArgs: readExtraArgs(
       [
-        ...(isOff(given['registries']) ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
-        ...((given['componentArg'] ?? []) as readonly string[]).filter((text) => !isOff(text)), // a repeatable flag
+        ...(isOff(given.registries) ? [] : [`kubelet:--registries=${readableFile(given.registries)}`]),
+        ...(given.componentArg ?? []).filter((text) => !isOff(text)),
       ],
       '--component-arg',
     ),
-    timeoutMs: given['timeout'] === undefined ? undefined : count('timeout', 1, 3_600) * 1_000,
+    timeoutMs: given.timeout === undefined ? undefined : count('timeout', 1, 3_600) * 1_000,
   };
 }
 
 /** Whether a flag is unset or `none`, which clears the value saved by an earlier `flotilla up`. */
-function isOff(value: unknown): boolean {
+function isOff(value: string | undefined): value is 'none' | undefined {
   return value === undefined || value === 'none';
 }
 
-function readTracingEndpoint({ tracingEndpoint: endpoint }: SubcommandOptions): Pick<Cluster, 'tracingEndpoint'> {
+function readTracingEndpoint({ tracingEndpoint: endpoint }: UpFlags): Pick<Cluster, 'tracingEndpoint'> {
   if (isOff(endpoint)) return {};
-  if (!/^(\[[\da-f:]+\]|[^\s:/@]+):\d+$/i.test(String(endpoint)) || !URL.canParse(`tcp://${endpoint}`))
+  if (!/^(\[[\da-f:]+\]|[^\s:/@]+):\d+$/i.test(endpoint) || !URL.canParse(`tcp://${endpoint}`))
     throw new ConfigError(`--tracing-endpoint: want host:port, such as localhost:4317, not "${endpoint}"`);
-  return { tracingEndpoint: String(endpoint) };
+  return { tracingEndpoint: endpoint };
 }
 
 /**
  * Defaults to an offset from the stats port, which already differs between clusters on one machine.
  */
-function readDashboardPort(
-  given: SubcommandOptions,
-  count: (name: string, min: number, max: number) => number,
-): number | undefined {
-  if (given['dashboard'] === false) return undefined;
-  if (given['dashboardPort'] !== undefined) return count('dashboardPort', 1, 65_535);
+function readDashboardPort(given: UpFlags, count: (name: keyof UpFlags, min: number, max: number) => number): number | undefined {
+  if (given.dashboard === false) return undefined;
+  if (given.dashboardPort !== undefined) return count('dashboardPort', 1, 65_535);
   const next = count('statsPort', 1, 65_535) + dashboardPortOffset;
   return next > 65_535 ? undefined : next;
 }
 
 function readRegistryPort(
-  given: SubcommandOptions,
-  count: (name: string, min: number, max: number) => number,
+  given: UpFlags,
+  count: (name: keyof UpFlags, min: number, max: number) => number,
   byDefault: number,
 ): number | undefined {
-  if (given['registryPort'] === undefined) return given['registry'] === true ? byDefault : undefined;
-  if (given['registry'] === false) throw new ConfigError('--registry-port cannot be combined with --no-registry');
+  if (given.registryPort === undefined) return given.registry === true ? byDefault : undefined;
+  if (given.registry === false) throw new ConfigError('--registry-port cannot be combined with --no-registry');
   return count('registryPort', 1, 65_535);
 }
 
 /** Determines the `--hosts` mode. A CIDR flag in 127.0.0.0/8 implies `loopback`. */
-function readHosts(given: SubcommandOptions): HostKind | undefined {
-  const wanted = given['hosts'];
+function readHosts(given: UpFlags): HostKind | undefined {
+  const wanted = given.hosts;
   if (wanted !== undefined && wanted !== 'namespaces' && wanted !== 'loopback')
     throw new ConfigError(`--hosts: want namespaces or loopback, not "${wanted}"`);
-  const reason = loopbackRanges.find((name) => String(given[name] ?? '').startsWith('127.'));
-  if (loopbackRanges.some((name) => String(given[name] ?? '').includes(':'))) {
+  const reason = loopbackRanges.find((name) => given[name]?.startsWith('127.'));
+  if (loopbackRanges.some((name) => given[name]?.includes(':'))) {
     if (reason === undefined && wanted !== 'loopback') return 'namespaces';
     throw new ConfigError(
       'IPv6 has only one loopback address, so dual-stack needs --hosts=namespaces and no CIDR in 127.0.0.0/8',
@@ -236,10 +262,10 @@ function readHosts(given: SubcommandOptions): HostKind | undefined {
   return 'loopback';
 }
 
-function ignoredFlags(given: SubcommandOptions): UpOptions['ignoredFlags'] {
-  const ignored = (names: readonly string[], reason: string) =>
+function ignoredFlags(given: UpFlags): UpOptions['ignoredFlags'] {
+  const ignored = (names: readonly RangeFlag[], reason: string) =>
     names.filter((name) => given[name] !== undefined).map((name) => `${flagName(name)} is ignored: ${reason}`);
-  const routable = loopbackRanges.filter((name) => !String(given[name]).startsWith('127.'));
+  const routable = loopbackRanges.filter((name) => !given[name]?.startsWith('127.'));
   return {
     namespaces: ignored(['controlPlaneCidr'], 'it applies only to loopback hosts; see --outside-cidr'),
     loopback: [
@@ -257,14 +283,14 @@ function rangesOrError<T>(read: () => T): T {
   }
 }
 
-function readExternalStore(given: SubcommandOptions): ExternalStore | undefined {
-  const [servers, ca, cert, key] = ['etcdServers', 'etcdCafile', 'etcdCertfile', 'etcdKeyfile'].map((name) => given[name]);
+function readExternalStore(given: UpFlags): ExternalStore | undefined {
+  const { etcdServers: servers, etcdCafile: ca, etcdCertfile: cert, etcdKeyfile: key } = given;
   if (servers === undefined) {
     if (ca !== undefined || cert !== undefined || key !== undefined)
       throw new ConfigError('--etcd-cafile, --etcd-certfile and --etcd-keyfile require --etcd-servers');
     return undefined;
   }
-  const endpoints = String(servers).split(',');
+  const endpoints = servers.split(',');
   for (const endpoint of endpoints) {
     if (!/^https?:\/\/[^/]/.test(endpoint) || !URL.canParse(endpoint))
       throw new ConfigError(`--etcd-servers: invalid URL "${endpoint}", want https://host:port`);
@@ -281,8 +307,8 @@ function readExternalStore(given: SubcommandOptions): ExternalStore | undefined 
  * Checks that a file is readable now, rather than when a component starts. The component validates
  * its contents.
  */
-function readableFile(given: unknown): string {
-  const path = resolve(String(given));
+function readableFile(given: string): string {
+  const path = resolve(given);
   try {
     accessSync(path, constants.R_OK);
   } catch {

@@ -8,9 +8,11 @@ import {
   type StateDir,
 } from '@flotilla/cluster';
 import { daemonNamed } from '../../daemons.js';
-import type { SubcommandOptions } from '../command.js';
+import type { UpFlags } from './options.js';
 import { processesOf } from './processes.js';
 import { dashboardPortOffset } from './slots.js';
+
+type Remembered = { readonly [Name in keyof UpFlags]?: UpFlags[Name] | undefined };
 
 const registriesFlag = '--registries=';
 
@@ -18,20 +20,20 @@ const registriesFlag = '--registries=';
  * Completes the flags of `up` with those of the existing cluster. They are derived from its
  * topology and processes, so that this also works for older state directories.
  */
-export function withRememberedFlags(given: SubcommandOptions, saved: SavedCluster, state: StateDir): SubcommandOptions {
+export function withRememberedFlags(given: UpFlags, saved: SavedCluster, state: StateDir): UpFlags {
   const { cluster } = saved;
   const { externalStore, tracingEndpoint } = cluster;
   // A renamed cluster gets new ports and published addresses.
-  const renamed = given['name'] !== undefined && given['name'] !== cluster.instance?.name;
-  const otherHosts = given['hosts'] === (cluster.bridge === undefined ? 'namespaces' : 'loopback');
+  const renamed = given.name !== undefined && given.name !== cluster.instance?.name;
+  const otherHosts = given.hosts === (cluster.bridge === undefined ? 'namespaces' : 'loopback');
   const { dashboard, registryPort, ...ports } = portFlags(saved);
-  const keepsRegistry = registryPort !== undefined && given['registry'] !== false;
-  const remembered = {
+  const keepsRegistry = registryPort !== undefined && given.registry !== false;
+  const remembered: Remembered = {
     nodes: cluster.nodes.length,
     controlPlanes: cluster.controlPlanes.length,
     ...(!otherHosts && rangeFlags(cluster, renamed)),
     ...(!renamed && ports),
-    ...(given['dashboardPort'] === undefined && { dashboard }),
+    ...(given.dashboardPort === undefined && { dashboard }),
     ...(keepsRegistry && (renamed ? { registry: true } : { registryPort })),
     etcdServers: externalStore?.endpoints.join(),
     etcdCafile: externalStore?.caFile,
@@ -48,7 +50,7 @@ export function withRememberedFlags(given: SubcommandOptions, saved: SavedCluste
  * Reconstructs the CIDR flags of a cluster from its hosts' addresses. Host n has the first address of the
  * n-th /24 of its CIDR.
  */
-function rangeFlags({ bridge, controlPlanes, nodes, clusterCidr, serviceCidr }: Cluster, renamed: boolean): SubcommandOptions {
+function rangeFlags({ bridge, controlPlanes, nodes, clusterCidr, serviceCidr }: Cluster, renamed: boolean): Remembered {
   const [controlPlanesStart = 0, nodesStart = 0] = [controlPlanes, nodes].map(
     ([first]) => first && ipv4Number(outsideAddress(first)) - 257,
   );
@@ -62,7 +64,7 @@ function cidrOf(start: number, size: number): string {
   return `${ipv4Text(start)}/${32 - Math.ceil(Math.log2(size))}`;
 }
 
-function portFlags({ cluster, specs }: SavedCluster): SubcommandOptions {
+function portFlags({ cluster, specs }: SavedCluster): Remembered {
   const find = (name: string) => specs.find(({ component }) => component === name);
   const portOf = (address: string | undefined) => (address === undefined ? undefined : Number(address.split(':').at(-1)));
   const statsPort = portOf(find('loadbalancer')?.health.url);
@@ -85,7 +87,7 @@ function isFirstRelease(specs: readonly ProcessSpec[]): boolean {
   return specs.some(({ component, args }) => component === 'proxy' && !args.includes('--proxy-mode=auto'));
 }
 
-function componentFlags(extraArgs: ExtraArgs): SubcommandOptions {
+function componentFlags(extraArgs: ExtraArgs): Remembered {
   const all = Object.entries(extraArgs).flatMap(([component, args = []]) => args.map((arg) => `${component}:${arg}`));
   const registries = all.find((text) => text.startsWith(`kubelet:${registriesFlag}`));
   return {

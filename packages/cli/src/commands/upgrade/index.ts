@@ -15,15 +15,15 @@ import {
 } from '@flotilla/machine';
 import { buildInfo, ConfigError, flotillaVersion, unnumberedVersion } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
-import type { Subcommand, SubcommandGroup } from '../command.js';
+import { defineCommand, type SelectionFlags, type SubcommandGroup } from '../command.js';
 import { upgradeInstructions } from './instructions.js';
 
-const plan: Subcommand = {
+const plan = defineCommand<SelectionFlags>({
   name: 'plan',
   description:
     'Show the version of every machine, in the order in which to upgrade them, and the release notes that concern this cluster',
   async run(_, options) {
-    const { state, saved } = openMachine(options['stateDir']);
+    const { state, saved } = openMachine(options.stateDir);
     console.log(`This release: ${flotillaVersion}, built ${buildInfo.buildDate || 'from a checkout'}\n`);
 
     const machines =
@@ -66,9 +66,16 @@ const plan: Subcommand = {
     console.log(['', ...instructions].join('\n'));
     return 0;
   },
+});
+
+type ApplyFlags = SelectionFlags & {
+  readonly archive?: string;
+  readonly snapshot: boolean;
+  readonly dryRun: boolean;
+  readonly ignorePreflightErrors: readonly string[];
 };
 
-const apply: Subcommand = {
+const apply = defineCommand<ApplyFlags>({
   name: 'apply',
   description: 'Restart the daemons of this machine with the installed version; pods keep running',
   options(command) {
@@ -82,10 +89,10 @@ const apply: Subcommand = {
     addIgnorePreflightFlag(command);
   },
   async run(_, options) {
-    const { state, saved } = openMachine(options['stateDir']);
-    const ignored = options['ignorePreflightErrors'] as readonly string[];
-    const savesSnapshot = options['snapshot'] !== false;
-    const archive = options['archive'] === undefined ? undefined : verifiedArchive(String(options['archive']));
+    const { state, saved } = openMachine(options.stateDir);
+    const ignored = options.ignorePreflightErrors;
+    const savesSnapshot = options.snapshot;
+    const archive = options.archive === undefined ? undefined : verifiedArchive(options.archive);
     // The new version repeats these checks, also for an archive whose name has no version.
     const target = archive === undefined ? flotillaVersion : archive.version;
     if (target !== undefined) refuseDowngrade(state.root, saved, target);
@@ -94,7 +101,7 @@ const apply: Subcommand = {
       // Check for kubeadm's static pod manifests, which the old kubelet may have ignored but the new one would run.
       await runChecks([...kubeadmManifestChecks, ...order], ignored, console.log);
     }
-    if (options['dryRun'] === true) {
+    if (options.dryRun) {
       const warning = await outageWarning(state);
       if (warning !== undefined) console.log(`[upgrade] Warning: ${warning}`);
       console.log('[upgrade] The checks have passed');
@@ -109,10 +116,10 @@ const apply: Subcommand = {
     console.log(`[upgrade] ${placeOf(saved)?.host.name} runs ${flotillaVersion}`);
     return 0;
   },
-};
+});
 
-function openMachine(folder: unknown): { readonly state: StateDir; readonly saved: SavedCluster } {
-  const state = new StateDir(String(folder));
+function openMachine(stateDir: string): { readonly state: StateDir; readonly saved: SavedCluster } {
+  const state = new StateDir(stateDir);
   const saved = state.load();
   if (saved === undefined || !isMachine(saved))
     throw new ConfigError(

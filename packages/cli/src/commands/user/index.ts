@@ -10,14 +10,22 @@ import {
 } from '@flotilla/machine';
 import { ConfigError, durationFlag, progressPrefix } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
-import type { Subcommand, SubcommandGroup, SubcommandOptions } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
-import { addOperationFlags } from '../operation-flags.js';
+import { defineCommand, type SubcommandGroup } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
+import { addOperationFlags, type DryRunFlags, type OperationFlags } from '../operation-flags.js';
 import { runOverSsh } from '../run-over-ssh.js';
 import { planSafety } from './namespace-safety.js';
 import { remainingAccess } from './remaining-access.js';
 
-const create: Subcommand = {
+type CreateFlags = KubeconfigFlags &
+  OperationFlags & {
+    readonly role: string;
+    readonly namespace?: readonly string[];
+    readonly server?: string;
+    readonly ttl: number;
+  };
+
+const create = defineCommand<CreateFlags>({
   name: 'create',
   arguments: '<user>',
   description: 'Create a user or change its role, and print a kubeconfig for it',
@@ -37,19 +45,19 @@ const create: Subcommand = {
     addOperationFlags(command);
   },
   async run([name = ''], options) {
-    // The cast is safe, because the type matches the flags declared above.
-    const {
-      role,
-      namespace: namespaces = [],
-      ttl,
-      server,
-    } = options as { role: string; namespace?: string[]; ttl: number; server?: string };
+    const { role, namespace: namespaces = [], ttl, server } = options;
     if (server !== undefined && !(server.startsWith('https://') && URL.canParse(server)))
       throw new ConfigError('--server: want https://HOST:PORT');
 
-    if (options['filename'] !== undefined) {
+    if (options.filename !== undefined) {
       const flags = [`--role=${role}`, `--ttl=${ttl}ms`, ...namespaces.map((namespace) => `--namespace=${namespace}`)];
-      return runOverSsh(options, ['user', 'create', name, ...flags, ...(server === undefined ? [] : [`--server=${server}`])]);
+      return runOverSsh(options.filename, options, [
+        'user',
+        'create',
+        name,
+        ...flags,
+        ...(server === undefined ? [] : [`--server=${server}`]),
+      ]);
     }
 
     return withClient(openCluster(options), async (client) => {
@@ -79,9 +87,9 @@ const create: Subcommand = {
       return runUserSteps([...safety.steps, ...steps], options);
     });
   },
-};
+});
 
-const list: Subcommand = {
+const list = defineCommand<KubeconfigFlags>({
   name: 'list',
   description: 'List the users, with their roles and when their last kubeconfig expires',
   options: addKubeconfigFlag,
@@ -96,9 +104,9 @@ const list: Subcommand = {
     console.log(rows.length === 0 ? 'No users; create one with "flotilla user create".' : renderColumns(rows));
     return 0;
   },
-};
+});
 
-const revoke: Subcommand = {
+const revoke = defineCommand<KubeconfigFlags & OperationFlags>({
   name: 'revoke',
   arguments: '<user>',
   description: 'Delete a user, so that its kubeconfigs fail and its sessions end, and list the access that may remain',
@@ -107,22 +115,22 @@ const revoke: Subcommand = {
     addOperationFlags(command);
   },
   async run([name = ''], options) {
-    if (options['filename'] !== undefined) return runOverSsh(options, ['user', 'revoke', name]);
+    if (options.filename !== undefined) return runOverSsh(options.filename, options, ['user', 'revoke', name]);
     await withClient(openCluster(options), async (client) => {
       const steps = await revokeUserSteps(client, name);
       const grant = (await listUsers(client)).find((user) => user.name === name);
       await runUserSteps(steps, options);
-      if (options['dryRun'] === true) return;
+      if (options.dryRun) return;
       console.log(`user "${name}" revoked`);
       for (const line of grant === undefined ? [] : await remainingAccess(client, grant)) console.log(line);
     });
     return 0;
   },
-};
+});
 
 /** Keeps no journal: these commands need no state directory, and a revocation must not wait for another operation. */
-async function runUserSteps(steps: readonly Step[], options: SubcommandOptions): Promise<number> {
-  await runWithoutJournal(steps, { print: console.log, dryRun: options['dryRun'] === true });
+async function runUserSteps(steps: readonly Step[], { dryRun }: DryRunFlags): Promise<number> {
+  await runWithoutJournal(steps, { print: console.log, dryRun });
   return 0;
 }
 

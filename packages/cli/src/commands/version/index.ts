@@ -1,7 +1,7 @@
 import { buildInfo, flotillaVersion, kubernetesVersion } from '@flotilla/process';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 
-export const version: Subcommand = {
+export const version = defineCommand({
   name: 'version',
   description: 'Print the version, also as --version',
   stateless: true,
@@ -10,4 +10,4 @@ export const version: Subcommand = {
     console.log(`flotilla ${flotillaVersion}${commit}, Kubernetes ${kubernetesVersion}, Node.js ${process.version}`);
     return 0;
   },
-};
+});

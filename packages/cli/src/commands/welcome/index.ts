@@ -4,9 +4,9 @@ import type { ApiClient } from '@flotilla/client';
 import { createSignInLink } from '@flotilla/client/sign-in-link';
 import { type Cluster, composeCommand, openCluster } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
-import type { Subcommand } from '../command.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
+import { addClusterFlags, type ClusterFlags, readClusterFlags } from '../cluster-flags.js';
+import { defineCommand } from '../command.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 import {
   createExampleOnce,
   exampleMilestones,
@@ -20,8 +20,10 @@ import { summary } from './summary.js';
 
 const requestMs = 10_000;
 
+type Flags = ClusterFlags & KubeconfigFlags & { readonly exampleUrl: string; readonly dashboardUrl: string };
+
 /** The last step of `docker compose up`. */
-export const welcome: Subcommand = {
+export const welcome = defineCommand<Flags>({
   name: 'welcome',
   internal: true,
   description: 'Create the example in a new Compose cluster, wait until it responds, and print how to use the cluster',
@@ -56,8 +58,8 @@ export const welcome: Subcommand = {
         );
       }
 
-      const link = await retry('the dashboard', waiting, () => createSignInLink(client, String(options['dashboardUrl'])));
-      console.log(summary(cluster, showsExample ? String(options['exampleUrl']) : undefined, link));
+      const link = await retry('the dashboard', waiting, () => createSignInLink(client, options.dashboardUrl));
+      console.log(summary(cluster, showsExample ? options.exampleUrl : undefined, link));
       return 0;
     } catch (error) {
       throw error instanceof ConfigError ? new ConfigError(withHint(error)) : error;
@@ -65,7 +67,7 @@ export const welcome: Subcommand = {
       await client.close();
     }
   },
-};
+});
 
 /** @throws Error unless every node that is expected to run is Ready */
 async function checkNodesReady(client: ApiClient, { nodes }: Cluster): Promise<void> {

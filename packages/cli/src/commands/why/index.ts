@@ -6,20 +6,18 @@ import { diagnose, diagnoseCluster, diagnoseConnection, type Report, renderRepor
 import { withSelectedCluster } from '../../cluster-name.js';
 import { findResource } from '../../resources.js';
 import { renderColumns } from '../columns.js';
-import type { Subcommand } from '../command.js';
+import { defineCommand } from '../command.js';
 import { hostWarnings } from '../host-warnings.js';
-import { addKubeconfigFlag } from '../kubeconfig-flag.js';
+import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
 
-interface Flags {
+type Flags = KubeconfigFlags & {
   readonly namespace?: string;
-  readonly kubeconfig?: string;
   readonly to?: string;
-  readonly output?: string;
   readonly scores?: boolean;
-  readonly stateDir?: string;
-}
+  readonly output: string;
+};
 
-export const why: Subcommand = {
+export const why = defineCommand<Flags>({
   name: 'why',
   arguments: '[object] [name]',
   description: 'Name the cause of a problem and its fix: flotilla why, why deploy/web, why pod/a --to svc/b:80',
@@ -31,22 +29,21 @@ export const why: Subcommand = {
       .option('--scores', "show the scheduler's result for a pod on each node")
       .option('-o, --output <format>', 'text or json', 'text');
   },
-  async run([first, second], options) {
-    const flags: Flags = options;
+  async run([first, second], flags) {
     if (flags.output !== 'text' && flags.output !== 'json')
       throw new ConfigError(`unknown output format "${flags.output}"; use text or json`);
 
     const isWholeCluster = first === undefined && flags.namespace === undefined;
-    const state = new StateDir(String(options['stateDir']));
+    const state = new StateDir(flags.stateDir);
     const warnings = (isWholeCluster ? hostWarnings(state, systemClock.wallMs(), flags.kubeconfig) : []).map((warning) => ({
       ...warning,
-      fix: withSelectedCluster(warning.fix, options['selection']),
+      fix: withSelectedCluster(warning.fix, flags.selection),
     }));
 
     let client: ApiClient | undefined;
     const openAndDiagnose = async () => {
       try {
-        client = await openCluster(options);
+        client = await openCluster(flags);
       } catch (error) {
         if (!isWholeCluster || flags.kubeconfig !== undefined) throw error;
         const { reportOnWorker } = await import('./on-worker.js');
@@ -73,7 +70,7 @@ export const why: Subcommand = {
       await client?.close();
     }
   },
-};
+});
 
 async function reportOn(client: ApiClient, object: string | undefined, flags: Flags): Promise<Report> {
   const [, kind = 'pods', name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(object ?? '') ?? [];
@@ -95,7 +92,7 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
         });
     const ask = () => diagnoseCluster(client, { namespace: flags.namespace });
     if (flags.namespace !== undefined || flags.kubeconfig !== undefined) return ask();
-    return (await import('./with-hosts.js')).reportWithHosts(client, new StateDir(String(flags.stateDir)), ask);
+    return (await import('./with-hosts.js')).reportWithHosts(client, new StateDir(flags.stateDir), ask);
   }
   const namespace = flags.namespace ?? client.defaultNamespace;
   if (flags.to !== undefined) {
