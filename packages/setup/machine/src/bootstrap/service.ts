@@ -81,9 +81,9 @@ export async function startService(state: StateDir): Promise<string> {
   const text = unitText(flotillaCommand, state.root);
   if (!pathExists(unitFile) || readFileSync(unitFile, 'utf8') !== text) {
     writeFileAtomic(unitFile, text, { mode: 0o644 });
-    systemctl('daemon-reload');
+    await systemctl('daemon-reload');
   }
-  systemctl('enable', '--now', unit);
+  await systemctl('enable', '--now', unit);
   return `the systemd unit ${unit}`;
 }
 
@@ -99,27 +99,27 @@ export function saveProxyVariables(stateDir: string, environment: NodeJS.Process
 
 /**
  * Stops the unit until the next start or boot. Without systemd, the caller must stop the
- * supervisor. Stopping can take a minute, during which an upgrade must keep sending heartbeats, so it does not block.
+ * supervisor.
  */
 export async function stopService(): Promise<void> {
   if (!hasSystemd() || !pathExists(unitFile)) return;
-  await new Promise<void>((resolve, reject) => {
-    execFile('systemctl', ['stop', unit], (error, _stdout, stderr) => {
-      if (error === null) resolve();
-      else reject(new ConfigError(`systemctl stop ${unit} failed: ${stderr.trim() || error.message}`));
-    });
-  });
+  await systemctl('stop', unit);
 }
 
 /** Stops, disables and deletes the systemd unit, if there is one. */
-export function removeService(): void {
+export async function removeService(): Promise<void> {
   if (!hasSystemd() || !pathExists(unitFile)) return;
-  systemctl('disable', '--now', unit);
+  await systemctl('disable', '--now', unit);
   rmSync(unitFile, { force: true });
-  systemctl('daemon-reload');
+  await systemctl('daemon-reload');
 }
 
-function systemctl(...args: readonly string[]): void {
-  const { status, stderr } = spawnSync('systemctl', args, { encoding: 'utf8' });
-  if (status !== 0) throw new ConfigError(`systemctl ${args.join(' ')} failed: ${stderr.trim()}`);
+/** Does not block: a command can take a minute, during which an upgrade must keep sending heartbeats. */
+function systemctl(...args: readonly string[]): Promise<void> {
+  return new Promise((resolve, reject) => {
+    execFile('systemctl', args, (error, _stdout, stderr) => {
+      if (error === null) resolve();
+      else reject(new ConfigError(`systemctl ${args.join(' ')} failed: ${stderr.trim() || error.message}`));
+    });
+  });
 }

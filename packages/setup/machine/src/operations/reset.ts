@@ -36,7 +36,7 @@ export function resetSteps(
       id: 'stop',
       title: 'Stop all processes and pods',
       async run() {
-        removeService();
+        await removeService();
         await withProgress(() => 'Stopping pods and processes', stopCluster(state, { force: true, remove: true }));
         removePodCgroups();
         print('[reset] Stopped all processes and pods');

@@ -13,7 +13,7 @@ import {
   storeHostProcesses,
   upgradedKinds,
 } from '@flotilla/cluster';
-import { ConfigError, progressPrefix, systemClock, unnumberedVersion, withProgress } from '@flotilla/process';
+import { ConfigError, systemClock, unnumberedVersion, withProgress } from '@flotilla/process';
 import { hasPredecessor, stopAllBut } from '@flotilla/supervisor';
 import { addonsServing, addonsWithoutFailover } from '../bootstrap/addons-serving.js';
 import { connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
@@ -62,7 +62,6 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
       title: 'Stop the daemons',
       warning: () => outageWarning(state),
       async run() {
-        console.error(`${progressPrefix}Stopping the processes of this machine`);
         await withHeartbeats(state, saved, () => withProgress(() => 'Stopping processes', stopForUpgrade(state)));
       },
     },
