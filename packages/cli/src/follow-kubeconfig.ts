@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { hasAdminKubeconfig, isFlotillaCa, isMachine, shellQuote } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { clusterOf, type KubeContext, knownCluster, knownClusters, readContexts } from './known-clusters.js';
+import { clusterOf, type KnownCluster, type KubeContext, knownCluster, knownClusters, readContexts } from './known-clusters.js';
 
 /** What a command needs of its cluster: the API, the state directory, or that to stop the cluster or replace its data. */
 export type ClusterUse = 'api' | 'state' | 'destructive';
@@ -14,6 +14,14 @@ export interface Followed {
   readonly notice?: string;
 }
 
+/** A current context that does not select `own`, the cluster in the state directory. */
+interface Mismatch {
+  readonly current: KubeContext;
+  readonly stateDir: string;
+  readonly own: KnownCluster | undefined;
+  readonly use: ClusterUse;
+}
+
 /**
  * Reconciles `KUBECONFIG` with the state directory, for a command whose flags select no cluster. It is followed only to a
  * Flotilla cluster on this machine, so that no script starts to act on production.
@@ -22,29 +30,57 @@ export interface Followed {
 export function followKubeconfig(paths: string, stateDir: string, use: ClusterUse): Followed {
   const { current } = readContexts(paths);
   if (current === undefined) return {};
+
   const own = knownCluster(stateDir);
   const named = clusterOf(current, knownClusters([stateDir, dirname(current.path)]));
   // A copy of the kubeconfig may be older than the CA.
   const isAtOwnAddress = named === undefined && current.server === own?.server && own.state.loadSupervisor() !== undefined;
   if (own !== undefined && (named?.state.root === own.state.root || isAtOwnAddress)) return {};
-  const selects = `KUBECONFIG selects the context "${current.name}"`;
-  const viaFile = { kubeconfig: current.path, context: current.name };
-  const fallsBack = use === 'api' && (own === undefined || !hasAdminKubeconfig(own.saved));
-  // Each command then decides for itself whether it falls back to KUBECONFIG.
-  if (fallsBack && named === undefined && !isLocalFlotilla(current)) return {};
-  if (named !== undefined && use === 'destructive' && own !== undefined) {
+
+  const mismatch = { current, stateDir, own, use };
+  return named === undefined ? followUnknownCluster(mismatch) : followKnownCluster(named, mismatch);
+}
+
+/** The context's cluster has a state directory on this machine. */
+function followKnownCluster(named: KnownCluster, mismatch: Mismatch): Followed {
+  const { current, own, use } = mismatch;
+  if (use === 'destructive' && own !== undefined) {
     const [first, second] = [own, named].map(({ state }) => `--state-dir ${shellQuote(state.root)}`);
-    throw new ConfigError(`${selects}, of another cluster than the state directory's; choose one with ${first} or ${second}`);
+    throw new ConfigError(
+      `${selectsText(current)}, of another cluster than the state directory's; choose one with ${first} or ${second}`,
+    );
   }
-  const notice = own && `Using the context "${current.name}" of KUBECONFIG, not the cluster in ${stateDir}.`;
-  if (named !== undefined && use !== 'destructive' && (own === undefined || !isMachine(named.saved))) {
-    const needsFile = use === 'api' && current.path !== named.state.kubeconfig;
-    return { stateDir: named.state.root, ...(needsFile && viaFile), ...(notice && { notice }) };
-  }
-  if (use === 'api' && named === undefined && isLocalFlotilla(current)) return { ...viaFile, ...(notice && { notice }) };
-  if (own === undefined && named === undefined) return {};
+  if (use === 'destructive' || (own !== undefined && isMachine(named.saved))) return ignoredNotice(mismatch);
+
+  const needsFile = use === 'api' && current.path !== named.state.kubeconfig;
+  return { stateDir: named.state.root, ...(needsFile && viaFile(current)), ...followedNotice(mismatch) };
+}
+
+function followUnknownCluster(mismatch: Mismatch): Followed {
+  const { current, own, use } = mismatch;
+  if (use === 'api' && isLocalFlotilla(current)) return { ...viaFile(current), ...followedNotice(mismatch) };
+
+  // Each command then decides for itself whether it falls back to KUBECONFIG.
+  if (own === undefined || (use === 'api' && !hasAdminKubeconfig(own.saved))) return {};
+  return ignoredNotice(mismatch);
+}
+
+function viaFile({ path, name }: KubeContext): Followed {
+  return { kubeconfig: path, context: name };
+}
+
+function followedNotice({ current, own, stateDir }: Mismatch): Followed {
+  if (own === undefined) return {};
+  return { notice: `Using the context "${current.name}" of KUBECONFIG, not the cluster in ${stateDir}.` };
+}
+
+function ignoredNotice({ current, stateDir, use }: Mismatch): Followed {
   const advice = use === 'api' ? '; for that context, pass --kubeconfig' : '';
-  return { notice: `Warning: ${selects}, but this command acts on the cluster in ${stateDir}${advice}` };
+  return { notice: `Warning: ${selectsText(current)}, but this command acts on the cluster in ${stateDir}${advice}` };
+}
+
+function selectsText({ name }: KubeContext): string {
+  return `KUBECONFIG selects the context "${name}"`;
 }
 
 /**

@@ -15,6 +15,11 @@ interface Declaration {
   readonly module: SourceModule;
 }
 
+/** Describes a part of the subject, under the subject's name plus `suffix`. */
+type Visit = (child: ESTree.Node | null | undefined, suffix?: string) => void;
+type FunctionNode = Extract<ESTree.Node, { params: unknown }>;
+type ObjectNode = ESTree.ClassBody | ESTree.TSInterfaceBody | ESTree.TSTypeLiteral | ESTree.ObjectExpression;
+
 const nameOf = (node: ESTree.Node): string =>
   node.type === 'Identifier' ? node.name : node.type === 'Literal' ? String(node.value) : '[computed]';
 
@@ -88,19 +93,18 @@ export function exportedSignatures(entries: ReadonlyMap<string, string>): Signat
  * @param expanded the named types on the way here
  */
 function describe(subject: string, { node, module }: Declaration, out: Signatures, expanded = 0): void {
-  const visit = (child: ESTree.Node | null | undefined, suffix = '') => {
+  const visit: Visit = (child, suffix = '') => {
     if (child) describe(subject + suffix, { node: child, module }, out, expanded);
   };
   const follow = (name: ESTree.Node, depth: number) => {
     for (const declaration of module.find(name)) describe(subject, declaration, out, depth);
   };
+
   if ('params' in node && node.type !== 'TSTypeParameterDeclaration' && node.type !== 'TSTypeParameterInstantiation') {
-    const least = node.params.findLastIndex(isRequired) + 1;
-    for (let count = least; count <= node.params.length; count++) out.offers.add(`${subject} takes ${count} arguments`);
-    for (const [index, parameter] of node.params.entries()) visit(typeOf(parameter), `(${index + 1})`);
-    if ('returnType' in node) visit(node.returnType, '()');
+    describeFunction(subject, node, out, visit);
     return;
   }
+
   switch (node.type) {
     case 'VariableDeclarator':
       visit(typeOf(node.id) ?? node.init);
@@ -123,19 +127,9 @@ function describe(subject: string, { node, module }: Declaration, out: Signature
     case 'ClassBody':
     case 'TSInterfaceBody':
     case 'TSTypeLiteral':
-    case 'ObjectExpression': {
-      const required = [...(out.required.get(subject) ?? [])];
-      for (const member of 'members' in node ? node.members : 'properties' in node ? node.properties : node.body) {
-        if (member.type === 'SpreadElement') visit(member.argument);
-        if (!('key' in member) || member.key.type === 'PrivateIdentifier') continue;
-        const suffix = `.${nameOf(member.key)}`;
-        out.offers.add(`${subject}${suffix} exists`);
-        if (isRequired(member)) required.push(suffix);
-        visit(typeOf(member) ?? ('value' in member ? member.value : member), suffix);
-      }
-      if (node.type.startsWith('TS')) out.required.set(subject, required);
+    case 'ObjectExpression':
+      describeMembers(subject, node, out, visit);
       break;
-    }
     case 'TSUnionType':
     case 'TSIntersectionType':
       for (const type of node.types) visit(type);
@@ -162,6 +156,26 @@ function describe(subject: string, { node, module }: Declaration, out: Signature
     default:
       if (node.type.startsWith('TS') && node.type !== 'TSVoidKeyword') out.offers.add(`${subject} is ${module.print(node)}`);
   }
+}
+
+function describeFunction(subject: string, node: FunctionNode, out: Signatures, visit: Visit): void {
+  const least = node.params.findLastIndex(isRequired) + 1;
+  for (let count = least; count <= node.params.length; count++) out.offers.add(`${subject} takes ${count} arguments`);
+  for (const [index, parameter] of node.params.entries()) visit(typeOf(parameter), `(${index + 1})`);
+  if ('returnType' in node) visit(node.returnType, '()');
+}
+
+function describeMembers(subject: string, node: ObjectNode, out: Signatures, visit: Visit): void {
+  const required = [...(out.required.get(subject) ?? [])];
+  for (const member of 'members' in node ? node.members : 'properties' in node ? node.properties : node.body) {
+    if (member.type === 'SpreadElement') visit(member.argument);
+    if (!('key' in member) || member.key.type === 'PrivateIdentifier') continue;
+    const suffix = `.${nameOf(member.key)}`;
+    out.offers.add(`${subject}${suffix} exists`);
+    if (isRequired(member)) required.push(suffix);
+    visit(typeOf(member) ?? ('value' in member ? member.value : member), suffix);
+  }
+  if (node.type.startsWith('TS')) out.required.set(subject, required);
 }
 
 function isRequired(node: ESTree.Node): boolean {

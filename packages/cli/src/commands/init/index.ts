@@ -10,12 +10,14 @@ import {
   hasNodeLoadBalancer,
   type Machine,
   machineProcesses,
+  type ProcessSpec,
   parseDisabledAddons,
   StateDir,
 } from '@flotilla/cluster';
 import {
   addKubeadmFlags,
   addMachineFlags,
+  type Check,
   checkPool,
   chooseCidrs,
   chooseMachineId,
@@ -146,6 +148,7 @@ export const init = defineCommand<Flags>({
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('init', { ...flags }, config.init);
     for (const warning of warnings) console.error(`Warning: ${warning}`);
+
     const before = state.load()?.machine;
     const options = readMachineOptions(flags, config.init, before?.host.name, before);
     const planned = firstMachine(await withCidrs(flags, config, state), config, options, before);
@@ -156,11 +159,8 @@ export const init = defineCommand<Flags>({
       throw new ConfigError('--node-load-balancer cannot be combined with --load-balancer-addresses or a cloud provider');
     if (kept.length > 0) print(keptText(kept));
     const machine = await withAddOnRuntime(merged, before, print);
-    const defaultToken = nodeToken('Created by "flotilla init" for joining machines.', tokenTtlMs);
-    const tokens = readTokens(flags, config.init, defaultToken, systemClock.wallMs()).map((entry) => ({
-      ...entry,
-      token: entry.token ?? generateToken(randomBytes(64)),
-    }));
+
+    const tokens = bootstrapTokens(flags, config);
     const uploadsCerts = flags.uploadCerts && !skipped.includes('upload-certs');
     const certificateKey = flags.certificateKey ?? textAt(config.init, 'certificateKey') ?? randomBytes(32).toString('hex');
     const key = parseCertificateKey(certificateKey);
@@ -170,13 +170,7 @@ export const init = defineCommand<Flags>({
     if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
     checkPreparedRestore(state, { cluster: clusterOf(machine), specs });
     refuseOtherCluster(state, machine);
-    const isFirst = true;
-    const checks = [
-      ...machineChecks(state, machine, specs, dryRun, isFirst),
-      await firewallCheck(machine, !isFirst),
-      ...storeChecks(state, machine, isFirst),
-      { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, state.load() === undefined) },
-    ];
+    const checks = await preflightChecks(state, machine, specs, dryRun);
     if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, print);
 
     const changesCluster = before !== undefined && !isFirstSetup(before) && shared.length > 0;
@@ -188,6 +182,7 @@ export const init = defineCommand<Flags>({
       print(dryRunReport(state, specs));
       return 0;
     }
+
     const setUp = (wanted: Machine) =>
       runSteps(state, 'init', initSteps(state, wanted, { tokens, key: uploadsCerts ? key : undefined, print, shared }), {
         print,
@@ -202,16 +197,38 @@ export const init = defineCommand<Flags>({
       await setUp(machine);
       await rollOut();
     }
-    const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
-    const token = flags.skipTokenPrint ? withheld : (tokens[0]?.token ?? '');
-    const target = await joinTarget(`https://${machine.settings.controlPlaneEndpoint}`);
-    const command = (...more: [] | [string]) => joinCommand(target, token, authority, ...more);
+
+    const { forNodes, forControlPlanes } = await joinCommands(state, machine, flags, tokens[0]?.token ?? '', certificateKey);
     await printWarnings(state, print);
-    const forControlPlanes = uploadsCerts ? command(flags.skipCertificateKeyPrint ? withheld : certificateKey) : undefined;
-    if (!skipped.includes('show-join-command')) print(nextStepsText(state.kubeconfig, command(), forControlPlanes));
+    if (!skipped.includes('show-join-command'))
+      print(nextStepsText(state.kubeconfig, forNodes, uploadsCerts ? forControlPlanes : undefined));
     return 0;
   },
 });
+
+/** The configured tokens, each with a new value unless the user has given one. */
+function bootstrapTokens(flags: Flags, config: KubeadmConfig) {
+  const defaultToken = nodeToken('Created by "flotilla init" for joining machines.', tokenTtlMs);
+  return readTokens(flags, config.init, defaultToken, systemClock.wallMs()).map((entry) => ({
+    ...entry,
+    token: entry.token ?? generateToken(randomBytes(64)),
+  }));
+}
+
+async function preflightChecks(
+  state: StateDir,
+  machine: Machine,
+  specs: readonly ProcessSpec[],
+  dryRun: boolean,
+): Promise<readonly Check[]> {
+  const isFirst = true;
+  return [
+    ...machineChecks(state, machine, specs, dryRun, isFirst),
+    await firewallCheck(machine, !isFirst),
+    ...storeChecks(state, machine, isFirst),
+    { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, state.load() === undefined) },
+  ];
+}
 
 /** Adds the CIDRs that the user has not given: those of the last run, or else free ones. A backup's objects already have addresses. */
 async function withCidrs(flags: Flags, config: KubeadmConfig, state: StateDir): Promise<Flags> {
@@ -284,6 +301,21 @@ function sharedMentions(flags: Flags, { settings }: Machine, before: Machine | u
       nodeLoadBalancer: flags.nodeLoadBalancer,
     }),
   ];
+}
+
+/** The commands to print, without the secrets that the flags withhold. */
+async function joinCommands(
+  { pki }: StateDir,
+  { settings }: Machine,
+  flags: Flags,
+  token: string,
+  certificateKey: string,
+): Promise<{ readonly forNodes: string; readonly forControlPlanes: string }> {
+  const ca = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
+  const target = await joinTarget(`https://${settings.controlPlaneEndpoint}`);
+  const shownToken = flags.skipTokenPrint ? withheld : token;
+  const shownKey = flags.skipCertificateKeyPrint ? withheld : certificateKey;
+  return { forNodes: joinCommand(target, shownToken, ca), forControlPlanes: joinCommand(target, shownToken, ca, shownKey) };
 }
 
 function nextStepsText(kubeconfig: string, forNodes: string, forControlPlanes: string | undefined): string {

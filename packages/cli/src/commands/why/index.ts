@@ -76,36 +76,44 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
   const [, kind = 'pods', name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(object ?? '') ?? [];
   if (object !== undefined && name === undefined)
     throw new ConfigError(`"${object}" is not an object; use KIND/NAME, such as deploy/web`);
+
   const type = name === undefined ? undefined : await findResource(client, kind);
   if ((flags.to !== undefined || flags.scores) && type?.plural !== 'pods')
     throw new ConfigError(`${flags.scores ? '--scores' : '--to'} needs a pod: flotilla why pod/NAME`);
   if (flags.to !== undefined && flags.scores) throw new ConfigError('--to and --scores cannot be combined');
-  if (type === undefined || name === undefined) {
-    // Check that the namespace exists, so that a typo is not reported as healthy. Ignore Forbidden, because
-    // the user may still be allowed to read the objects in it.
-    if (flags.namespace !== undefined)
-      await client
-        .resource(resourceTypes.namespaces)
-        .get(flags.namespace)
-        .catch((error: unknown) => {
-          if (!hasReason(error, 'Forbidden')) throw error;
-        });
-    const ask = () => diagnoseCluster(client, { namespace: flags.namespace });
-    if (flags.namespace !== undefined || flags.kubeconfig !== undefined) return ask();
-    return (await import('./with-hosts.js')).reportWithHosts(client, new StateDir(flags.stateDir), ask);
-  }
+
+  if (type === undefined || name === undefined) return reportOnCluster(client, flags);
   const namespace = flags.namespace ?? client.defaultNamespace;
-  if (flags.to !== undefined) {
-    const [, service, other = namespace, port] =
-      /^(?:(?:svc|services?)\/)?([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?::([a-z0-9-]+))?$/.exec(flags.to) ?? [];
-    if (service === undefined) throw new ConfigError(`--to "${flags.to}" is not a Service; use svc/NAME[.NAMESPACE][:PORT]`);
-    const pod = await client.resource(resourceTypes.pods).get(name, { namespace });
-    return diagnoseConnection(client, pod, {
-      namespace: other,
-      name: service,
-      port: /^\d+$/.test(port ?? '') ? Number(port) : port,
-    });
-  }
+  if (flags.to !== undefined) return reportOnConnection(client, namespace, name, flags.to);
   const found: Persisted = await client.resource(type).get(name, type.namespaced ? { namespace } : {});
   return diagnose(client, type, found, { placement: flags.scores ? 'always' : 'unschedulable' });
+}
+
+async function reportOnCluster(client: ApiClient, flags: Flags): Promise<Report> {
+  // Check that the namespace exists, so that a typo is not reported as healthy. Ignore Forbidden, because
+  // the user may still be allowed to read the objects in it.
+  if (flags.namespace !== undefined)
+    await client
+      .resource(resourceTypes.namespaces)
+      .get(flags.namespace)
+      .catch((error: unknown) => {
+        if (!hasReason(error, 'Forbidden')) throw error;
+      });
+
+  const ask = () => diagnoseCluster(client, { namespace: flags.namespace });
+  if (flags.namespace !== undefined || flags.kubeconfig !== undefined) return ask();
+  return (await import('./with-hosts.js')).reportWithHosts(client, new StateDir(flags.stateDir), ask);
+}
+
+async function reportOnConnection(client: ApiClient, namespace: string, podName: string, to: string): Promise<Report> {
+  const [, service, other = namespace, port] =
+    /^(?:(?:svc|services?)\/)?([a-z0-9-]+)(?:\.([a-z0-9-]+))?(?::([a-z0-9-]+))?$/.exec(to) ?? [];
+  if (service === undefined) throw new ConfigError(`--to "${to}" is not a Service; use svc/NAME[.NAMESPACE][:PORT]`);
+
+  const pod = await client.resource(resourceTypes.pods).get(podName, { namespace });
+  return diagnoseConnection(client, pod, {
+    namespace: other,
+    name: service,
+    port: /^\d+$/.test(port ?? '') ? Number(port) : port,
+  });
 }
