@@ -164,7 +164,7 @@ export function clusterOf({ id, host, externalIp, controlPlane, settings, bindPo
 
 /** The processes of one machine, in starting order. */
 export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSpec[] {
-  const { host, settings, taints, kubeletArgs } = machine;
+  const { host, settings } = machine;
   const member = machine.member ?? { name: host.name, initialCluster: memberEntry(host), state: 'new' };
   const plan: Plan = {
     cluster: clusterOf(machine),
@@ -177,6 +177,32 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     bindPort: machine.bindPort,
     member,
   };
+
+  const own = machineArgs(machine, plan);
+  const superseded = supersededFlags(settings);
+  const isKept = (arg: string) =>
+    !superseded.some((prefix) => arg.startsWith(prefix)) && !isReplacedEncryptionArg(arg, settings.extraArgs);
+  const configurations = new Map([
+    ['kubelet', settings.kubeletConfiguration],
+    ['proxy', settings.proxyConfiguration],
+  ]);
+
+  return componentsOf(machine, plan).map((part) => {
+    const spec = withCheckpoints(part(plan, host), paths);
+    const { component } = spec;
+    const args = [...spec.args.filter(isKept), ...(own[component] ?? []), ...(settings.extraArgs[component] ?? [])];
+    const configuration = configurations.get(component);
+    return {
+      ...spec,
+      args: args.map((arg) => withCopiedFile(arg, component, machine.files ?? {}, paths)),
+      ...(configuration !== undefined && { configuration }),
+    };
+  });
+}
+
+/** The components that run on a machine, in starting order. */
+function componentsOf(machine: Machine, plan: Plan): readonly ((plan: Plan, host: Host) => ProcessSpec)[] {
+  const { host, settings } = machine;
   const { virtualIp, loadBalancerAddresses: pool } = settings;
   const cloud = pool === undefined ? [] : [() => cloudControllerManager(plan, host, pool)];
   const balancer = virtualIp === undefined ? [] : [() => balancerOf(plan, host, virtualIp)];
@@ -186,7 +212,8 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     ...(hasAddon(plan.cluster, 'gateway') ? [() => withPlacement(gateway(plan, host))] : []),
   ];
   const controlPlane = [apiserver, ...balancer, controllerManager, ...cloud, scheduler];
-  const parts = [
+
+  return [
     ...(hasStoreMember(machine) ? [store] : []),
     ...(machine.controlPlane ? controlPlane : []),
     ...(hasNodeBalancer(machine) ? [nodeBalancer] : []),
@@ -194,8 +221,15 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     kubelet,
     proxy,
   ];
+}
+
+/** The flags that components get on a machine, in addition to those of every kind of cluster. */
+function machineArgs(machine: Machine, { cluster, paths }: Plan): ExtraArgs {
+  const { host, settings } = machine;
+  const { virtualIp, loadBalancerAddresses: pool } = settings;
   const viaBalancer = hasNodeBalancer(machine) ? [`--master=${nodeBalancerUrl}`] : [];
-  const own: ExtraArgs = {
+
+  return {
     store: [...storeDiskArgs(paths), ...movedPeerArgs(machine.move)],
     // With a virtual IP, the load balancer binds the same port, so the API server cannot bind
     // 0.0.0.0.
@@ -206,7 +240,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     ],
     'controller-manager': [
       '--controllers=*,bootstrapsigner,tokencleaner',
-      ...nodeLoadBalancerArgs(plan.cluster),
+      ...nodeLoadBalancerArgs(cluster),
       ...(pool === undefined ? [] : [`--reserved-serving-hosts=${pool.join(',')}`]),
     ],
     dns: viaBalancer,
@@ -221,45 +255,34 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       ),
       ...(settings.proxyConfiguration === undefined ? [] : [`--config=${proxyConfigFile(paths)}`]),
     ],
-    kubelet: [
-      ...viaBalancer,
-      ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
-      ...(sets(settings.kubeletConfiguration, 'staticPodPath', { evenEmpty: true })
-        ? []
-        : [`--pod-manifest-path=${staticPodPath}`]),
-      `--default-reserved-memory=${reservedMemory[machine.controlPlane ? 'controlPlane' : 'node']}`,
-      ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
-      ...(machine.externalIp === undefined ? [] : [`--node-external-ip=${machine.externalIp}`]),
-      ...(settings.network === undefined
-        ? []
-        : [`--pod-mtu-overhead=${settings.network.podRouting === 'vxlan' ? vxlan.overheadBytes : 0}`]),
-      ...kubeletArgs,
-    ],
+    kubelet: [...viaBalancer, ...machineKubeletArgs(machine, paths)],
   };
-  // Omit the default flags for fields that the kubelet or proxy configuration file sets, because a flag would
-  // override the field.
-  const superseded = [
+}
+
+function machineKubeletArgs(machine: Machine, paths: StatePaths): readonly string[] {
+  const { settings, taints, kubeletArgs } = machine;
+  return [
+    ...(settings.kubeletConfiguration === undefined ? [] : [`--config=${kubeletConfigFile(paths)}`]),
+    ...(sets(settings.kubeletConfiguration, 'staticPodPath', { evenEmpty: true })
+      ? []
+      : [`--pod-manifest-path=${staticPodPath}`]),
+    `--default-reserved-memory=${reservedMemory[machine.controlPlane ? 'controlPlane' : 'node']}`,
+    ...(taints.length === 0 ? [] : [`--register-with-taints=${taints.join(',')}`]),
+    ...(machine.externalIp === undefined ? [] : [`--node-external-ip=${machine.externalIp}`]),
+    ...(settings.network === undefined
+      ? []
+      : [`--pod-mtu-overhead=${settings.network.podRouting === 'vxlan' ? vxlan.overheadBytes : 0}`]),
+    ...kubeletArgs,
+  ];
+}
+
+/** The prefixes of default flags to omit, because they would override a field of the kubelet's or proxy's configuration file. */
+function supersededFlags(settings: ClusterSettings): readonly string[] {
+  return [
     ...(sets(settings.kubeletConfiguration, 'clusterDNS') ? ['--cluster-dns='] : []),
     ...(sets(settings.proxyConfiguration, 'mode') ? ['--proxy-mode='] : []),
     ...(sets(settings.proxyConfiguration, 'nodePortAddresses') ? ['--nodeport-addresses='] : []),
   ];
-  const isKept = (arg: string) =>
-    !superseded.some((prefix) => arg.startsWith(prefix)) && !isReplacedEncryptionArg(arg, settings.extraArgs);
-  const configurations = new Map([
-    ['kubelet', settings.kubeletConfiguration],
-    ['proxy', settings.proxyConfiguration],
-  ]);
-  return parts.map((part) => {
-    const spec = withCheckpoints(part(plan, host), paths);
-    const { component } = spec;
-    const args = [...spec.args.filter(isKept), ...(own[component] ?? []), ...(settings.extraArgs[component] ?? [])];
-    const configuration = configurations.get(component);
-    return {
-      ...spec,
-      args: args.map((arg) => withCopiedFile(arg, component, machine.files ?? {}, paths)),
-      ...(configuration !== undefined && { configuration }),
-    };
-  });
 }
 
 /**
