@@ -32,12 +32,13 @@ export async function reflect<T extends KubernetesObject>(
   target: ReflectorTarget<T>,
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, random, log } = resource.client;
+  const { clock, random } = resource.client;
   // Where the next watch starts. If undefined, list first at the resourceVersion `listFrom`.
   let resourceVersion: string | undefined;
   let listFrom: string = options.initialResourceVersion ?? '0';
   const cached = (object: Persisted<T>) => (options.metadataOnly === true ? reducedToMetadata(resource.type, object) : object);
   const backoff = new InformerBackoff(clock, random);
+
   while (!signal.aborted) {
     let startedMs = clock.monotonicMs();
     let delayMs: number;
@@ -49,15 +50,16 @@ export async function reflect<T extends KubernetesObject>(
         target.reached(resourceVersion);
         startedMs = clock.monotonicMs();
       }
+
       for await (const { type, object } of watchFrom(resource, options, resourceVersion, signal)) {
         if (type === 'DELETED') target.delete(cached(object));
         else if (type !== 'BOOKMARK') target.set(cached(object));
         backoff.watchWorked();
-        // A watch from no particular version starts with the existing objects, which are not in version order.
-        if (type === 'ADDED' && (resourceVersion === '' || resourceVersion === '0')) continue;
+        if (isInitialObject(type, resourceVersion)) continue;
         resourceVersion = object.metadata.resourceVersion;
         target.reached(resourceVersion);
       }
+
       const durationMs = clock.monotonicMs() - startedMs;
       if (durationMs >= shortWatchMs) {
         backoff.watchWorked();
@@ -72,23 +74,33 @@ export async function reflect<T extends KubernetesObject>(
       if (signal.aborted) return;
       if (!isServersFault(error)) throw error;
       options.onError?.(error);
+
       const verb = resourceVersion === undefined ? 'list' : 'watch';
       const durationMs = clock.monotonicMs() - startedMs;
       if (verb === 'watch' && durationMs >= longWatchMs) backoff.watchWorked();
       delayMs = backoff.failed({ verb, error, durationMs });
-      const { failures } = backoff;
-      if (mustRelist(error) || (verb === 'watch' && failures >= stuckWatchFailures && mayBeStuck(error))) {
+      if (mustRelist(error) || (verb === 'watch' && isWatchStuck(error, backoff.failures))) {
         resourceVersion = undefined;
         listFrom = '';
       }
-      // Warn only of errors that need an operator. A brief NotFound is normal after a CRD is deleted, and
-      // the transport already logs an unreachable server.
-      const isPersistent = hasReason(error, 'NotFound', 'InternalError') && failures === 5;
-      const level = isPersistent || hasReason(error, 'Forbidden', 'Unauthorized') ? 'warn' : 'debug';
-      log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed; retrying');
+      logFailure(resource, error, backoff.failures);
     }
+
     await sleepUnlessAborted(clock, delayMs, signal);
   }
+}
+
+/** A watch from no particular version starts with the existing objects, which are not in version order. */
+function isInitialObject(eventType: string, resourceVersion: string): boolean {
+  return eventType === 'ADDED' && (resourceVersion === '' || resourceVersion === '0');
+}
+
+function logFailure<T extends KubernetesObject>({ client, type }: ResourceClient<T>, error: Error, failures: number): void {
+  // Warn only of errors that need an operator. A brief NotFound is normal after a CRD is deleted, and
+  // the transport already logs an unreachable server.
+  const isPersistent = hasReason(error, 'NotFound', 'InternalError') && failures === 5;
+  const level = isPersistent || hasReason(error, 'Forbidden', 'Unauthorized') ? 'warn' : 'debug';
+  client.log[level]({ resource: type.plural, error: error.message, failures }, 'list or watch failed; retrying');
 }
 
 async function listAll<T extends KubernetesObject>(
@@ -148,6 +160,7 @@ function mustRelist(error: unknown): boolean {
  * Whether a list may succeed where the watch fails: the server cannot encode one event, or does not
  * allow watches. A list does not help while the server is unavailable or overloaded.
  */
-function mayBeStuck(error: Error): boolean {
+function isWatchStuck(error: Error, failures: number): boolean {
+  if (failures < stuckWatchFailures) return false;
   return error instanceof SyntaxError || (error instanceof StatusError && ![401, 404, 429, 502, 503].includes(error.code));
 }
