@@ -17,9 +17,11 @@ export function networkErrorText(error: unknown, host?: string): string {
   // Report only the first error of an AggregateError, which Node.js raises after trying every address of a host name.
   const first = error instanceof AggregateError ? (error.errors.find((one) => one instanceof Error) ?? error) : error;
   if (!(first instanceof Error)) return String(first);
+
   const { code, address, port, hostname } = first as Error & ConnectionProblem;
   const target = host === undefined ? targetText(address, port) : ` ${hasPort(host) ? host : `${host}:443`}`;
   const name = host?.replace(/:\d+$/, '') ?? hostname;
+
   switch (code) {
     case 'ECONNREFUSED':
       return `dial tcp${target}: connect: connection refused`;
