@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { UndoButton, useLab } from './lab.js';
+import { type Lab, UndoButton, useLab } from './lab.js';
 import { type Capacity, HostCard, NodeCard, Pods } from './map-cards.js';
 import { type LabProcess, type MapNode, placePods, podStates, processesByHost } from './map-model.js';
 import type { Member } from './raft-changes.js';
@@ -25,17 +25,6 @@ export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resour
   const [filter, setFilter] = useState('');
 
   const byHost = processesByHost(lab.processes ?? []);
-  const runs = (processes: readonly LabProcess[], wanted: string) => processes.some(({ component }) => component === wanted);
-  const hostCards = (belongs: (processes: readonly LabProcess[]) => boolean) =>
-    [...byHost].flatMap(([name, processes]) =>
-      belongs(processes) ? <HostCard key={name} lab={lab} name={name} processes={processes} /> : [],
-    );
-  const controlPlanes = hostCards((processes) => runs(processes, 'apiserver'));
-  // Select only dedicated load balancer hosts. The host that forwards a local cluster's published ports is
-  // not part of the cluster, so only the fault lab view lists it.
-  const entry = hostCards(
-    (processes) => runs(processes, 'loadbalancer') && !runs(processes, 'apiserver') && !runs(processes, 'kubelet'),
-  );
   const isCompact = nodes.length > cardsMax;
   const matching = nodes.filter(({ name, status }) => `${name} ${status}`.toLowerCase().includes(filter.toLowerCase()));
   const carded = isCompact ? nodes.filter(({ name }) => name === selected) : nodes;
@@ -57,22 +46,8 @@ export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resour
           {error}
         </p>
       ))}
-      {lab.processes === undefined && !lab.isUnavailable && lab.error === undefined && (
-        <Tier title="Control planes">
-          <p class="quiet">Loading…</p>
-        </Tier>
-      )}
-      {entry.length > 0 && <Tier title="Load balancer">{entry}</Tier>}
-      {controlPlanes.length > 0 && <Tier title="Control planes">{controlPlanes}</Tier>}
-      {members.length > 0 && (
-        <Tier title="Store members">
-          {members.map(({ address, name = address, state }) => (
-            <HostCard key={address} lab={lab} name={name} processes={[]} status={state === undefined ? 'unreachable' : undefined}>
-              {state?.role === 'leader' ? <span class="process raft-leader">Raft leader</span> : state?.role}
-            </HostCard>
-          ))}
-        </Tier>
-      )}
+      <HostTiers lab={lab} />
+      {members.length > 0 && <StoreTier lab={lab} members={members} />}
       <Tier title="Nodes">
         {nodes.length === 0 && errors.length === 0 && (
           <p class="quiet">{nodeTable.loaded.value ? 'No nodes have joined.' : 'Loading…'}</p>
@@ -118,6 +93,46 @@ export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resour
         ))}
       </p>
     </section>
+  );
+}
+
+/** The hosts of load balancers and control planes, as far as the fault lab knows them. */
+function HostTiers({ lab }: { readonly lab: Lab }) {
+  const byHost = processesByHost(lab.processes ?? []);
+  const runs = (processes: readonly LabProcess[], wanted: string) => processes.some(({ component }) => component === wanted);
+  const hostCards = (belongs: (processes: readonly LabProcess[]) => boolean) =>
+    [...byHost].flatMap(([name, processes]) =>
+      belongs(processes) ? <HostCard key={name} lab={lab} name={name} processes={processes} /> : [],
+    );
+  const controlPlanes = hostCards((processes) => runs(processes, 'apiserver'));
+  // Select only dedicated load balancer hosts. The host that forwards a local cluster's published ports is
+  // not part of the cluster, so only the fault lab view lists it.
+  const entry = hostCards(
+    (processes) => runs(processes, 'loadbalancer') && !runs(processes, 'apiserver') && !runs(processes, 'kubelet'),
+  );
+
+  return (
+    <>
+      {lab.processes === undefined && !lab.isUnavailable && lab.error === undefined && (
+        <Tier title="Control planes">
+          <p class="quiet">Loading…</p>
+        </Tier>
+      )}
+      {entry.length > 0 && <Tier title="Load balancer">{entry}</Tier>}
+      {controlPlanes.length > 0 && <Tier title="Control planes">{controlPlanes}</Tier>}
+    </>
+  );
+}
+
+function StoreTier({ lab, members }: { readonly lab: Lab; readonly members: readonly Member[] }) {
+  return (
+    <Tier title="Store members">
+      {members.map(({ address, name = address, state }) => (
+        <HostCard key={address} lab={lab} name={name} processes={[]} status={state === undefined ? 'unreachable' : undefined}>
+          {state?.role === 'leader' ? <span class="process raft-leader">Raft leader</span> : state?.role}
+        </HostCard>
+      ))}
+    </Tier>
   );
 }
 

@@ -56,9 +56,6 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
   const text = query.get('q') ?? '';
   const wide = query.has('wide');
   const [order, setOrder] = useState<{ column: number; descending: boolean }>();
-  const [window, setWindow] = useState({ first: 0, count: 60 });
-  const [chosen, setChosen] = useState(-1);
-  const scroller = useRef<HTMLDivElement>(null);
 
   const columns = table.columns.map((column, index) => ({ ...column, index })).filter(({ priority }) => wide || priority === 0);
   const showsNamespace = resource.namespaced && namespace === '';
@@ -73,32 +70,12 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
     const all = columns.map(({ index, name }) => widthOf(rows, index, name) + gapCharacters);
     return showsNamespace ? [widthOf(rows, -1, 'Namespace') + gapCharacters, ...all] : all;
   }, [rows, wide, showsNamespace]);
-  const shown = rows.slice(window.first, window.first + window.count);
 
-  const measure = () => {
-    const element = scroller.current;
-    if (element === null) return;
-    const top = Math.floor(element.scrollTop / rowPixels / rowsAtOnce) * rowsAtOnce;
-    const first = Math.max(0, top - spareRows);
-    const count = Math.ceil(element.clientHeight / rowPixels) + rowsAtOnce + 2 * spareRows;
-    if (first !== window.first || count !== window.count) setWindow({ first, count });
-  };
-  useEffect(measure);
   const open = ({ object: { metadata } }: Row) =>
     navigate(withSelectedTime(objectPath(resource, metadata.namespace, metadata.name)));
-  const onKeyDown = (event: KeyboardEvent) => {
-    const step = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 }[event.key];
-    const row = rows[chosen];
-    if (event.key === 'Enter' && row !== undefined && event.target === scroller.current) open(row);
-    if (step === undefined) return;
-    event.preventDefault();
-    const next = Math.min(rows.length - 1, Math.max(0, chosen + step));
-    setChosen(next);
-    const top = next * rowPixels;
-    const element = scroller.current;
-    if (element !== null && (top < element.scrollTop || top > element.scrollTop + element.clientHeight - 3 * rowPixels))
-      element.scrollTop = top - element.clientHeight / 2;
-  };
+  const { scroller, window, chosen, measure, onKeyDown } = useScrolling(rows, open);
+  const shown = rows.slice(window.first, window.first + window.count);
+
   const sortBy = (column: number) =>
     setOrder(order?.column === column ? { column, descending: !order.descending } : { column, descending: false });
   const heading = (name: string, column: number, title?: string) => (
@@ -114,9 +91,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
       <header class="bar">
         <h1>{titleOf(resource)}</h1>
         <span class="quiet" role="status">
-          {table.loaded.value
-            ? `${rows.length}${rows.length === table.rows.size ? '' : ` of ${table.rows.size}`}`
-            : table.error.value === undefined && 'Loading…'}
+          {statusText(table, rows.length)}
         </span>
         {resource.namespaced && <NamespacePicker />}
         <input
@@ -166,12 +141,55 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
             <tr style={{ height: `${Math.max(0, rows.length - window.first - window.count) * rowPixels}px` }} />
           </tbody>
         </table>
-        {table.loaded.value && rows.length === 0 && (
-          <p class="quiet empty">{`No ${titleOf(resource)}${text === '' ? '' : ' match the filter'}${namespace === '' ? '' : ` in namespace ${namespace}`}.`}</p>
-        )}
+        {table.loaded.value && rows.length === 0 && <p class="quiet empty">{emptyText(resource, namespace, text)}</p>}
       </div>
     </section>
   );
+}
+
+/** Tracks which rows are in view, and which one the keyboard has chosen. */
+function useScrolling(rows: readonly Row[], open: (row: Row) => void) {
+  const [window, setWindow] = useState({ first: 0, count: 60 });
+  const [chosen, setChosen] = useState(-1);
+  const scroller = useRef<HTMLDivElement>(null);
+
+  const measure = () => {
+    const element = scroller.current;
+    if (element === null) return;
+    const top = Math.floor(element.scrollTop / rowPixels / rowsAtOnce) * rowsAtOnce;
+    const first = Math.max(0, top - spareRows);
+    const count = Math.ceil(element.clientHeight / rowPixels) + rowsAtOnce + 2 * spareRows;
+    if (first !== window.first || count !== window.count) setWindow({ first, count });
+  };
+  useEffect(measure);
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    const step = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 }[event.key];
+    const row = rows[chosen];
+    if (event.key === 'Enter' && row !== undefined && event.target === scroller.current) open(row);
+    if (step === undefined) return;
+
+    event.preventDefault();
+    const next = Math.min(rows.length - 1, Math.max(0, chosen + step));
+    setChosen(next);
+    const top = next * rowPixels;
+    const element = scroller.current;
+    if (element !== null && (top < element.scrollTop || top > element.scrollTop + element.clientHeight - 3 * rowPixels))
+      element.scrollTop = top - element.clientHeight / 2;
+  };
+
+  return { scroller, window, chosen, measure, onKeyDown };
+}
+
+function statusText({ loaded, error, rows }: ShownTable, matches: number): string | undefined {
+  if (!loaded.value) return error.value === undefined ? 'Loading…' : undefined;
+  return matches === rows.size ? String(matches) : `${matches} of ${rows.size}`;
+}
+
+function emptyText(resource: Resource, namespace: string, filter: string): string {
+  const filtered = filter === '' ? '' : ' match the filter';
+  const place = namespace === '' ? '' : ` in namespace ${namespace}`;
+  return `No ${titleOf(resource)}${filtered}${place}.`;
 }
 
 interface ListRowProps {
