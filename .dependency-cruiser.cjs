@@ -76,6 +76,8 @@ const directoryLayers = {
 
   supervisor: [['system'], ['sandbox'], ['processes'], ['hosts'], ['checks'], ['control'], ['compose']],
 
+  client: [['transport'], ['watch'], ['informers'], ['access', 'conventions']],
+
   'controller-manager': [['accounts', 'shared'], ['controllers']],
 
   dns: [['wire'], ['cluster', 'forward', 'server'], ['custom']],

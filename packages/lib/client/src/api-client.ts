@@ -1,13 +1,13 @@
 import { type KubernetesObject, parseJson, type ResourceType } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { Wire } from '@flotilla/http';
-import { type CheckpointOptions, Checkpoints } from './checkpoints.js';
-import { ConnectionError } from './connection-error.js';
+import { type CheckpointOptions, Checkpoints } from './informers/checkpoints.js';
 import type { ConnectionConfig } from './kubeconfig.js';
-import type { RawRequest, RawResponse } from './raw-request.js';
 import { ResourceClient } from './resource-client.js';
-import { statusErrorOf } from './status.js';
-import { type Attempt, Transport } from './transport.js';
+import { ConnectionError } from './transport/connection-error.js';
+import type { RawRequest, RawResponse } from './transport/raw-request.js';
+import { statusErrorOf } from './transport/status.js';
+import { type Attempt, Transport } from './transport/transport.js';
 
 export interface ApiClientOptions {
   readonly connection: ConnectionConfig;

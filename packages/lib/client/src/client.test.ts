@@ -3,7 +3,7 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { type ConfigMap, hasReason, kinds } from '@flotilla/api';
 import { ConnectionError, type ResourceClient } from './index.js';
 import { FakeCluster } from './testing/index.js';
-import type { Attempt } from './transport.js';
+import type { Attempt } from './transport/transport.js';
 
 const deadServer = 'http://127.0.0.1:1';
 

@@ -11,26 +11,28 @@ export {
 } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
 export { checkReady } from './check-ready.js';
-export { ConnectionError, isTransientError } from './connection-error.js';
-export { dialOptionsOf } from './dial-options.js';
+export { isGatewayService, watchGatewayIpv6 } from './conventions/gateway-services.js';
+export { readImageCatalog, updateImageCatalog } from './conventions/image-catalog.js';
+export { addonSliceLabel, afterLeavingService } from './conventions/leave-service.js';
+export { type ImageRemoval, NodeImageStore, type RemovedImages } from './conventions/node-image-store.js';
+export {
+  isServedOnNodes,
+  nodeLoadBalancer,
+  portKey,
+  portsHeldOnNodes,
+  servesLoadBalancers,
+} from './conventions/node-load-balancer.js';
+export { watchOptIn } from './conventions/opt-in.js';
+export { presentVolumes } from './conventions/present-volumes.js';
 export { type Discovery, discover, discoverAggregated, discoverVersion, type ServedResource } from './discovery.js';
-export { isGatewayService, watchGatewayIpv6 } from './gateway-services.js';
-export { readImageCatalog, updateImageCatalog } from './image-catalog.js';
-export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, ownerUidIndex } from './indexes.js';
-export { Informer, type InformerHandler } from './informer.js';
-export { InformerFactory } from './informer-factory.js';
-export type { InformerOptions } from './informer-options.js';
+export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, ownerUidIndex } from './informers/indexes.js';
+export { Informer, type InformerHandler } from './informers/informer.js';
+export { InformerFactory } from './informers/informer-factory.js';
+export type { InformerOptions } from './informers/informer-options.js';
+export { type IndexFunction, type ObjectReader, ObjectStore } from './informers/object-store.js';
+export { OptionalKind, type OptionalKindListeners } from './informers/optional-kind.js';
+export { changesIn, PendingChanges, type Update } from './informers/pending-changes.js';
 export { type ConnectionConfig, KubeconfigError, loadKubeconfig, sameConnection } from './kubeconfig.js';
-export { addonSliceLabel, afterLeavingService } from './leave-service.js';
-export { type ImageRemoval, NodeImageStore, type RemovedImages } from './node-image-store.js';
-export { isServedOnNodes, nodeLoadBalancer, portKey, portsHeldOnNodes, servesLoadBalancers } from './node-load-balancer.js';
-export { type IndexFunction, type ObjectReader, ObjectStore } from './object-store.js';
-export { watchOptIn } from './opt-in.js';
-export { OptionalKind, type OptionalKindListeners } from './optional-kind.js';
-export { changesIn, PendingChanges, type Update } from './pending-changes.js';
-export { presentVolumes } from './present-volumes.js';
-export type { Query, RawRequest, RawResponse } from './raw-request.js';
-export { requestUpgrade } from './request-upgrade.js';
 export {
   type CallOptions,
   type DeleteOptions,
@@ -43,9 +45,13 @@ export {
   type WriteOptions,
 } from './resource-client.js';
 export { joinKey, keyOf, resourcePath, splitKey } from './resource-type.js';
+export { ConnectionError, isTransientError } from './transport/connection-error.js';
+export { dialOptionsOf } from './transport/dial-options.js';
+export type { Query, RawRequest, RawResponse } from './transport/raw-request.js';
+export { requestUpgrade } from './transport/request-upgrade.js';
 export {
   readUpgradeError,
   /** @deprecated Use `readUpgradeError`. */
   readUpgradeError as refusalOf,
-} from './upgrade-error.js';
-export type { WatchEvent, WatchOptions } from './watch.js';
+} from './transport/upgrade-error.js';
+export type { WatchEvent, WatchOptions } from './watch/watch.js';

@@ -9,10 +9,10 @@ import {
   StatusError,
 } from '@flotilla/api';
 import { acceptMetadata } from './metadata-only.js';
-import type { Query, RawRequest } from './raw-request.js';
 import type { Requester } from './requester.js';
 import { resourcePath } from './resource-type.js';
-import { openWatch, type WatchEvent, type WatchOptions } from './watch.js';
+import type { Query, RawRequest } from './transport/raw-request.js';
+import { openWatch, type WatchEvent, type WatchOptions } from './watch/watch.js';
 
 export interface CallOptions {
   readonly namespace?: string | undefined;

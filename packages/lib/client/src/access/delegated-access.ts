@@ -3,8 +3,8 @@ import type { TLSSocket } from 'node:tls';
 import { StatusError } from '@flotilla/api';
 import { type Clock, errorMessage, isRetriedReviewStatus, retry, reviewBackoffMs, verifiedSubject } from '@flotilla/base';
 import type { ApiClient } from '../api-client.js';
-import { ConnectionError } from '../connection-error.js';
 import { accessCacheEntriesMax, reviewTimeoutMs } from '../limits.js';
+import { ConnectionError } from '../transport/connection-error.js';
 import { ExpiringCache } from './expiring-cache.js';
 
 export interface AccessUser {

@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { StatusError } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { ApiClient } from '../api-client.js';
-import { ConnectionError } from '../connection-error.js';
-import type { RawRequest } from '../raw-request.js';
+import { ConnectionError } from '../transport/connection-error.js';
+import type { RawRequest } from '../transport/raw-request.js';
 import { nonResourceAccess } from './page-access.js';
 
 /** A fake API server that accepts the token `good` and authorizes only the user `allowed`. */
