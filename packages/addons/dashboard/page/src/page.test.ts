@@ -3,15 +3,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ageText } from './age.js';
-import type { KubeObject } from './api.js';
-import { diffLines } from './diff.js';
-import { journeyOf } from './journey.js';
-import { placePods } from './map-model.js';
-import { mergePatch } from './merge-patch.js';
-import { problemOf } from './problems.js';
-import { changes } from './raft-changes.js';
-import { type Column, matching, type Row, sorted } from './table-rows.js';
-import { yamlPath } from './yaml-path.js';
+import type { KubeObject } from './api/api.js';
+import { placePods } from './cluster/map-model.js';
+import { changes } from './cluster/raft-changes.js';
+import { journeyOf } from './objects/journey.js';
+import { problemOf } from './tables/problems.js';
+import { type Column, matching, type Row, sorted } from './tables/table-rows.js';
+import { diffLines } from './yaml/diff.js';
+import { mergePatch } from './yaml/merge-patch.js';
+import { yamlPath } from './yaml/yaml-path.js';
 
 /** Stubs the browser globals that the dashboard's modules read when they load. */
 Object.assign(globalThis, {
@@ -19,15 +19,15 @@ Object.assign(globalThis, {
   addEventListener: () => {},
   location: { href: 'http://page.test/' },
 });
-const { compare, revisionBefore } = await import('./history.js');
-const { podDependencies, podSelectorOf } = await import('./relations.js');
-const { portsOf, whyNoPodPages } = await import('./pod-ports.js');
-const { apiPath, resources, resourcesOf, titleOf } = await import('./resources.js');
-const { fieldsAt, walk } = await import('./schema.js');
-const { lintYaml } = await import('./yaml-lint.js');
-const { containerSettings } = await import('./content-summary.js');
-const { usageCells } = await import('./pod-usage-columns.js');
-const { axisTop, linePath } = await import('./usage-chart.js');
+const { compare, revisionBefore } = await import('./history/history.js');
+const { podDependencies, podSelectorOf } = await import('./objects/relations.js');
+const { portsOf, whyNoPodPages } = await import('./objects/pod-ports.js');
+const { apiPath, resources, resourcesOf, titleOf } = await import('./api/resources.js');
+const { fieldsAt, walk } = await import('./yaml/schema.js');
+const { lintYaml } = await import('./yaml/yaml-lint.js');
+const { containerSettings } = await import('./objects/content-summary.js');
+const { usageCells } = await import('./tables/pod-usage-columns.js');
+const { axisTop, linePath } = await import('./usage/usage-chart.js');
 
 const columns = (...names: string[]): Column[] => names.map((name) => ({ name, type: 'string', priority: 0 }));
 const row = (name: string, cells: (string | number)[], more: object = {}): Row => ({

@@ -1,6 +1,6 @@
 import { Terminal } from '@xterm/xterm';
-import { socket } from './api.js';
-import { theme } from './theme.js';
+import { socket } from './api/api.js';
+import { theme } from './shell/theme.js';
 
 const protocol = 'v5.channel.k8s.io';
 /** The exec protocol's channels. The first byte of each message is its channel. */

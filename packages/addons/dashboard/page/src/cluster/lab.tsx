@@ -1,0 +1,92 @@
+import { useState } from 'preact/hooks';
+import { fetchFromServer } from '../api/api.js';
+import { isDenied, usePoll } from '../api/use-poll.js';
+import type { LabHost, LabProcess } from './map-model.js';
+
+const everyMs = 1_500;
+
+export interface Lab {
+  /** The local cluster's processes. Undefined while loading, and if fault injection is unavailable. */
+  readonly processes: readonly LabProcess[] | undefined;
+  readonly hosts: readonly LabHost[];
+  /** True if faults cannot be injected, because the cluster is not local or the user is not an administrator. */
+  readonly isUnavailable: boolean;
+  readonly error: string | undefined;
+  readonly act: (path: string) => () => void;
+}
+
+/** The processes and hosts of a local cluster, and the faults that its supervisor can inject. */
+export function useLab(): Lab {
+  const processes = usePoll<{ readonly processes: readonly LabProcess[] }>('/lab/processes', everyMs);
+  const hosts = usePoll<{ readonly hosts: readonly LabHost[] }>('/lab/hosts', everyMs);
+  const [failure, setFailure] = useState<string>();
+  const act = (path: string) => async () => {
+    setFailure(undefined);
+    await fetchFromServer(`/lab/${path}`, { method: 'POST' }).catch((error: Error) => setFailure(error.message));
+    processes.refresh();
+    hosts.refresh();
+  };
+  const isUnavailable = isDenied(processes.error);
+  const error = failure ?? (isUnavailable ? undefined : processes.error?.message);
+  return { processes: processes.value?.processes, hosts: hosts.value?.hosts ?? [], isUnavailable, error, act };
+}
+
+export function UndoButton({ lab: { hosts, processes = [], act } }: { readonly lab: Lab }) {
+  const hasFaults =
+    hosts.some(({ cut, slow }) => cut || slow) || processes.some(({ paused, slow, wanted }) => paused || slow || !wanted);
+  return (
+    <button type="button" disabled={!hasFaults} onClick={act('undo')}>
+      Undo all faults
+    </button>
+  );
+}
+
+function FaultButton({
+  lab,
+  label,
+  name,
+  path,
+}: {
+  readonly lab: Lab;
+  readonly label: string;
+  readonly name: string;
+  readonly path: string;
+}) {
+  return (
+    <button type="button" aria-label={`${label} ${name}`} onClick={lab.act(path)}>
+      {label}
+    </button>
+  );
+}
+
+export function HostActions({ lab, host: { name, cut, slow } }: { readonly lab: Lab; readonly host: LabHost }) {
+  const button = (label: string, action: string) => (
+    <FaultButton lab={lab} label={label} name={name} path={`hosts/${name}/${action}`} />
+  );
+  return (
+    <span class="actions">
+      {cut ? button('Reconnect', 'join') : button('Cut off', 'cut')}
+      {!cut && (slow ? button('Restore speed', 'join') : button('Slow down', 'slow'))}
+    </span>
+  );
+}
+
+export function ProcessActions({
+  lab,
+  process: { name, paused, slow, wanted },
+}: {
+  readonly lab: Lab;
+  readonly process: LabProcess;
+}) {
+  const button = (label: string, action: string) => (
+    <FaultButton lab={lab} label={label} name={name} path={`processes/${name}/${action}`} />
+  );
+  return (
+    <span class="actions">
+      {button('Kill', 'kill')}
+      {paused || slow ? button('Resume', 'resume') : button('Pause', 'pause')}
+      {!paused && !slow && button('Slow down', 'slow')}
+      {wanted ? button('Stop', 'stop') : button('Start', 'start')}
+    </span>
+  );
+}

@@ -1,0 +1,106 @@
+import { useEffect, useState } from 'preact/hooks';
+import { ageText } from '../age.js';
+import { api, type KubeObject } from '../api/api.js';
+import { countText, type Resource, resourceOf, resourceOfKind, titleOf } from '../api/resources.js';
+import { timeOf } from '../objects/journey.js';
+import { Link, listPath, objectPath } from '../shell/routing.js';
+import { useLiveTable } from '../tables/use-live-table.js';
+import { NodeUsage } from '../usage/usage.js';
+import { ClusterMap } from './cluster-map.js';
+import { ClusterProblems } from './why.js';
+
+const counted: readonly (readonly [group: string, plural: string])[] = [
+  ['', 'nodes'],
+  ['', 'namespaces'],
+  ['apps', 'deployments'],
+  ['apps', 'statefulsets'],
+  ['apps', 'daemonsets'],
+  ['batch', 'jobs'],
+  ['', 'pods'],
+  ['', 'persistentvolumeclaims'],
+];
+
+/** Problems with their causes, the cluster map, resource usage and recent warnings. */
+export function Overview() {
+  const nodes = resourceOf('', 'nodes');
+  const pods = resourceOf('', 'pods');
+  return (
+    <section class="overview">
+      <header class="bar">
+        <h1>Overview</h1>
+        {counted
+          .flatMap(([group, plural]) => resourceOf(group, plural) ?? [])
+          .map((resource) => (
+            <Count key={resource.plural} resource={resource} />
+          ))}
+      </header>
+      <div class="columns">
+        <ClusterProblems />
+        {nodes && pods && <ClusterMap kinds={{ nodes, pods }} />}
+      </div>
+      <NodeUsage />
+      <Warnings />
+    </section>
+  );
+}
+
+function Count({ resource }: { readonly resource: Resource }) {
+  const { loaded, rows } = useLiveTable(resource);
+  if (!loaded.value || rows.size === 0) return null;
+  return (
+    <Link to={listPath(resource)} class="count">
+      {countText(rows.size, resource.kind, titleOf(resource))}
+    </Link>
+  );
+}
+
+const warningsEveryMs = 15_000;
+const warningsShown = 8;
+
+/** Events are numerous and short-lived, so they are polled, not watched. */
+function Warnings() {
+  const [events, setEvents] = useState<readonly KubeObject[]>([]);
+  useEffect(() => {
+    const load = () =>
+      api<{ items: readonly KubeObject[] }>('/api/v1/events?fieldSelector=type=Warning&limit=500').then(
+        ({ items }) => setEvents([...items].sort((a, b) => timeOf(b) - timeOf(a)).slice(0, warningsShown)),
+        () => {},
+      );
+    void load();
+    const timer = setInterval(() => document.visibilityState === 'visible' && void load(), warningsEveryMs);
+    return () => clearInterval(timer);
+  }, []);
+  if (events.length === 0) return null;
+  return (
+    <>
+      <h2>Recent warnings</h2>
+      <EventList events={events} />
+    </>
+  );
+}
+
+export function EventList({ events }: { readonly events: readonly KubeObject[] }) {
+  return (
+    <ul class="events">
+      {events.map((event) => {
+        const { kind = '', name = '', namespace, apiVersion = 'v1' } = event['involvedObject'] ?? {};
+        const resource = resourceOfKind(apiVersion, kind);
+        return (
+          <li key={event.metadata.uid} class={event['type'] === 'Warning' ? 'wrong' : ''}>
+            <time>{ageText((Date.now() - timeOf(event)) / 1_000)}</time>
+            <b>{event['reason']}</b>
+            <span>
+              {resource === undefined ? (
+                `${kind}/${name}`
+              ) : (
+                <Link to={objectPath(resource, namespace, name)}>{`${kind}/${name}`}</Link>
+              )}{' '}
+              {event['message']}
+              {event['count'] > 1 && <span class="quiet">{` (${event['count']} times)`}</span>}
+            </span>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}

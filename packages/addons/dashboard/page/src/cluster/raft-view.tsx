@@ -1,0 +1,91 @@
+import { useEffect, useState } from 'preact/hooks';
+import { fetchFromServer } from '../api/api.js';
+import { changes, type Member, memberName } from './raft-changes.js';
+
+const everyMs = 700;
+/** The number of log entries drawn. */
+const shownEntries = 40;
+const eventsMax = 30;
+
+/** The live Raft state: each member's role, term, log position and vote. */
+export function RaftView() {
+  const [members, setMembers] = useState<readonly Member[]>([]);
+  const [said, setSaid] = useState<readonly string[]>([]);
+  const [error, setError] = useState<string>();
+
+  useEffect(() => {
+    let before: readonly Member[] = [];
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isOpen = true;
+    const poll = async () => {
+      try {
+        const now = document.visibilityState === 'visible' ? await fetchFromServer<readonly Member[]>('/raft/members') : before;
+        const time = new Date().toISOString().slice(11, 21);
+        const news = changes(before, now).map((text) => `${time} ${text}`);
+        before = now;
+        setMembers(now);
+        if (news.length > 0) setSaid((lines) => [...news, ...lines].slice(0, eventsMax));
+        setError(undefined);
+      } catch (failure) {
+        setError((failure as Error).message);
+      }
+      if (isOpen) timer = setTimeout(poll, everyMs);
+    };
+    void poll();
+    return () => {
+      isOpen = false;
+      clearTimeout(timer);
+    };
+  }, []);
+
+  const last = Math.max(0, ...members.map(({ state }) => state?.log['last'] ?? 0));
+  return (
+    <section class="raft">
+      <h1>Raft</h1>
+      <p class="quiet">
+        The store's members agree on one log. The leader of a term appends entries, and an entry is committed once a majority has
+        it. Kill the leader on the overview's map, or with "flotilla lab kill", to see an election.
+      </p>
+      {error !== undefined && <p class="problem">{error}</p>}
+      {members.map(({ address, name = address, state }) => (
+        <article key={address} class={state?.role ?? 'away'} aria-label={`Member ${name}`}>
+          <h2>
+            {name} <b>{state?.role ?? 'unreachable'}</b>
+          </h2>
+          {state !== undefined && (
+            <>
+              <p>
+                term <b>{state.term}</b>, last index <b>{state.log['last']}</b>, committed <b>{state.log['committed']}</b>
+                {state.votedFor !== undefined && `, voted for ${memberName(members, state.votedFor)}`}
+              </p>
+              <LogStrip log={state.log} last={last} />
+            </>
+          )}
+        </article>
+      ))}
+      <h2>Events</h2>
+      {said.length === 0 && <p class="quiet">No elections since this view was opened.</p>}
+      <div class="news" role="log">
+        {said.map((line) => (
+          <div key={line}>{line}</div>
+        ))}
+      </div>
+    </section>
+  );
+}
+
+/**
+ * The tail of a member's Raft log, showing which entries are committed, only written, or missing.
+ */
+function LogStrip({ log, last }: { readonly log: Readonly<Record<string, number>>; readonly last: number }) {
+  const places = Array.from({ length: shownEntries }, (_, i) => last - shownEntries + 1 + i).filter((index) => index > 0);
+  const stateOf = (index: number) =>
+    index > (log['last'] ?? 0) ? '' : index > (log['committed'] ?? 0) ? 'written' : 'committed';
+  return (
+    <div class="strip" role="img" aria-label={`Last log index ${log['last']} of ${last}`}>
+      {places.map((index) => (
+        <i key={index} class={stateOf(index)} title={String(index)} />
+      ))}
+    </div>
+  );
+}

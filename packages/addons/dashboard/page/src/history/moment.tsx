@@ -1,0 +1,55 @@
+import { ageText } from '../age.js';
+import { currentUrl, setQuery } from '../shell/routing.js';
+
+/** How far back the user can go. A cluster created by `flotilla up` retains old revisions for this long. */
+const secondsMax = 3_600;
+const stepSeconds = 10;
+/** How far back the History button initially goes. */
+const firstStepMs = 60_000;
+
+/** The past time that the dashboard shows, from the URL's `at` parameter; undefined for now. */
+export function selectedTime(): number | undefined {
+  const at = Number(currentUrl.value.searchParams.get('at') ?? '');
+  return Number.isSafeInteger(at) && at > 0 ? at : undefined;
+}
+
+/** Adds the current `at` parameter to a link, so that the next view shows the same time. */
+export function withSelectedTime(path: string): string {
+  const at = selectedTime();
+  return at === undefined ? path : `${path}${path.includes('?') ? '&' : '?'}at=${at}`;
+}
+
+/** Switches between the live state and an earlier time. */
+export function TimePicker() {
+  const at = selectedTime();
+  const show = (atMs: number) => setQuery({ at: String(atMs) });
+  if (at === undefined) {
+    return (
+      <button type="button" title="Show an earlier state" onClick={() => show(Date.now() - firstStepMs)}>
+        History
+      </button>
+    );
+  }
+
+  const ago = Math.round((Date.now() - at) / 1_000);
+  return (
+    <span class="moment">
+      <input
+        type="range"
+        min={-secondsMax}
+        max={0}
+        step={stepSeconds}
+        value={-ago}
+        aria-label="Point in time"
+        aria-valuetext={`${ageText(ago)} ago`}
+        onChange={(event) => show(Date.now() + Number(event.currentTarget.value) * 1_000)}
+      />
+      <b role="status">
+        As of {new Date(at).toLocaleTimeString()}, {ageText(ago)} ago
+      </b>
+      <button type="button" onClick={() => setQuery({ at: '' })}>
+        Now
+      </button>
+    </span>
+  );
+}

@@ -1,0 +1,48 @@
+import { signal } from '@preact/signals';
+import { useEffect, useMemo } from 'preact/hooks';
+import type { Resource } from '../api/resources.js';
+import { readTable } from '../tables/table-pages.js';
+import type { Column, Row, ShownTable } from '../tables/table-rows.js';
+import { exactRevisionQuery, newestRevision, revisionBefore } from './history.js';
+
+/** The server-side Table of one kind at an earlier time. */
+export class PastTable implements ShownTable {
+  readonly version = signal(0);
+  readonly error = signal<string | undefined>(undefined);
+  readonly loaded = signal(false);
+  columns: readonly Column[] = [];
+  readonly rows = new Map<string, Row>();
+
+  async load(resource: Resource, namespace: string, atMs: number, stop: AbortSignal): Promise<void> {
+    try {
+      const { revision } = await revisionBefore(atMs, await newestRevision());
+      if (stop.aborted) return;
+      // List without pagination, because a continue token for an old revision expires before that revision is compacted.
+      await readTable(
+        resource,
+        namespace,
+        { ...exactRevisionQuery(revision), limit: '0' },
+        stop,
+        ({ columnDefinitions, rows }) => {
+          this.columns = columnDefinitions ?? this.columns;
+          for (const row of rows) this.rows.set(row.object.metadata.uid, row);
+          this.version.value += 1;
+        },
+      );
+      this.loaded.value = true;
+    } catch (error) {
+      if (!stop.aborted) this.error.value = error instanceof Error ? error.message : String(error);
+    }
+  }
+}
+
+export function usePastTable(resource: Resource, namespace: string, atMs: number): PastTable {
+  const table = useMemo(() => new PastTable(), [resource, namespace, atMs]);
+  useEffect(() => {
+    const stop = new AbortController();
+    void table.load(resource, namespace, atMs, stop.signal);
+    return () => stop.abort();
+  }, [table]);
+  void table.version.value; // subscribes the component to changes
+  return table;
+}

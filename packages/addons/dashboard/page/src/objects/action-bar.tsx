@@ -1,0 +1,165 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { KubeObject } from '../api/api.js';
+import { type Resource, resourceOf } from '../api/resources.js';
+import { namespaceQuery } from '../shell/namespace-picker.js';
+import { listPath, navigate, objectPath } from '../shell/routing.js';
+import {
+  cordon,
+  drain,
+  podsToEvict,
+  remove,
+  restart,
+  restartable,
+  revisionsOf,
+  rollBack,
+  runNow,
+  scalable,
+  scale,
+} from './actions.js';
+
+interface ActionBarProps {
+  readonly resource: Resource;
+  readonly object: KubeObject;
+  readonly reload: () => void;
+}
+
+/** The common actions on an object. Destructive ones ask for confirmation. */
+export function ActionBar({ resource, object, reload }: ActionBarProps) {
+  const [said, setSaid] = useState<{ text: string; isError: boolean }>();
+  const [revisions, setRevisions] = useState<readonly KubeObject[]>();
+  const [draining, setDraining] = useState<AbortController>();
+  // Abort a drain on unmount: the user could no longer see what blocks it, or stop it.
+  useEffect(() => () => draining?.abort(), [draining]);
+
+  const { plural } = resource;
+  const { name } = object.metadata;
+  const run = (doing: string, action: () => Promise<unknown>) => async () => {
+    setSaid({ text: `${doing}…`, isError: false });
+    try {
+      await action();
+      setSaid((before) => (before?.text === `${doing}…` ? undefined : before));
+      reload();
+    } catch (error) {
+      setSaid({ text: (error as Error).message, isError: true });
+    }
+  };
+
+  const askReplicas = () => {
+    const answer = prompt(`Number of replicas for ${name}:`, String(object['spec']?.replicas ?? 1));
+    if (answer !== null && /^\d+$/.test(answer.trim())) void run('Scaling', () => scale(resource, object, Number(answer)))();
+  };
+
+  const askDrain = async () => {
+    const lost = (await podsToEvict(object))
+      .filter(({ metadata }) => metadata.ownerReferences === undefined)
+      .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+    const warning = lost.length === 0 ? '' : ` These pods have no controller and will not be recreated: ${lost.join(', ')}.`;
+    if (!confirm(`Evict all pods from ${name}?${warning}`)) return;
+    const showMessage = (text: string) => setSaid({ text, isError: false });
+    const stop = new AbortController();
+    setDraining(stop);
+    void run('Draining', () => drain(resource, object, showMessage, stop.signal))().then(() => setDraining(undefined));
+  };
+
+  const askDelete = () => {
+    if (!confirm(`Delete ${resource.kind} ${name}?`)) return;
+    void run('Deleting', async () => {
+      await remove(resource, object);
+      navigate(listPath(resource, namespaceQuery()));
+    })();
+  };
+
+  const isClosed = object['spec']?.unschedulable === true;
+  return (
+    <div class="actions">
+      {scalable.includes(plural) && (
+        <button type="button" onClick={askReplicas}>
+          Scale
+        </button>
+      )}
+      {restartable.includes(plural) && (
+        <button type="button" onClick={run('Restarting', () => restart(resource, object))}>
+          Restart
+        </button>
+      )}
+      {plural === 'deployments' && (
+        <button type="button" onClick={async () => setRevisions(revisions === undefined ? await revisionsOf(object) : undefined)}>
+          Roll back
+        </button>
+      )}
+      {plural === 'nodes' && (
+        <>
+          <button type="button" onClick={run(isClosed ? 'Uncordoning' : 'Cordoning', () => cordon(resource, object, !isClosed))}>
+            {isClosed ? 'Uncordon' : 'Cordon'}
+          </button>
+          {draining === undefined ? (
+            <button type="button" onClick={run('Listing pods', askDrain)}>
+              Drain
+            </button>
+          ) : (
+            <button type="button" onClick={() => draining.abort()}>
+              Stop draining
+            </button>
+          )}
+        </>
+      )}
+      {plural === 'cronjobs' && (
+        <button
+          type="button"
+          onClick={run('Starting', async () => {
+            const jobs = resourceOf('batch', 'jobs');
+            const job = await runNow(object);
+            if (jobs !== undefined) navigate(objectPath(jobs, object.metadata.namespace, job));
+          })}
+        >
+          Run now
+        </button>
+      )}
+      {resource.verbs.includes('delete') && (
+        <button type="button" class="danger" onClick={askDelete}>
+          Delete
+        </button>
+      )}
+      {said !== undefined && (
+        <span role="status" class={said.isError ? 'problem' : 'quiet'}>
+          {said.text}
+        </span>
+      )}
+      {revisions !== undefined && (
+        <Revisions
+          revisions={revisions}
+          choose={(set) => {
+            setRevisions(undefined);
+            void run('Rolling back', () => rollBack(resource, object, set))();
+          }}
+        />
+      )}
+    </div>
+  );
+}
+
+interface RevisionsProps {
+  readonly revisions: readonly KubeObject[];
+  readonly choose: (set: KubeObject) => void;
+}
+
+function Revisions({ revisions, choose }: RevisionsProps) {
+  const images = (set: KubeObject) =>
+    (set['spec'].template.spec.containers as { image: string }[]).map(({ image }) => image).join(', ');
+  return (
+    <ul class="revisions">
+      {revisions.map((set, index) => (
+        <li key={set.metadata.uid}>
+          {`${set.metadata.annotations?.['deployment.kubernetes.io/revision']}: ${images(set)} `}
+          {index === 0 ? (
+            <span class="quiet">current</span>
+          ) : (
+            <button type="button" onClick={() => choose(set)}>
+              Restore
+            </button>
+          )}
+        </li>
+      ))}
+    </ul>
+  );
+}

@@ -1,0 +1,129 @@
+import { api, type KubeObject, type ObjectMeta } from '../api/api.js';
+import { apiPath, countText, type Resource, resourceOf } from '../api/resources.js';
+
+const strategic = 'application/strategic-merge-patch+json';
+const merge = 'application/merge-patch+json';
+const evictionRetryMs = 2_000;
+
+export const scalable: readonly string[] = ['deployments', 'statefulsets', 'replicasets', 'replicationcontrollers'];
+export const restartable: readonly string[] = ['deployments', 'statefulsets', 'daemonsets'];
+
+function pathOf(resource: Resource, { metadata }: KubeObject): string {
+  return apiPath(resource, metadata.namespace, metadata.name);
+}
+
+export function scale(resource: Resource, object: KubeObject, replicas: number): Promise<unknown> {
+  return api(`${pathOf(resource, object)}/scale`, { method: 'PATCH', contentType: merge, body: { spec: { replicas } } });
+}
+
+/** Annotates the pod template to trigger a rolling restart, as `kubectl rollout restart` does. */
+export function restart(resource: Resource, object: KubeObject): Promise<unknown> {
+  const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
+  const body = { spec: { template: { metadata: { annotations } } } };
+  return api(pathOf(resource, object), { method: 'PATCH', contentType: strategic, body });
+}
+
+const revisionKey = 'deployment.kubernetes.io/revision';
+
+/** A Deployment's ReplicaSets, newest revision first. The first is the current one. */
+export async function revisionsOf({ metadata }: KubeObject): Promise<readonly KubeObject[]> {
+  const sets = resourceOf('apps', 'replicasets');
+  if (sets === undefined) return [];
+  const { items } = await api<{ items: readonly KubeObject[] }>(apiPath(sets, metadata.namespace));
+  const revision = (set: KubeObject) => Number(set.metadata.annotations?.[revisionKey] ?? 0);
+  return items
+    .filter((set) => set.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid))
+    .sort((a, b) => revision(b) - revision(a));
+}
+
+/** Rolls a Deployment back to an older ReplicaSet's template, as `kubectl rollout undo` does. */
+export function rollBack(resource: Resource, object: KubeObject, set: KubeObject): Promise<unknown> {
+  const { 'pod-template-hash': _, ...labels } = set['spec'].template.metadata?.labels ?? {};
+  const template = { ...set['spec'].template, metadata: { ...set['spec'].template.metadata, labels } };
+  const body = [{ op: 'replace', path: '/spec/template', value: template }];
+  return api(pathOf(resource, object), { method: 'PATCH', contentType: 'application/json-patch+json', body });
+}
+
+export function cordon(resource: Resource, node: KubeObject, unschedulable: boolean): Promise<unknown> {
+  return api(pathOf(resource, node), { method: 'PATCH', contentType: strategic, body: { spec: { unschedulable } } });
+}
+
+/** The pods that a drain evicts: all on the node except DaemonSet pods and mirror pods. */
+export async function podsToEvict({ metadata }: KubeObject): Promise<readonly KubeObject[]> {
+  const pods = resourceOf('', 'pods');
+  if (pods === undefined) return [];
+  const { items } = await api<{ items: readonly KubeObject[] }>(`${apiPath(pods)}?fieldSelector=spec.nodeName=${metadata.name}`);
+  return items.filter(
+    (pod) =>
+      !pod.metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet') &&
+      pod.metadata.annotations?.['kubernetes.io/config.mirror'] === undefined,
+  );
+}
+
+/**
+ * Cordons a node and evicts its pods, respecting PodDisruptionBudgets.
+ * @param tell called with a progress message for each step
+ * @param signal stops before the next eviction; the node stays cordoned
+ */
+export async function drain(
+  resource: Resource,
+  node: KubeObject,
+  tell: (text: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  await cordon(resource, node, true);
+  const pods = resourceOf('', 'pods');
+  if (pods === undefined) return;
+
+  const leaving = await podsToEvict(node);
+  for (const [index, { metadata }] of leaving.entries()) {
+    const { name, namespace } = metadata;
+    for (;;) {
+      if (signal.aborted)
+        return tell(`Stopped after evicting ${index} of ${countText(leaving.length, 'pod')}; the node stays cordoned`);
+      tell(`${index + 1} of ${leaving.length}: ${namespace}/${name}`);
+      try {
+        const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
+        await api(`${apiPath(pods, namespace, name)}/eviction`, { method: 'POST', body });
+        break;
+      } catch (error) {
+        const code = (error as { code?: number }).code;
+        if (code === 404) break;
+        if (code !== 429) throw error;
+        tell(`${namespace}/${name} cannot be evicted yet: ${(error as Error).message}`);
+        await new Promise((resolve) => setTimeout(resolve, evictionRetryMs));
+      }
+    }
+  }
+
+  tell(`Evicted ${countText(leaving.length, 'pod')}`);
+}
+
+/**
+ * Creates a Job from a CronJob's template, as `kubectl create job --from` does.
+ * @returns the Job's name
+ */
+export async function runNow(cronJob: KubeObject): Promise<string> {
+  const { name, namespace, uid } = cronJob.metadata;
+  // Copy only the template's labels and annotations. If its name were copied too, a second Job would collide with the first.
+  const { metadata: { labels, annotations } = {} as ObjectMeta, spec } = cronJob['spec'].jobTemplate;
+  const job = await api(`/apis/batch/v1/namespaces/${namespace}/jobs`, {
+    method: 'POST',
+    body: {
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      metadata: {
+        generateName: `${name}-manual-`,
+        labels,
+        annotations: { ...annotations, 'cronjob.kubernetes.io/instantiate': 'manual' },
+        ownerReferences: [{ apiVersion: 'batch/v1', kind: 'CronJob', name, uid, controller: true }],
+      },
+      spec,
+    },
+  });
+  return job.metadata.name;
+}
+
+export function remove(resource: Resource, object: KubeObject): Promise<unknown> {
+  return api(pathOf(resource, object), { method: 'DELETE', body: { propagationPolicy: 'Background' } });
+}

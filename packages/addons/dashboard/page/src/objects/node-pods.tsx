@@ -1,0 +1,46 @@
+import { compareText } from '@flotilla/base';
+import type { Resource } from '../api/resources.js';
+import { Link, objectPath } from '../shell/routing.js';
+import { TableHead } from '../tables/table-head.js';
+import type { Row } from '../tables/table-rows.js';
+import { useLiveTable } from '../tables/use-live-table.js';
+
+const shownColumns = ['Ready', 'Status', 'Restarts', 'IP'];
+
+/** The pods of one node, from the live table that the map and the list of pods also use. */
+export function NodePods({ pods, nodeName }: { readonly pods: Resource; readonly nodeName: string }) {
+  const { columns, rows, loaded, error } = useLiveTable(pods);
+  const cell = ({ cells }: Row, column: string) => String(cells[columns.findIndex(({ name }) => name === column)] ?? '');
+  const keyOf = ({ object: { metadata } }: Row) => `${metadata.namespace}/${metadata.name}`;
+  const onNode = [...rows.values()].filter((row) => cell(row, 'Node') === nodeName);
+  onNode.sort((a, b) => compareText(keyOf(a), keyOf(b)));
+
+  return (
+    <section aria-label="Pods on this node">
+      <h2>Pods</h2>
+      {error.value !== undefined && <p class="problem">{error.value}</p>}
+      {loaded.value && onNode.length === 0 && <p class="quiet">This node has no pods.</p>}
+      {onNode.length > 0 && (
+        <table>
+          <TableHead titles={['Namespace', 'Name', ...shownColumns]} />
+          <tbody>
+            {onNode.map((row) => {
+              const { uid, namespace, name } = row.object.metadata;
+              return (
+                <tr key={uid}>
+                  <td>{namespace}</td>
+                  <td>
+                    <Link to={objectPath(pods, namespace, name)}>{name}</Link>
+                  </td>
+                  {shownColumns.map((column) => (
+                    <td key={column}>{cell(row, column)}</td>
+                  ))}
+                </tr>
+              );
+            })}
+          </tbody>
+        </table>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,67 @@
+import { type ContainerStatus, type Node, type Pod, type Probe, parseQuantity } from '@flotilla/api';
+import { ageOf } from '../age.js';
+import { bytesText } from '../usage/usage-chart.js';
+
+/** The rows of a description list, by title. Empty rows are not shown. */
+export type Details = Readonly<Record<string, readonly string[]>>;
+
+export function nodeDetails({ spec, status }: Pick<Node, 'spec' | 'status'>): Details {
+  const info = status?.nodeInfo;
+  const taints = (spec?.taints ?? []).map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`);
+  return {
+    Addresses: (status?.addresses ?? []).map(({ type, address }) => `${type} ${address}`),
+    'Pod CIDRs': spec?.podCIDRs ?? [],
+    Capacity: nodeAmounts(status?.capacity),
+    Allocatable: nodeAmounts(status?.allocatable),
+    Taints: taints.length === 0 ? ['<none>'] : taints,
+    Version: present(info?.kubeletVersion),
+    Runtime: present(info?.containerRuntimeVersion),
+    System: present(info?.osImage, info?.kernelVersion, info?.architecture),
+  };
+}
+
+function nodeAmounts(amounts: Readonly<Record<string, string>> = {}): string[] {
+  return Object.entries(amounts).map(([name, amount]) => {
+    const isBytes = name === 'memory' || name === 'ephemeral-storage';
+    return `${name}=${isBytes ? bytesText(Number(parseQuantity(amount).nano) / 1e9) : amount}`;
+  });
+}
+
+export function podAddresses({ status }: Pick<Pod, 'status'>): Details {
+  return {
+    'Pod IP': status?.podIPs?.map(({ ip }) => ip) ?? present(status?.podIP),
+    'Node IP': status?.hostIPs?.map(({ ip }) => ip) ?? present(status?.hostIP),
+  };
+}
+
+function present(...values: readonly (string | undefined)[]): string[] {
+  return values.flatMap((value) => value || []);
+}
+
+/** What a probe checks, followed by its timing. */
+export function probeDetails(probe: Probe | undefined): string[] {
+  if (probe === undefined) return [];
+  const { initialDelaySeconds = 0, periodSeconds, timeoutSeconds, failureThreshold } = probe;
+  return [
+    probeAction(probe),
+    ...(initialDelaySeconds > 0 ? [`delay ${initialDelaySeconds}s`] : []),
+    `every ${periodSeconds}s`,
+    `timeout ${timeoutSeconds}s`,
+    `failure threshold ${failureThreshold}`,
+  ];
+}
+
+function probeAction({ httpGet, tcpSocket, grpc, exec }: Probe): string {
+  if (httpGet !== undefined) return `${httpGet.scheme} GET ${httpGet.host ?? ''}:${httpGet.port}${httpGet.path}`;
+  if (tcpSocket !== undefined) return `TCP ${tcpSocket.host ?? ''}:${tcpSocket.port}`;
+  if (grpc !== undefined) return present(`gRPC :${grpc.port}`, grpc.service).join(' ');
+  return `exec ${exec?.command?.join(' ')}`;
+}
+
+/** @returns '' if the container has never exited */
+export function lastExitText({ state, lastState }: Pick<ContainerStatus, 'state' | 'lastState'>, nowMs: number): string {
+  const exit = state?.terminated ?? lastState?.terminated;
+  if (exit === undefined) return '';
+  const age = exit.finishedAt ? `${ageOf(exit.finishedAt, nowMs)} ago` : undefined;
+  return present(exit.reason, `code ${exit.exitCode}`, age).join(', ');
+}

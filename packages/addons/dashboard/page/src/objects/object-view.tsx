@@ -1,0 +1,106 @@
+import { useEffect, useState } from 'preact/hooks';
+import { api, type KubeObject } from '../api/api.js';
+import { apiPath, type Resource } from '../api/resources.js';
+import { namespaceQuery } from '../shell/namespace-picker.js';
+import { currentUrl, Link, listPath, objectPath } from '../shell/routing.js';
+import { useLiveTable } from '../tables/use-live-table.js';
+import { YamlTab } from '../yaml/yaml-tab.js';
+import { ActionBar } from './action-bar.js';
+import { JourneyTab } from './journey-tab.js';
+import { LogsTab } from './logs-tab.js';
+import { SummaryTab } from './summary-tab.js';
+import { TerminalTab } from './terminal-tab.js';
+
+interface ObjectViewProps {
+  readonly resource: Resource;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}
+
+/** Resources that get a Logs tab with the combined logs of their pods. */
+const withPods: readonly string[] = ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'services'];
+
+function tabsOf({ plural }: Resource): readonly (readonly [id: string, label: string])[] {
+  const isPod = plural === 'pods';
+  return [
+    ['', 'Summary'],
+    ['yaml', 'YAML'],
+    ...(isPod || withPods.includes(plural) ? [['logs', 'Logs'] as const] : []),
+    ...(isPod ? [['terminal', 'Terminal'] as const, ['journey', 'Journey'] as const] : []),
+  ];
+}
+
+export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
+  const { object, error, reload } = useObject({ resource, namespace, name });
+  const tab = currentUrl.value.searchParams.get('tab') ?? '';
+  return (
+    <section class="object">
+      <header class="bar">
+        <h1>
+          <Link to={listPath(resource, namespaceQuery())}>{resource.kind}</Link> {name}
+        </h1>
+        {namespace !== undefined && <Link to={listPath(resource, `?ns=${encodeURIComponent(namespace)}`)}>{namespace}</Link>}
+        {object?.metadata.deletionTimestamp !== undefined && <span class="problem">Terminating</span>}
+        {object !== undefined && <ActionBar resource={resource} object={object} reload={reload} />}
+      </header>
+      <nav class="tabs" aria-label="Views of this object">
+        {tabsOf(resource).map(([id, label]) => (
+          <Link key={id} to={objectPath(resource, namespace, name, id)} current={id === tab}>
+            {label}
+          </Link>
+        ))}
+      </nav>
+      {error !== undefined && <p class="problem">{error}</p>}
+      {object === undefined && error === undefined && <p class="quiet">Loading…</p>}
+      {object !== undefined && (
+        <Tab key={`${object.metadata.uid} ${tab}`} tab={tab} resource={resource} object={object} reload={reload} />
+      )}
+    </section>
+  );
+}
+
+interface TabProps {
+  readonly tab: string;
+  readonly resource: Resource;
+  readonly object: KubeObject;
+  readonly reload: () => void;
+}
+
+function Tab({ tab, resource, object, reload }: TabProps) {
+  switch (tab) {
+    case 'yaml':
+      return <YamlTab resource={resource} object={object} reload={reload} />;
+    case 'logs':
+      return <LogsTab resource={resource} object={object} />;
+    case 'terminal':
+      return <TerminalTab pod={object} />;
+    case 'journey':
+      return <JourneyTab pod={object} />;
+    default:
+      return <SummaryTab resource={resource} object={object} />;
+  }
+}
+
+/** The object as it is now: it is read again whenever its row in the kind's table changes. */
+function useObject({ resource, namespace, name }: ObjectViewProps) {
+  const table = useLiveTable(resource, namespace);
+  const row = [...table.rows.values()].find(({ object: { metadata } }) => metadata.name === name);
+  const revision = row?.object.metadata.resourceVersion;
+  const [object, setObject] = useState<KubeObject>();
+  const [error, setError] = useState<string>();
+  const [asked, setAsked] = useState(0);
+  const path = apiPath(resource, namespace, name);
+  // Fetch again when the resourceVersion changes or `reload` is called.
+  useEffect(() => {
+    const stop = new AbortController();
+    api(path, { signal: stop.signal }).then(
+      (found) => {
+        setObject(found);
+        setError(undefined);
+      },
+      (failure: Error) => stop.signal.aborted || setError(failure.message),
+    );
+    return () => stop.abort();
+  }, [path, revision, asked]);
+  return { object, error, reload: () => setAsked((times) => times + 1) };
+}

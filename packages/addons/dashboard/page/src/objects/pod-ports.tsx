@@ -1,0 +1,93 @@
+import { useEffect, useState } from 'preact/hooks';
+import { fetchFromServer, type KubeObject } from '../api/api.js';
+import type { Resource } from '../api/resources.js';
+import { currentUrl } from '../shell/routing.js';
+
+interface Port {
+  readonly name?: string;
+  readonly port: number;
+}
+
+/** The declared TCP ports of a pod or Service, which may serve web pages. */
+export function portsOf({ plural }: Pick<Resource, 'plural'>, { spec }: KubeObject): readonly Port[] {
+  type Declared = Port & { readonly containerPort?: number; readonly protocol?: string };
+  const declared: readonly Declared[] =
+    plural === 'services'
+      ? (spec?.ports ?? [])
+      : (spec?.containers ?? []).flatMap(({ ports = [] }: { ports?: readonly Declared[] }) => ports);
+  return declared
+    .filter(({ protocol = 'TCP' }) => protocol === 'TCP')
+    .map(({ name, port, containerPort }) => ({ ...(name !== undefined && { name }), port: containerPort ?? port }));
+}
+
+/**
+ * The dashboard proxies a pod's web page at `<name>.localhost`, so that it has its own origin. Browsers
+ * resolve such names to their own machine, and the proxy uses plain HTTP.
+ * @returns why this cannot work at the given dashboard URL, or undefined if it can
+ */
+export function whyNoPodPages({ protocol, hostname }: Pick<URL, 'protocol' | 'hostname'>): string | undefined {
+  if (!/^(127\.\d+\.\d+\.\d+|\[::1\]|localhost)$/.test(hostname))
+    return `the dashboard is reached at ${hostname}, not at localhost`;
+  return protocol === 'https:' ? 'the dashboard uses HTTPS, and its certificate covers no other host name' : undefined;
+}
+
+/** Links that open a port's web page in a new tab. */
+export function Ports({ resource, object }: { readonly resource: Resource; readonly object: KubeObject }) {
+  const [other, setOther] = useState('');
+  const { name, namespace = '' } = object.metadata;
+  const declared = portsOf(resource, object);
+  const obstacle = whyNoPodPages(location);
+  const isPod = resource.plural === 'pods';
+  if (!isPod && declared.length === 0) return null;
+
+  if (obstacle !== undefined) {
+    const target = `${isPod ? 'pod' : 'service'}/${name}`;
+    return (
+      <section aria-label="Ports">
+        <h2>Ports</h2>
+        <p class="quiet">{`Ports cannot be opened here: ${obstacle}. Forward one to your machine with:`}</p>
+        <code>{`kubectl port-forward -n ${namespace} ${target} 8080:${declared[0]?.port ?? 80}`}</code>
+      </section>
+    );
+  }
+
+  const link = (port: number, text: string) => (
+    <a
+      key={port}
+      target="_blank"
+      rel="noopener"
+      href={`/open/${resource.plural}/${[namespace, name].map(encodeURIComponent).join('/')}/${port}`}
+    >
+      {text}
+    </a>
+  );
+  return (
+    <section class="ports" aria-label="Ports">
+      <h2>Ports</h2>
+      <div class="bar">
+        {declared.map(({ name: title, port }) => link(port, `Open ${port}${title === undefined ? '' : ` (${title})`}`))}
+        {isPod && (
+          <label>
+            {declared.length === 0 ? 'Port ' : 'another port '}
+            <input inputMode="numeric" size={5} value={other} onInput={(event) => setOther(event.currentTarget.value.trim())} />{' '}
+            {/^\d{1,5}$/.test(other) && link(Number(other), `Open ${Number(other)}`)}
+          </label>
+        )}
+      </div>
+    </section>
+  );
+}
+
+/** The view that a port link opens. It asks the dashboard's server to proxy the port, then redirects to the proxy's URL. */
+export function OpenPort() {
+  const [error, setError] = useState<string>();
+  const [, , plural, namespace = '', name = '', port = ''] = currentUrl.value.pathname.split('/').map(decodeURIComponent);
+  useEffect(() => {
+    const body = { namespace, [plural === 'services' ? 'service' : 'pod']: name, port: Number(port) };
+    fetchFromServer<{ name: string; key: string }>('/pod-pages', { method: 'POST', body }).then(
+      (page) => location.replace(`http://${page.name}.localhost:${location.port || 80}/.flotilla/${page.key}`),
+      (failure: Error) => setError(failure.message),
+    );
+  }, []);
+  return error === undefined ? <p class="quiet">{`Opening port ${port} of ${name}…`}</p> : <p class="problem">{error}</p>;
+}

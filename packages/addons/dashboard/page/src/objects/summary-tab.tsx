@@ -1,0 +1,196 @@
+import type { ContainerStatus } from '@flotilla/api';
+import { useEffect, useState } from 'preact/hooks';
+import { ageOf } from '../age.js';
+import { api, type KubeObject } from '../api/api.js';
+import type { Resource } from '../api/resources.js';
+import { EventList } from '../cluster/overview.js';
+import { Why } from '../cluster/why.js';
+import { Link, objectPath } from '../shell/routing.js';
+import { TableHead } from '../tables/table-head.js';
+import { NodeUsage, PodUsage } from '../usage/usage.js';
+import { ContentSummary } from './content-summary.js';
+import { timeOf } from './journey.js';
+import { lastExitText } from './object-details.js';
+import { Ports } from './pod-ports.js';
+import { type Relation, type Relations, relationsOf } from './relations.js';
+import { WorkloadImages } from './workload-images.js';
+
+interface SummaryProps {
+  readonly resource: Resource;
+  readonly object: KubeObject;
+}
+
+/** The Summary tab: an object's diagnosed problems, related objects, conditions and events. */
+export function SummaryTab({ resource, object }: SummaryProps) {
+  const { name, labels = {}, annotations = {}, creationTimestamp } = object.metadata;
+  return (
+    <div class="summary">
+      {(object['spec'] ?? object['webhooks'] ?? object.metadata.deletionTimestamp) !== undefined && (
+        <Why resource={resource} object={object} />
+      )}
+      <WorkloadImages object={object} />
+      <RelationMap resource={resource} object={object} />
+      {resource.plural === 'pods' && (
+        <>
+          <PodUsage pod={object} />
+          <Containers pod={object} />
+        </>
+      )}
+      <ContentSummary resource={resource} object={object} />
+      {resource.plural === 'nodes' && <NodeUsage name={name} />}
+      {['pods', 'services'].includes(resource.plural) && <Ports resource={resource} object={object} />}
+      <Conditions object={object} />
+      <section>
+        <h2>Metadata</h2>
+        <dl>
+          <dt>Created</dt>
+          <dd title={creationTimestamp}>{`${ageOf(creationTimestamp, Date.now())} ago`}</dd>
+          <Pairs title="Labels" pairs={labels} />
+          <Pairs title="Annotations" pairs={annotations} />
+        </dl>
+      </section>
+      <Events object={object} />
+    </div>
+  );
+}
+
+function Pairs({ title, pairs }: { readonly title: string; readonly pairs: Readonly<Record<string, string>> }) {
+  const entries = Object.entries(pairs).filter(([key]) => key !== 'kubectl.kubernetes.io/last-applied-configuration');
+  if (entries.length === 0) return null;
+  return (
+    <>
+      <dt>{title}</dt>
+      <dd>
+        {entries.map(([key, value]) => (
+          <code key={key} title={value}>{`${key}=${value}`}</code>
+        ))}
+      </dd>
+    </>
+  );
+}
+
+function RelationMap({ resource, object }: SummaryProps) {
+  const [relations, setRelations] = useState<Relations>();
+  const { resourceVersion } = object.metadata;
+  // Depend on the resourceVersion rather than on the object's identity.
+  useEffect(() => {
+    // Hide the section on an error, for example if the user may not read the related objects.
+    relationsOf(resource, object).then(setRelations, () => setRelations(undefined));
+  }, [resource, resourceVersion]);
+  if (relations === undefined || relations.before.length + relations.after.length === 0) return null;
+  return (
+    <section aria-label="Relations">
+      <h2>Relations</h2>
+      <div class="relations">
+        <RelationColumn relations={relations.before} />
+        <div class="here">
+          <span class="kind">{resource.kind}</span> {object.metadata.name}
+        </div>
+        <RelationColumn relations={relations.after} />
+      </div>
+    </section>
+  );
+}
+
+function RelationColumn({ relations }: { readonly relations: readonly Relation[] }) {
+  if (relations.length === 0) return null;
+  return (
+    <ul>
+      {relations.map(({ resource, namespace, name, how }) => (
+        <li key={`${resource.plural}/${name}/${how}`}>
+          <div>
+            <Link to={objectPath(resource, namespace, name)}>
+              <span class="kind">{resource.kind}</span> {name}
+            </Link>
+            <span class="quiet">{how}</span>
+          </div>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Containers({ pod }: { readonly pod: KubeObject }) {
+  const statuses = [
+    ...(pod['status']?.initContainerStatuses ?? []),
+    ...(pod['status']?.containerStatuses ?? []),
+  ] as ContainerStatus[];
+  return (
+    <section>
+      <h2>Containers</h2>
+      <table>
+        <TableHead titles={['Name', 'State', 'Restarts', 'Last exit', 'Image']} />
+        <tbody>
+          {statuses.map(({ name, image, ready, restartCount, state = {}, lastState = {} }) => {
+            const [word = 'waiting'] = Object.keys(state);
+            const { reason, message } = state.waiting ?? state.terminated ?? {};
+            return (
+              <tr key={name} class={ready || word === 'terminated' ? '' : 'wrong'}>
+                <td>{name}</td>
+                <td title={message}>{reason ?? word}</td>
+                <td>{restartCount}</td>
+                <td>{lastExitText({ state, lastState }, Date.now())}</td>
+                <td>{image}</td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason?: string;
+  readonly message?: string;
+  readonly lastTransitionTime?: string;
+}
+
+function Conditions({ object }: { readonly object: KubeObject }) {
+  const conditions = (object['status']?.conditions ?? []) as Condition[];
+  if (!Array.isArray(conditions) || conditions.length === 0) return null;
+  return (
+    <section>
+      <h2>Conditions</h2>
+      <table>
+        <tbody>
+          {conditions.map(({ type, status, reason, message, lastTransitionTime }) => (
+            <tr key={type}>
+              <th scope="row">{type}</th>
+              <td>{status}</td>
+              <td>{ageOf(lastTransitionTime, Date.now())}</td>
+              <td>{[reason, message].filter(Boolean).join(': ')}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+function Events({ object: { metadata } }: { readonly object: KubeObject }) {
+  const events = useEvents(metadata.namespace ?? 'default', metadata.uid, metadata.resourceVersion);
+  if (events.length === 0) return null;
+  return (
+    <section>
+      <h2>Events</h2>
+      <EventList events={events} />
+    </section>
+  );
+}
+
+/** The events of one object, newest first. */
+export function useEvents(namespace: string, uid: string, revision: string | undefined): readonly KubeObject[] {
+  const [events, setEvents] = useState<readonly KubeObject[]>([]);
+  // Reload when the object changes, since there are probably new events.
+  useEffect(() => {
+    const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.uid=${uid}`;
+    api<{ items: readonly KubeObject[] }>(path).then(
+      ({ items }) => setEvents([...items].sort((a, b) => timeOf(b) - timeOf(a))),
+      () => {}, // the user may be allowed to read the object but not its events
+    );
+  }, [namespace, uid, revision]);
+  return events;
+}

@@ -1,0 +1,126 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { type Resource, resourceOf, resources, titleOf } from '../api/resources.js';
+import { liveTable } from '../tables/live-table.js';
+import { listPath, navigate, objectPath } from './routing.js';
+
+/** The resources whose objects are searched by name. Kind names are searched for all resources. */
+const searched: readonly (readonly [group: string, plural: string])[] = [
+  ...([
+    ['', 'pods'],
+    ['apps', 'deployments'],
+    ['apps', 'statefulsets'],
+    ['apps', 'daemonsets'],
+    ['', 'services'],
+  ] as const),
+  ...([
+    ['batch', 'jobs'],
+    ['batch', 'cronjobs'],
+    ['networking.k8s.io', 'ingresses'],
+    ['', 'configmaps'],
+    ['', 'secrets'],
+  ] as const),
+  ...([
+    ['', 'persistentvolumeclaims'],
+    ['', 'nodes'],
+    ['', 'namespaces'],
+  ] as const),
+];
+const hitsMax = 12;
+
+interface Hit {
+  readonly kind: string;
+  readonly label: string;
+  readonly path: string;
+}
+
+/** The search box, focused by `/`. Finds kinds by name or short name, and objects by name. */
+export function Search() {
+  const [text, setText] = useState('');
+  const [isOpen, setOpen] = useState(false);
+  const [chosen, setChosen] = useState(0);
+  const input = useRef<HTMLInputElement>(null);
+
+  useEffect(() => {
+    const listen = (event: KeyboardEvent) => {
+      const target = event.target as HTMLElement;
+      if (event.key !== '/' || ['INPUT', 'TEXTAREA', 'SELECT'].includes(target.tagName)) return;
+      event.preventDefault();
+      input.current?.focus();
+    };
+    addEventListener('keydown', listen);
+    return () => removeEventListener('keydown', listen);
+  }, []);
+
+  const found = searched.flatMap(([group, plural]) => resourceOf(group, plural) ?? []);
+  // Watch the searched resources only while the search is open.
+  useEffect(() => {
+    if (!isOpen) return undefined;
+    const ends = found.map((resource) => liveTable(resource).use());
+    return () => {
+      for (const end of ends) end();
+    };
+    // `found` is omitted from the dependencies, because it does not change while the search is open.
+  }, [isOpen]);
+
+  const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
+  const open = (hit: Hit | undefined) => {
+    if (hit === undefined) return;
+    navigate(hit.path);
+    setText('');
+    input.current?.blur();
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    if (step !== undefined) {
+      event.preventDefault();
+      setChosen(Math.min(hits.length - 1, Math.max(0, chosen + step)));
+    } else if (event.key === 'Enter') open(hits[chosen]);
+    else if (event.key === 'Escape') input.current?.blur();
+  };
+
+  return (
+    <div class="search">
+      <input
+        ref={input}
+        type="search"
+        placeholder="Find anything  /"
+        aria-label="Find anything"
+        aria-controls={hits.length > 0 ? 'hits' : undefined}
+        value={text}
+        onFocus={() => setOpen(true)}
+        onBlur={() => setTimeout(() => setOpen(false), 150)}
+        onInput={(event) => {
+          setText(event.currentTarget.value);
+          setChosen(0);
+        }}
+        onKeyDown={onKeyDown}
+      />
+      {hits.length > 0 && (
+        <div id="hits" role="listbox" aria-label="Search results">
+          {hits.map((hit, index) => (
+            <button type="button" role="option" key={hit.path} aria-selected={index === chosen} onClick={() => open(hit)}>
+              <span class="kind">{hit.kind}</span> {hit.label}
+            </button>
+          ))}
+        </div>
+      )}
+    </div>
+  );
+}
+
+function hitsOf(text: string, kinds: readonly Resource[]): readonly Hit[] {
+  const ofKinds = resources.value
+    .filter(({ plural, shortNames }) => plural.includes(text) || shortNames.includes(text))
+    .map((resource) => ({ kind: 'kind', label: titleOf(resource), path: listPath(resource) }));
+  const ofNames = kinds.flatMap((resource) => {
+    const table = liveTable(resource);
+    void table.version.value;
+    return [...table.rows.values()].flatMap(({ object: { metadata } }) =>
+      metadata.name.includes(text)
+        ? [{ kind: resource.kind, label: metadata.name, path: objectPath(resource, metadata.namespace, metadata.name) }]
+        : [],
+    );
+  });
+  const exactFirst = (a: Hit, b: Hit) => Number(b.label.startsWith(text)) - Number(a.label.startsWith(text));
+  return [...ofKinds.slice(0, hitsMax / 2), ...ofNames.sort(exactFirst)].slice(0, hitsMax);
+}

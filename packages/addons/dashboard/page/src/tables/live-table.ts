@@ -1,0 +1,151 @@
+import { parseJson } from '@flotilla/api';
+import { signal } from '@preact/signals';
+import { ApiError, socket } from '../api/api.js';
+import { apiPath, type Resource } from '../api/resources.js';
+import { readTable } from './table-pages.js';
+import type { Column, Row, ShownTable, TableEvent } from './table-rows.js';
+
+const retryMs = { first: 500, last: 15_000 } as const;
+
+/**
+ * A live server-side Table of one kind: a paginated list, then a watch. Views of the same kind
+ * share it.
+ */
+export class LiveTable implements ShownTable {
+  readonly resource: Resource;
+  readonly namespace: string;
+  /** Incremented when the table changes, at most once per animation frame, so that views re-render. */
+  readonly version = signal(0);
+  readonly error = signal<string | undefined>(undefined);
+  readonly loaded = signal(false);
+  columns: readonly Column[] = [];
+  readonly rows = new Map<string, Row>();
+  #users = 0;
+  #revision = '';
+  #socket: WebSocket | undefined;
+  #stop = new AbortController();
+  #frame = 0;
+  #failures = 0;
+
+  constructor(resource: Resource, namespace: string) {
+    this.resource = resource;
+    this.namespace = namespace;
+  }
+
+  /**
+   * Subscribes to the table.
+   * @returns a function that unsubscribes
+   */
+  use(): () => void {
+    if (this.#users++ === 0) {
+      this.#stop = new AbortController();
+      void this.#run(this.#stop.signal);
+    }
+    return () => {
+      if (--this.#users > 0) return;
+      this.#stop.abort();
+      this.#socket?.close();
+    };
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        if (this.#revision === '') await this.#list(signal);
+        await this.#watch(signal);
+        this.#failures = 0;
+      } catch (error) {
+        if (signal.aborted) return;
+        this.error.value = error instanceof Error ? error.message : String(error);
+        // Stop, because a retry would fail in the same way.
+        if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return;
+        this.#revision = '';
+      }
+      const delay = Math.min(retryMs.last, retryMs.first * 2 ** this.#failures++);
+      await new Promise((resolve) => setTimeout(resolve, delay));
+    }
+  }
+
+  async #list(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#read({}, signal);
+    } catch (error) {
+      if (!(error instanceof ApiError && error.code === 410)) throw error;
+      // A compaction has expired the continue token, and could do so on every retry.
+      await this.#read({ limit: '0' }, signal);
+    }
+  }
+
+  async #read(query: Readonly<Record<string, string>>, signal: AbortSignal): Promise<void> {
+    const seen = new Set<string>();
+    this.#revision = await readTable(this.resource, this.namespace, query, signal, (page) => {
+      this.columns = page.columnDefinitions ?? this.columns;
+      for (const row of page.rows) {
+        this.rows.set(row.object.metadata.uid, row);
+        seen.add(row.object.metadata.uid);
+      }
+      this.#changed();
+    });
+    for (const uid of this.rows.keys()) if (!seen.has(uid)) this.rows.delete(uid);
+    this.error.value = undefined;
+    this.loaded.value = true;
+    this.#changed();
+  }
+
+  /**
+   * Watches until the connection closes.
+   * @throws ApiError on an ERROR event, such as an expired resourceVersion, which requires a new
+   *   list
+   */
+  #watch(signal: AbortSignal): Promise<void> {
+    const query = new URLSearchParams({ watch: '1', allowWatchBookmarks: 'true', resourceVersion: this.#revision });
+    return new Promise((resolve, reject) => {
+      if (signal.aborted) return resolve();
+      const opened = socket(`/table${apiPath(this.resource, this.namespace)}?${query}`);
+      this.#socket = opened;
+      opened.onopen = () => {
+        this.error.value = undefined;
+      };
+      opened.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
+        const text = typeof data === 'string' ? data : new TextDecoder().decode(data);
+        const event = parseJson(text) as TableEvent; // The cast is safe, because the watch requested the Table format.
+        if (event.type === 'ERROR') {
+          reject(new ApiError(event.object.code ?? 500, event.object.message ?? 'the watch has ended'));
+          opened.close();
+        } else this.#apply(event);
+      };
+      opened.onclose = () => resolve();
+    });
+  }
+
+  #apply({ type, object }: TableEvent): void {
+    this.columns = object.columnDefinitions ?? this.columns;
+    for (const row of object.rows) {
+      const { uid, resourceVersion } = row.object.metadata;
+      if (resourceVersion !== undefined) this.#revision = resourceVersion;
+      if (type === 'DELETED') this.rows.delete(uid);
+      else if (type !== 'BOOKMARK') this.rows.set(uid, row);
+    }
+    if (type !== 'BOOKMARK') this.#changed();
+  }
+
+  #changed(): void {
+    this.#frame ||= requestAnimationFrame(() => {
+      this.#frame = 0;
+      this.version.value += 1;
+    });
+  }
+}
+
+const tables = new Map<string, LiveTable>();
+
+/** Returns the shared table, with a single watch, for a kind and namespace. */
+export function liveTable(resource: Resource, namespace = ''): LiveTable {
+  const key = apiPath(resource, namespace);
+  let table = tables.get(key);
+  if (table === undefined) {
+    table = new LiveTable(resource, namespace);
+    tables.set(key, table);
+  }
+  return table;
+}

@@ -1,0 +1,51 @@
+import { parseQuantity } from '@flotilla/api';
+import { useMemo } from 'preact/hooks';
+import type { ObjectMeta } from '../api/api.js';
+import { usePoll } from '../api/use-poll.js';
+import type { Column, Row, ShownTable } from './table-rows.js';
+
+const everyMs = 15_000;
+
+interface PodMetrics {
+  readonly metadata: Pick<ObjectMeta, 'name' | 'namespace'>;
+  readonly containers: readonly { readonly usage: { readonly cpu: string; readonly memory: string } }[];
+}
+
+const usageColumns: readonly Column[] = [
+  { name: 'CPU', type: 'string', priority: 0, description: 'The CPU that its containers use, in thousandths of a core.' },
+  { name: 'Memory', type: 'string', priority: 0, description: 'The working set of its containers.' },
+];
+
+const keyOf = ({ namespace, name }: PodMetrics['metadata']) => `${namespace}/${name}`;
+
+/** The cells of `kubectl top pods`. Each has one unit, so that they sort. */
+export function usageCells({ containers }: PodMetrics): readonly string[] {
+  const total = (resource: 'cpu' | 'memory') =>
+    containers.reduce((sum, { usage }) => sum + Number(parseQuantity(usage[resource]).nano) / 1e9, 0);
+  return [`${Math.ceil(total('cpu') * 1_000)}m`, `${Math.round(total('memory') / 2 ** 20)}Mi`];
+}
+
+/** Adds CPU and memory to a table of pods, if the user may read their metrics. */
+export function useUsageColumns(table: ShownTable, isOfPods: boolean, namespace: string): ShownTable {
+  const scope = namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+  const path = isOfPods ? `/k8s/apis/metrics.k8s.io/v1beta1${scope}/pods` : undefined;
+  const items = usePoll<{ readonly items: readonly PodMetrics[] }>(path, everyMs).value?.items;
+  const measured = useMemo(
+    // Rows are immutable, so only those that changed are extended again.
+    () =>
+      items && { cells: new Map(items.map((item) => [keyOf(item.metadata), usageCells(item)])), rows: new WeakMap<Row, Row>() },
+    [items],
+  );
+  return useMemo(() => {
+    if (measured === undefined || table.columns.length === 0) return table;
+    const extended = (row: Row): Row => {
+      const cells = measured.cells.get(keyOf(row.object.metadata)) ?? [];
+      const made = measured.rows.get(row) ?? { ...row, cells: [...row.cells, ...cells] };
+      measured.rows.set(row, made);
+      return made;
+    };
+    const { version, error, loaded } = table;
+    const rows = new Map([...table.rows].map(([key, row]) => [key, extended(row)]));
+    return { version, error, loaded, columns: [...table.columns, ...usageColumns], rows };
+  }, [table, table.version.value, measured]);
+}

@@ -1,0 +1,33 @@
+import { fetchFromServer } from '../api/api.js';
+import { apiPath, type Resource } from '../api/resources.js';
+import type { Table } from './table-rows.js';
+
+/** A small first page renders quickly; large later pages need few requests. */
+const pageRows = { first: 200, next: 2_000 } as const;
+const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
+
+/**
+ * Reads a resource's server-side Table, page by page.
+ * @param asked additional query parameters for the first page
+ * @returns the resourceVersion of the whole list
+ * @throws ApiError
+ */
+export async function readTable(
+  resource: Resource,
+  namespace: string,
+  asked: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+  take: (page: Table) => void,
+): Promise<string> {
+  for (let next = ''; ; ) {
+    // The continue token already carries the resourceVersion.
+    const query = new URLSearchParams(
+      next === '' ? { limit: String(pageRows.first), ...asked } : { limit: String(pageRows.next) },
+    );
+    if (next !== '') query.set('continue', next);
+    const page = await fetchFromServer<Table>(`/k8s${apiPath(resource, namespace)}?${query}`, { accept, signal });
+    take(page);
+    next = page.metadata?.continue ?? '';
+    if (next === '') return page.metadata?.resourceVersion ?? '';
+  }
+}

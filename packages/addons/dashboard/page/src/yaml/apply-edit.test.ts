@@ -1,0 +1,74 @@
+// @test process=own
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { api, KubeObject, RequestOptions } from '../api/api.js';
+import { conflictsOf } from './merge-patch.js';
+import { objectText } from './object-text.js';
+
+Object.assign(globalThis, { localStorage: { getItem: () => null }, addEventListener: () => {} });
+const { ApiError } = await import('../api/api.js');
+const { applyEdit } = await import('./apply-edit.js');
+
+const version = (resourceVersion: string, image: string, ready: number, uid = 'u'): KubeObject => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'web', uid, resourceVersion },
+  spec: { containers: [{ name: 'web', image, args: ['info'] }] },
+  status: { ready },
+});
+
+/** Submits an edit of a container's `args`, based on resourceVersion 7, to a fake API server that holds `stored`. */
+async function editAgainst(stored: KubeObject) {
+  const written: KubeObject[] = [];
+  const call = async (_path: string, { method, body }: RequestOptions = {}) => {
+    if (method !== 'PATCH') return stored;
+    const patch = body as KubeObject;
+    const precondition = patch.metadata?.resourceVersion;
+    if (precondition !== undefined && precondition !== stored.metadata.resourceVersion) throw new ApiError(409, 'Conflict');
+    written.push(patch);
+    return stored;
+  };
+  const base = version('7', 'web:1', 0);
+  const text = (await objectText(base)).replace('info', 'debug');
+  const result = await applyEdit({ path: '/pod', base, text, dryRun: false }, call as typeof api);
+  return { written, conflicts: 'conflicts' in result ? result.conflicts : [] };
+}
+
+test('an edit does not undo a concurrent change to the same list', async () => {
+  assert.deepEqual(await editAgainst(version('8', 'web:2', 0)), { written: [], conflicts: ['spec.containers'] });
+});
+
+test('an edit is not applied to a recreated object', async () => {
+  assert.deepEqual(await editAgainst(version('8', 'web:1', 0, 'other')), { written: [], conflicts: ['metadata.uid'] });
+});
+
+test("an edit is applied without a conflict if only the object's status changed concurrently", async () => {
+  const spec = { containers: [{ name: 'web', image: 'web:1', args: ['debug'] }] };
+  assert.deepEqual(await editAgainst(version('8', 'web:1', 1)), {
+    written: [{ spec, metadata: { resourceVersion: '8' } }],
+    conflicts: [],
+  });
+});
+
+test('a field conflicts if the edit and a concurrent update set it to different values', () => {
+  const cases: readonly (readonly [patch: object, base: object, latest: object, conflicts: string[]])[] = [
+    [{ a: 2 }, { a: 1 }, { a: 3 }, ['a']],
+    [{ a: 2 }, { a: 1 }, { a: 2 }, []],
+    [{ a: null }, { a: { b: 1 } }, { a: { b: 2 } }, ['a']],
+    [{ a: { b: 2 } }, { a: { b: 1 } }, {}, ['a']],
+    [{ a: { b: 1 } }, {}, { a: { c: 1 } }, []],
+    [{ a: { b: 1 } }, {}, { a: { b: 2 } }, ['a.b']],
+    [{ constructor: 1 }, {}, {}, []],
+  ];
+  for (const [patch, base, latest, conflicts] of cases) assert.deepEqual(conflictsOf(patch, base, latest), conflicts);
+});
+
+test('the editor writes and reads YAML 1.1', async () => {
+  const base = { ...version('7', 'web:1', 0), data: { debug: 'no', mode: 420 } };
+  const shown = await objectText(base);
+  assert.match(shown, /debug: "no"/);
+  const call = async (_path: string, { body }: RequestOptions = {}) => body;
+  const result = await applyEdit({ path: '/pod', base, text: shown.replace('420', '0400'), dryRun: true }, call as typeof api);
+  assert.deepEqual('after' in result && result.after, { data: { mode: 256 }, metadata: { resourceVersion: '7' } });
+});

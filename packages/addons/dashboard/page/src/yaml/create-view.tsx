@@ -1,0 +1,77 @@
+import { signal } from '@preact/signals';
+import { useState } from 'preact/hooks';
+import { api } from '../api/api.js';
+import { loadResources, type Resource, resourceInVersion } from '../api/resources.js';
+import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.js';
+import { Link, objectPath } from '../shell/routing.js';
+import { type CreateResult, createObjects } from './create-objects.js';
+import { YamlEditor } from './yaml-editor.js';
+
+/** The editor's text, kept while the user visits other views. */
+const draft = signal('');
+
+/** Repeats discovery for an unknown kind, because its CRD may be new. */
+async function findResource(apiVersion: string, kind: string): Promise<Resource | undefined> {
+  if (resourceInVersion(apiVersion, kind) === undefined) await loadResources();
+  return resourceInVersion(apiVersion, kind);
+}
+
+/** Creates objects from a YAML or JSON manifest. */
+export function CreateView() {
+  const [loaded] = useState({ text: draft.value });
+  const [outcome, setOutcome] = useState<{ readonly dryRun: boolean; readonly results: readonly CreateResult[] }>();
+  const [isBusy, setBusy] = useState(false);
+
+  const send = (dryRun: boolean) => async () => {
+    setOutcome(undefined);
+    setBusy(true);
+    const creation = { text: draft.value, namespace: selectedNamespace() || 'default', dryRun };
+    const results = await createObjects(creation, { call: api, findResource }).catch(({ message }: Error) => [
+      { error: message },
+    ]);
+    setOutcome({ dryRun, results });
+    setBusy(false);
+  };
+  const edit = (text: string) => {
+    draft.value = text;
+  };
+
+  const isDisabled = isBusy || draft.value.trim() === '';
+  return (
+    <section class="yaml">
+      <header class="bar">
+        <h1>Create from YAML</h1>
+        <NamespacePicker fallback="default" />
+        <button type="button" disabled={isDisabled} onClick={send(true)}>
+          Dry run
+        </button>
+        <button type="button" disabled={isDisabled} onClick={send(false)}>
+          Create
+        </button>
+      </header>
+      <p class="quiet">
+        Paste one or more objects, separated by <code>---</code>. Those without a namespace get the selected one.
+      </p>
+      <div role="status" aria-label="Results">
+        {outcome?.results.map((result, index) => (
+          <Result key={index} result={result} dryRun={outcome.dryRun} />
+        ))}
+      </div>
+      <YamlEditor loaded={loaded} onChange={edit} />
+    </section>
+  );
+}
+
+function Result({ result, dryRun }: { readonly result: CreateResult; readonly dryRun: boolean }) {
+  if ('error' in result) return <p class="problem">{result.error}</p>;
+  const { resource, object, warnings } = result;
+  const { namespace, name } = object.metadata;
+  const title = `${resource.kind} ${namespace === undefined ? name : `${namespace}/${name}`}`;
+  return (
+    <p>
+      {dryRun ? title : <Link to={objectPath(resource, namespace, name)}>{title}</Link>}
+      {dryRun ? ' can be created.' : ' was created.'}
+      {warnings.map((warning) => ` Warning: ${warning}`)}
+    </p>
+  );
+}

@@ -1,0 +1,61 @@
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { type Resource, resourceInVersion } from '../api/resources.js';
+import type { Editor } from './editor.js';
+import { type Field, type KindSchema, schemaOf, walk } from './schema.js';
+import { typeField } from './yaml-documents.js';
+
+interface YamlEditorProps {
+  /** The resource whose schema the editor uses. By default, each YAML document's `kind` selects the schema. */
+  readonly resource?: Resource;
+  /** A new value replaces the editor's content. */
+  readonly loaded: { readonly text: string };
+  readonly onChange: (text: string) => void;
+}
+
+/** The editor, beside the documentation of the field under the cursor. */
+export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
+  const host = useRef<HTMLDivElement>(null);
+  const [editor, setEditor] = useState<Editor>();
+  const [error, setError] = useState<string>();
+  const [field, setField] = useState<Field>();
+
+  useEffect(() => {
+    const schemaFor = async (document: string) => {
+      const found = resource ?? resourceInVersion(typeField(document, 'apiVersion'), typeField(document, 'kind'));
+      // The editor works without a schema; the API server validates on save.
+      return found && schemaOf(found).catch(() => undefined);
+    };
+    const onCursor = (path: readonly string[], kind: KindSchema | undefined) =>
+      setField(kind && path.length > 0 ? walk(kind.schemas, kind.root, path) : undefined);
+    const opened = import('./editor.js').then(({ openEditor }) =>
+      host.current === null ? undefined : openEditor(host.current, { text: loaded.text, schemaFor, onChange, onCursor }),
+    );
+    opened.then(setEditor, () => setError('The editor failed to load. Reload the page.'));
+    return () =>
+      void opened.then(
+        (one) => one?.destroy(),
+        () => {},
+      );
+  }, []);
+
+  // A layout effect runs before the next keystroke, which would otherwise edit the previous text.
+  useLayoutEffect(() => editor?.setText(loaded.text), [editor, loaded]);
+
+  return (
+    <div class="editor">
+      <div class="code" ref={host} />
+      <aside aria-label="Field documentation">
+        {error !== undefined && <p class="problem">{error}</p>}
+        {field === undefined ? (
+          <p class="quiet">Select a field to see its documentation. Ctrl+Space completes field names.</p>
+        ) : (
+          <>
+            <h2>{field.path}</h2>
+            <p class="kind">{field.type}</p>
+            <p>{field.description}</p>
+          </>
+        )}
+      </aside>
+    </div>
+  );
+}
