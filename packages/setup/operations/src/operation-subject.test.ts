@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Node, Persisted } from '@flotilla/api';
 import { retirement } from './node-state.js';
 import { OperationSubject } from './operation-subject.js';
+import { node as otherNode } from './testing/objects.js';
 
 function facts(uid: string | undefined, id: string | undefined, annotations = {}) {
   const node = { metadata: { name: 'cp1', uid, annotations } } as Persisted<Node>;
@@ -17,7 +18,7 @@ test("a resumed operation continues with what is left of its machine, but not wi
   const resume = (uid?: string, id?: string) =>
     new OperationSubject('cp1').confirm(facts(uid, id), { ...entry, subject: first.parts })?.kind;
   assert.deepEqual([resume('old', 'old'), resume('old'), resume()], [undefined, undefined, undefined]);
-  assert.deepEqual([resume('new'), resume(undefined, 'new')], ['refuse', 'refuse']);
+  assert.deepEqual([resume('new'), resume(undefined, 'new'), resume('old', 'new')], ['refuse', 'refuse', 'refuse']);
 });
 
 test('an operation of release 0.6 that had given up its machine does not continue with a new Node', () => {
@@ -26,4 +27,12 @@ test('an operation of release 0.6 that had given up its machine does not continu
   assert.equal(resume('delete-node'), 'refuse');
   assert.equal(resume('delete-node', { [retirement.state]: 'true' }), undefined);
   assert.equal(resume('restore'), undefined);
+});
+
+test('a machine that joins under another name does not end the operation', () => {
+  const subject = new OperationSubject('cp1');
+  const { nodes, members } = facts('old', 'old');
+  subject.confirm({ nodes, members }, undefined);
+  const joined = { nodes: [otherNode('cp0'), ...nodes], members: [{ name: 'cp0', address: '10.0.0.2', id: 'new' }, ...members] };
+  assert.equal(subject.confirm(joined, undefined), undefined);
 });

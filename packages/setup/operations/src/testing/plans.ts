@@ -1,0 +1,39 @@
+import type { Plan } from '../runner.js';
+
+/** Stands in for a planner's actions. The `run` of each step is the list of its action's arguments. */
+export const recordedActions = new Proxy(
+  {},
+  {
+    get:
+      () =>
+      (...args: readonly unknown[]) =>
+        args,
+  },
+) as never;
+
+interface PlanSummary {
+  /** The reason and the fix, or `''`. */
+  readonly refusal: string;
+  readonly ids: string;
+  readonly warnings: readonly string[];
+  readonly notes: readonly string[];
+  /** The warnings and then the titles, one per line. */
+  readonly text: string;
+  /** The arguments of the first step with this ID, with each API object replaced by its name. */
+  argumentsOf(id: string): readonly unknown[];
+}
+
+export function summarize(plan: Plan): PlanSummary {
+  const { steps, warnings = [], notes = [] }: Plan = plan.kind === 'steps' ? plan : { kind: 'steps', steps: [] };
+  return {
+    refusal: plan.kind === 'refuse' ? `${plan.reason}; ${plan.fix}` : '',
+    ids: steps.map(({ id }) => id).join(' '),
+    warnings,
+    notes,
+    text: [...warnings, ...steps.map(({ title }) => title)].join('\n'),
+    argumentsOf(id) {
+      const args = steps.find((step) => step.id === id)?.run ?? [];
+      return JSON.parse(JSON.stringify(args, (_, value) => value?.metadata?.name ?? value));
+    },
+  };
+}
