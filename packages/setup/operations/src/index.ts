@@ -30,7 +30,7 @@ export {
   retirementsUnderWay,
   type VolumeAccess,
 } from './retire/controller.js';
-export type { RetireRequest } from './retire/plan-retirement.js';
+export type { RetireRequest } from './retire/facts.js';
 export { onlyCopies } from './retire/volumes.js';
 export { awaitFollowers, type RolloutFacts, restartWarnings, waitStep } from './rollout.js';
 export {

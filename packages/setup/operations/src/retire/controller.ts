@@ -18,16 +18,10 @@ import { apiServerAddresses, isRetired, retirement } from '../node-state.js';
 import { OperationSubject } from '../operation-subject.js';
 import { type RoomAccess, RoomSurvey } from '../room.js';
 import { type Controller, unknownStep, wait } from '../runner.js';
-import {
-  movedFrom,
-  planCallingOff,
-  planRetirement,
-  podName,
-  type RetireActions,
-  type RetireFacts,
-  type RetireRequest,
-  type RunFacts,
-} from './plan-retirement.js';
+import type { RetireFacts, RetireRequest, RunFacts } from './facts.js';
+import { movedFrom, planCallingOff, planRetirement } from './plan-retirement.js';
+import { podName } from './pods.js';
+import type { RetireActions } from './steps.js';
 import { canCopy, heldVolume, type Inventory, isStandard, nodeOf, releasedVolume, usesVolume, type Volume } from './volumes.js';
 
 /** Access to the directories of `standard` volumes, and to the fields of PersistentVolumes that the API keeps immutable. */

@@ -5,7 +5,8 @@ import { volumesPerMoveMax } from '../limits.js';
 import { retirement } from '../node-state.js';
 import { changed, finished, node, ofDaemonSet, onlyOn, pod, volume, withKubelet, withoutController } from '../testing/objects.js';
 import { recordedActions, summarize } from '../testing/plans.js';
-import { planCallingOff, planRetirement, type RetireFacts, type RunFacts } from './plan-retirement.js';
+import type { RetireFacts, RunFacts } from './facts.js';
+import { planCallingOff, planRetirement } from './plan-retirement.js';
 import { heldVolume, releasedVolume, type Volume } from './volumes.js';
 
 const cordoned = (target: Persisted<Node>) => changed(target, { spec: { unschedulable: true } });
