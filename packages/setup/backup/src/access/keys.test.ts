@@ -1,16 +1,46 @@
 import assert from 'node:assert/strict';
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { keyFileNames } from '@flotilla/cluster';
 import { temporaryDirectory } from '../testing/fixtures.js';
-import { readKeys, writeKeys } from './keys.js';
+import { type Keys, readKeys, writeKeys } from './keys.js';
+
+const required = { 'ca.key': 'CA key', 'ca.crt': 'CA certificate', 'sa.key': 'signing key', 'sa.pub': 'public key' };
+const frontProxy = { 'front-proxy-ca.key': 'proxy key', 'front-proxy-ca.crt': 'proxy certificate' };
+
+function directoryWith(t: TestContext, files: Keys): string {
+  const directory = temporaryDirectory(t);
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), content);
+  return directory;
+}
 
 test('a key that cannot be checked is neither left out nor overwritten', (t) => {
-  const pki = temporaryDirectory(t);
-  for (const name of ['ca.key', 'ca.crt', 'sa.key', 'sa.pub']) writeFileSync(join(pki, name), name);
+  const pki = directoryWith(t, required);
   const keys = readKeys(pki, undefined);
   symlinkSync(keyFileNames.virtualIp, join(pki, keyFileNames.virtualIp));
   assert.throws(() => readKeys(pki, undefined), { code: 'ELOOP' });
   assert.throws(() => writeKeys(pki, { ...keys, [keyFileNames.virtualIp]: 'other' }), { code: 'ELOOP' });
+});
+
+test('a backup fails on a control plane without the key of the CA', (t) => {
+  const { 'ca.key': _, ...others } = required;
+  assert.throws(() => readKeys(directoryWith(t, others), undefined), /ca.key does not exist; run the backup on the first/);
+});
+
+test('a backup has the optional keys and the encryption configuration', (t) => {
+  const files = { ...required, ...frontProxy, [keyFileNames.virtualIp]: 'shared' };
+  const pki = directoryWith(t, { ...files, custom: 'providers' });
+  assert.deepEqual(readKeys(pki, join(pki, 'custom')), { ...files, [keyFileNames.encryptionConfig]: 'providers' });
+});
+
+test('a CA whose key is elsewhere is left out', (t) => {
+  assert.deepEqual(readKeys(directoryWith(t, { ...required, 'front-proxy-ca.crt': 'certificate' }), undefined), required);
+});
+
+test('a restore completes the keys of an interrupted one, and keeps an existing optional CA', (t) => {
+  const pki = directoryWith(t, { 'sa.key': required['sa.key'], ...frontProxy });
+  writeKeys(pki, { ...required, 'front-proxy-ca.key': 'saved', 'front-proxy-ca.crt': 'saved' });
+  const files = readdirSync(pki).map((name) => [name, readFileSync(join(pki, name), 'utf8')]);
+  assert.deepEqual(Object.fromEntries(files), { ...required, ...frontProxy });
 });

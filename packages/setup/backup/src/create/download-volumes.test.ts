@@ -1,29 +1,29 @@
 import assert from 'node:assert/strict';
-import { PassThrough } from 'node:stream';
+import { addAbortSignal, PassThrough } from 'node:stream';
 import { test } from 'node:test';
-import { volumeFrames } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import { ArchiveWriter, type Sink } from '../archive/archive-writer.js';
 import { renewCopyMs } from '../limits.js';
-import { silentReporter } from '../testing/fixtures.js';
+import { frame, recordingReporter } from '../testing/fixtures.js';
 import { downloadVolumes } from './download-volumes.js';
 
 const volumes = ['data', 'log'].map((name, i) => ({ name, node: 'a', section: `volume-${i}.tar` }));
-const frame = (type: keyof typeof volumeFrames, text = '') =>
-  Buffer.concat([Buffer.of(volumeFrames[type], 0, 0, 0, text.length), Buffer.from(text)]);
 const volume = [frame('data', 'files'), frame('endOfVolume')];
 
-function start(sink: Sink = async () => {}) {
+function start(sink: Sink = async () => {}, options = {}) {
   const kubelet = new PassThrough();
   const clock = new ManualClock();
   const seen = { renewals: 0, activity: 0 };
-  const client = { clock, stream: async () => ({ body: kubelet }), request: async () => seen.renewals++ } as never;
+  const requests: { path: string; query: object; signal: AbortSignal }[] = [];
+  const stream = async (request: (typeof requests)[number]) => {
+    requests.push(request);
+    return { body: addAbortSignal(request.signal, kubelet) };
+  };
+  const client = { clock, stream, request: async () => seen.renewals++ } as never;
+  const { reporter, steps } = recordingReporter();
   const archive = new ArchiveWriter(sink);
-  const notes = downloadVolumes(
-    { node: 'a', volumes },
-    { client, archive, activity: () => seen.activity, reporter: silentReporter },
-  );
-  return { kubelet, clock, seen, archive, notes };
+  const notes = downloadVolumes({ node: 'a', volumes }, { client, archive, activity: () => seen.activity, reporter, ...options });
+  return { kubelet, clock, seen, archive, notes, requests, steps };
 }
 
 test('a failed or lost kubelet costs all volumes of its group, and leaves the archive with their sections', async () => {
@@ -65,4 +65,45 @@ test('renews the copy only while the destination makes progress', async () => {
   seen.activity++;
   clock.advance(renewCopyMs);
   assert.equal(seen.renewals, 1);
+});
+
+test('a copy ends at its first failure, and only the volumes before it are reported as copied', async () => {
+  const first = start();
+  first.kubelet.end(Buffer.concat([frame('error', 'the hook failed'), ...volume]));
+  assert.match((await first.notes)[0]!.message, /the hook failed$/);
+  assert.deepEqual(first.steps, []);
+
+  const second = start();
+  second.kubelet.end(Buffer.concat([...volume, frame('done'), ...volume, frame('done')]));
+  assert.match((await second.notes)[0]!.message, /unexpected frame/);
+  assert.deepEqual(second.steps, ['Copied volume data from a (0.0 MiB)']);
+});
+
+test('heartbeats and warnings leave a copy whole', async () => {
+  const { kubelet, archive, notes } = start();
+  const warnings = [{ message: 'a socket' }, { message: 'no room', isLongPause: true }];
+  const noteFrames = warnings.map((warning) => frame('note', JSON.stringify(warning)));
+  kubelet.end(Buffer.concat([frame('heartbeat'), ...volume, ...volume, ...noteFrames, frame('done')]));
+  assert.deepEqual(
+    await notes,
+    warnings.map((warning) => ({ kind: 'warning', ...warning })),
+  );
+  assert.equal((await archive.finish()).index['volume-0.tar']?.bytes, 'files'.length);
+});
+
+test('an interrupted copy fails instead of becoming a partial backup', async () => {
+  const { kubelet, notes } = start(undefined, { signal: AbortSignal.abort(new Error('interrupted')) });
+  kubelet.end(Buffer.concat([...volume, ...volume, frame('done')]));
+  await assert.rejects(notes, /interrupted/);
+});
+
+test('a backup requests notes, and an incremental copy names its base', async () => {
+  const requested = async (options: object) => {
+    const { kubelet, notes, requests } = start(undefined, options);
+    kubelet.end();
+    await notes;
+    return [requests[0]?.path.split('/').at(-1), requests[0]?.query];
+  };
+  assert.deepEqual(await requested({}), ['copy', { notes: 'true' }]);
+  assert.deepEqual(await requested({ part: { route: 'rest', id: '7' } }), ['rest', { id: '7' }]);
 });

@@ -43,3 +43,49 @@ test('a compaction between two pages omits no object', async () => {
   const lines = await buffer(exportObjects(client as never, ({ message }) => assert.fail(message)));
   assert.deepEqual(lines.toString().match(/first|second/g), ['first', 'second']);
 });
+
+test('an unavailable metrics API gets no note, because it stores nothing', async () => {
+  assert.deepEqual(await notesOf('metrics.k8s.io', 'discovery'), []);
+});
+
+const resource = (name: string, namespaced = true, verbs = ['create', 'list']) => ({ name, kind: name, namespaced, verbs });
+
+/** Exports from a cluster that serves these resources in each group. */
+async function exportFrom(groups: Record<string, object[]>, list = async () => ({ items: [{}], metadata: {} })) {
+  const named = Object.keys(groups).flatMap((name) => (name === '' ? [] : { name, versions: [{ version: 'v1' }] }));
+  const request = async ({ path }: { path: string }) =>
+    ({ '/api': { versions: ['v1'] }, '/apis': { groups: named } })[path] ?? {
+      resources: groups[path.split('/').slice(2, -1).join()],
+    };
+  const notes: string[] = [];
+  const types: string[] = [];
+  for await (const line of exportObjects({ request, resource: () => ({ list }) } as never, ({ message }) =>
+    notes.push(message),
+  )) {
+    const { apiVersion, kind } = JSON.parse(String(line));
+    types.push(`${apiVersion} ${kind}`);
+  }
+  return { notes, types };
+}
+
+test('the export has Namespaces, volumes and whatever can be created in a namespace, except events', async () => {
+  const clusterScoped = ['namespaces', 'nodes', 'persistentvolumes'].map((name) => resource(name, false));
+  const { types } = await exportFrom({
+    '': [...clusterScoped, resource('secrets'), resource('events'), resource('bindings', true, ['create'])],
+    'events.k8s.io': [resource('events')],
+    'example.com': [resource('events'), resource('namespaces', false), resource('reports', true, ['list'])],
+  });
+  assert.deepEqual(types, ['v1 namespaces', 'v1 persistentvolumes', 'v1 secrets', 'example.com/v1 events']);
+});
+
+test('a lost connection fails the backup, instead of becoming a warning about a custom resource', () =>
+  assert.rejects(
+    exportFrom({ 'example.com': [resource('queues')] }, () => Promise.reject(new Error('reset'))),
+    /reset/,
+  ));
+
+test('an expired listing that cannot continue is noted, and does not start again', async (t) => {
+  const list = t.mock.fn(() => Promise.reject(statusErrors.expired('too old')));
+  const { notes } = await exportFrom({ '': [resource('secrets')] }, list);
+  assert.deepEqual([notes, list.mock.callCount()], [['a restore with --namespace lacks secrets: too old'], 1]);
+});

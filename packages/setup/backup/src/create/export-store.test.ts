@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { json } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { openLocal, type RangeRequest } from '@flotilla/store-client';
 import { Registry } from '../access/registry.js';
 import { pageItems } from '../limits.js';
-import { silentReporter } from '../testing/fixtures.js';
+import { registryWith, silentReporter } from '../testing/fixtures.js';
 import { exportStore } from './export-store.js';
 
 test('an export whose revision is compacted has each entry once, as it is at a later revision', async (t) => {
@@ -30,4 +31,11 @@ test('an export whose revision is compacted has each entry once, as it is at a l
   assert.deepEqual(list('namespaces'), [{ metadata: { name: 'new' } }]);
   assert.match(errors.join(), /pods\/default\/damaged .* left out$/);
   assert.equal(revision, (await registry.status()).revision);
+});
+
+test('a damaged object that is no pod is saved as it is', async () => {
+  const registry = await registryWith({ 'persistentvolumeclaims/shop/db': Buffer.from('?') });
+  const { lines, errors } = await exportStore(registry, silentReporter);
+  assert.deepEqual(await json(lines), { key: 'persistentvolumeclaims/shop/db', base64: btoa('?') });
+  assert.equal(errors.length, 1);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupAnnotations } from '@flotilla/api';
-import { node } from '../testing/fixtures.js';
+import { localVolume, node } from '../testing/fixtures.js';
 import { claimsUsedBy, planVolumes } from './plan-volumes.js';
 
 const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['a'] }];
@@ -77,4 +77,48 @@ test('a mounted disk gets a warning, and does not make the backup partial', asyn
   assert.equal(await kind({ path: '/dev/disk/by-id/data' }), 'warning');
   assert.equal(await kind({ path: '/mnt/disks/link', fsType: 'xfs' }), 'warning');
   assert.equal(await kind({ path: '/dev/shm/data' }), 'missing');
+});
+
+const db = localVolume('db', 'a');
+const planOnA = (...volumes: object[]) => planVolumes(kubeletWith(['pv-db']), [node('a')], volumes as never);
+
+test('a retained or unbound volume is saved without a claim', async () => {
+  const retained = { ...db, spec: { ...db.spec, persistentVolumeReclaimPolicy: 'Retain' }, status: { phase: 'Released' } };
+  const unbound = { ...db, spec: { ...db.spec, claimRef: undefined }, status: { phase: 'Available' } };
+  for (const volume of [retained, unbound])
+    assert.deepEqual((await planOnA(volume)).groups[0]?.volumes, [{ name: 'pv-db', node: 'a', section: 'volume-0.tar' }]);
+});
+
+test('a volume that is about to be deleted is neither saved nor missed', async () => {
+  assert.deepEqual(await planOnA({ ...db, status: { phase: 'Released' } }), { groups: [], notes: [] });
+});
+
+test('a volume that still waits for its data is missing', async () => {
+  const { notes } = await planOnA({
+    ...db,
+    metadata: { name: 'pv-db', annotations: { [backupAnnotations.restorePending]: '' } },
+  });
+  assert.match(String(notes[0]?.message), /is missing: it is still being restored/);
+});
+
+test('each volume is copied once, from a node that its affinity allows, in the group that the kubelet names', async () => {
+  const volumes = ['db', 'media', 'log'].map((name) => localVolume(name, 'deleted', 'b'));
+  const { groups, notes } = await planVolumes(kubeletWith(['pv-db', 'pv-log'], ['pv-media']), [node('a'), node('b')], volumes);
+  const summary = groups.map((group) => `${group.node}: ${group.volumes.map(({ name }) => name)}`);
+  assert.deepEqual([summary, notes], [['b: pv-db,pv-log', 'b: pv-media'], []]);
+});
+
+test('a pod uses the claims that one of its containers mounts, until it is deleted', () => {
+  const token = { name: 'kube-api-access' };
+  const claims = ['data', 'seed', 'unmounted'].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const spec = {
+    nodeName: 'a',
+    volumes: [...claims, { ...token, projected: {} }],
+    containers: [{ volumeMounts: [{ name: 'data' }, token] }],
+    initContainers: [{ volumeMounts: [{ name: 'seed' }, token] }],
+  };
+  const used = (deletionTimestamp?: string) =>
+    claimsUsedBy({ metadata: { namespace: 'shop', deletionTimestamp }, spec, status: { phase: 'Running' } } as never);
+  assert.deepEqual(Object.fromEntries(used()), { 'shop/data': 'a', 'shop/seed': 'a' });
+  assert.deepEqual(used('2030-01-01T00:00:00Z'), []);
 });

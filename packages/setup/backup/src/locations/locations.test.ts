@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { failing, silentReporter, temporaryDirectory, writing } from '../testing/fixtures.js';
-import { fileDestination } from './files.js';
+import { failing, recordingReporter, silentReporter, temporaryDirectory, writing } from '../testing/fixtures.js';
+import { fileDestination, fileSource } from './files.js';
 import { repositorySettings } from './repository-settings.js';
 
 test('a backup file is private, and a failed backup keeps the previous file', async (t) => {
@@ -22,7 +24,7 @@ test('partial backups keep the complete file that they replace, until another co
   const destination = fileDestination(join(directory, 'backup'), silentReporter);
   const contents = () => readdirSync(directory).map((name) => `${name}: ${readFileSync(join(directory, name))}`);
   await destination.save(writing('complete'), '');
-  for (const text of ['first', 'second']) await destination.save(writing(text, [{ kind: 'error', message: '' }]), '');
+  for (const content of ['first', 'second']) await destination.save(writing(content, [{ kind: 'error', message: '' }]), '');
   assert.deepEqual(contents(), ['backup: second', 'backup.before-partial: complete']);
   await destination.save(writing('next', [{ kind: 'warning', message: '' }]), '');
   assert.deepEqual(contents(), ['backup: next']);
@@ -30,8 +32,9 @@ test('partial backups keep the complete file that they replace, until another co
 
 test('a backup deletes the temporary file of a killed one, but not of a running one', async (t) => {
   const directory = temporaryDirectory(t);
-  const kept = ['backup', 'backup.1.partial', 'other.99999999.partial'];
-  for (const name of [...kept, 'backup.99999999.partial']) writeFileSync(join(directory, name), '');
+  const kept = ['backup', 'backup.1.partial', 'backup.old', 'other.99999999.partial'];
+  for (const name of [...kept, 'backup.99999999.partial', `backup.${process.pid}.partial`])
+    writeFileSync(join(directory, name), '');
   await fileDestination(join(directory, 'backup'), silentReporter).save(writing('whole'), '');
   assert.deepEqual(readdirSync(directory), kept);
 });
@@ -44,6 +47,44 @@ test("a backup keeps the temporary file of another user's process that /proc hid
   });
   await fileDestination(join(directory, 'backup'), silentReporter).save(writing('whole'), '');
   assert.deepEqual(readdirSync(directory), ['backup', 'backup.99999999.partial']);
+});
+
+test('a partial backup names the earlier file only if there is one', async (t) => {
+  const { reporter, steps } = recordingReporter();
+  const destination = fileDestination(join(temporaryDirectory(t), 'backup'), reporter);
+  const partial = writing('partial', [{ kind: 'missing', message: '' }]);
+  await destination.save(partial, '');
+  assert.deepEqual(steps, []);
+  await destination.save(partial, '');
+  assert.match(steps.join(), /stays in .*backup.before-partial/);
+});
+
+test('a backup replaces nothing but a regular file', (t) => {
+  assert.throws(() => fileDestination(temporaryDirectory(t), silentReporter), /is not a regular file/);
+});
+
+test('a backup goes to standard output only if that is no terminal', (t) => {
+  const openWith = (isTTY: boolean) => {
+    const stdout = t.mock.getter(process, 'stdout', () => ({ isTTY }));
+    try {
+      fileDestination('-', silentReporter);
+    } finally {
+      stdout.mock.restore();
+    }
+  };
+  assert.throws(() => openWith(true), /standard output is a terminal/);
+  assert.doesNotThrow(() => openWith(false));
+});
+
+test('a backup is read from a file or a pipe, but not from a terminal', async (t) => {
+  const path = join(temporaryDirectory(t), 'backup');
+  writeFileSync(path, 'file');
+  const stdin = Object.assign(Readable.from(['pipe']), { isTTY: true });
+  t.mock.getter(process, 'stdin', () => stdin);
+  assert.equal(await text(fileSource(path)), 'file');
+  await assert.rejects(text(fileSource('-')), /standard input is a terminal/);
+  stdin.isTTY = false;
+  assert.equal(await text(fileSource('-')), 'pipe');
 });
 
 test('a repository needs a password, and S3 an explicit endpoint and credentials', () => {

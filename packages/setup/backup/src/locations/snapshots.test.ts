@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { orphanedResultMs } from '../limits.js';
-import { backupsIn, expiredBackups, leftoversIn, tags } from './snapshots.js';
+import { backupsIn, expiredBackups, leftoversIn, snapshotIdsOf, tags } from './snapshots.js';
 
 const snapshot = (id: string, timeMs: number, ...tags: string[]) => ({
   id,
@@ -70,4 +70,34 @@ test('retention keeps an unreadable backup that may have a missing volume, and s
     async ({ id }) => (outlines[Number(id)] ?? Promise.reject(new Error('damaged'))) as never,
   );
   assert.deepEqual(expired, [backups[0]]);
+});
+
+test('retention reads no older backup while the newest one has every volume', async () => {
+  const backups = [0, 1].map((i) => ({ ...snapshot(String(i), i), isPartial: true }));
+  const newest = { notes: ['error', 'warning'].map((kind) => ({ kind, volume: { name: 'a' } })) } as never;
+  const expired = await expiredBackups(backups, 1, async ({ id }) =>
+    id === '1' ? newest : Promise.reject(new Error('damaged')),
+  );
+  assert.deepEqual(expired, [backups[0]]);
+});
+
+/** The two snapshots of a backup. */
+const finished = (id: string, timeMs: number, result: string) => [
+  snapshot(`${id} result`, timeMs, result, tags.runPrefix + id),
+  snapshot(id, timeMs, tags.archive, tags.runPrefix + id),
+];
+
+test('a backup is deleted together with its result, if it has one', () => {
+  const backups = backupsIn([...finished('new', 2, tags.partial), snapshot('old', 1, tags.finishedFormat1)]);
+  assert.deepEqual(backups.map(snapshotIdsOf), [['old'], ['new', 'new result']]);
+});
+
+test('an untagged archive of format 1 gives way only to a newer, complete backup of its own cluster', () => {
+  const snapshots = [
+    snapshot('untagged', 1, tags.unfinishedFormat1),
+    ...finished('simultaneous', 1, tags.complete),
+    ...finished('partial', 2, tags.partial),
+    ...finished('foreign', 3, tags.complete).map((one) => ({ ...one, hostname: 'other' })),
+  ];
+  assert.deepEqual(leftoversIn(snapshots, 'own', 10), []);
 });

@@ -2,12 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import type { Persisted, RoleBinding } from '@flotilla/api';
-import { ManualClock, seededRandom } from '@flotilla/base';
 import { backupFiles, StateDir } from '@flotilla/cluster';
-import { openLocal } from '@flotilla/store-client';
-import { Registry } from '../access/registry.js';
-import { temporaryDirectory } from '../testing/fixtures.js';
-import { withdrawnAccess } from './access.js';
+import { namesListedMax } from '../limits.js';
+import { registryWith, temporaryDirectory } from '../testing/fixtures.js';
+import { subjectText, withdrawnAccess } from './access.js';
 import { recordBeforeRestore, reviewRestoredStore } from './snapshot-access.js';
 
 const object = (kind: string, name: string, fields = {}, uid = name) =>
@@ -16,10 +14,11 @@ const account = (name: string, namespace = 'shop') => ({ kind: 'ServiceAccount',
 const binding = (name: string, ...subjects: object[]) =>
   object('RoleBinding', name, { roleRef: { kind: 'Role', name }, subjects });
 const ann = account('ann', 'flotilla-users');
+const eve = { kind: 'User', name: 'eve' };
+const missing = (saved: Persisted) => ({ saved, existing: undefined });
+const present = (saved: Persisted) => ({ saved, existing: saved });
 
 test("a namespace's restore leaves out the access of identities that have outlived it", () => {
-  const missing = (saved: Persisted) => ({ saved, existing: undefined });
-  const present = (saved: Persisted) => ({ saved, existing: saved });
   const items = [
     missing(object('ServiceAccount', 'restored')),
     missing(binding('of-restored', account('restored'))),
@@ -37,23 +36,45 @@ test("a namespace's restore leaves out the access of identities that have outliv
   );
 });
 
+test('an application gets its permissions back if its ServiceAccount is new, whatever else has its name', () => {
+  const items = [
+    { saved: object('ServiceAccount', 'app'), existing: object('ServiceAccount', 'app', {}, 'created again') },
+    present(object('ConfigMap', 'app')),
+    missing(binding('reader', account('app'))),
+    present(binding('writer', account('app'))),
+    missing(object('Role', 'writer')),
+  ];
+  assert.deepEqual(withdrawnAccess(items, 'shop'), []);
+});
+
+test('a Role is not withheld for a binding to a ClusterRole of the same name', () => {
+  const viewers = object('RoleBinding', 'viewers', { roleRef: { kind: 'ClusterRole', name: 'view' }, subjects: [eve] });
+  assert.deepEqual(withdrawnAccess([present(viewers), missing(object('Role', 'view'))], 'shop'), []);
+});
+
+test("a namespace's restore leaves out revoked users and deleted join tokens", () => {
+  const [user, token] = [missing(object('ServiceAccount', 'ann')), missing(object('Secret', 'bootstrap-token-abcdef'))];
+  const items = [user, token, missing(object('ServiceAccount', 'default'))];
+  assert.deepEqual(withdrawnAccess(items, 'flotilla-users'), [user]);
+  assert.deepEqual(withdrawnAccess(items, 'kube-system'), [token]);
+});
+
+test('different subjects of one name are told apart', () => {
+  const subjects = [ann, account('ann'), { kind: 'ServiceAccount', name: 'ann' }, { ...ann, kind: 'Group' }];
+  assert.deepEqual(subjects.map(subjectText), ['user ann', 'ServiceAccount shop/ann', 'ServiceAccount ann', 'Group ann']);
+});
+
 async function restore(t: TestContext, { restoresAccess = false, clusterUid = 'same', unreadable = '' }) {
   const state = new StateDir(temporaryDirectory(t));
-  const registryOf = async (objects: Readonly<Record<string, Persisted>>) => {
-    const registry = new Registry(openLocal({ clock: new ManualClock(), random: seededRandom(1) }));
-    for (const [key, value] of Object.entries(objects))
-      await registry.store.put({ key: registry.fullKey(key), value: await registry.encode(key, value) });
-    return registry;
-  };
   const bob = { kind: 'User', name: 'bob' };
-  const now = await registryOf({
+  const now = await registryWith({
     'namespaces/kube-system': object('Namespace', clusterUid),
     'serviceaccounts/flotilla-users/ann': object('ServiceAccount', 'ann', {}, 'created again'),
     'rolebindings/shop/team': binding('team', bob),
   });
   if (unreadable !== '') await now.store.put({ key: now.fullKey(unreadable), value: Buffer.from('damaged') });
   await recordBeforeRestore({ state, registry: now }, restoresAccess, Date.parse('2031-01-01'));
-  const registry = await registryOf({
+  const registry = await registryWith({
     'namespaces/kube-system': object('Namespace', 'same'),
     'configmaps/shop/settings': object('ConfigMap', 'settings'),
     'serviceaccounts/flotilla-users/ann': object('ServiceAccount', 'ann'),
@@ -110,4 +131,70 @@ for (const [when, options] of [
     const { report, access } = await restore(t, options);
     assert.deepEqual(access, { hasUser: true, tokens: 1, subjects: ['app', 'bob', 'eve'] });
     assert.match(report, /^Brought back the user ann$/m);
+    assert.doesNotMatch(report, /--restore-access/);
   });
+
+type Entries = Readonly<Record<string, object>>;
+
+/** Replaces a cluster's store with its own snapshot. */
+async function review(t: TestContext, now: Entries, snapshot: Entries, nowMs = Date.parse('2031-01-01')) {
+  const state = new StateDir(temporaryDirectory(t));
+  const cluster = { 'namespaces/kube-system': object('Namespace', 'same') };
+  await recordBeforeRestore({ state, registry: await registryWith({ ...cluster, ...now }) }, false, nowMs);
+  const registry = await registryWith({ ...cluster, ...snapshot });
+  await reviewRestoredStore({ state, registry });
+
+  const kept: string[] = [];
+  for await (const { key } of registry.entries('', 0)) if (key in snapshot) kept.push(key);
+  return { kept, registry, report: readFileSync(backupFiles(state).restoreReport, 'utf8') };
+}
+
+const ordinaryAccess = {
+  'clusterrolebindings/nobody': { ...binding('nobody'), kind: 'ClusterRoleBinding' },
+  'rolebindings/shop/team': binding('team', ann, eve),
+  'serviceaccounts/flotilla-users/ann': object('ServiceAccount', 'ann'),
+};
+
+test('access that has not changed since the snapshot stays, without a word', async (t) => {
+  const { kept, report } = await review(t, ordinaryAccess, ordinaryAccess);
+  assert.deepEqual([kept, report], [Object.keys(ordinaryAccess), '']);
+});
+
+test('access stays withdrawn even if the clock is behind', async (t) => {
+  assert.deepEqual((await review(t, {}, ordinaryAccess, 0)).kept, ['clusterrolebindings/nobody']);
+});
+
+test('access that is newer than the record cannot have been withdrawn', async (t) => {
+  const later = Object.entries(ordinaryAccess).map(([key, { metadata, ...rest }]) => [
+    key,
+    { ...rest, metadata: { ...metadata, creationTimestamp: '2032-01-01T00:00:00Z' } },
+  ]);
+  assert.deepEqual((await review(t, {}, Object.fromEntries(later))).kept, Object.keys(ordinaryAccess));
+});
+
+test("a deleted binding comes back only for an application's ServiceAccount that comes back too", async (t) => {
+  const accounts = (...names: string[]) =>
+    Object.fromEntries(names.map((name) => [`serviceaccounts/${name}`, object('ServiceAccount', name)]));
+  const app = { kind: 'ServiceAccount', name: 'app' };
+  const { registry } = await review(t, accounts('shop/running', 'shop/newer'), {
+    ...accounts('shop/app', 'shop/running', 'flotilla-users/ann'),
+    'rolebindings/shop/all': binding('all', app, { kind: 'User', name: 'app' }, account('running'), account('newer'), ann),
+  });
+  assert.deepEqual((await registry.get<RoleBinding>('rolebindings/shop/all'))?.subjects, [app]);
+});
+
+test('a binding that is unreadable in the snapshot is left for the administrator to review', async (t) => {
+  const { report } = await review(t, {}, { 'rolebindings/shop/team': Buffer.from('?'), 'secrets/shop/tls': Buffer.from('?') });
+  assert.match(report, /^Brought back secrets: shop\/tls\nRestored rolebindings\/shop\/team unchecked.*\n$/);
+});
+
+test('the report shortens only a long list of objects', async (t) => {
+  const many = (resource: string, length: number) =>
+    Array.from({ length }, (_, i) => [`${resource}/shop/${i}`, { metadata: {} }]);
+  const { report } = await review(
+    t,
+    {},
+    Object.fromEntries([...many('pods', namesListedMax), ...many('secrets', namesListedMax + 2)]),
+  );
+  assert.match(report, /^Brought back pods: .*\d\nBrought back secrets: .* and 2 more\n$/);
+});

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { backupAnnotations, type Pod } from '@flotilla/api';
@@ -9,11 +9,18 @@ import { backupFiles, StateDir, writePrivate } from '@flotilla/cluster';
 import { openLocal, requestedReserve, StoreError, type TxnRequest } from '@flotilla/store-client';
 import { writeKeys } from '../access/keys.js';
 import { Registry } from '../access/registry.js';
+import { importBatch } from '../limits.js';
 import { node, sampleBackup, streamOf, temporaryDirectory } from '../testing/fixtures.js';
 import { importStore } from './import-store.js';
 import { objectsToRestore } from './namespace-objects.js';
 import { assignNodes } from './placement.js';
-import { checkPreparedRestore, prepareRestore, refusePreparedRestore } from './prepare-restore.js';
+import {
+  checkPreparedRestore,
+  hasPreparedRestore,
+  preparedCredentials,
+  prepareRestore,
+  refusePreparedRestore,
+} from './prepare-restore.js';
 import { raisedQuotaBytes } from './store-quota.js';
 
 const saved = { cluster: { serviceCidr: '10.96.0.0/16' }, specs: [] } as never;
@@ -207,4 +214,98 @@ test('the quota is raised only for a backup that nearly fills it', () => {
   };
   assert.deepEqual([raisedMib(12, 8), raisedMib(96, 100), raisedMib(2_100), raisedMib(2_100, 0)], [20, 132, 2_804, 2_804]);
   assert.deepEqual([raisedMib(6, 8), raisedMib(1_500), raisedMib(3_000, -1)], [undefined, undefined, undefined]);
+});
+
+test('a restore accepts an empty data directory, but not one with data', async (t) => {
+  const state = new StateDir(temporaryDirectory(t));
+  const backup = await sampleBackup();
+  mkdirSync(state.data);
+  assert.equal((await prepareRestore(state, streamOf(backup), [])).hasManifests, false);
+  mkdirSync(join(state.data, 'store'));
+  await assert.rejects(prepareRestore(state, streamOf(backup), []), /already contains a cluster/);
+});
+
+test('a machine without a prepared backup may start or join any cluster', (t) => {
+  const state = new StateDir(temporaryDirectory(t));
+  assert.equal(hasPreparedRestore(state), false);
+  assert.doesNotThrow(() => checkPreparedRestore(state, saved));
+  assert.doesNotThrow(() => refusePreparedRestore(state));
+});
+
+test('an encrypted backup is accepted by a cluster with an encryption configuration', async (t) => {
+  const state = await prepared(t, await sampleBackup({ manifest: { encryptedAtRest: true } }));
+  const specs = [{ component: 'apiserver', args: ['--encryption-provider-config=/config'] }];
+  assert.equal(hasPreparedRestore(state), true);
+  assert.doesNotThrow(() => checkPreparedRestore(state, { ...Object(saved), specs }));
+});
+
+test('a restore names the users and join tokens that come back', async (t) => {
+  const accounts = ['flotilla-users/ann', 'flotilla-users/default', 'shop/app'].map((name) => `serviceaccounts/${name}`);
+  const keys = [...accounts, 'secrets/kube-system/bootstrap-token-abcdef', 'secrets/shop/tls'];
+  const state = await prepared(t, await sampleBackup({ store: Object.fromEntries(keys.map((key) => [key, {}])) }));
+  assert.deepEqual(await preparedCredentials(state), ['user ann', 'join token abcdef']);
+});
+
+async function imported(
+  t: TestContext,
+  parts: Parameters<typeof sampleBackup>[0],
+  registry = emptyRegistry(),
+): Promise<Registry> {
+  await importStore({ state: await prepared(t, await sampleBackup(parts)), saved, registry });
+  return registry;
+}
+
+test('neither a finished pod nor a deleted one runs again', async (t) => {
+  const finished = { metadata: { name: 'finished' }, spec: { nodeName: 'old' }, status: { phase: 'Succeeded' } };
+  const deleted = { metadata: { deletionTimestamp: '2030-01-01T00:00:00Z' }, spec: {}, status: { phase: 'Running' } };
+  const registry = await imported(t, { store: { 'pods/shop/finished': finished, 'pods/shop/deleted': deleted } });
+  assert.deepEqual(await registry.list('pods'), [finished]);
+});
+
+test('each saved volume waits for its data, and a network volume stays as it is', async (t) => {
+  const volumes = ['a', 'b'].map((name, i) => ({ name, node: 'old', section: `volume-${i}.tar` }));
+  const store = Object.fromEntries(['a', 'b', 'nfs'].map((name) => [`persistentvolumes/${name}`, { metadata: {} }]));
+  const restored = await (await imported(t, { store, manifest: { volumes } })).list('persistentvolumes');
+  const waiting = { [backupAnnotations.restorePending]: 'Waiting for its turn.' };
+  assert.deepEqual(
+    restored.map(({ metadata }) => metadata.annotations),
+    [waiting, waiting, undefined],
+  );
+});
+
+test("a schedule's old status stays only if the schedule ends, and then promises no further backup", async (t) => {
+  const key = 'configmaps/kube-system/flotilla-backup-cp1';
+  const past = { [backupAnnotations.lastSuccess]: '2030-01-01T00:00:00Z' };
+  const store = {
+    'secrets/a/b': {},
+    [key]: { metadata: { annotations: { ...past, [backupAnnotations.nextBackup]: '2030-01-02T00:00:00Z' } } },
+  };
+  assert.deepEqual((await (await imported(t, { store })).get(key))?.metadata.annotations, past);
+
+  const setup = { manifests: {}, schedules: [{ location: '/backups', everyMs: 60_000, keep: 3 }], addresses: [] };
+  const state = new StateDir(temporaryDirectory(t));
+  const registry = emptyRegistry();
+  await prepareRestore(state, streamOf(await sampleBackup({ store, setup })), [], [], { RESTIC_REPOSITORY: '/backups' });
+  await importStore({ state, saved, registry });
+  assert.equal(await registry.get(key), undefined);
+});
+
+test('an import fills each transaction up to its limit of keys or bytes', async (t) => {
+  const small = Array.from({ length: importBatch.keys }, () => Buffer.of(0));
+  const values = [...small, Buffer.alloc(importBatch.bytes - 1), Buffer.of(0), Buffer.of(0)];
+  const registry = emptyRegistry();
+  const txn = t.mock.method(registry.store, 'txn');
+  await imported(t, { store: Object.fromEntries(values.map((value, i) => [`secrets/a/${i}`, value])) }, registry);
+  // Each also writes the progress key.
+  assert.deepEqual(
+    txn.mock.calls.map((call) => call.arguments[0].success.length - 1),
+    [importBatch.keys, 2, 1],
+  );
+});
+
+test('an import into a store that was emptied after the same import fails, instead of starting an empty cluster', async (t) => {
+  const store = { 'secrets/a/b': {} };
+  const registry = await imported(t, { store });
+  await registry.store.deleteRange({ key: registry.fullKey('secrets/a/b') });
+  await assert.rejects(imported(t, { store }, registry), /was emptied after an earlier restore/);
 });

@@ -1,0 +1,210 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { imageCatalogKey, type Persisted, type PersistentVolume, type PersistentVolumeClaim, StatusError } from '@flotilla/api';
+import { StateDir } from '@flotilla/cluster';
+import { type BackupOmission, endOfArchive, partHeader, sections } from '../archive/format.js';
+import { FakeClient, roomFor } from '../testing/fake-client.js';
+import {
+  localVolume,
+  node,
+  recordingReporter,
+  sampleBackup,
+  shopObject,
+  streamOf,
+  temporaryDirectory,
+} from '../testing/fixtures.js';
+import { restoreNamespace } from './restore-namespace.js';
+
+const namespace = (name: string) => shopObject('v1/Namespace', name, { metadata: { namespace: undefined } });
+const claim = (name: string, phase = 'Bound', volumeName = `pv-${name}`) =>
+  shopObject('v1/PersistentVolumeClaim', name, { spec: { volumeName }, status: { phase } });
+const reference = (name: string, home = 'shop') => ({ name: `pv-${name}`, claim: { namespace: home, name } });
+/** An archive with one file, which takes one block of a disk. */
+const volume = Buffer.concat([partHeader('file', 0, 512), Buffer.alloc(512), endOfArchive]);
+const diskBlockBytes = 4_096;
+
+interface Scene {
+  /** The node of each claim whose data the backup has. */
+  readonly claims?: Readonly<Record<string, string>>;
+  readonly objects?: readonly object[];
+  readonly notes?: readonly BackupOmission[];
+  readonly nodes?: readonly Persisted[];
+}
+
+async function setUp(t: TestContext, { claims = {}, objects = [], notes = [], nodes = [node('b'), node('a')] }: Scene) {
+  const homes = Object.entries(claims);
+  const manifest = {
+    namespaces: ['kube-system', 'shop'],
+    nodes: ['a', 'b'].map((name) => ({ name, taints: [] })),
+    volumes: homes.map(([name, home], i) => ({ ...reference(name), node: home, section: sections.volume(i) })),
+  };
+  const all = [
+    ...manifest.namespaces.map(namespace),
+    ...homes.flatMap(([name, home]) => [claim(name), localVolume(name, home)]),
+    ...objects,
+  ];
+  const backup = await sampleBackup({ manifest, notes, objects: all, volume });
+  const client = new FakeClient().add(...nodes, localVolume('unrelated', 'a'));
+  const plane = { state: new StateDir(temporaryDirectory(t)), saved: {}, client } as never;
+  const { reporter, steps, warnings } = recordingReporter();
+
+  const volumeNameOf = (name: string) =>
+    (client.objects.get(`PersistentVolumeClaim ${name}`) as PersistentVolumeClaim).spec.volumeName;
+  return {
+    client,
+    steps,
+    warnings,
+    volumeNameOf,
+    pathOf: (name: string) =>
+      (client.objects.get(`PersistentVolume ${volumeNameOf(name)}`) as PersistentVolume)?.spec?.local?.path,
+    uploads: () => client.kubeletRequests.filter(({ route }) => route === 'begin').length,
+    restore: (options = {}) =>
+      restoreNamespace(plane, streamOf(backup), { namespace: 'shop', nodePairs: [], reporter, ...options }),
+  };
+}
+
+test('an unknown namespace is an error that lists the saved ones', async (t) => {
+  await assert.rejects((await setUp(t, {})).restore({ namespace: 'typo' }), /no namespace "typo"; it has kube-system, shop/);
+});
+
+test("only the namespace's own objects are restored, and never the cluster's image catalog", async (t) => {
+  const objects = [
+    shopObject('v1/Secret', 'kube-system'),
+    shopObject('v1/ConfigMap', '', { metadata: imageCatalogKey }),
+    shopObject('v1/ConfigMap', 'dns', { metadata: { namespace: 'kube-system' } }),
+  ];
+  const { client, restore, steps } = await setUp(t, { claims: { db: 'a' }, objects });
+  await restore({ namespace: 'kube-system' });
+  assert.deepEqual(client.writes, ['create Namespace kube-system', 'create ConfigMap dns']);
+  assert.doesNotMatch(steps.join(), /pv-db/);
+});
+
+test('withdrawn access is named, and restored only on request', async (t) => {
+  const binding = shopObject('rbac.authorization.k8s.io/v1/RoleBinding', 'edit', { subjects: [{ kind: 'User', name: 'eve' }] });
+  const { client, restore, steps } = await setUp(t, { objects: [binding] });
+  await restore();
+  assert.deepEqual(client.writes, ['create Namespace shop']);
+  assert.match(steps.join('\n'), /--restore-access creates them: RoleBinding edit \(for User eve\)$/m);
+  await restore({ restoresAccess: true });
+  assert.equal(client.writes.at(-1), 'create RoleBinding edit');
+});
+
+test('a replicated claim is left out, but no namesake of it', async (t) => {
+  const skipped = [reference('replica'), reference('db', 'staging')];
+  const notes = skipped.map((one) => ({ kind: 'warning', message: '', volume: one, isReplicated: true }) as const);
+  const { client, restore } = await setUp(t, {
+    notes,
+    objects: [claim('replica'), claim('db'), shopObject('v1/Service', 'replica')],
+  });
+  await restore();
+  assert.deepEqual(client.writes, ['create Namespace shop', 'create PersistentVolumeClaim db', 'create Service replica']);
+});
+
+test("the backup's notes are shown, except those on other namespaces' volumes", async (t) => {
+  const notes = [
+    { kind: 'error', message: 'general' },
+    { kind: 'missing', message: 'own', volume: reference('db') },
+    { kind: 'missing', message: 'foreign', volume: reference('db', 'staging') },
+  ] as const;
+  const { restore, warnings } = await setUp(t, { notes });
+  await restore();
+  assert.deepEqual(warnings, ['general', 'own']);
+});
+
+test('the report says what became of each object and volume', async (t) => {
+  const volumes = ['lost', 'kept', 'retained'].map((name) => localVolume(name, 'a'));
+  const { client, restore, steps } = await setUp(t, {
+    claims: { db: 'a', log: 'a' },
+    objects: [claim('lost'), claim('kept'), ...volumes],
+  });
+  client.add(claim('kept'));
+  await restore();
+  assert.deepEqual(steps.slice(2, -2), [
+    'Created: Namespace shop, PersistentVolumeClaim db, PersistentVolumeClaim log, PersistentVolumeClaim lost',
+    'Left unchanged, because they exist: PersistentVolumeClaim kept',
+    'Left out, because the backup lacks their data: PersistentVolume pv-lost',
+    'Left out, because no restored claim uses them: PersistentVolume pv-retained',
+  ]);
+  assert.match(String(steps.at(-1)), /4 objects created, 1 existing/);
+});
+
+test('each volume returns to its node under a new name, beside a retained original', async (t) => {
+  const { client, restore, pathOf } = await setUp(t, {
+    claims: { db: 'a', log: 'b' },
+    nodes: ['idle', 'b', 'a'].map((name) => node(name)),
+  });
+  client.add(localVolume('db', 'a'));
+  client.routes['room'] = () => roomFor(diskBlockBytes);
+  await restore();
+  assert.deepEqual([pathOf('db'), pathOf('log')], ['/on/a', '/on/b']);
+  assert.deepEqual(client.objects.get('PersistentVolume pv-db'), localVolume('db', 'a'));
+  assert.ok(!client.kubeletRequests.some((request) => request.node === 'idle'), 'no other node can delay the restore');
+});
+
+test('the volumes of a node that is down go to a ready one', async (t) => {
+  const { restore, pathOf } = await setUp(t, { claims: { db: 'a', log: 'b' }, nodes: [node('a', 'Unknown'), node('b')] });
+  await restore();
+  assert.deepEqual([pathOf('db'), pathOf('log')], ['/on/b', '/on/b']);
+});
+
+test('a node gets none of its volumes unless it has room for all', async (t) => {
+  const { client, restore, uploads } = await setUp(t, { claims: { db: 'a', log: 'a' } });
+  client.routes['room'] = () => roomFor(diskBlockBytes);
+  await assert.rejects(restore(), /no room on a.*--node a=NODE/);
+  assert.equal(uploads(), 0);
+});
+
+test('an existing claim keeps its data, unless it waits for a volume that does not exist', async (t) => {
+  const existing = [
+    claim('bound'),
+    claim('lost', 'Lost'),
+    claim('new', 'Pending', ''),
+    claim('binding', 'Pending', 'pv-unrelated'),
+  ];
+  const { client, restore, uploads, warnings } = await setUp(t, { claims: { bound: 'a', lost: 'a', new: 'a', binding: 'a' } });
+  client.add(namespace('shop'), localVolume('another', 'a'), ...existing);
+  await restore();
+  assert.deepEqual([client.writes, uploads()], [[], 0]);
+  assert.equal(warnings.filter((text) => text.includes('exists and keeps its current data')).length, existing.length);
+});
+
+test('a claim whose volume fails waits, and the next run supplies the volume', async (t) => {
+  const { client, restore, pathOf, steps, volumeNameOf } = await setUp(t, { claims: { db: 'a' } });
+  await assert.rejects(restore({ nodePairs: ['a=typo'] }), /incomplete.*\n.*shop\/db: it has no ready node/);
+  assert.doesNotMatch(steps.join(), /Created/);
+  assert.equal(pathOf('db'), undefined);
+
+  client.add(claim('db', 'Pending', volumeNameOf('db')));
+  await restore();
+  assert.equal(pathOf('db'), '/on/a');
+});
+
+test('a claim gets data only if it was bound to that very volume', async (t) => {
+  const objects = [claim('intruder', 'Pending', 'pv-db'), claim('unbound', 'Pending', '')];
+  const { restore, uploads, warnings } = await setUp(t, { claims: { db: 'a' }, objects });
+  await restore();
+  assert.equal(uploads(), 1);
+  assert.deepEqual(warnings, ['the backup has no data for claim intruder, which waits for volume pv-db']);
+});
+
+test("a repeated restore adopts only the claim's unused volume from the same archive", async (t) => {
+  const { client, restore, uploads, volumeNameOf } = await setUp(t, { claims: { db: 'a' } });
+  client.fault = (call) => call === 'create PersistentVolumeClaim db' && new StatusError(403, 'Forbidden', 'quota');
+  await assert.rejects(restore(), /quota/);
+
+  const own = client.all('PersistentVolume').at(-1) as Persisted<PersistentVolume>;
+  const variant = (name: string, claimRef: object, annotations = own.metadata.annotations) =>
+    ({ ...own, metadata: { name, annotations }, spec: { claimRef: { ...own.spec?.claimRef, ...claimRef } } }) as never;
+  client.objects.delete(`PersistentVolume ${own.metadata.name}`);
+  client.add(
+    variant('used', { uid: 'deleted-claim' }),
+    variant('other-claim', { name: 'log' }),
+    variant('other-namespace', { namespace: 'staging' }),
+    variant('other-source', {}, {}),
+    own,
+  );
+
+  client.fault = () => undefined;
+  await restore();
+  assert.deepEqual([volumeNameOf('db'), uploads()], [own.metadata.name, 1]);
+});

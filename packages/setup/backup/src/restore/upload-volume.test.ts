@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { StatusError } from '@flotilla/api';
+import { FakeClient } from '../testing/fake-client.js';
+import { silentReporter, temporaryDirectory } from '../testing/fixtures.js';
+import { NoRoomError } from '../write-guard.js';
+import { uploadVolume } from './upload-volume.js';
+
+const fs = { capacityBytes: 2 ** 40, availableBytes: 2 ** 40, inodes: 0, inodesFree: 0 };
+const oldKubelet = { room: undefined, plan: () => [], summary: () => ({ node: { fs } }) };
+
+/** @returns the requests that change the node */
+async function upload(t: TestContext, options = {}, routes = {}) {
+  const file = join(temporaryDirectory(t), 'volume.tar');
+  writeFileSync(file, 'data');
+  const client = new FakeClient();
+  Object.assign(client.routes, { DELETE() {} }, routes);
+  const volume = { node: 'n', name: 'pv', file, sha256: 'sum', size: { bytes: 4, files: 1 }, ...options };
+  assert.equal((await uploadVolume(client as never, volume, silentReporter)).path, '/on/n');
+  const changes = client.kubeletRequests.filter(({ route }) => !(route in oldKubelet));
+  return { first: changes[0], routes: changes.map(({ route }) => route).join(' ') };
+}
+
+test('a directory is deleted ahead of its replacement only if the kubelet cannot replace it', async (t) => {
+  assert.equal((await upload(t, { existing: 'replace' })).routes, 'begin append commit');
+  assert.equal((await upload(t, {}, oldKubelet)).routes, 'begin append commit');
+  assert.equal((await upload(t, { existing: 'replace' }, oldKubelet)).routes, 'DELETE begin append commit');
+});
+
+test('a volume that the node already has is not sent again', async (t) => {
+  assert.equal((await upload(t, {}, { begin: () => ({ path: '/on/n' }) })).routes, 'begin');
+});
+
+test('an upload ends only once the kubelet has extracted it', async (t) => {
+  const responses = [{}, { path: '/on/n' }];
+  assert.equal((await upload(t, {}, { commit: () => responses.shift() })).routes, 'begin append commit commit');
+});
+
+test('the kubelet takes neither part of an incremental copy for a whole volume', async (t) => {
+  const announced = async (part?: string) => {
+    const { first } = await upload(t, { part });
+    return [first?.path.split('/proxy/')[1], Object(first?.body).isIncremental];
+  };
+  assert.deepEqual(await announced('base'), ['volumeBases/pv/begin', undefined]);
+  assert.deepEqual(await announced('rest'), ['volumeRestores/pv/begin', true]);
+  assert.deepEqual(await announced(), ['volumeRestores/pv/begin', undefined]);
+});
+
+test('only a full disk is reported as a lack of room', async (t) => {
+  const failWith = (code: number) => upload(t, {}, { append: () => Promise.reject(new StatusError(code, 'Unknown', 'failed')) });
+  await assert.rejects(failWith(507), NoRoomError);
+  await assert.rejects(failWith(500), StatusError);
+});
