@@ -113,6 +113,7 @@ class Notifier {
     const coordinator = this.#coordinator;
     const { ledger, failure } = coordinator.progress;
     if (failure !== undefined && ledger.timeMs < failure.retryMs) return;
+
     const delivery = nextDelivery(settings, ledger, clock.wallMs(), this.#isDue('repeat', limits.alertmanagerTimes.repeatMs));
     if (delivery === undefined) {
       // Between two repetitions that Alertmanager rejects, nothing is due, and the failure still holds.
@@ -122,11 +123,13 @@ class Notifier {
       if (!isStillRejected) coordinator.update({ failure: undefined });
       return;
     }
+
     const { sent, covered } = delivery;
     const attempted = markAttempted(ledger, covered);
     coordinator.update({ ledger: attempted });
     // The lease may have passed on, if this process was paused.
     if (role.kind === 'leader' && !(await coordinator.commit())) return;
+
     const result = await call(delivery.call);
     if (result === undefined) {
       if (sent.every(({ rejected }) => rejected === undefined)) this.#doneMs.set('repeat', clock.monotonicMs());
@@ -137,11 +140,13 @@ class Notifier {
       if (role.kind === 'leader') await coordinator.commit();
       return;
     }
+
     const { error, retryAfterMs = 0, isRejection, isUncertain } = result;
     if (error !== failure?.error) log.warn({ error }, 'failed to send to the webhook; retrying');
     const count = (failure?.count ?? 0) + 1;
     const triesAnotherForm = isRejection && sent.some(hasUntriedForm);
     const retryMs = ledger.timeMs + Math.max(retryAfterMs, triesAnotherForm ? 0 : backoffMs(count, limits.retryBackoff, random));
+
     const failed = isUncertain ? attempted : ledger;
     const change = { ledger: isRejection ? markResponse(failed, sent, 'rejected') : failed, failure: { error, count, retryMs } };
     if (isUncertain) coordinator.recordDelivery(change);

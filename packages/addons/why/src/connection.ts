@@ -57,6 +57,7 @@ function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const { name } = pod.metadata;
   const dns = view.get(resourceTypes.services, 'kube-system', 'kube-dns');
   if (dns === undefined) return [];
+
   const isClusterFirst = dnsPolicy === 'ClusterFirstWithHostNet' || (dnsPolicy === 'ClusterFirst' && !hostNetwork);
   if (!isClusterFirst && !dnsConfig?.nameservers?.includes(dns?.spec.clusterIP ?? '')) {
     const cause = `Pod ${name} does not use cluster DNS: its dnsPolicy is ${dnsPolicy}${hostNetwork ? ' with hostNetwork' : ''}`;
@@ -64,6 +65,7 @@ function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
       finding(pod, { reason: 'NoClusterDns', cause, fix: `Set dnsPolicy to ClusterFirst${hostNetwork ? 'WithHostNet' : ''}.` }),
     ];
   }
+
   const down = followBackend(view, pod, { namespace: 'kube-system', name: 'kube-dns', port: 53 });
   if (down.length > 0)
     return down.map((problem) => ({
@@ -71,6 +73,7 @@ function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
       cause: `Cluster DNS is down: ${problem.cause}`,
       fix: { text: 'Check that cluster DNS runs.', command: 'flotilla status' },
     }));
+
   const servers = (view.list(resourceTypes.endpointSlices, 'kube-system') ?? [])
     .filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === 'kube-dns')
     .flatMap(({ endpoints }) => endpoints ?? []);
@@ -88,20 +91,24 @@ function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
 function policyProblems(view: View, pod: Persisted<Pod>, to: Backend): readonly Finding[] {
   const service = view.get(resourceTypes.services, to.namespace, to.name);
   if (!service || pod.spec.hostNetwork === true) return [];
+
   const servicePort =
     servicePortOf(service, to.port) ??
     (typeof to.port === 'number' && service.spec.clusterIP === 'None' ? { port: to.port } : undefined);
   if (servicePort === undefined) return [];
+
   const protocol = servicePort.protocol ?? 'TCP';
   return (podsOf(view, service) ?? []).filter(isReady).flatMap((target) => {
     const number = targetPortOf(servicePort, target);
     if (number === undefined || target.metadata.uid === pod.metadata.uid) return [];
+
     const names = containerPorts(target, protocol).flatMap(({ name, containerPort }) =>
       containerPort === number ? (name ?? []) : [],
     );
     const port = { protocol, number, names };
     const from = peerOf(pod);
     const into = peerOf(target);
+
     const path = `from pod ${pod.metadata.name} to pod ${target.metadata.name} on ${protocol} port ${number}`;
     const rule = (direction: string, { labels, namespace }: Peer) =>
       `Add an ${direction} pods labelled ${labelsText(labels) || '(none)'} in namespace ${namespace} on port ${number}, the pod's port and not the Service's.`;

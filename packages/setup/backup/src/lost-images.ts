@@ -23,12 +23,14 @@ import { withTransit } from './room/transit.js';
 export async function restoreLostImages(plane: ControlPlane, sources: BackupSources, reporter: Reporter): Promise<void> {
   const lost = new Set<LoadedImage>();
   const warn = (error: unknown) => reporter.warn(`failed to restore loaded images: ${errorMessage(error)}`);
+
   try {
     const { images, unused } = await readImageCatalog(plane.client);
     const used = images.filter(({ name }) => !unused.includes(name));
     const stores = await readyImageStores(plane.client);
     for (const image of await unavailableImages(stores, used)) lost.add(image);
     if (lost.size === 0) return;
+
     // A namespace may have come from another cluster's backup. Images are matched by digest, so any backup will do.
     const { candidates } = await listBackups(plane, sources, reporter);
     for (const backup of candidates) {
@@ -36,12 +38,14 @@ export async function restoreLostImages(plane: ControlPlane, sources: BackupSour
         const blobs = (await backup.outline())?.manifest.blobs ?? [];
         const wanted = [...lost].filter(({ digest }) => blobs.includes(digest));
         if (wanted.length === 0) return;
+
         const source = reportBytes(backup.read(), `Reading backup ${backup.id}`, reporter);
         const contents = await readArchive(source, {
           directory,
           beforeWrite,
           select: (manifest) => sectionsOfImages(manifest, wanted),
         });
+
         for (const image of wanted) {
           const files = filesOfImage(blobFiles(contents, directory), image);
           if (files === undefined) continue;
@@ -56,9 +60,11 @@ export async function restoreLostImages(plane: ControlPlane, sources: BackupSour
       }).catch(warn);
       if (lost.size === 0) break;
     }
+
     await startWaitingPods(stores);
   } catch (error) {
     warn(error);
   }
+
   for (const { name } of lost) reporter.warn(`no ready node or readable backup provides image ${name}; load or push it again`);
 }

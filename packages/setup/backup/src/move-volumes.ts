@@ -30,18 +30,21 @@ export function volumeAccess(plane: ControlPlane, reporter: Reporter) {
   const { client, registry } = plane;
   /** The ID of each base that a node has got, by `NODE/VOLUME`. */
   const bases = new Map<string, string>();
+
   const discardBase = async (node: string, name: string): Promise<void> => {
     bases.delete(`${node}/${name}`);
     await client
       .request({ method: 'POST', path: kubeletPath(node, 'volumeBases', name, 'delete'), body: {} })
       .catch(ignoreNotFound);
   };
+
   /** An incremental copy only saves time, so its failure is a warning. */
   const warnOfFullCopy = async ({ volume, to, signal }: Copy, error: unknown): Promise<undefined> => {
     signal.throwIfAborted();
     reporter.warn(`the pods of ${volume.name} are down until all of it has been copied: ${errorMessage(error)}`);
     await Promise.allSettled([discardBase(to, volume.name)]);
   };
+
   return {
     client,
     discardBase,
@@ -53,6 +56,7 @@ export function volumeAccess(plane: ControlPlane, reporter: Reporter) {
       },
       inTransit: (): Promise<TransitDisk> => transitDisk(plane),
     },
+
     async precopy(volume: BackupVolume, from: string, to: string, signal: AbortSignal): Promise<void> {
       const copy = { volume, from, to, signal, part: { route: 'base', id: randomUUID() } } as const;
       try {
@@ -67,8 +71,10 @@ export function volumeAccess(plane: ControlPlane, reporter: Reporter) {
         await warnOfFullCopy(copy, error);
       }
     },
+
     present: (node: string, names: readonly string[]) => presentVolumes(client, node, names),
     discard: (node: string, name: string) => discardVolume(client, node, name),
+
     async copy(
       name: string,
       from: string,
@@ -81,6 +87,7 @@ export function volumeAccess(plane: ControlPlane, reporter: Reporter) {
       const id = bases.get(`${to}/${name}`);
       bases.delete(`${to}/${name}`);
       if (id === undefined) await discardBase(to, name); // A killed run may have left one.
+
       const incremental =
         id === undefined
           ? undefined
@@ -88,10 +95,12 @@ export function volumeAccess(plane: ControlPlane, reporter: Reporter) {
               warnOfFullCopy(copy, error),
             );
       const { path, changes } = incremental ?? (await copyVolume(plane, copy, reporter));
+
       for (const change of changes) reporter.warn(`volume ${name}: ${change}`);
       // The cast is safe, because both functions keep the identity in the metadata.
       return (volume) => withChanges(placedVolume(volume, target, path), changes) as Volume;
     },
+
     /** Writes to the store, because the API rejects changes to a PersistentVolume's path and node affinity. */
     update: (names: readonly string[], change: (volumes: readonly Volume[]) => readonly Volume[]): Promise<void> =>
       registry.updateAll<Volume>(
@@ -146,6 +155,7 @@ interface Copy {
 function copyVolume(plane: ControlPlane, { volume, from, to, part, signal, confirmLock }: Copy, reporter: Reporter) {
   const { client } = plane;
   const { name } = volume;
+
   return withTransit(plane, async (directory, beforeWrite) => {
     const file = join(directory, 'volume.tar');
     const hash = createHash('sha256');
@@ -162,12 +172,14 @@ function copyVolume(plane: ControlPlane, { volume, from, to, part, signal, confi
       await writeFile(file, hashed(chunks), { mode: 0o600 });
       return { bytes, sha256: hash.copy().digest('hex') };
     };
+
     const group = { node: from, volumes: [{ ...volume, node: from, section: name }] };
     const download = { client, archive: { add }, activity: () => bytes, reporter, part, signal };
     for (const { kind, message } of await downloadVolumes(group, download)) {
       if (kind !== 'warning') throw new Error(message.replace(/^volume \S+ is missing: /, ''));
       reporter.warn(message);
     }
+
     // The rest of an incremental copy begins with a list of links, not with a tar header.
     const size = part?.route === 'rest' ? { bytes, files: 0 } : await extractedSize(file);
     const existing = part?.route === 'base' ? undefined : 'replace';

@@ -163,6 +163,7 @@ async function drive(
   const say = (line: string) => context.print(`${prefixOf(name)} ${line}`);
   const warned = new Set<string>();
   let step: PlannedStep | undefined;
+
   const observe = async () => {
     const { steps, warnings = [], notes = [] } = accepted(await unlessAborted(next(), signal));
     for (const warning of warnings) {
@@ -170,15 +171,18 @@ async function drive(
       warned.add(warning);
       say(`Warning: ${warning}`);
     }
+
     const [first] = steps;
     const isSame = first !== undefined && first.id === step?.id && first.title === step.title;
     if (first === undefined) await journal.remove(name);
     else await journal.write(isSame ? undefined : { name, command, step: first.id, title: first.title, subject: subject?.parts });
+
     if (first === undefined) notes.forEach(say);
     else if (!isSame && !isQuiet) say(first.title);
     step = first;
     return isSame;
   };
+
   await poll(context, stepWaitMs, async () => void (await observe()));
   while (step !== undefined) {
     let isFresh = true;
@@ -186,9 +190,11 @@ async function drive(
     await poll(context, step.withinMs ?? stepWaitMs, async () => {
       if (!isFresh && !(await observe())) return undefined;
       isFresh = false;
+
       signal.throwIfAborted();
       const outcome = await step?.run(signal, () => journal.write());
       if (outcome !== undefined) return outcome;
+
       // This has its own deadline. A long copy has used up the step's, and one failed request would then undo it.
       let isSame = false;
       await poll(context, stepWaitMs, async () => {

@@ -108,12 +108,14 @@ export async function runDrill(
   const index = randomInt(random, 0, cluster.machines.length);
   const { name: nodeName, runtime } = defined(cluster.machines[index], 'the index is in range');
   const pods = cluster.admin.resource(resourceTypes.pods);
+
   let uid = '';
   const evicted = new Set<string>();
   cluster.objects.listeners.push((kind, _before, after) => {
     // The cast is safe, because the kind is checked.
     if (kind === 'Pod' && (after as Pod | undefined)?.status?.reason === 'Evicted') evicted.add(after?.metadata.name ?? '');
   });
+
   trace.add('fault', `drill on ${nodeName}: ${invariant}`);
   // A failed request is an unhandled rejection, which the simulation reports.
   const hasHeld = await drill({
@@ -141,5 +143,6 @@ export async function runDrill(
       return condition();
     },
   });
+
   if (!hasHeld) trace.violated(invariant, `pod ${name} on ${nodeName}`);
 }

@@ -24,29 +24,34 @@ export function outages({ queue, random, trace, plan }: World, cluster: SimClust
     plan.quietAtMs = Math.max(plan.quietAtMs, queue.nowMs + durationMs);
     queue.after(durationMs, end);
   };
+
   const crash = (victim: SimProcess) => {
     note('crash', victim.name);
     victim.kill();
     endLater(() => victim.start());
   };
+
   const pause = () => {
     const victim = pick(random, cluster.processes);
     note('pause', victim.name);
     victim.pause();
     endLater(() => victim.start());
   };
+
   const partition = () => {
     const { name } = pick(random, [...cluster.controlPlane, ...cluster.kubelets]);
     note('partition', name);
     cluster.network.partition(name);
     endLater(() => cluster.network.heal(name));
   };
+
   const loseHost = () => {
     const { name } = pick(random, cluster.machines);
     note('lost host', name);
     cluster.isolate(name);
     endLater(() => cluster.reconnect(name), hostLossMs);
   };
+
   const reboot = () => {
     const index = randomInt(random, 0, cluster.machines.length);
     const kubelet = cluster.kubelets[index];
@@ -55,6 +60,7 @@ export function outages({ queue, random, trace, plan }: World, cluster: SimClust
     crash(kubelet);
     cluster.machines[index]?.runtime.reboot();
   };
+
   const loseNetwork = () => {
     const { name, runtime } = pick(random, cluster.machines);
     note('pod network outage', name);
@@ -63,16 +69,19 @@ export function outages({ queue, random, trace, plan }: World, cluster: SimClust
       runtime.lacksNetworkPlugin = false;
     });
   };
+
   const compact = () => {
     note('compaction', 'store');
     // Ignore compaction errors, because the API server may have compacted this revision already.
     void cluster.store.status().then(({ revision }) => cluster.store.compact(revision).catch(() => {}));
   };
+
   const harmContainer = () => {
     const { runtime } = pick(random, cluster.machines);
     const running = [...runtime.state.containers.values()].filter(({ state }) => state === 'CONTAINER_RUNNING');
     if (running.length === 0) return;
     const { id, podUid, name } = pick(random, running);
+
     const pod = cluster.objects.list(resourceTypes.pods).find(({ metadata }) => metadata.uid === podUid);
     const isProbed = pod?.spec.containers.some((container) => container.name === name && container.livenessProbe !== undefined);
     const turnsUnhealthy = isProbed === true && random.next() < 0.7;
@@ -80,6 +89,7 @@ export function outages({ queue, random, trace, plan }: World, cluster: SimClust
     if (turnsUnhealthy) runtime.unhealthy.add(id);
     else runtime.exit(id, 1);
   };
+
   const optional = [
     () => crash(pick(random, cluster.apiServers)),
     () => crash(pick(random, cluster.controlPlane)),

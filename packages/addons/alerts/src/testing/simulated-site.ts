@@ -65,9 +65,11 @@ export class SimulatedSite {
     const client = api.client();
     const stopping = new AbortController();
     this.running.set(host, stopping);
+
     const isOut = () => !this.hasQuorum || this.isolated.has(host) || stopping.signal.aborted;
     const failing = api.client();
     failing.request = () => Promise.reject(new Error('etcdserver: no leader'));
+
     const deps: Parameters<typeof runNotifier>[0] = {
       host,
       servers: [`https://${host}`],
@@ -92,6 +94,7 @@ export class SimulatedSite {
         return this.#receive(host, call);
       },
     };
+
     void runNotifier(deps, stopping.signal).then(() => this.running.get(host) === stopping && this.running.delete(host));
   }
 

@@ -42,6 +42,7 @@ export function backupProblems(view: View): readonly Finding[] {
 function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
   const schedule = backupScheduleOf(status);
   if (schedule === undefined) return [];
+
   const { host, lastComplete, runningOn } = schedule;
   const { name, annotations = {} } = status.metadata;
   const findings: Finding[] = [];
@@ -49,11 +50,13 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
     findings.push(
       finding(status, { reason, cause, evidence: [...evidence, `Last complete backup: ${lastComplete ?? 'none'}`], fix }),
     );
+
   // A hook's output can have several lines, so it cannot be told from the errors that follow.
   const read = (key: 'lastError' | 'partial') =>
     view.hidesOutput
       ? annotations[backupAnnotations[key]]?.replace(/(-hook of pod [^:]*):.*/s, '$1')
       : annotations[backupAnnotations[key]];
+
   const error = read('lastError');
   if (error !== undefined) {
     const fix = 'Correct the error. A failed backup is retried within an hour, or immediately when you set the schedule again.';
@@ -65,17 +68,20 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
         : `The backup on ${runningOn} has not finished. Check the link to the repository, "restic list locks", and the pods' hooks.`;
     report('BackupOverdue', `The scheduled backup on ${host} is overdue`, [], fix);
   }
+
   const errors = read('partial')?.split('\n');
   if (errors !== undefined) {
     const fix = 'Everything else was saved. Correct these errors; to back up immediately, set the schedule again.';
     report('BackupPartial', `The last scheduled backup of ${host} is partial`, errors, fix);
   }
+
   const pauses = annotations[backupAnnotations.longPause]?.split('\n');
   if (pauses !== undefined) {
     const fix =
       "A short pause needs room for a copy of the pod's volumes on its node. Free space there, or give the pod a backup hook.";
     report('BackupPausedLong', `The last scheduled backup of ${host} paused pods for long`, pauses, fix);
   }
+
   return findings;
 }
 

@@ -39,6 +39,7 @@ export function dnsProblems(view: View): readonly Finding[] {
       }),
     ];
   }
+
   const { name } = service.metadata;
   if (readyAddresses(view, namespace, name)?.length !== 0) return rejectedSnippets(view);
   const isBuiltIn = Object.keys(service.spec.selector ?? {}).length === 0;

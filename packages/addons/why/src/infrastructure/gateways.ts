@@ -12,11 +12,13 @@ export function gatewayProblems(view: View): readonly Finding[] {
   );
   const slice = labelled.length > 0 && view.get(resourceTypes.endpointSlices, namespace, 'gateway');
   if (!slice) return [];
+
   const isFixed = view.get(resourceTypes.namespaces, undefined, namespace)?.metadata.annotations?.[legacyAnnotation] === 'true';
   return labelled.flatMap((node) => {
     const { name } = node.metadata;
     // The node's own finding explains this.
     if (conditionOf(node, 'Ready', 'Unknown') !== undefined) return [];
+
     const endpoint = slice.endpoints?.find(({ nodeName }) => nodeName === name);
     if (endpoint?.conditions?.ready === true || failingProcesses(node).some(({ component }) => component === 'gateway'))
       return [];
@@ -27,6 +29,7 @@ export function gatewayProblems(view: View): readonly Finding[] {
         fix: 'Check its process on that node, and that the control planes can reach port 10252.',
         command: 'flotilla status',
       });
+
     const advice = isFixed
       ? {
           fix: 'This upgraded cluster keeps its gateways in place. Opt in to giving TLS Secrets to the labelled nodes.',

@@ -91,6 +91,7 @@ export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] 
   const { name } = node.metadata;
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
   if (ready?.status === 'True' && !hasMissedHeartbeats(view, node)) return [];
+
   const isSilent = ready?.status !== 'False';
   const claims = volumesOn(view, node).flatMap(({ spec }) =>
     spec?.claimRef ? `${spec.claimRef.namespace}/${spec.claimRef.name}` : [],
@@ -99,6 +100,7 @@ export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] 
   const next = mayBeOnMachines(view)
     ? `If it is gone for good, run "flotilla replace ${name}"${restore}.`
     : startHostAdvice(view);
+
   return [
     finding(node, {
       reason: isSilent ? 'NodeUnreachable' : 'NodeNotReady',

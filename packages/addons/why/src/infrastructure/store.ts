@@ -82,16 +82,19 @@ function voterProblems(view: View): readonly Finding[] {
   const learners = learnersOf(view);
   const probed = membersOf(view).filter((member) => !learners.some(({ address }) => address === member.address));
   if (probed.length < 2) return [];
+
   // If every probe failed although the API works, they timed out on a busy host and prove nothing.
   const isInconclusive = probed.every(({ error }) => error !== undefined);
   const members = isInconclusive ? probed.map((member) => ({ ...member, error: undefined })) : probed;
   const apiServers = readyAddresses(view, 'default', 'kubernetes') ?? [];
   const isStacked = apiServers.length > 0 && apiServers.every((server) => members.some(({ address }) => address === server));
+
   return members.flatMap(({ status, name, title, address, error }) => {
     // Each API server numbers the ComponentStatuses in its own order.
     const report = (parts: Parameters<typeof finding>[1]) => ({ ...finding(status, { ...parts, scope: title }), host: name });
     const lacksApiServer = isStacked && !apiServers.includes(address);
     if (error === undefined && !lacksApiServer) return [];
+
     const apiCost = apiServers.length === 1 ? ` If ${apiServers[0]} is lost too, the API stops.` : '';
     const apiTally = lacksApiServer ? `${apiServers.length} of ${members.length} API servers are ready.${apiCost}` : undefined;
     if (error === undefined) {
@@ -99,6 +102,7 @@ function voterProblems(view: View): readonly Finding[] {
       const fix = 'Start it, or check its log on that host.';
       return report({ reason: 'ApiServerDown', cause, evidence: [apiTally], fix, command: 'flotilla status' });
     }
+
     const next = mayBeOnMachines(view)
       ? 'If the member keeps exiting, run "flotilla rejoin" there. If it is gone for good, remove it with "flotilla replace", and join another.'
       : `${startHostAdvice(view)} If the member keeps exiting, run "flotilla rejoin ${name}" there.`;

@@ -53,8 +53,10 @@ export function strandedVolumes(view: View, pod: Persisted<Pod>): readonly Findi
 function stranded(view: View, volume: Volume): readonly Finding[] {
   const restoring = pendingRestore(volume);
   if (restoring.length > 0) return restoring;
+
   const nodes = volume.spec?.nodeAffinity?.required && view.list(resourceTypes.nodes)?.filter((node) => canReach(node, volume));
   if (nodes === undefined || nodes.some((node) => isReady(node) && node.spec?.unschedulable !== true)) return [];
+
   const { name, annotations } = volume.metadata;
   const pinned = 'Its pod can run nowhere else.';
   const drained = nodes.find(isReady);
@@ -62,6 +64,7 @@ function stranded(view: View, volume: Volume): readonly Finding[] {
     const cause = `Volume ${name} is on node ${drained.metadata.name}, which is drained or cordoned`;
     return [finding(volume, { reason: 'VolumeOnDrainedNode', cause, evidence: [pinned], ...cordonAdvice(drained) })];
   }
+
   const names = nodes.map(({ metadata }) => metadata.name);
   const { evidence, steps, command } = restoreAdvice(view, volume);
   const replace = mayBeOnMachines(view) ? replaceAdvice(volume, names[0]) : undefined;

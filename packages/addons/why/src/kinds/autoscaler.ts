@@ -20,6 +20,7 @@ export function analyseAutoscaler(view: View, { metadata }: Persisted): Analysis
 function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
   const { metadata, spec } = autoscaler;
   if (spec === undefined) return [];
+
   const title = `HorizontalPodAutoscaler ${metadata.name}`;
   const { kind, name, apiVersion } = spec.scaleTargetRef;
   const { deployments, statefulSets, replicaSets, replicationControllers } = resourceTypes;
@@ -27,6 +28,7 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
   // The cast is safe, because all of these kinds have replicas and a pod template.
   const type = types.find((candidate) => candidate.kind === kind) as ResourceType<ReplicatedWorkload> | undefined;
   const target = type && view.get(type, metadata.namespace, name);
+
   if (type !== undefined && target === null) {
     const cause = `${kind} "${name}", the target of ${title}, does not exist${didYouMean(name, namesOf(view, type, metadata.namespace))}`;
     return [
@@ -38,6 +40,7 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
       }),
     ];
   }
+
   if (target?.spec?.replicas === 0 && spec.minReplicas !== 0) return [];
   for (const { resource } of spec.metrics ?? []) {
     const pod = target?.spec?.template?.spec;
@@ -57,6 +60,7 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
       }),
     ];
   }
+
   const failure = conditionOf(autoscaler, 'AbleToScale', 'False') ?? conditionOf(autoscaler, 'ScalingActive', 'False');
   if (failure !== undefined && failure.reason !== 'ScalingDisabled') {
     const fix = "Check scaleTargetRef, and that the metrics API reports this metric for the target's pods.";
@@ -69,6 +73,7 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
       }),
     ];
   }
+
   if (conditionOf(autoscaler, 'ScalingLimited', 'True')?.reason !== 'TooManyReplicas') return [];
   const cause = `${title} needs more than its maxReplicas of ${spec.maxReplicas}`;
   const command = patchCommand(autoscaler, { spec: { maxReplicas: 2 * spec.maxReplicas } });

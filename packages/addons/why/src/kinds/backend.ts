@@ -39,10 +39,12 @@ export function followBackend(view: View, from: Persisted, { namespace, name, po
       }),
     ];
   }
+
   const servicePort = servicePortOf(service, port);
   if (servicePort !== undefined) return attributeTo(from, backendProblems(view, service, [servicePort]));
   if (service.spec.type === 'ExternalName' || service.spec.clusterIP === 'None')
     return attributeTo(from, backendProblems(view, service, []));
+
   const ports = (service.spec.ports ?? []).map((candidate) =>
     candidate.name ? `${candidate.port} (${candidate.name})` : candidate.port,
   );

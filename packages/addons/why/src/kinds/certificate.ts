@@ -37,6 +37,7 @@ export function certificateProblems(view: View, object: Persisted, secretName: s
   const record = view
     .list(resourceTypes.configMaps, namespace)
     ?.find(({ metadata }) => metadata.annotations?.[acmeAnnotations.secret] === secretName);
+
   const cause = `The certificate in Secret "${secretName}" has not been ${notAfter === undefined ? 'issued' : 'renewed'}`;
   const common = { reason: 'CertificateNotIssued', cause, root: refInSameNamespace(object, 'Secret', secretName) };
   if (record === undefined) {
@@ -44,11 +45,13 @@ export function certificateProblems(view: View, object: Persisted, secretName: s
     if (!message?.includes(`Secret ${secretName}:`)) return secret === null ? awaitedCertificate(view, object, secretName) : [];
     return [finding(object, { ...common, evidence: [message], fix: 'Correct the error, or create the Secret yourself.' })];
   }
+
   const read = (key: keyof typeof acmeAnnotations) => record.metadata.annotations?.[acmeAnnotations[key]];
   const reason = read('reason') ?? '';
   const fix = (Object.hasOwn(fixes, reason) && fixes[reason]) || 'Correct the error.';
   const isExpired = secondsSince(view, notAfter) > 0;
   if (isFirstAttempt(record.metadata.annotations) && notAfter !== undefined && !isExpired) return [];
+
   return [
     finding(object, {
       ...common,

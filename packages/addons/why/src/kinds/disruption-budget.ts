@@ -15,11 +15,13 @@ export function analyseDisruptionBudget(view: View, budget: Persisted<PodDisrupt
   const { metadata, spec, status } = budget;
   const title = `PodDisruptionBudget ${metadata.name}`;
   const summary = `${title} allows ${count(status?.disruptionsAllowed ?? 0, 'disruption')}.`;
+
   const pods = view
     .list(resourceTypes.pods, metadata.namespace)
     ?.filter((pod) => !podIsTerminal(pod) && matchesLabelSelector(spec?.selector, pod.metadata.labels));
   if (pods === undefined || status?.observedGeneration === undefined || status.disruptionsAllowed > 0)
     return { summary, findings: [] };
+
   if (pods.length === 0) {
     const cause = `${title} protects nothing: no pod matches its selector ${labelSelectorText(spec?.selector ?? {})}`;
     const command = kubectl(metadata.namespace, 'get', 'pods', flag('--show-labels'));
@@ -36,6 +38,7 @@ export function analyseDisruptionBudget(view: View, budget: Persisted<PodDisrupt
       ],
     };
   }
+
   if (status.desiredHealthy < status.expectedPods)
     return {
       summary,
@@ -44,6 +47,7 @@ export function analyseDisruptionBudget(view: View, budget: Persisted<PodDisrupt
         pods.flatMap((pod) => analysePod(view, pod).findings),
       ),
     };
+
   const rule =
     spec?.minAvailable === undefined ? `maxUnavailable is ${spec?.maxUnavailable}` : `minAvailable is ${spec.minAvailable}`;
   const isDraining = pods.some((pod) => view.get(resourceTypes.nodes, undefined, pod.spec.nodeName ?? '')?.spec?.unschedulable);

@@ -60,6 +60,7 @@ export function analyseGatewayObject(view: View, object: Persisted<GatewayObject
       .map(({ type, reason = type, message }) =>
         finding(object, { reason, cause: `${what} does not work (${reason}): ${message}`, fix: fixFor(reason) }),
       );
+
   const { listeners = [], ancestors = [], ...own } = object.status ?? {};
   const parts = [
     ...listeners.flatMap((listener) => {
@@ -72,9 +73,11 @@ export function analyseGatewayObject(view: View, object: Persisted<GatewayObject
     }),
     ...ancestors.flatMap((ancestor) => failures(subject, ancestor)),
   ];
+
   const ofObject = failures(subject, own, ['Accepted', 'ResolvedRefs', 'Programmed']).filter(
     ({ reason }) => parts.length === 0 || !summaryReasons.includes(reason),
   );
+
   const findings = parts.some(isProblem) ? parts : [...ofObject, ...parts];
   const all = [...listenerCertificateProblems(view, object), ...findings];
   return {

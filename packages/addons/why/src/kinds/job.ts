@@ -25,9 +25,11 @@ function suspended(object: Persisted): Finding {
 export function analyseJob(view: View, job: Persisted<Job>): Analysis {
   const { metadata, spec, status } = job;
   if (conditionOf(job, 'Complete', 'True')) return { summary: `Job ${metadata.name} is complete.`, findings: [] };
+
   const failed = conditionOf(job, 'Failed', 'True') ?? conditionOf(job, 'FailureTarget', 'True');
   const pods = `${status?.active ?? 0} active, ${status?.succeeded ?? 0} succeeded, ${status?.failed ?? 0} failed`;
   const summary = `Job ${metadata.name} ${failed ? `has failed (${failed.reason})` : 'is not complete'}; pods: ${pods}.`;
+
   if (failed?.reason === 'DeadlineExceeded') {
     const cause = `Job ${metadata.name} exceeded its activeDeadlineSeconds of ${spec?.activeDeadlineSeconds}`;
     return {
@@ -36,6 +38,7 @@ export function analyseJob(view: View, job: Persisted<Job>): Analysis {
     };
   }
   if (spec?.suspend === true && failed === undefined) return { summary, findings: [suspended(job)] };
+
   const own = newestFirst(ownedBy(view, resourceTypes.pods, job));
   // A failed attempt no longer matters once a later one has succeeded, or keeps running.
   const [latest] = own;
@@ -45,6 +48,7 @@ export function analyseJob(view: View, job: Persisted<Job>): Analysis {
     ...own.filter((pod) => !podIsTerminal(pod)),
     ...own.filter((pod) => !hasRecovered && pod.status?.phase === 'Failed').slice(0, 1),
   ];
+
   const findings = [
     ...excuseQueue(view, job, rejectionOf(view, job)),
     ...attributeTo(
@@ -52,12 +56,14 @@ export function analyseJob(view: View, job: Persisted<Job>): Analysis {
       relevant.flatMap((pod) => analysePod(view, pod).findings),
     ),
   ];
+
   if (!findings.some(isProblem) && failed !== undefined) {
     const fix = 'Its pods are gone. Use restartPolicy: Never to keep failed pods and their logs, and run it again.';
     findings.push(
       finding(job, { reason: failed.reason ?? 'JobFailed', cause: `Job ${metadata.name} has failed: ${failed.message}`, fix }),
     );
   }
+
   return { summary, findings };
 }
 

@@ -110,6 +110,7 @@ function withoutIpv6(service: Persisted<Service>, pods: readonly Persisted<Pod>[
 function noPods(view: View, service: Persisted<Service>): readonly Finding[] {
   const { name, namespace } = service.metadata;
   const selector = service.spec.selector ?? {};
+
   const workload = [
     ...(view.list(resourceTypes.deployments, namespace) ?? []),
     ...(view.list(resourceTypes.statefulSets, namespace) ?? []),
@@ -126,6 +127,7 @@ function noPods(view: View, service: Persisted<Service>): readonly Finding[] {
       workload.kind === 'Deployment' ? view.get(resourceTypes.deployments, namespace, workload.metadata.name) : undefined;
     return attributeTo(service, (deployment ? analyseDeployment(view, deployment) : analyseReplicated(view, workload)).findings);
   }
+
   // These have no pods at times, and their own analysers know whether they should.
   const templates = [
     ...(view.list(resourceTypes.daemonSets, namespace) ?? []).map(({ spec }) => spec?.template),
@@ -133,6 +135,7 @@ function noPods(view: View, service: Persisted<Service>): readonly Finding[] {
     ...(view.list(resourceTypes.cronJobs, namespace) ?? []).map(({ spec }) => spec?.jobTemplate.spec?.template),
   ];
   if (templates.some((template) => matchesLabelSelector({ matchLabels: selector }, template?.metadata?.labels))) return [];
+
   const near = nearestPod(selector, view.list(resourceTypes.pods, namespace) ?? []);
   return [
     finding(service, {

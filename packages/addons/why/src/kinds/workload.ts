@@ -94,12 +94,14 @@ export function analyseDeployment(view: View, deployment: Persisted<Deployment>)
       sets.flatMap((set) => set.findings),
     ),
   ];
+
   if (spec?.paused === true && (status?.updatedReplicas ?? 0) < wanted) {
     const cause = `Deployment ${metadata.name} is paused, so its pod template is not rolled out`;
     findings.unshift(
       finding(deployment, { reason: 'Paused', cause, fix: 'Resume it.', command: kubectlOn(deployment, 'rollout resume') }),
     );
   }
+
   const stalled = conditionOf(deployment, 'Progressing', 'False');
   if (!findings.some(isProblem) && wanted > 0 && stalled !== undefined) {
     const cause = `The rollout of Deployment ${metadata.name} has stalled: ${stalled.message}`;
@@ -108,10 +110,12 @@ export function analyseDeployment(view: View, deployment: Persisted<Deployment>)
       finding(deployment, { reason: stalled.reason ?? 'Stalled', cause, fix: 'Check the new pods, or roll back.', command }),
     );
   }
+
   if (!findings.some(isProblem) && view.list(resourceTypes.replicaSets, metadata.namespace) !== undefined) {
     const pods = sets.flatMap(({ owned }) => owned);
     findings.push(...unexplainedShortage(view, deployment, pods, wanted));
   }
+
   return {
     summary: summaryOf(
       deployment,

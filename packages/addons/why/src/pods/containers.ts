@@ -33,15 +33,19 @@ interface Subject {
 export function containerProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const { initContainers = [], containers, restartPolicy = 'Always' } = pod.spec;
   const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
+
   return [...initContainers, ...containers].flatMap((container) => {
     const status = statuses.find(({ name }) => name === container.name);
     if (status === undefined) return [];
+
     const waiting = status.state?.waiting;
     if (waiting !== undefined && imageReasons.includes(waiting.reason ?? '')) return imageProblem(view, pod, container, waiting);
+
     const isInit = initContainers.includes(container);
     const isSidecar = isInit && container.restartPolicy === 'Always';
     // A sidecar of a failed pod was stopped with the pod, so it is not the cause.
     if (isSidecar && pod.status?.phase === 'Failed') return [];
+
     const title = `${isInit ? 'Init container' : 'Container'} ${container.name} of pod ${pod.metadata.name}`;
     const subject = {
       view,
@@ -51,6 +55,7 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
       title,
       mayFinish: isInit ? !isSidecar : (container.restartPolicy ?? restartPolicy) !== 'Always',
     };
+
     const cause =
       deviceProblem(pod, status, title) ??
       notCreated(subject) ??

@@ -28,11 +28,13 @@ export function imageProblem(
     scope: workloadScope(view, pod, name),
   };
   const setImage = workload.kind === 'Job' ? undefined : kubectlOn(workload, 'set image', `${name}=IMAGE`);
+
   if (reason === 'InvalidImageName') {
     const evidence = [...common.evidence, message];
     const fix = 'Use the form registry/name:tag, with the name in lower case.';
     return finding(pod, { ...common, evidence, reason, cause: `"${image}" is not a valid image name`, fix, command: setImage });
   }
+
   const copies = imageCopies(view, pod, image);
   const { similar } = copies;
   const ofCopies =
@@ -42,6 +44,7 @@ export function imageProblem(
           fix: `If you mean ${similar}, use that name. Otherwise load or push the image as ${image}.`,
           command: workload.kind === 'Job' ? undefined : kubectlOn(workload, 'set image', `${name}=${similar}`),
         };
+
   if (reason === 'ErrImageNeverPull') {
     const cause = `Image "${image}" is not on node ${pod.spec.nodeName}, and imagePullPolicy is Never`;
     return finding(pod, {
@@ -54,12 +57,14 @@ export function imageProblem(
       ...ofCopies,
     });
   }
+
   // Fall back to the pod's events, because during ImagePullBackOff some kubelets omit the pull error from the container status.
   const error =
     reason === 'ErrImagePull' || message.includes('ErrImagePull: ')
       ? message.replace(/^.*?ErrImagePull: /, '')
       : (eventsOf(view, pod).find((event) => event.message?.startsWith('Failed to pull image'))?.message ?? message);
   const detail = error.replace(/^(failed to [a-z ]+( "[^"]*")?: )+/i, '');
+
   const node = view.get(resourceTypes.nodes, undefined, pod.spec.nodeName ?? '');
   const loaded = (node?.status?.images ?? []).flatMap(({ names = [] }) => names.map(shortName));
   if (imagePullPolicy === 'Always' && loaded.includes(shortName(image))) {
@@ -74,6 +79,7 @@ export function imageProblem(
       command: isPatchable ? workloadCommand(view, pod, 'patch', flag('-p', JSON.stringify(template))) : undefined,
     });
   }
+
   const absent = (pod.spec.imagePullSecrets ?? []).filter(
     (secret) => view.get(resourceTypes.secrets, namespace, secret.name ?? '') === null,
   );

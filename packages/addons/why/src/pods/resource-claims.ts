@@ -32,6 +32,7 @@ export function hasDeviceClass(view: View, resource: string): boolean {
 export function allocationProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const missing = missingClaims(view, pod);
   if (missing.length > 0) return missing;
+
   const claims = claimsOf(view, pod);
   const unallocated = claims.filter(({ status }) => status?.allocation === undefined);
   const known = [
@@ -39,10 +40,12 @@ export function allocationProblems(view: View, pod: Persisted<Pod>): readonly Fi
     ...claims.flatMap((claim) => unattached(pod, claim)),
   ];
   if (known.length > 0) return known;
+
   const resources = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].flatMap((container) =>
     Object.keys(container.resources?.requests ?? {}),
   );
   if (unallocated.length === 0 && !resources.some((name) => hasDeviceClass(view, name))) return [];
+
   const isSelected = ({ metadata }: Node) =>
     Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => metadata.labels?.[key] === value);
   const nodes = view.list(resourceTypes.nodes)?.filter(isSelected);
@@ -53,6 +56,7 @@ export function allocationProblems(view: View, pod: Persisted<Pod>): readonly Fi
   ];
   const diagnose = view.deviceDiagnosis?.();
   if (!nodes?.length || !classes || !slices || !all || !diagnose) return [];
+
   const problems = diagnose(pod, unallocated, { nodes, classes, slices, claims: all });
   // A selector that fails on one node keeps the pod off all nodes.
   const failures = problems.filter(({ kind }) => kind === 'selector');
@@ -64,17 +68,21 @@ export function allocationProblems(view: View, pod: Persisted<Pod>): readonly Fi
 export function preparationProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const { metadata, spec, status } = pod;
   if (spec.resourceClaims === undefined && status?.extendedResourceClaimStatus === undefined) return [];
+
   const checkDriver = `Check the DRA driver's pod on ${spec.nodeName}.`;
   const report = (reason: string, cause: string, fix: string) => [
     finding(pod, { reason, cause, fix, scope: workloadScope(view, pod) }),
   ];
+
   const isRunning = status?.containerStatuses?.some(({ state }) => state?.running !== undefined) === true;
   const unprepare = lastWarning(view, pod, /^FailedKillPod$/)?.message?.match(/NodeUnprepareResources.*/s)?.[0];
   if (unprepare !== undefined && !isRunning)
     return report('FailedUnprepareDynamicResources', `Pod ${metadata.name} cannot finish: ${unprepare}`, checkDriver);
   if (isRunning || metadata.deletionTimestamp !== undefined) return [];
+
   const missing = missingClaims(view, pod);
   if (missing.length > 0) return missing;
+
   const unallocated = claimsOf(view, pod).find((claim) => claim.status?.allocation === undefined && !isReservedFor(claim, pod));
   if (unallocated !== undefined) {
     const cause = `Pod ${metadata.name} has a node, but its ResourceClaim ${unallocated.metadata.name} is not allocated`;
@@ -84,6 +92,7 @@ export function preparationProblems(view: View, pod: Persisted<Pod>): readonly F
       'Only the scheduler allocates devices. Recreate the pod with a nodeSelector instead of nodeName.',
     );
   }
+
   const hasSandbox = status?.conditions?.some(
     ({ type, status: value }) => type === 'PodReadyToStartContainers' && value === 'True',
   );
@@ -107,6 +116,7 @@ function missingClaims(view: View, pod: Persisted<Pod>): readonly Finding[] {
       fix: `Create the ${type.kind}, or correct its name in the pod spec.`,
       root: refInSameNamespace(pod, type.kind, name, apiVersion),
     });
+
   return podClaimsOf(pod).flatMap(({ name, template }) => {
     const claim = name === undefined ? null : view.get(resourceTypes.resourceClaims, namespace, name);
     if (claim?.metadata.deletionTimestamp !== undefined && !isReservedFor(claim, pod)) {
@@ -119,9 +129,11 @@ function missingClaims(view: View, pod: Persisted<Pod>): readonly Finding[] {
       });
     }
     if (claim !== null) return [];
+
     if (template === undefined) return absent(resourceTypes.resourceClaims, name ?? '');
     if (view.get(resourceTypes.resourceClaimTemplates, namespace, template) === null)
       return absent(resourceTypes.resourceClaimTemplates, template);
+
     const { reason = '', message } = lastWarning(view, pod, /^FailedResourceClaimCreation$/) ?? {};
     if (message === undefined) return [];
     const cause = `The ResourceClaim of pod ${podName} cannot be created: ${message}`;

@@ -41,8 +41,10 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
     });
   });
   if (claims.length > 0) return claims;
+
   const devices = allocationProblems(view, pod);
   if (devices.length > 0) return devices;
+
   const report = (cause: Cause | undefined) =>
     cause === undefined ? [] : [finding(pod, { ...cause, scope: workloadScope(view, pod) })];
   const message = conditionOf(pod, 'PodScheduled', 'False')?.message;
@@ -52,8 +54,10 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
     const fix = "Repair the extender, or remove it from the scheduler's --config.";
     return report({ reason: 'ExtenderFailed', cause, evidence: [`Scheduler: ${message}`], fix });
   }
+
   const stranded = strandedVolumes(view, pod);
   if (stranded.length > 0) return stranded;
+
   const nodes = view.list(resourceTypes.nodes) ?? [];
   const selected = nodes.filter(({ metadata }) =>
     Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => metadata.labels?.[key] === value),
@@ -63,13 +67,16 @@ export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Fi
   const candidates = selected.filter(
     (node) => volumes.every((volume) => canReach(node, volume)) && (terms?.some((term) => matchesTerm(term, node)) ?? true),
   );
+
   const own = nodes.length > 0 && selected.length === 0 ? noSelectedNode(pod, nodes) : tooLarge(view, pod, selected);
   if (own !== undefined) return report({ ...own, evidence: [...(own.evidence ?? []), `Scheduler: ${message}`] });
+
   // These would take the pod if they were healthy.
   const willing = candidates.filter((node) => obstaclesOn(node, pod).every(isConditionTaint));
   const isUsable = (node: Node) => isReady(node) && node.spec?.unschedulable !== true && obstaclesOn(node, pod).length === 0;
   const ailments = willing.some(isUsable) ? [] : willing.flatMap((node) => analyseNode(view, node).findings);
   if (ailments.length > 0) return attributeTo(pod, ailments);
+
   const isPinned = volumes.some(({ spec }) => spec?.local !== undefined);
   return report(rejected(pod, { candidates, hasWilling: willing.length > 0, isPinned }, message));
 }

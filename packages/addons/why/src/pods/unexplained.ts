@@ -55,6 +55,7 @@ export function unexplainedShortage(
   if (live.length >= wanted || view.list(resourceTypes.pods, metadata.namespace) === undefined) return [];
   // A StatefulSet waits for an unready pod before it creates the next, and that pod is judged by itself.
   if (kind === 'StatefulSet' && live.some((pod) => conditionOf(pod, 'Ready', 'False'))) return [];
+
   // No field says since when a pod is missing, but its loss changes the workload's status.
   const changes = [
     metadata.creationTimestamp,
@@ -67,6 +68,7 @@ export function unexplainedShortage(
   ];
   const patienceSeconds = settlingSeconds + (spec?.minReadySeconds ?? 0);
   if (metadata.deletionTimestamp !== undefined || changes.some((time) => isRecent(view, time, patienceSeconds))) return [];
+
   const terminating = pods.find((pod) => pod.metadata.deletionTimestamp !== undefined)?.metadata;
   return [
     finding(workload, {

@@ -32,6 +32,7 @@ export async function planImages(
   const catalog = await readImageCatalog(client);
   const images = catalog.images.filter(({ name }) => !catalog.unused.includes(name));
   if (images.length === 0) return [];
+
   const digests = [...new Set(images.flatMap(({ blobs }) => Object.keys(blobs)))];
   const failures: string[] = [];
   const holders = await Promise.all(
@@ -44,6 +45,7 @@ export async function planImages(
       return { store, sizes };
     }),
   );
+
   const planned = new Map<string, PlannedBlob>();
   for (const { name: image, blobs } of images) {
     const found = Object.entries(blobs).map(([digest, size]) => {

@@ -31,6 +31,7 @@ export async function downloadVolumes(group: CopyGroup, download: Download): Pro
   const reader = new ByteReader(responseTo(group, download), () => new Error('the connection was closed'));
   const notes: VolumeNote[] = [];
   let failure: string | undefined;
+
   async function* until(lastType: number): AsyncGenerator<Buffer> {
     try {
       if (failure === undefined) yield* dataUntil(reader, lastType, notes);
@@ -39,6 +40,7 @@ export async function downloadVolumes(group: CopyGroup, download: Download): Pro
       failure = errorMessage(error);
     }
   }
+
   const stopRenewing = keepRenewing(node, download);
   try {
     for (const volume of volumes) {
@@ -54,6 +56,7 @@ export async function downloadVolumes(group: CopyGroup, download: Download): Pro
     stopRenewing();
     await reader.close();
   }
+
   if (failure !== undefined) return volumes.map((volume) => missingVolume(volume, `the copy from ${node} failed: ${failure}`));
   return notes.map(({ volume: name, message, isError, isLongPause }) => {
     const volume = volumes.find((candidate) => candidate.name === name);

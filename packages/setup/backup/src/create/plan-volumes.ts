@@ -39,6 +39,7 @@ export async function planVolumes(
   const notes: BackupOmission[] = [];
   const claimsByUid = new Map(claims.map((claim) => [claim.metadata.uid, claim]));
   const usedOn = (volume: Volume) => usedClaims.get(volumeTitle(referenceTo(volume)));
+
   const byNode = new Map<string, Volume[]>();
   for (const volume of all.filter(holdsData)) {
     const claim = claimsByUid.get(volume.spec?.claimRef?.uid ?? '');
@@ -51,13 +52,16 @@ export async function planVolumes(
       const message = `claim ${volumeTitle(referenceTo(volume))}: ${backupAnnotations.replicated} must be "true" or "false"`;
       notes.push({ kind: 'warning', message });
     }
+
     const node = nodeOf(volume, nodes, usedOn(volume));
     if (typeof node !== 'string') notes.push(node);
     else byNode.set(node, [...(byNode.get(node) ?? []), volume]);
   }
+
   const plans = await Promise.all(
     [...byNode].map(async ([node, own]) => ({ node, own, plan: await askNode(client, node, own) })),
   );
+
   const groups: CopyGroup[] = [];
   let position = 0;
   for (const { node, own, plan } of plans) {
@@ -66,13 +70,16 @@ export async function planVolumes(
       notes.push(...references.map((volume) => missingVolume(volume, `node ${node} failed: ${plan}`)));
       continue;
     }
+
     for (const names of plan) {
       const volumes = references.filter(({ name }) => names.includes(name));
       groups.push({ node, volumes: volumes.map((volume) => ({ ...volume, node, section: sections.volume(position++) })) });
     }
+
     const others = own.filter(({ metadata }) => !plan.flat().includes(metadata.name));
     notes.push(...others.map((volume) => unplanned(volume, usedOn(volume) !== undefined)));
   }
+
   return { groups, notes };
 }
 

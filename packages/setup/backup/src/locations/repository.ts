@@ -71,6 +71,7 @@ export class Repository implements Destination {
     // A backup that was killed or cut off leaves a lock or an unfinished snapshot.
     const hasLocks = (await this.#run(['list', 'locks', '--no-lock'], { stallMs: resticStallMs.opening, signal })) !== '';
     if (hasLocks || this.#leftovers(await this.#listing(signal), clusterId).length > 0) await this.cleanUp(clusterId, signal);
+
     const common = ['backup', '--stdin', `--host=${clusterId}`, `--tag=${tags.runPrefix}${randomUUID()}`];
     const restic = await this.#whenUnlocked(async () => {
       const attempt = this.#start([...common, '--json', `--stdin-filename=${fileNames.archive}`, `--tag=${tags.archive}`], {
@@ -79,8 +80,10 @@ export class Repository implements Destination {
       await attempt.started();
       return attempt;
     }, signal);
+
     try {
       const contents = await write({ sink: (chunk) => restic.write(chunk), activity: () => restic.activity });
+
       // Save the result while the archive's lock still excludes `prune`. The archive is whole from here on.
       const { manifest, notes, index } = contents;
       const tag = isPartial(contents) ? tags.partial : tags.complete;

@@ -43,6 +43,7 @@ export class Restic {
     signal?.throwIfAborted();
     this.#name = `restic ${args[0]}`;
     this.#options = options;
+
     const env = { PATH: process.env['PATH'], TMPDIR: process.env['TMPDIR'], RESTIC_PROGRESS_FPS: '2', ...settings };
     // Detach restic from the terminal, whose signals would kill it before it has removed its lock.
     const child = spawn('restic', ['--no-cache', ...args], { env, detached: true });
@@ -52,11 +53,13 @@ export class Restic {
       this.stderr = (this.stderr + more).slice(-errorTextMax);
     });
     child.stdin.on('error', () => {}); // Ignore write errors, because `finish` reports why restic failed.
+
     const onExit = () => child.kill('SIGINT');
     const onAbort = () => void this.stop(signal?.reason);
     process.once('exit', onExit);
     signal?.addEventListener('abort', onAbort);
     this.#cancelTimer = clock.after(resticPollMs, () => this.#poll());
+
     this.#failure = new Promise<Error | undefined>((resolve) => {
       child.once('error', (error) => {
         const isMissing = hasCode(error, 'ENOENT');

@@ -57,6 +57,7 @@ export async function createObjects(items: readonly RestoreItem[], reporter: Rep
     if (!(error instanceof StatusError)) throw error;
     rejections.push(`${titleOf(saved)}: ${error.message}`);
   };
+
   for (const item of missing) {
     reporter.progress(`Creating ${titleOf(item.saved)}`);
     try {
@@ -68,17 +69,21 @@ export async function createObjects(items: readonly RestoreItem[], reporter: Rep
       if (['Namespace', 'PersistentVolumeClaim'].includes(item.saved.kind)) return rejections;
     }
   }
+
   for (const { saved, resource } of missing) {
     const { name, namespace, uid, ownerReferences: owners = [] } = saved.metadata;
     const ownerReferences = owners.map((owner) => ({ ...owner, uid: uids.get(owner.uid) })).filter((owner) => owner.uid);
     if (uids.get(uid) === undefined) continue;
+
     for (const owner of owners.filter((reference) => uids.get(reference.uid) === undefined))
       reporter.warn(`${titleOf(saved)} loses its owner ${owner.kind} ${owner.name}, which was not restored`);
+
     if (ownerReferences.length === 0) continue;
     await resource
       .patch(name, { metadata: { ownerReferences } }, { namespace, type: 'merge' })
       .catch((error: unknown) => reject(saved, error));
   }
+
   return rejections;
 }
 

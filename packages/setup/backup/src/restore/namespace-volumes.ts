@@ -48,6 +48,7 @@ export async function restoreClaimedVolumes(
   const present = (await client.resource(resourceTypes.persistentVolumes).list()).items;
   const plans = new Map(items.map((item) => [item, planFor(backup, item, present)]));
   const toCreate = [...plans.values()].flatMap((plan) => (plan?.exists === false ? [plan] : []));
+
   const nodes = (await client.resource(resourceTypes.nodes).list()).items.filter(isReady);
   const volumes = toCreate.map(({ volume, name }) => ({ ...volume, name }));
   const extracted = new ExtractedVolumes(client, backup.directory);
@@ -56,6 +57,7 @@ export async function restoreClaimedVolumes(
   const isPlaced = volumes.every(({ node }) => chosen.has(node) || nodeNames.includes(node));
   const hasRoom = await extracted.survey(isPlaced ? [] : nodeNames, volumes);
   const nodeMap = assignNodes({ nodes: manifest.nodes, volumes }, chosen, nodes, true, hasRoom);
+
   for (const { volume, name } of toCreate) {
     try {
       const node = nodes.find(({ metadata }) => metadata.name === nodeMap.get(volume.node));
@@ -72,6 +74,7 @@ export async function restoreClaimedVolumes(
       errors.push(`volume ${volumeTitle(volume)}: ${errorMessage(error)}${advice}`);
     }
   }
+
   return [...plans].map(([item, plan]) => {
     const { saved } = item;
     if (plan === undefined || !isKind(saved, 'v1/PersistentVolumeClaim')) return item;
@@ -86,10 +89,12 @@ function planFor(
   present: readonly Persisted<PersistentVolume>[],
 ) {
   if (!isKind(saved, 'v1/PersistentVolumeClaim') || !saved.spec.volumeName) return undefined;
+
   const { metadata, spec } = saved;
   const isOfClaim = (claim?: { readonly namespace?: string; readonly name?: string }) =>
     claim?.namespace === metadata.namespace && claim?.name === metadata.name;
   const volume = manifest.volumes.find(({ name, claim }) => name === spec.volumeName && isOfClaim(claim));
+
   const awaited = existing && awaitedVolume(existing);
   if (existing !== undefined && (awaited === undefined || present.some((candidate) => candidate.metadata.name === awaited))) {
     reporter.warn(`claim ${metadata.name} exists and keeps its current data; delete it first to restore it`);
@@ -100,6 +105,7 @@ function planFor(
     return undefined;
   }
   if (awaited !== undefined) return { volume, name: awaited, exists: false };
+
   const ofEarlierAttempt = present.find(
     (candidate) =>
       candidate.metadata.annotations?.[sourceAnnotation] === index[volume.section]?.sha256 &&

@@ -66,6 +66,7 @@ export async function prepareRestore(
         `${target.root} already contains a cluster; pass --namespace to restore into it, use another --state-dir, or delete it with "flotilla down --wipe", "flotilla reset" or "docker compose down --volumes"`,
       );
   }
+
   return staged(state, async (directory) => {
     const contents = await readArchive(source, {
       directory,
@@ -74,16 +75,19 @@ export async function prepareRestore(
         return [sections.keys, sections.store, ...manifest.volumes.map(({ section }) => section), ...blobSections(manifest)];
       },
     });
+
     const keys: Keys = JSON.parse(readFileSync(join(directory, sections.keys), 'utf8'));
     const setup: Setup | undefined = JSON.parse(keys[setupName] ?? 'null') ?? undefined;
     const schedule = resumedSchedule(setup, repository);
     const nodeMap = [...parseNodeMap(nodePairs, contents.manifest)];
     const plan = { ...contents, nodeMap, resumedSchedule: schedule?.repository['RESTIC_REPOSITORY'] };
+
     savePlan(directory, plan);
     writeKeys(state.pki, keys);
     const hasManifests = setup !== undefined && writeManifests(state, setup);
     writeSchedule(state, schedule, systemClock.wallMs());
     rmSync(join(directory, sections.keys));
+
     for (const other of others) {
       await staged(other, async (copy) => {
         await guardWrites(copy)(statSync(join(directory, sections.store)).size);
@@ -92,6 +96,7 @@ export async function prepareRestore(
         savePlan(copy, plan);
       });
     }
+
     const quotaBytes = raisedQuotaBytes(contents, setup?.machine?.settings.extraArgs['store']);
     return { ...plan, setup, hasManifests, quotaBytes };
   });

@@ -30,9 +30,11 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
   let nodeMap: NodeMap = new Map(plan.nodeMap);
   const sharesDisk = (node: string) => saved.machine === undefined || node === plane.host;
   const extracted = new ExtractedVolumes(client, backupFiles(state).restore, sharesDisk);
+
   for (;;) {
     const pending = await pendingVolumes(plane, plan);
     if (pending.length === 0) return;
+
     const nodes = await registry.list<Node>('minions');
     const isComplete = saved.machine === undefined && nodes.filter(isReady).length >= saved.cluster.nodes.length;
     const volumes = pending.map(({ volume }) => volume);
@@ -44,8 +46,10 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
     const assigned = assignNodes(plan.manifest, nodeMap, nodes, isComplete, hasRoom);
     if (assigned.size > nodeMap.size) savePlan(backupFiles(state).restore, { ...plan, nodeMap: [...assigned] });
     nodeMap = assigned;
+
     for (const { volume, chosenNode } of pending) {
       if ((retryAtMs.get(volume.name) ?? 0) > client.clock.monotonicMs()) continue;
+
       const target = chosenNode ?? nodeMap.get(volume.node);
       const node = nodes.find((candidate) => candidate.metadata.name === target && isReady(candidate));
       // Only volumes of one namespace can share a pod.
@@ -54,6 +58,7 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
         .flatMap((other) => (other.volume.claim?.namespace === volume.claim?.namespace ? other.volume : []));
       const awaited =
         target === undefined ? `a node that replaces ${volume.node} and has room for its volumes` : `node ${target} to be ready`;
+
       try {
         if (node === undefined) await setReason(plane, volume, `Waiting for ${awaited}.`);
         else {
@@ -66,6 +71,7 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
         await setReason(plane, volume, `The copy to node ${target} failed and will be retried: ${errorMessage(error)}${advice}`);
       }
     }
+
     await sleep(client.clock, nodePollMs);
   }
 }

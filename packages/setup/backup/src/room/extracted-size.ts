@@ -23,6 +23,7 @@ export async function extractedSize(path: string): Promise<DiskSpace> {
       window = { start, length: (await file.read(buffer, 0, windowBytes, start)).bytesRead };
     return buffer.subarray(start - window.start, Math.min(window.length, start - window.start + length));
   };
+
   const total = { bytes: 0, files: 0 };
   /** The size of the next file, if it has 8 GiB or more. */
   let extendedSize: string | undefined;
@@ -31,6 +32,7 @@ export async function extractedSize(path: string): Promise<DiskSpace> {
       const header = await read(offset, blockBytes);
       const size = extendedSize === undefined ? sizeInHeader(header) : Number(extendedSize);
       if (header.length < blockBytes || !(size >= 0)) return total;
+
       const type = header.toString('latin1', typeOffset, typeOffset + 1);
       offset += blockBytes;
       extendedSize = undefined;

@@ -77,12 +77,14 @@ async function backUp(run: Run, wasInterrupted: boolean): Promise<void> {
   const { plane, schedules, reporter, schedule, settings } = run;
   const { clock } = plane.client;
   const startMs = clock.wallMs();
+
   // The repository is not created here, so that an unmounted disk fails the backup.
   const repository = new Repository(settings.repository, reporter);
   const create = async () => {
     if (wasInterrupted) await repository.cleanUp(await clusterIdOf(plane));
     return createBackup(plane, repository, reporter);
   };
+
   let contents: Contents;
   try {
     contents = await create().finally(keepLease(run));
@@ -90,6 +92,7 @@ async function backUp(run: Run, wasInterrupted: boolean): Promise<void> {
     await end(run, 'failed');
     return recordError(run, errorMessage(error));
   }
+
   const { createdAt, clusterId } = contents.manifest;
   const errors = errorsOf(contents);
   const longPauses = contents.notes.flatMap(({ isLongPause, message }) => (isLongPause ? message : []));
@@ -104,6 +107,7 @@ async function backUp(run: Run, wasInterrupted: boolean): Promise<void> {
     lastError: null,
     overdueAfter: timeText(nextMs + tookMs + retryMs(settings)),
   });
+
   const isCurrent = async () => (await schedules.list()).some((stored) => isSame(stored, schedule));
   if (!(await isCurrent())) return; // The new schedule may keep more backups.
   await repository

@@ -107,6 +107,7 @@ async function observe(name: string, site: ReplaceSite, run: Run): Promise<Repla
   const podsOn = async (node: string) =>
     (await client.resource(resourceTypes.pods).list({ fieldSelector: `spec.nodeName=${node}` })).items;
   const pods = [...(await podsOn(name)), ...(await podsOn(''))];
+
   const own = volumesOn(name, { nodes, volumes });
   const claims = new Map<string, Claim>();
   for (const { metadata, spec } of own) {
@@ -116,13 +117,16 @@ async function observe(name: string, site: ReplaceSite, run: Run): Promise<Repla
     if (claim !== undefined && claim.metadata.uid === uid && claim.metadata.deletionTimestamp === undefined)
       claims.set(metadata.name, claim);
   }
+
   const names = own.flatMap(({ metadata }) => (isReplicated(claims.get(metadata.name)) ? [] : metadata.name));
   const backups = await site.lastBackups(names);
   run.hasBegun ||= own.length > 0 || [...members, ...nodes.map(({ metadata }) => metadata)].some((part) => part.name === name);
+
   const saved = own.filter(({ metadata }) => backups.has(metadata.name));
   await dropVanishedCopies(site, run, { nodes, volumes: saved });
   const restored = new Map([...run.copies].map(([volume, { to }]) => [volume, to]));
   const room = await run.survey.measure(name, namesOf(saved), nodes, async () => restoreDemand(saved, backups, restored));
+
   return {
     ...published,
     self,
@@ -159,6 +163,7 @@ async function discardCopy(access: VolumeAccess, node: string, name: string): Pr
 function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
   const { client } = site;
   const nodes = client.resource(resourceTypes.nodes);
+
   return {
     restore: (backup, volumes, to) => async (signal, confirmLock) => {
       run.hasUploaded = true;
@@ -168,9 +173,11 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
         await site.update([created], (stored) =>
           stored.map((volume) => withRestoredCopies(volume, [...restoredCopiesOf(volume), to])),
         );
+
       try {
         for (const [volume, place] of await site.restore(backup, namesOf(volumes), to, signal, confirmLock, reusable))
           run.copies.set(volume, { to, place });
+
         for (const volume of volumes)
           for (const earlierTarget of restoredCopiesOf(volume).filter((node) => node !== to)) {
             await confirmLock();
@@ -185,12 +192,14 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
         });
       }
     },
+
     giveUp:
       ({ metadata: { resourceVersion } }) =>
       async () =>
         void (await nodes
           .patch(name, { metadata: { resourceVersion, annotations: { [retirement.state]: 'true' } } })
           .catch(ignoreNotFound)),
+
     switchOver: (observed) => async () => {
       const placeOf = (volume: Volume) => [volume.metadata.uid, volume.spec?.nodeAffinity];
       const place = (volume: Volume) =>
@@ -200,6 +209,7 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
       );
       return undefined;
     },
+
     deleteClaims: (claims) => async () => {
       for (const {
         metadata: { name: claim, namespace = '', uid },
@@ -210,12 +220,14 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
           .catch(ignoreNotFound);
       return undefined;
     },
+
     publish: (settings) => () => site.publish(settings),
     removeMember: (member) => async () => void (await site.removeMember(member)),
     deleteNode:
       ({ metadata: { uid } }) =>
       async () =>
         void (await nodes.delete(name, { preconditions: { uid } }).catch(ignoreNotFound)),
+
     deletePods: (pods) => async () => {
       for (const {
         metadata: { name: pod, namespace = '', uid },

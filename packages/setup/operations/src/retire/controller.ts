@@ -74,6 +74,7 @@ export interface RetireSite extends VolumeAccess {
 export function retireController(request: RetireRequest, site: RetireSite): Controller & Required<Pick<Controller, 'undo'>> {
   const { node, to, force } = request;
   const survey = new RoomSurvey(site.room);
+
   let run: RunFacts | undefined;
   const runAfter = (step: string | undefined): RunFacts => {
     run ??= {
@@ -86,6 +87,7 @@ export function retireController(request: RetireRequest, site: RetireSite): Cont
     };
     return run;
   };
+
   const subject = new OperationSubject(node);
   return {
     name: `retire ${node}`,
@@ -122,6 +124,7 @@ async function observe(name: string, site: RetireSite, run: RunFacts, survey: Ro
   const [members, endpoint, apiServers] = await Promise.all([site.members(), site.endpoint(), apiServerAddresses(client)]);
   const { nodes, volumes } = await inventory(client);
   const { items: pods } = await client.resource(resourceTypes.pods).list({ fieldSelector: `spec.nodeName=${name}` });
+
   const node = nodes.find(({ metadata }) => metadata.name === name);
   const own = volumes.filter((volume) => isStandard(volume) && nodeOf(volume, nodes) === name);
   const expected = [
@@ -134,6 +137,7 @@ async function observe(name: string, site: RetireSite, run: RunFacts, survey: Ro
     for (const found of names.length === 0 ? [] : await site.present(metadata.name, names))
       directories.add(`${metadata.name}/${found}`);
   }
+
   if (
     run.nodeUid === undefined ||
     node?.spec?.unschedulable !== true ||
@@ -142,17 +146,20 @@ async function observe(name: string, site: RetireSite, run: RunFacts, survey: Ro
     for (const { metadata } of pods) run.earlierPods.add(metadata.uid);
   run.nodeUid ??= node?.metadata.uid;
   run.hasBegun ||= node !== undefined || members.some((member) => member.name === name);
+
   const isMoving = own.some((volume) => moveOf(volume) !== undefined);
   const movable = own.map(({ metadata }) => metadata.name).filter((volume) => directories.has(`${name}/${volume}`));
   const room = await survey.measure(name, isMoving ? [] : movable, nodes, async (access) => {
     const sizes = await access.sizes(name, movable);
     return { transitBytes: Math.max(0, ...sizes.map(({ bytes }) => bytes)), copiesOn: () => sizes };
   });
+
   return { self, nodes, volumes, pods, directories, members, endpoint, apiServers, room, run };
 }
 
 function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
   const nodes = () => site.client.resource(resourceTypes.nodes);
+
   /** @returns false, without a change, if one of them has been moved, held or released since it was observed */
   const change = async (observed: readonly Volume[], to: (volume: Volume) => Volume) => {
     const placeOf = (volume: Volume) => [volume.metadata.uid, volume.spec?.nodeAffinity, moveOf(volume)];
@@ -166,10 +173,12 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
     );
     return isSame;
   };
+
   const patch: RetireActions['patch'] =
     ({ metadata: { resourceVersion } }, annotations, spec = {}) =>
     async () =>
       void (await nodes().patch(from, { metadata: { resourceVersion, annotations }, spec }).catch(ignoreNotFound));
+
   return {
     patch,
     mark: (node, mark, spec, bases) => async (signal, confirmLock) => {
@@ -178,6 +187,7 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
       for (const [volume] of bases) run.precopied.delete(volume);
       return patch(node, { [retirement.cordon]: mark }, spec)(signal, confirmLock);
     },
+
     precopy:
       ({ metadata: { name }, spec }, to) =>
       async (signal) => {
@@ -186,16 +196,20 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
         run.precopied.add(name);
         return undefined;
       },
+
     evict: (pods) => async () =>
       wait(`the pods of ${from} to stop: ${(await Promise.all(pods.map((pod) => evict(site.client, pod)))).join(', ')}`),
+
     hold: (volumes, to) => async (signal) => {
       if (site.callerMove !== undefined) return moveByCaller(site.client, site.callerMove, { volumes, from, to }, signal);
       run.copies.clear();
       await change(volumes, (volume) => heldVolume(volume, { from, to, run: run.id }));
       return undefined;
     },
+
     release: (volumes) => async (_, confirmLock) => {
       if (!(await change(volumes, (volume) => releasedVolume(volume)))) return undefined;
+
       // If the old node has failed during the move, the copies may be all that is left of its volumes.
       const [originals] = await Promise.allSettled([
         site.present(
@@ -204,6 +218,7 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
         ),
       ]);
       if (originals.status === 'rejected') return undefined;
+
       for (const volume of volumes.filter(({ metadata }) => originals.value.includes(metadata.name))) {
         const to = moveOf(volume)?.to;
         await confirmLock();
@@ -212,6 +227,7 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
       }
       return undefined;
     },
+
     copy:
       ({ metadata: { name } }, to) =>
       async (signal, confirmLock) => {
@@ -226,11 +242,13 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
           });
         }
       },
+
     switchOver: (volumes) => async () =>
       void (await change(volumes, (volume) => {
         const place = defined(run.copies.get(volume.metadata.name), 'a volume is copied before it is switched');
         return place(releasedVolume(volume, { [operationAnnotations.movedFrom]: from }));
       })),
+
     removeMember: (member) => async () => void (await site.removeMember(member)),
     deleteNode:
       ({ metadata: { uid, resourceVersion } }) =>

@@ -12,6 +12,7 @@ export function planRetirement(request: RetireRequest, facts: RetireFacts, act: 
   const node = facts.nodes.find(({ metadata }) => metadata.name === name);
   const member = facts.members.find((candidate) => candidate.name === name);
   const address = member?.address ?? (node && internalAddress(node));
+
   const held = facts.volumes.filter((volume) => moveOf(volume)?.from === name);
   const isCurrent = (volume: Volume) => {
     const { run, to } = moveOf(volume) ?? {};
@@ -19,21 +20,27 @@ export function planRetirement(request: RetireRequest, facts: RetireFacts, act: 
     return run === facts.run.id && canCopy(target) && facts.directories.has(`${name}/${volume.metadata.name}`);
   };
   const release = when(!held.every(isCurrent), step('release', `Release ${titles(held)}`, act.release(held)));
+
   if (address === undefined && !facts.run.hasBegun) return refuse(`there is no node "${name}"`, 'see "kubectl get nodes"');
   const notes = [`${name} is retired, and still has its data`];
   if (address === undefined) return { kind: 'steps', steps: release, notes };
+
   // A member that is slow for a moment must not end a long copy. The checks apply again before the machine stops.
   const refusal = held.length > 0 && release.length === 0 ? undefined : checkCluster(name, address, node, facts);
   if (refusal !== undefined) return refusal;
+
   const leave = member === undefined ? [] : [step('remove-member', 'Remove its store member', act.removeMember(member))];
   if (node === undefined) return { kind: 'steps', steps: [...release, ...leave] };
+
   const emptying = planEmptying(request, node, release.length > 0 ? [] : held, facts, act);
   if (emptying.kind === 'refuse') return emptying;
+
   const hasStopped = node.metadata.annotations?.[retirement.state] === 'stopped';
   const isRunning = (isReady(node) && runsFlotilla(node) && !hasStopped) || facts.apiServers.includes(address);
   const moved = JSON.stringify(
     Object.fromEntries(movedFrom(name, facts).filter(([volume, to]) => facts.directories.has(`${to}/${volume}`))),
   );
+
   const steps = [
     ...release,
     ...emptying.steps,
@@ -48,6 +55,7 @@ export function planRetirement(request: RetireRequest, facts: RetireFacts, act: 
     ...leave,
     step('delete-node', 'Delete its Node', act.deleteNode(node)),
   ];
+
   const mayReturn = isRetired(node) && !isRunning && !hasStopped;
   const warning = mayReturn ? [`${name} has not confirmed that it has stopped; keep it off, or it registers again`] : [];
   return { kind: 'steps', steps, warnings: [...(emptying.warnings ?? []), ...warning] };

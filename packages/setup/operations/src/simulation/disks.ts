@@ -40,6 +40,7 @@ export class Disks {
   usedFrom(self: SimMachine, kubelet: <T>(node: string, effect: (disk: SimMachine['disk']) => T) => Promise<T>) {
     const space = (units: number): DiskSpace => ({ bytes: units * unitBytes, files: plenty });
     const machineOf = (node: string) => this.#world.machines.get(node) ?? violation(`there is no machine ${node}`);
+
     /** What the command could know of each disk: the room when it last measured, less its own copies since. */
     const known = new Map([...this.#world.machines.values()].map((machine) => [machine, this.#spare(machine)]));
     let knownTransit = this.#spare(self);
@@ -56,6 +57,7 @@ export class Disks {
         return { directory: 'its state directory', spare: space(knownTransit), node: self.name };
       },
     };
+
     const occupy = (machine: SimMachine, units: number, knownSpare: number) => {
       if (this.#spare(machine) >= units) return;
       try {
@@ -66,6 +68,7 @@ export class Disks {
       }
       throw new StatusError(507, '', `the disk of ${machine.name} is almost full`);
     };
+
     /** Called before a copy is written, whose archive is on the control plane meanwhile. */
     const admitCopy = (node: string): void => {
       const target = machineOf(node);
@@ -74,6 +77,7 @@ export class Disks {
       occupy(target, target === self ? 2 : 1, knownSpare);
       known.set(target, knownSpare - 1);
     };
+
     return { room: this.checksFirst ? room : undefined, admitCopy };
   }
 

@@ -81,6 +81,7 @@ export class Operator {
       const [, volume] = /^\[retire\] Warning: the volume (\S+)/.exec(line) ?? [];
       if (volume !== undefined) world.givenUp.add(volume);
     };
+
     const context: Context = {
       journal: this.#journal(process),
       clock,
@@ -88,17 +89,20 @@ export class Operator {
       print,
       progress() {},
     };
+
     const [, verb, node = '', endpoint = ''] = command.split(' ');
     const undoOf = (entry: UnfinishedOperation) => {
       const [kind, name = ''] = entry.name.split(' ');
       return kind === 'retire' ? retireController({ node: name, force: false }, site).undo : planForwardOnly(entry);
     };
     if (verb === 'cancel') return callOff(undoOf, () => retirementsUnderWay(client), context);
+
     if (verb === 'retire') {
       const request = { node, to: /--to (\S+)/.exec(command)?.[1], force: command.includes('--force') };
       const { undo, ...controller } = retireController(request, site);
       return runController(this.#sabotage === 'no undo' ? controller : { ...controller, undo }, context);
     }
+
     const next = async () => {
       const { items: nodes } = await client.resource(resourceTypes.nodes).list();
       const facts = { nodes, settings: world.settings, nowMs: clock.wallMs(), problem: undefined };
@@ -196,6 +200,7 @@ export class Operator {
     const machine = pick(random, machines);
     const app = pick(random, world.apps);
     const node = world.nodes.get(machine.name);
+
     const start = (command: string) => {
       const idle = world.apiServers.filter((server) => !this.running.some((other) => other.machine === server));
       const places = idle.filter(({ name }) => name !== command.split(' ')[2] || random.next() < 0.1);
@@ -205,11 +210,13 @@ export class Operator {
       const kind = pick(random, ['kill', 'kill', 'Ctrl-C', 'suspend', 'none'] as const);
       if (kind !== 'none') process.fate = { kind, requestsLeft: randomInt(random, 1, pick(random, [40, 120, 250])) };
     };
+
     const flags = `${pick(random, ['', '', '', ` --to ${pick(random, machines).name}`])}${random.next() < 0.15 ? ' --force' : ''}`;
     const earlier = pick(random, [
       machine.name,
       ...[...world.nodes.values()].flatMap((node) => (node.spec?.unschedulable ? node.metadata.name : [])),
     ]);
+
     const choices: readonly (readonly [weight: number, act: () => unknown])[] = [
       [4, () => start(`flotilla retire ${machine.name}${flags}`)],
       [3, () => start(`flotilla retire ${earlier}`)],
@@ -227,6 +234,7 @@ export class Operator {
       [2, () => this.formerMachines.bootAll()],
       [1, () => world.clock.jumpWall(7 * 86_400_000)],
     ];
+
     pick(
       random,
       choices.flatMap(([weight, act]) => Array.from({ length: weight }, () => act)),

@@ -107,11 +107,13 @@ export class SimProcess {
         return effect(machine.disk);
       });
     const { room, admitCopy } = this.#disks.usedFrom(this.machine, kubelet);
+
     return {
       room,
       client: this.client,
       self: this.machine.name,
       runId: String(this.pid),
+
       members: () =>
         this.request(() =>
           [...world.members].map(({ name, address, memberId, isOn }) => ({ name, address, id: memberId, isReady: isOn })),
@@ -125,8 +127,10 @@ export class SimProcess {
           for (const member of world.members) if (!rest.includes(member)) world.members.delete(member);
         }),
       endpoint: async () => ({ text: world.settings.controlPlaneEndpoint, addresses: ['10.1.0.1'] }),
+
       present: (node, names) => kubelet(node, (disk) => names.filter((name) => disk.has(name))),
       discard: (node, name) => kubelet(node, (disk) => void disk.delete(name)),
+
       copy: async (name, from, to, signal, confirmLock) => {
         const writes = await kubelet(from, (disk) => disk.get(name));
         await unlessAborted(sleep(this.clock, randomInt(world.random, 100, 20_000)), signal);
@@ -140,6 +144,7 @@ export class SimProcess {
         });
         return (volume) => ({ ...volume, spec: { ...volume.spec, nodeAffinity: pinnedTo(to) } });
       },
+
       update: async (names, change) => {
         await this.request(() => {}); // The process may be suspended between its read and its transaction.
         await this.request(() => {

@@ -15,6 +15,7 @@ export async function releasedRetire(world: World, process: SimProcess, name: st
   const command = `flotilla retire ${name}`;
   const nodes = client.resource(resourceTypes.nodes);
   process.interruption.signal.addEventListener('abort', () => process.meet('kill'));
+
   if (machine.oldJournal?.command !== command) {
     const inventory = { nodes: (await nodes.list()).items, volumes: [...world.persistentvolumes.values()] };
     const volumes = inventory.volumes
@@ -24,14 +25,17 @@ export async function releasedRetire(world: World, process: SimProcess, name: st
     if (!isReady(world.nodes.get(name)) || to === undefined) throw new ConfigError('refused');
     machine.oldJournal = { name: `retire ${name}`, command, step: unknownStep, title: '', volumes, to, done: 0 };
   }
+
   const journal = machine.oldJournal;
   const { volumes, to = '' } = journal;
+
   const until = async (isDone: () => Promise<boolean>) => {
     for (let attempts = 0; !(await isDone()); attempts++) {
       if (attempts > 100) throw new ConfigError('timed out');
       await sleep(process.clock, 3_000);
     }
   };
+
   const evict = async (isSelected: Parameters<typeof podsOf>[0]) => {
     const uids = (await podsOf(isSelected)).map(({ metadata }) => metadata.uid);
     await until(async () => {
@@ -43,6 +47,7 @@ export async function releasedRetire(world: World, process: SimProcess, name: st
   };
   const podsOf = async (isSelected: (pod: NonNullable<ReturnType<World['pods']['get']>>) => boolean) =>
     (await client.resource(resourceTypes.pods).list({ fieldSelector: `spec.nodeName=${name}` })).items.filter(isSelected);
+
   const hold = (volume: Volume) => {
     const annotations = { ...volume.metadata.annotations, [backupAnnotations.restorePending]: `"${command}" is moving it` };
     return { ...volume, metadata: { ...volume.metadata, annotations } };
@@ -59,6 +64,7 @@ export async function releasedRetire(world: World, process: SimProcess, name: st
     }
     await site.update(names, (stored) => stored.map((volume, i) => copies[i]?.(releasedVolume(volume)) ?? volume));
   };
+
   const steps = [
     () => nodes.patch(name, { spec: { unschedulable: true } }),
     () => evict(({ metadata }) => metadata.ownerReferences?.[0]?.kind !== 'DaemonSet'),
@@ -70,6 +76,7 @@ export async function releasedRetire(world: World, process: SimProcess, name: st
     async () => site.removeMember({ name, address: world.machines.get(name)?.address ?? '' }),
     () => nodes.delete(name),
   ];
+
   for (; journal.done < steps.length; journal.done++) await steps[journal.done]?.();
   machine.oldJournal = undefined;
 }

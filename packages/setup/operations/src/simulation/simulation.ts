@@ -20,12 +20,14 @@ export async function simulate(seed: number, sabotage?: Sabotage): Promise<Simul
   const operator = new Operator(world, sabotage, (error) => {
     failure ??= error;
   });
+
   const tick = () => {
     clock.after(tickMs, tick);
     world.tick();
     checkData(world);
     operator.formerMachines.checkOperations();
   };
+
   const runUntil = async (isOver: () => boolean) => {
     while (failure === undefined && !isOver()) {
       clock.advanceToNext();
@@ -35,12 +37,14 @@ export async function simulate(seed: number, sabotage?: Sabotage): Promise<Simul
   };
   const pass = (ms: number, endMs = clock.monotonicMs() + ms) => runUntil(() => clock.monotonicMs() >= endMs);
   const finish = () => runUntil(() => operator.running.length === 0);
+
   try {
     for (let i = randomInt(random, 1, 4); i > 0; i--) world.join(`cp${i}`, true);
     for (let i = randomInt(random, 1, 3); i > 0; i--) world.join(`n${i}`, false);
     for (let i = 0; i < 3; i++) operator.deploy();
     tick();
     await pass(6_000);
+
     if (random.next() < 0.25) {
       const process = operator.run(pick(random, world.apiServers), 'flotilla retire n1', true);
       process.fate = { kind: 'kill', requestsLeft: randomInt(random, 2, 25) };
@@ -49,22 +53,26 @@ export async function simulate(seed: number, sabotage?: Sabotage): Promise<Simul
         process.fate.requestsLeft = Math.min(process.fate.requestsLeft, 8);
       await finish();
     }
+
     for (let i = 0; i < actions; i++) {
       operator.act();
       await pass(randomInt(random, 0, pick(random, [1_000, 10_000, 40_000, 90_000])));
     }
+
     world.note('the faults end');
     for (const machine of world.machines.values()) if (!machine.isOn) world.boot(machine);
     for (const app of world.apps) app.isProtected = false;
     await finish();
     await pass(45_000);
     await followAdvice(world, operator, finish);
+
     // Only its journal says that release 0.5 has cordoned a node.
     const [first] = operator.processes;
     const node = world.nodes.get('n1');
     if (node && first?.machine.oldJournal && !world.apiServers.includes(first.machine))
       world.put(world.nodes, { ...node, spec: {} });
     await pass(90_000);
+
     operator.formerMachines.bootAll();
     checkHealthy(world);
     return { violation: undefined, trace: world.trace };

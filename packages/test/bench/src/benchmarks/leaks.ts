@@ -50,16 +50,20 @@ async function measure({ starts, containers, samples, rest }: Flags, report: Rep
   const machines = await managed(TestMachines.start(machine), (started) => started.end());
   await machines.connectThisNetwork();
   const cgroup = await limitMemory(machines);
+
   const scratch = join(machines.stateDir(machine), '../..');
   const config = join(scratch, 'kubeadm.json');
   writeFileSync(config, JSON.stringify(shortRetention));
   await machines.output(machine, 'flotilla', 'init', '--schedulable', '--cri-socket=builtin://', `--config=${config}`);
+
   const archive = await writeImageArchive(await busyboxLayer(scratch), { [toolsImage]: { Env: ['PATH=/bin'] } });
   await machines.output(machine, 'flotilla', 'image', 'load', archive);
+
   const kubeconfig = join(machines.stateDir(machine), 'kubeconfig');
   const server = `https://${machines.address(machine)}:6443`;
   const client = openClient({ ...(await loadKubeconfig(kubeconfig)), servers: [server] });
   const kubectlFlags = [`--kubeconfig=${kubeconfig}`, `--server=${server}`, `--cache-dir=${scratch}/kubectl`];
+
   const podsPerSample = Math.ceil(starts / containers / samples);
   const columns = new Map<string, readonly Figures[]>();
   try {

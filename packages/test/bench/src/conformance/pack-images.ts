@@ -40,6 +40,7 @@ export function packImages(
     return substitute === undefined ? [] : [{ ...substitute, reference }];
   });
   const sources = images.flatMap(({ layers }) => layers.flat()).flatMap(({ source }) => source ?? []);
+
   return suite.cached('images', [images, Env, sources.map(fileVersion)], async (layout) => {
     const packed = new Map<Layer, Descriptor>();
     const manifests: Descriptor[] = [];
@@ -52,6 +53,7 @@ export function packImages(
         packed.set(layer, descriptor);
         layers.push(descriptor);
       }
+
       const configuration = {
         ...hostPlatform(),
         // The label gives two tags different image IDs, as specs that update an image expect.
@@ -59,12 +61,14 @@ export function packImages(
         rootfs: { type: 'layers', diff_ids: layers.map(({ digest }) => digest) },
       };
       const config = await writeBlob(layout, 'application/vnd.oci.image.config.v1+json', JSON.stringify(configuration));
+
       const manifest = JSON.stringify({ schemaVersion: 2, mediaType: manifestType, config, layers });
       manifests.push({
         ...(await writeBlob(layout, manifestType, manifest)),
         annotations: { [nameAnnotation]: image.reference },
       });
     }
+
     await writeFile(join(layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
     await writeFile(join(layout, 'oci-layout'), JSON.stringify({ imageLayoutVersion: '1.0.0' }));
   });

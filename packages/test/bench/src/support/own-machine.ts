@@ -121,6 +121,7 @@ function preparation({ address, folder, cgroup }: OwnMachine, groups: readonly s
   const lines = groups.map((group) => `echo 0 > ${group}${cgroup}/cgroup.procs`);
   // On a hybrid host, pods are at the top of the v2 hierarchy, so make the sandbox's cgroup its top.
   for (const group of groups) if (basename(group) === 'unified') lines.push(`mount --bind ${group}${cgroup} ${group}`);
+
   const bind = (name: string, over: string) => lines.push(`mount --bind ${join(folder, name)} ${over}`);
   for (const [name, value] of Object.entries(kernelSettings)) {
     const file = join('kernel', name.replaceAll('/', '.'));
@@ -128,15 +129,19 @@ function preparation({ address, folder, cgroup }: OwnMachine, groups: readonly s
     writeFileSync(join(folder, file), `${value}\n`);
     bind(file, `/proc/sys/${name}`);
   }
+
   for (const name of writtenFolders) {
     mkdirSync(join(folder, name), { recursive: true });
     bind(name, `/${name}`);
   }
+
   mkdirSync(join(folder, 'tmp'));
   // Use tmpfs for the cluster's data, since a busy disk would only slow the comparison down.
   lines.push(`export TMPDIR=${join(folder, 'tmp')}`, 'mount -t tmpfs tmpfs "$TMPDIR"');
+
   writeFileSync(join(folder, 'resolv.conf'), 'nameserver 127.0.0.1\n');
   bind('resolv.conf', '/etc/resolv.conf');
+
   lines.push(
     'mount --make-rshared /',
     'ip link set lo up',

@@ -15,8 +15,10 @@ export function checkClaims(
     machines.some(({ runtime }) =>
       [...runtime.state.containers.values()].some((one) => one.podUid === uid && one.state === 'CONTAINER_RUNNING'),
     );
+
   objects.listeners.push((kind, before, after) => {
     if (kind !== 'ResourceClaim') return;
+
     const holders = new Map<string, string>();
     for (const { metadata, status } of objects.list(resourceTypes.resourceClaims)) {
       for (const key of (status?.allocation?.devices?.results ?? []).map(deviceKeyOf)) {
@@ -25,6 +27,7 @@ export function checkClaims(
         holders.set(key, metadata.name);
       }
     }
+
     // The casts are safe, because the kind is checked above.
     const [earlier, now] = [before, after].map((claim) =>
       claim === undefined ? [] : reservedPodsOf(claim as Persisted<ResourceClaim>),

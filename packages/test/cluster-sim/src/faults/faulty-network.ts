@@ -52,10 +52,12 @@ export class FaultyNetwork {
     const { fails, requestMs, responseMs } = plan.fate('api', request.method);
     const responses = new OrderedChannel(queue, client, () => (isWatch ? plan.lagMs() : responseMs));
     const record = (outcome: string) => trace.add(client.name, `${request.method} ${request.url} ${outcome}`);
+
     let server: Server | undefined;
     let isAbandoned = false;
     let isClosed = false;
     let closeAtServer = () => {};
+
     const respond = (deliver: () => void) => {
       if (!isClosed) responses.send(() => isAbandoned || deliver());
     };
@@ -73,6 +75,7 @@ export class FaultyNetwork {
       close();
     };
     const reset = () => fail('ECONNRESET');
+
     const fromServer: WireListener = {
       head(code, headers) {
         record(String(code));
@@ -86,6 +89,7 @@ export class FaultyNetwork {
       },
       fail: reset,
     };
+
     const arrive = () => {
       server = this.#servers.get(request.server);
       if (server === undefined) return fail('ECONNREFUSED');
@@ -93,12 +97,14 @@ export class FaultyNetwork {
       // After the client has disconnected, drop reads and long-delayed writes, as a server that sees the
       // closed connection would. Other writes still take effect.
       if (isClosed && (request.method === 'GET' || requestMs > orphanedWriteMsMax)) return;
+
       const { wire, life } = server;
       if (!isClosed) life.cleanups.add(reset);
       life.enter(() => {
         closeAtServer = wire.send(request, fromServer);
       });
     };
+
     if (this.#partitioned.has(client.name)) queue.after(unreachableMs, () => fail('EHOSTUNREACH'));
     else {
       this.#open.set(reset, client.name);

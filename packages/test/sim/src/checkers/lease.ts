@@ -47,6 +47,7 @@ export function checkLeases(
     const lastMs = Math.max(sinceMs, stableSinceMs) + ttlMs / limits.clockRateMin + limits.graceMs;
     assert(atMs <= lastMs, `lease: ${id} should have expired by ${lastMs}, and is there at ${atMs}`);
   };
+
   const leases = new Map<bigint, Span>();
   for (const { command, atMs, index } of commands) {
     const decoded = decodeCommand(command);
@@ -63,6 +64,7 @@ export function checkLeases(
       const { id, renewals } = decoded.leaseExpire;
       const lease = leases.get(id);
       if (lease?.renewals !== renewals) continue;
+
       checkNotOverdue(id, lease, atMs);
       const overlaps = outages.map(({ fromMs, toMs }) => Math.max(0, Math.min(toMs, atMs) - Math.max(fromMs, lease.sinceMs)));
       const livedMs = overlaps.reduce((rest, ms) => rest - ms, atMs - lease.sinceMs);
@@ -72,5 +74,6 @@ export function checkLeases(
       leases.delete(id);
     }
   }
+
   for (const [id, lease] of leases) checkNotOverdue(id, lease, endMs);
 }

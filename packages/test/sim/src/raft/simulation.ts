@@ -44,27 +44,33 @@ export function simulate(options: SimulationOptions): SimulationResult {
   const queue = new EventQueue();
   const checkers = new RaftChecker();
   const operations: Operation[] = [];
+
   const network = new Network<Packet>(queue, random, (to, packet) => members.find(({ id }) => id === to)?.receive(packet));
   const members = createMembers(options, queue, random, network, checkers);
   for (const member of members) member.start();
+
   const acknowledgeEarly = options.mutation === 'acknowledge-early';
   const readStale = options.mutation === 'read-stale';
   const clientOptions = { queue, random, members, operations, acknowledgeEarly, readStale };
   const clients = Array.from({ length: clientCount }, (_, i) => new Client(i + 1, clientOptions));
+
   const changesMembers = (options.spares ?? 0) > 0;
   const faults = raftFaults({ queue, random, members, network, changesMembers });
   const nemesis = new Nemesis(queue, random, faults, { minMs: 50, maxMs: 600 });
   queue.runUntil(options.durationMs);
+
   nemesis.stop();
   network.heal();
   for (const member of members) if (!member.up) member.start();
   queue.runUntil(options.durationMs + recoveryMs);
   for (const client of clients) client.stop();
   queue.runUntil(options.durationMs + recoveryMs + 1_000);
+
   let alive = false;
   members.find((member) => member.leading)?.propose('probe=1', () => (alive = true));
   queue.runUntil(options.durationMs + recoveryMs + 2_000);
   assert(alive, 'recovery: the cluster takes a write');
+
   checkRecovered(members);
   checkLinearizable(operations);
   return { committed: checkers.committedCount, operations: operations.length, leaders: checkers.terms };

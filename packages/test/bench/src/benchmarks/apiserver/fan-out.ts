@@ -19,6 +19,7 @@ export async function fanOutMs(server: LoadTarget, pod: string, watchers: number
   const sessions = Array.from({ length: Math.ceil(watchers / watchesPerConnection) }, () =>
     connect(server.url, { ca: server.target.ca }),
   );
+
   let waiting = 0;
   let delivered = () => {};
   const countLines = (bytes: Buffer) => {
@@ -29,6 +30,7 @@ export async function fanOutMs(server: LoadTarget, pod: string, watchers: number
     const [{ ':status': status }] = await once(stream, 'response');
     if (status !== 200) throw new Error(`the watch failed with status ${status}`);
   }
+
   const times: number[] = [];
   for (let change = 0; change < changes; change++) {
     const startMs = performance.now();
@@ -40,6 +42,7 @@ export async function fanOutMs(server: LoadTarget, pod: string, watchers: number
     await everywhere;
     times.push(performance.now() - startMs);
   }
+
   for (const session of sessions) session.destroy();
   return median(times);
 }

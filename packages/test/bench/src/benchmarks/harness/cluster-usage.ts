@@ -17,6 +17,7 @@ export function clusterUsage(stateDir: string): Map<number, ClusterProcess> {
     .filter((entry) => /^\d+$/.test(entry))
     .map(Number)
     .sort((a, b) => a - b);
+
   for (const pid of pids) {
     try {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -26,9 +27,11 @@ export function clusterUsage(stateDir: string): Map<number, ClusterProcess> {
         .map(Number);
       const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
       const environ = readFileSync(`/proc/${pid}/environ`, 'utf8');
+
       const parent = fields[1] ?? 0;
       const belongs = command.includes(stateDir) || environ.includes(stateDir) || found.has(parent);
       if (!belongs || pid === process.pid) continue;
+
       const rss = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
       const name = /--name=(\S+)|--hostname-override=(\S+)/.exec(command);
       const component = /main\.js (\S+)/.exec(command)?.[1] ?? 'pod';

@@ -11,12 +11,14 @@ export async function generateFanOut(face: Face, spec: FanOutSpec): Promise<FanO
   const latencies = new Latencies();
   const { warmUpEvents } = spec;
   const events = Array.from({ length: warmUpEvents + spec.events }, () => new Event(spec.watchers));
+
   const onValue = (value: Uint8Array) => {
     const number = new DataView(value.buffer, value.byteOffset).getUint32(0);
     if (number >= warmUpEvents) latencies.add(performance.now() - events[number]!.sentMs);
     events[number]!.arrived();
   };
   for (let watcher = 0; watcher < spec.watchers; watcher++) await face.watch(watcher, prefix, onValue);
+
   let next = 0;
   const putUpTo = async (end: number, writer: number) => {
     while (next < end) {
@@ -30,10 +32,12 @@ export async function generateFanOut(face: Face, spec: FanOutSpec): Promise<FanO
     }
   };
   const allUpTo = (end: number) => Promise.all(Array.from({ length: spec.window }, (_, writer) => putUpTo(end, writer)));
+
   await allUpTo(warmUpEvents);
   const before = takeStock(spec.pids);
   await allUpTo(events.length);
   const after = takeStock(spec.pids);
+
   return {
     operations: latencies.count,
     perSecond: (latencies.count * 1_000) / (after.atMs - before.atMs),

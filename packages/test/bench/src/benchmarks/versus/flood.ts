@@ -18,11 +18,14 @@ export async function measureFlood(): Promise<Figures> {
   await cluster.kubectl(['create', 'serviceaccount', 'flood']);
   await cluster.kubectl(['create', 'rolebinding', 'flood', '--clusterrole=edit', '--serviceaccount=default:flood']);
   const token = (await cluster.kubectl(['create', 'token', 'flood'])).trim();
+
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   const url = (resource: string) => [`${cluster.apiUrl}/api/v1/namespaces/default/${resource}`];
   const post = (resource: string, object: object) => ({ urls: url(resource), method: 'POST', body: JSON.stringify(object) });
+
   const pod = { ...benchPod, spec: { ...benchPod.spec, schedulerName: 'none' } };
   await successfulLoad({ ...post('pods', pod), headers, connections: 4, streams: 4, until: { requests: pods }, pids: [] });
+
   const configMap = {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -35,6 +38,7 @@ export async function measureFlood(): Promise<Figures> {
     h2load({ ...flood, urls: url('pods') }),
     h2load({ ...flood, ...post('configmaps', configMap) }),
   ]);
+
   const count = (matches: (status: number) => boolean) =>
     loads.flatMap(({ statuses }) => [...statuses]).reduce((sum, [status, n]) => sum + (matches(status) ? n : 0), 0);
   const succeeded = (status: number) => status >= 200 && status < 300;
@@ -53,6 +57,7 @@ async function observe(cluster: TestCluster): Promise<Figures> {
   const servers = before.filter(({ component }) => component === 'apiserver');
   const largestRss = () => Math.max(...servers.map(({ pid }) => processUsage(pid).rssBytes)) / mebibyte;
   const rssBefore = largestRss();
+
   const endMs = performance.now() + seconds * 1_000;
   const ages = { leader: 0, node: 0 };
   let rss = rssBefore;
@@ -65,6 +70,7 @@ async function observe(cluster: TestCluster): Promise<Figures> {
     rss = Math.max(rss, largestRss());
     await sleep(sampleMs);
   }
+
   const after = await cluster.processes();
   const changed = before.filter(({ name, pid, role }) => {
     const now = after.find((process) => process.name === name);

@@ -30,6 +30,7 @@ export async function measureLargeCluster(build: ServerOptions, sizes: readonly 
   const pids = new Map(components);
   const daemons = [...loops];
   const lostNodes = await watchLostNodes(client);
+
   let first = 0;
   const figures: Record<string, number> = {};
   let largest = 0;
@@ -42,11 +43,13 @@ export async function measureLargeCluster(build: ServerOptions, sizes: readonly 
       await fillNodes(client, first, size, { pollMs, timeoutMs: stepTimeoutMs, daemons });
       first = size;
       figures[`${size} nodes: growth from the previous size, s`] = (performance.now() - growingMs) / 1_000;
+
       await sleep(settleMs);
       const used = meterCpu(pids);
       const startMs = performance.now();
       const result = await scoped(() => steadyChurn(client, `churn-${size}`));
       for (const daemon of daemons) daemon.check();
+
       figures[`${size} nodes: p99 of writes, ms`] = result.writeMs;
       figures[`${size} nodes: p99 of GET, ms`] = result.getMs;
       figures[`${size} nodes: p99 of pod start, ms`] = result.podStartMs;
@@ -59,6 +62,7 @@ export async function measureLargeCluster(build: ServerOptions, sizes: readonly 
   } catch (error) {
     console.error(`Warning: the ${subject} cluster stopped growing: ${errorMessage(error)}`);
   }
+
   return { 'largest size within the SLOs, nodes': largest, ...figures };
 }
 

@@ -64,9 +64,11 @@ export class SimulatedPods {
 
   #statusOf(pod: Persisted<Pod>, life: Life): PodStatus | undefined {
     if (life === 'nothing') return undefined;
+
     const now = new Date().toISOString().replace(/\.\d+Z/, 'Z');
     const ip = this.#addresses.get(pod.metadata.uid) ?? `10.9.${addresses >> 8}.${addresses++ & 255}`;
     this.#addresses.set(pod.metadata.uid, ip);
+
     const ended = typeof life === 'number';
     const condition = (type: string, good: boolean) => {
       const told = pod.status?.conditions?.find((one) => one.type === type);
@@ -78,6 +80,7 @@ export class SimulatedPods {
       : life === 'stuck'
         ? { waiting: { reason: 'ImagePullBackOff', message: 'Back-off pulling image' } }
         : { running: { startedAt: pod.status?.startTime ?? now } };
+
     return {
       phase: ended ? (life === 0 ? 'Succeeded' : 'Failed') : life === 'stuck' ? 'Pending' : 'Running',
       startTime: pod.status?.startTime ?? now,

@@ -34,14 +34,17 @@ export class NodeUnderTest {
     this.#files = files;
     const { machine, kubeconfig } = files;
     mkdirSync(this.manifests);
+
     const config = join(machine.folder, 'kubelet.json');
     const common = [`--config=${config}`, `--kubeconfig=${kubeconfig}`, `--hostname-override=${nodeName}`];
     common.push(`--node-ip=${machine.address}`, `--root-dir=${join(machine.folder, 'kubelet')}`);
+
     if (kubelet === undefined) {
       writeFileSync(config, this.#configuration('builtin://', {}));
       this.#start('kubelet', process.execPath, [files.bundle, 'kubelet', ...common]);
       return;
     }
+
     const endpoint = `unix://${this.#startContainerd()}`;
     const only = {
       failCgroupV1: false,

@@ -22,6 +22,7 @@ async function openFace(open: typeof openNative, { endpoints, connections, crede
     }),
   );
   await Promise.all(stores.map((store) => store.status()));
+
   const store = (client: number): KeyValueStore => stores[client % stores.length]!;
   return {
     async put(client, key, value) {

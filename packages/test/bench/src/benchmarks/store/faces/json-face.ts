@@ -10,6 +10,7 @@ export async function openJsonFace({ endpoints, connections, credentials }: Face
         ...(credentials === undefined ? {} : { connect: { ...credentials } }),
       }),
   );
+
   async function call(client: number, path: string, body: object): Promise<string> {
     const pool = pools[client % pools.length]!;
     const headers = { 'content-type': 'application/json' };
@@ -18,6 +19,7 @@ export async function openJsonFace({ endpoints, connections, credentials }: Face
     if (response.statusCode !== 200) throw new Error(text);
     return text;
   }
+
   return {
     async put(client, key, value) {
       await call(client, '/v3/kv/put', { key: base64(key), value: base64(value) });

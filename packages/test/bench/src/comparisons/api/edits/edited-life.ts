@@ -32,6 +32,7 @@ export async function compareEdits(
 ): Promise<EditDisagreement[]> {
   const one = `${kind.path}/${name}`;
   const versions = { ours: '', theirs: '' };
+
   try {
     for (const [step, edit] of edits.entries()) {
       const [ours, theirs] = await Promise.all([
@@ -40,6 +41,7 @@ export async function compareEdits(
       ]);
       // stop comparing, because the reference server returns 5xx for some client errors
       if (theirs === undefined || theirs.code >= 500) return [];
+
       const written = { ours: versionOf(ours) !== versions.ours, theirs: versionOf(theirs) !== versions.theirs };
       const found = differencesOf(outcomeOf(ours), outcomeOf(theirs));
       if (found.length === 0 && ours.code < 300) {
@@ -47,6 +49,7 @@ export async function compareEdits(
         if (written.ours !== written.theirs) found.push({ path: '.written', ...written });
         Object.assign(versions, { ours: versionOf(ours), theirs: versionOf(theirs) });
       }
+
       if (found.length > 0) return found.map((difference) => ({ step, ...difference }));
       if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }

@@ -42,6 +42,7 @@ export const autoscaling = {
   'autoscaler-scales': async (scenario: Scenario) => {
     await scenario.create(kinds.deployments, 'web', deployment());
     await scenario.snapshot('created');
+
     const reportUsage = async (usage: string) => {
       for (const { metadata } of scenario.podsNow()) {
         const timestamp = new Date(Date.now() + 600_000).toISOString().replace(/\.\d+Z/, 'Z');
@@ -51,15 +52,18 @@ export const autoscaling = {
         await scenario.create(podMetrics, metadata.name, { metadata: { labels: app }, ...metrics });
       }
     };
+
     await reportUsage('50m');
     await scenario.create(autoscalers, 'web', scales('web'));
     await scenario.snapshot('as wanted', 5_000);
+
     await reportUsage('80m');
     await scenario.snapshot('more', 5_000);
     await reportUsage('1');
     await scenario.snapshot('too many', 8_000);
     await reportUsage('1m');
     await scenario.snapshot('less, later', 5_000);
+
     await scenario.patch(autoscalers, 'web', {
       spec: {
         behavior: { scaleDown: { stabilizationWindowSeconds: 0, policies: [{ type: 'Pods', value: 1, periodSeconds: 60 }] } },
@@ -68,6 +72,7 @@ export const autoscaling = {
     await scenario.snapshot('one less', 5_000);
     await scenario.patch(autoscalers, 'web', { spec: { minReplicas: 3, behavior: { scaleDown: { policies: null } } } });
     await scenario.snapshot('the least', 8_000);
+
     await scenario.patch(kinds.deployments, 'web', { spec: { replicas: 0 } });
     await scenario.snapshot('switched off', 5_000);
   },

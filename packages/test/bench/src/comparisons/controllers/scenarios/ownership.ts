@@ -98,6 +98,7 @@ export const ownership = {
       [kinds.replicaSets, 'set', { replicas: 2 }],
       [kinds.daemonSets, 'daemon', {}],
     ] as const;
+
     await scenario.node('n1', { taints: [{ key: 'own', effect: 'NoSchedule' }] });
     const onOwnNode = { nodeSelector: { scenario: scenario.namespace }, tolerations: [{ key: 'own', operator: 'Exists' }] };
     const create = async () => {
@@ -106,16 +107,20 @@ export const ownership = {
         await scenario.create(kind, name, { spec });
       }
     };
+
     await create();
     await scenario.snapshot('created');
+
     for (const [kind, name] of all) await scenario.delete(kind, name, { propagationPolicy: 'Orphan' });
     await scenario.until(
       'the Deployment and the StatefulSet are deleted',
       () => scenario.objects('Deployment').length + scenario.objects('StatefulSet').length === 0,
     );
     await scenario.snapshot('deleted alone', 3_000);
+
     await create();
     await scenario.snapshot('made again', 3_000);
+
     await scenario.patch(kinds.pods, 'stateful-0', { metadata: { labels: { app: 'other' } } });
     await scenario.snapshot('one leaves', 3_000);
   },

@@ -53,6 +53,7 @@ export const replication = {
       },
     });
     await scenario.snapshot('created');
+
     await scenario.create(kinds.pods, 'plain', template(selected));
     const resources = { requests: { cpu: '100m', memory: '64Mi' }, limits: { cpu: '1', memory: '128Mi' } };
     await scenario.create(
@@ -68,6 +69,7 @@ export const replication = {
       spec: { replicas: 0, selector: { matchLabels: selected }, template: template(selected) },
     });
     await scenario.snapshot('in use', 7_000);
+
     await scenario.delete(kinds.pods, 'plain');
     await scenario.live(() => 0);
     await scenario.snapshot('pods have ended', 7_000);

@@ -28,6 +28,7 @@ export const scheduling = {
     await scenario.node('c', { ...small, taints: [{ key: 'empty', effect: 'NoExecute' }] });
     await scenario.node('d', small);
     await scenario.patch(kinds.nodes, `${scenario.namespace}.d`, { spec: { unschedulable: true } });
+
     const { namespace } = scenario;
     const required = (term: object) => ({
       affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } } },
@@ -45,6 +46,7 @@ export const scheduling = {
       'port-taken-2': port,
       'other-scheduler': { schedulerName: 'nobody' },
     };
+
     for (const [name, wish] of Object.entries(wishes)) {
       await scenario.create(pods, name, template({}, wish));
       if (name === 'port-taken-1')
@@ -54,6 +56,7 @@ export const scheduling = {
         );
     }
     await scenario.snapshot('pods that fit nowhere', 3_000);
+
     for (const n of [1, 2, 3, 4]) await scenario.create(pods, `filler-${n}`, template({}));
     await scenario.snapshot('too many pods', 3_000);
   },

@@ -57,12 +57,15 @@ export const volumes = {
       provisioner: 'kubernetes.io/no-provisioner',
       volumeBindingMode: 'WaitForFirstConsumer',
     });
+
     for (const name of ['now', 'later', 'never']) await scenario.create(claims, name, claim(`${namespace}.${name}`));
     await scenario.snapshot('created', 3_000);
+
     await scenario.create(kinds.pods, 'later', uses('later'));
     await scenario.create(kinds.pods, 'never', uses('never'));
     await scenario.create(kinds.pods, 'missing', uses('missing'));
     await scenario.snapshot('with pods', 3_000);
+
     const csi = { driver: 'disk.example.com', volumeHandle: 'x' };
     const claimRef = { namespace, name: 'now' };
     await scenario.create(
@@ -72,6 +75,7 @@ export const volumes = {
     );
     await scenario.until('the claim is bound', () => isBound(scenario));
     await scenario.snapshot('provisioned', 3_000);
+
     await scenario.patch(claims, 'now', { spec: { resources: { requests: { storage: '2Gi' } } } });
     await scenario.snapshot('expanded', 3_000);
   },
@@ -92,6 +96,7 @@ export const volumes = {
     await scenario.patch(kinds.nodes, node, {
       metadata: { annotations: { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' } },
     });
+
     const csi = { driver: 'disk.example.com', volumeHandle: 'handle' };
     const claimRef = { namespace, name: 'data' };
     await scenario.create(
@@ -101,10 +106,12 @@ export const volumes = {
     );
     await scenario.create(claims, 'data', claim(namespace, '1Gi', { volumeName: `${namespace}.disk` }));
     await scenario.until('the claim is bound', () => isBound(scenario));
+
     await scenario.create(kinds.pods, 'user', { spec: { ...(uses('data') as { spec: object }).spec, nodeName: node } });
     const attachments = () => scenario.objects('VolumeAttachment');
     await scenario.until('the VolumeAttachment exists', () => attachments().length > 0);
     await scenario.snapshot('asked for');
+
     await scenario.patch(
       kinds.volumeAttachments,
       attachments()[0]?.metadata.name ?? '',
@@ -112,6 +119,7 @@ export const volumes = {
       'status',
     );
     await scenario.snapshot('attached', 3_000);
+
     await scenario.delete(kinds.pods, 'user');
     await scenario.until('the volume is detached', () => attachments().length === 0);
     await scenario.snapshot('detached', 3_000);

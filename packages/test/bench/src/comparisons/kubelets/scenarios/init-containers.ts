@@ -58,10 +58,12 @@ export const initContainers = {
       initContainers: [beside('exec sleep 1000', { readinessProbe: { exec: { command: ['false'] }, periodSeconds: 1 } })],
       containers: [scenario.sh('exec sleep 1000')],
     });
+
     await scenario.ready('beside');
     await scenario.ended('job', 'job-badly');
     await scenario.waits('crashes', /CrashLoopBackOff/);
     await scenario.snapshot('known', 2_000);
+
     const ended = ['beside', 'crashes'];
     for (const name of ended) await scenario.delete(kinds.pods, name);
     await scenario.until('the pods are deleted', () => !scenario.podsNow().some(({ metadata }) => ended.includes(metadata.name)));
