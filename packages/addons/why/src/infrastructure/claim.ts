@@ -5,6 +5,7 @@ import {
   type Pod,
   podIsTerminal,
   resourceTypes,
+  type StorageClass,
   storageClassOf,
 } from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
@@ -15,6 +16,7 @@ import { claimSizeProblems } from './claim-size.js';
 import { lastCompleteBackup, restoreCommand } from './restore-advice.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
+type Cause = Parameters<typeof finding>[1];
 
 export function analyseClaim(view: View, claim: Claim): Analysis {
   const { metadata, spec, status } = claim;
@@ -33,79 +35,105 @@ function usersOf(view: View, { metadata }: Claim, counts: (pod: Persisted<Pod>) 
 }
 
 export function claimProblems(view: View, claim: Claim): readonly Finding[] {
-  const { name, namespace, deletionTimestamp, creationTimestamp } = claim.metadata;
-  const report = (parts: Parameters<typeof finding>[1]) => [finding(claim, parts)];
-  if (deletionTimestamp !== undefined) {
-    // Every scheduled pod that uses the claim blocks its deletion, even a finished pod.
-    const users = usersOf(view, claim, ({ spec }) => Boolean(spec.nodeName));
-    if (users.length === 0) return [];
-    const cause = `PersistentVolumeClaim ${name} cannot be deleted while pod ${listText(users)} uses it`;
-    const volume = claim.spec.volumeName ? view.get(resourceTypes.persistentVolumes, undefined, claim.spec.volumeName) : null;
-    const isKept = volume === null || volume?.spec?.persistentVolumeReclaimPolicy === 'Retain';
-    const keep = `To keep the data, first set persistentVolumeReclaimPolicy to Retain on PersistentVolume ${claim.spec.volumeName}.`;
-    return report({
-      reason: 'ClaimInUse',
-      isNormal: isRecent(view, deletionTimestamp),
-      cause,
-      fix: isKept ? 'Delete the pod first.' : `Deleting the pod also deletes the claim and its data. ${keep}`,
-      command: kubectl(namespace, 'delete', 'pod', ...users),
-    });
-  }
-  if (claim.status?.phase === 'Bound') return [];
-  if (claim.status?.phase === 'Lost') {
-    const cause = `PersistentVolumeClaim ${name} has lost its volume ${claim.spec.volumeName}`;
-    return report({
-      reason: 'ClaimLost',
-      cause,
-      fix: 'If the data still exists, recreate the PersistentVolume. Otherwise delete the claim and its workload, and restore them from a backup.',
-      command: restoreCommand(namespace),
-    });
-  }
-  const awaited = claim.spec.volumeName;
-  if (awaited && view.get(resourceTypes.persistentVolumes, undefined, awaited) === null) {
-    const last = lastCompleteBackup(view);
-    return report({
-      reason: 'MissingVolume',
-      cause: `PersistentVolumeClaim ${name} waits for volume ${awaited}, which does not exist`,
-      evidence: ['A restore from a partial backup leaves such a claim.', last && `Last complete backup: ${last}`],
-      fix: 'Keep the claim, and restore the namespace from a backup that has the volume, which "flotilla backup list" shows. Or create that PersistentVolume.',
-      command: restoreCommand(namespace),
-    });
-  }
+  const cause = causeOf(view, claim);
+  return cause === undefined ? [] : [finding(claim, cause)];
+}
+
+function causeOf(view: View, claim: Claim): Cause | undefined {
+  const { metadata, spec, status } = claim;
+  if (metadata.deletionTimestamp !== undefined) return blockedDeletion(view, claim);
+  if (status?.phase === 'Bound') return undefined;
+  if (status?.phase === 'Lost') return lostVolume(claim);
+  if (spec.volumeName && view.get(resourceTypes.persistentVolumes, undefined, spec.volumeName) === null)
+    return missingVolume(view, claim);
+
   const className = storageClassOf(claim);
   const storageClass = className === '' ? null : view.get(resourceTypes.storageClasses, undefined, className);
   const classes = `StorageClasses: ${listText(namesOf(view, resourceTypes.storageClasses))}`;
-  const wanted = `${claim.spec.resources?.requests?.['storage']}, ${listText(claim.spec.accessModes ?? [])}`;
-  if (storageClass === null) {
-    return report({
-      reason: className === '' ? 'NoMatchingVolume' : 'MissingStorageClass',
-      cause:
-        className === ''
-          ? `PersistentVolumeClaim ${name} has no StorageClass, and no PersistentVolume matches it (${wanted})`
-          : `StorageClass "${className}" of PersistentVolumeClaim ${name} does not exist`,
-      evidence: [classes],
-      fix: 'Recreate the claim with an existing storageClassName, or create a PersistentVolume that matches it.',
-    });
-  }
+  if (storageClass === null) return missingClass(claim, className, classes);
+  return failedProvisioning(view, claim, storageClass) ?? silentProvisioner(view, claim, storageClass, classes);
+}
+
+function blockedDeletion(view: View, claim: Claim): Cause | undefined {
+  const { name, namespace, deletionTimestamp } = claim.metadata;
+  // Every scheduled pod that uses the claim blocks its deletion, even a finished pod.
+  const users = usersOf(view, claim, ({ spec }) => Boolean(spec.nodeName));
+  if (users.length === 0) return undefined;
+
+  const volume = claim.spec.volumeName ? view.get(resourceTypes.persistentVolumes, undefined, claim.spec.volumeName) : null;
+  const isKept = volume === null || volume?.spec?.persistentVolumeReclaimPolicy === 'Retain';
+  const keep = `To keep the data, first set persistentVolumeReclaimPolicy to Retain on PersistentVolume ${claim.spec.volumeName}.`;
+  return {
+    reason: 'ClaimInUse',
+    isNormal: isRecent(view, deletionTimestamp),
+    cause: `PersistentVolumeClaim ${name} cannot be deleted while pod ${listText(users)} uses it`,
+    fix: isKept ? 'Delete the pod first.' : `Deleting the pod also deletes the claim and its data. ${keep}`,
+    command: kubectl(namespace, 'delete', 'pod', ...users),
+  };
+}
+
+function lostVolume({ metadata, spec }: Claim): Cause {
+  return {
+    reason: 'ClaimLost',
+    cause: `PersistentVolumeClaim ${metadata.name} has lost its volume ${spec.volumeName}`,
+    fix: 'If the data still exists, recreate the PersistentVolume. Otherwise delete the claim and its workload, and restore them from a backup.',
+    command: restoreCommand(metadata.namespace),
+  };
+}
+
+function missingVolume(view: View, { metadata, spec }: Claim): Cause {
+  const last = lastCompleteBackup(view);
+  return {
+    reason: 'MissingVolume',
+    cause: `PersistentVolumeClaim ${metadata.name} waits for volume ${spec.volumeName}, which does not exist`,
+    evidence: ['A restore from a partial backup leaves such a claim.', last && `Last complete backup: ${last}`],
+    fix: 'Keep the claim, and restore the namespace from a backup that has the volume, which "flotilla backup list" shows. Or create that PersistentVolume.',
+    command: restoreCommand(metadata.namespace),
+  };
+}
+
+function missingClass(claim: Claim, className: string, classes: string): Cause {
+  const { name } = claim.metadata;
+  return {
+    reason: className === '' ? 'NoMatchingVolume' : 'MissingStorageClass',
+    cause:
+      className === ''
+        ? `PersistentVolumeClaim ${name} has no StorageClass, and no PersistentVolume matches it (${requestText(claim)})`
+        : `StorageClass "${className}" of PersistentVolumeClaim ${name} does not exist`,
+    evidence: [classes],
+    fix: 'Recreate the claim with an existing storageClassName, or create a PersistentVolume that matches it.',
+  };
+}
+
+function failedProvisioning(view: View, claim: Claim, storageClass: StorageClass | undefined): Cause | undefined {
   const warning = lastWarning(view, claim);
+  if (warning === undefined) return undefined;
   // A warning from before the StorageClass existed is outdated.
-  if (warning !== undefined && !(Date.parse(eventTime(warning)) < Date.parse(storageClass?.metadata.creationTimestamp ?? ''))) {
-    const cause = `PersistentVolumeClaim ${name} gets no volume: ${warning.message}`;
-    const fix = /access ?mode|volume ?mode|block|size|capacity|too small|selector|data ?source/i.test(warning.message ?? '')
-      ? 'Recreate the claim with a size and access mode that its StorageClass supports.'
-      : 'Correct the error, which the provisioner or its storage reports. It is retried automatically.';
-    return report({ reason: warning.reason ?? 'ProvisioningFailed', cause, evidence: [`Requested: ${wanted}`], fix });
-  }
+  if (Date.parse(eventTime(warning)) < Date.parse(storageClass?.metadata.creationTimestamp ?? '')) return undefined;
+
+  const cause = `PersistentVolumeClaim ${claim.metadata.name} gets no volume: ${warning.message}`;
+  const fix = /access ?mode|volume ?mode|block|size|capacity|too small|selector|data ?source/i.test(warning.message ?? '')
+    ? 'Recreate the claim with a size and access mode that its StorageClass supports.'
+    : 'Correct the error, which the provisioner or its storage reports. It is retried automatically.';
+  return { reason: warning.reason ?? 'ProvisioningFailed', cause, evidence: [`Requested: ${requestText(claim)}`], fix };
+}
+
+function silentProvisioner(view: View, claim: Claim, storageClass: StorageClass | undefined, classes: string): Cause | undefined {
+  const { name, annotations, creationTimestamp } = claim.metadata;
   const isDue =
     storageClass?.volumeBindingMode !== 'WaitForFirstConsumer' ||
-    claim.metadata.annotations?.['volume.kubernetes.io/selected-node'] !== undefined;
-  if (storageClass === undefined || !isDue || secondsSince(view, creationTimestamp) < controllerGraceSeconds) return [];
-  const cause = `Provisioner "${storageClass.provisioner}" has not created a volume for PersistentVolumeClaim ${name}`;
-  return report({
+    annotations?.['volume.kubernetes.io/selected-node'] !== undefined;
+  if (storageClass === undefined || !isDue || secondsSince(view, creationTimestamp) < controllerGraceSeconds) return undefined;
+
+  return {
     reason: 'NoProvisioner',
     isNormal: isRecent(view, creationTimestamp),
-    cause,
+    cause: `Provisioner "${storageClass.provisioner}" has not created a volume for PersistentVolumeClaim ${name}`,
     evidence: [classes],
     fix: 'Install or start that provisioner, or use another StorageClass.',
-  });
+  };
+}
+
+function requestText({ spec }: Claim): string {
+  return `${spec.resources?.requests?.['storage']}, ${listText(spec.accessModes ?? [])}`;
 }

@@ -199,40 +199,72 @@ function wrongPort(
   const isDeclared = declared.some(({ name, containerPort }) => name === targetPort || containerPort === targetPort);
   const pod = pods.find(isReady);
   const number = pod === undefined || protocol !== 'TCP' ? undefined : targetPortOf(servicePort, pod);
-  const isProven = isDeclared && pod?.spec.containers.some(({ readinessProbe }) => readinessProbe !== undefined);
-  // Test the target port by connecting to it, because declaring container ports is optional and a declared port may be closed.
-  const listens = pod === undefined || number === undefined || isProven ? undefined : probe(view, pod, number);
-  const isUnknownName = typeof targetPort === 'string' && !isDeclared;
-  const isSuspect = listens === undefined && pod !== undefined && declared.length > 0 && !isDeclared;
-  if (!isUnknownName && !isSuspect && listens !== false) return [];
-  // Without a readiness probe, a pod is ready before it listens.
-  const isStarting = isDeclared && isRecent(view, pod && conditionOf(pod, 'Ready', 'True')?.lastTransitionTime);
+
+  const target = { targetPort, number, pod, isDeclared, hasDeclaredPorts: declared.length > 0 };
+  const fault = portFault(view, target);
+  if (fault === undefined) return [];
+
   const other = declared.find(({ containerPort }) => containerPort !== number);
   const index = service.spec.ports?.indexOf(servicePort);
   const patch = [{ op: 'replace', path: `/spec/ports/${index}/targetPort`, value: other?.containerPort }];
-  const problem = isUnknownName
-    ? 'no container has a port with that name'
-    : isSuspect
-      ? 'no container declares that port'
-      : 'nothing listens there';
   return [
     finding(service, {
       reason: 'WrongTargetPort',
-      // Declaring a port is optional, so one that could not be tested is only a hint.
-      isNormal: !isUnknownName && (isSuspect || isStarting),
-      cause: `Service ${service.metadata.name} forwards port ${port} to targetPort ${targetPort}, but ${problem}`,
+      isNormal: fault.isNormal,
+      cause: `Service ${service.metadata.name} forwards port ${port} to targetPort ${targetPort}, but ${fault.problem}`,
       evidence: [
-        listens === false ? `Pod ${pod?.metadata.name} refuses connections on port ${number}.` : undefined,
-        isSuspect && !isUnknownName
-          ? 'The port could not be tested. If the application does listen on it, declare it.'
-          : undefined,
+        fault.evidence,
         `Container ports: ${listText(declared.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : containerPort)))}`,
       ],
-      fix: `Set targetPort to the application's port${isUnknownName ? '' : ', and make sure that it listens on 0.0.0.0, not 127.0.0.1'}.`,
+      fix: fault.fix,
       command: other === undefined || isDeclared ? undefined : patchCommand(service, patch),
       scope: `${refKey(refOf(service))} ${port}`,
     }),
   ];
+}
+
+interface TargetPort {
+  readonly targetPort: ServicePort['targetPort'];
+  /** A ready pod. */
+  readonly pod: Persisted<Pod> | undefined;
+  /** The TCP port that the target is on that pod. */
+  readonly number: number | undefined;
+  readonly isDeclared: boolean;
+  readonly hasDeclaredPorts: boolean;
+}
+
+interface PortFault {
+  readonly problem: string;
+  readonly evidence?: string;
+  readonly fix: string;
+  readonly isNormal: boolean;
+}
+
+function portFault(view: View, { targetPort, pod, number, isDeclared, hasDeclaredPorts }: TargetPort): PortFault | undefined {
+  if (typeof targetPort === 'string' && !isDeclared)
+    return {
+      problem: 'no container has a port with that name',
+      fix: "Set targetPort to the application's port.",
+      isNormal: false,
+    };
+  if (pod === undefined) return undefined;
+  const isProven = isDeclared && pod.spec.containers.some(({ readinessProbe }) => readinessProbe !== undefined);
+  if (isProven) return undefined;
+
+  // Test the target port by connecting to it, because declaring container ports is optional and a declared port may be closed.
+  const listens = number === undefined ? undefined : probe(view, pod, number);
+  const fix = "Set targetPort to the application's port, and make sure that it listens on 0.0.0.0, not 127.0.0.1.";
+  if (listens === false) {
+    // Without a readiness probe, a pod is ready before it listens.
+    const isStarting = isDeclared && isRecent(view, conditionOf(pod, 'Ready', 'True')?.lastTransitionTime);
+    const evidence = `Pod ${pod.metadata.name} refuses connections on port ${number}.`;
+    return { problem: 'nothing listens there', evidence, fix, isNormal: isStarting };
+  }
+  if (listens || isDeclared || !hasDeclaredPorts) return undefined;
+
+  // Declaring a port is optional, so one that could not be tested is only a hint.
+  const evidence = 'The port could not be tested. If the application does listen on it, declare it.';
+  return { problem: 'no container declares that port', evidence, fix, isNormal: true };
 }
 
 /**

@@ -94,66 +94,82 @@ function notCreated({ view, pod, status, title }: Subject): Cause | undefined {
 }
 
 function crashed(subject: Subject): Cause | undefined {
-  const { view, pod, container, status, title, mayFinish } = subject;
+  const { view, pod, container, status, mayFinish } = subject;
   const { running, terminated } = status.state ?? {};
   const exit = terminated ?? status.lastState?.terminated;
   if (exit === undefined || (exit.exitCode === 0 && mayFinish)) return undefined;
-  const isOom = exit.reason === 'OOMKilled';
   if (wasLost(exit)) return pod.status?.phase === 'Failed' ? lost(subject) : undefined;
-  // Kubelets drop repeated events, so older ones still count if the exit code fits a kill.
-  const mayBeKilled = [0, 137, 143].includes(exit.exitCode);
-  const probe = failedProbe(subject, /^(Liveness|Startup) probe/, mayBeKilled ? undefined : exit.startedAt, true);
-  const isLooping = status.restartCount > 1 || isOom || probe !== undefined;
-  if (running !== undefined && (!isLooping || hasRecovered(subject, exit, isOom || probe !== undefined))) return undefined;
+
+  const isOom = exit.reason === 'OOMKilled';
+  const probe = killingProbe(subject, exit);
+  if (running !== undefined && !isStillLooping(subject, exit, isOom || probe !== undefined)) return undefined;
+
   const restarts = status.restartCount > 0 ? `Restarted ${count(status.restartCount, 'time')}.` : undefined;
   if (isOom) return outOfMemory(subject, restarts);
-  if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun') {
-    return {
-      reason: 'StartError',
-      cause: `${title} cannot start: ${(view.hidesOutput ? undefined : exit.message) ?? exit.reason}`,
-      evidence: view.hidesOutput ? [] : [container.command && `command: ${JSON.stringify(container.command)}`],
-      fix: startFix(pod, exit.message),
-    };
-  }
+  if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun') return startError(subject, exit);
+
   const lines = view.log(pod, container.name, running !== undefined) ?? [];
   const evidence = [restarts, ...lines.map((line) => `log: ${line}`)];
-  const command = kubectl(
-    pod.metadata.namespace,
-    'logs',
-    pod.metadata.name,
-    flag('-c', container.name),
-    ...(running ? [flag('--previous')] : []),
-  );
-  if (probe !== undefined) {
-    const isStartup = probe.startsWith('Startup');
-    const { failure, evidence: line } = describeProbe(view, isStartup ? container.startupProbe : container.livenessProbe, probe);
-    return {
-      reason: 'ProbeKills',
-      cause: `${title} is restarted by its ${isStartup ? 'startup' : 'liveness'} probe${failure}`,
-      evidence: [line, ...evidence],
-      fix: 'Correct the probe. If the application starts slowly, add a startupProbe or raise failureThreshold.',
-    };
-  }
-  if (exit.exitCode === 0) {
-    const fix = 'Run a process that stays in the foreground, or use a Job for a task that finishes.';
-    return {
-      reason: 'ExitsImmediately',
-      cause: `${title} exits with code 0 and is restarted, because restartPolicy is Always`,
-      evidence,
-      fix,
-    };
-  }
+  if (probe !== undefined) return killedByProbe(subject, probe, evidence);
+  return { ...(exit.exitCode === 0 ? exitsImmediately(subject) : exitsWithError(subject, exit, lines)), evidence };
+}
+
+/** The message of the probe that has caused the exit, if any. */
+function killingProbe(subject: Subject, exit: ContainerStateTerminated): string | undefined {
+  // Kubelets drop repeated events, so older ones still count if the exit code fits a kill.
+  const mayBeKilled = [0, 137, 143].includes(exit.exitCode);
+  return failedProbe(subject, /^(Liveness|Startup) probe/, mayBeKilled ? undefined : exit.startedAt, true);
+}
+
+function isStillLooping(subject: Subject, exit: ContainerStateTerminated, wasKilled: boolean): boolean {
+  return (subject.status.restartCount > 1 || wasKilled) && !hasRecovered(subject, exit, wasKilled);
+}
+
+function startError({ view, pod, container, title }: Subject, exit: ContainerStateTerminated): Cause {
+  return {
+    reason: 'StartError',
+    cause: `${title} cannot start: ${(view.hidesOutput ? undefined : exit.message) ?? exit.reason}`,
+    evidence: view.hidesOutput ? [] : [container.command && `command: ${JSON.stringify(container.command)}`],
+    fix: startFix(pod, exit.message),
+  };
+}
+
+function killedByProbe({ view, container, title }: Subject, probe: string, evidence: readonly (string | undefined)[]): Cause {
+  const isStartup = probe.startsWith('Startup');
+  const { failure, evidence: line } = describeProbe(view, isStartup ? container.startupProbe : container.livenessProbe, probe);
+  return {
+    reason: 'ProbeKills',
+    cause: `${title} is restarted by its ${isStartup ? 'startup' : 'liveness'} probe${failure}`,
+    evidence: [line, ...evidence],
+    fix: 'Correct the probe. If the application starts slowly, add a startupProbe or raise failureThreshold.',
+  };
+}
+
+function exitsImmediately({ title }: Subject): Cause {
+  return {
+    reason: 'ExitsImmediately',
+    cause: `${title} exits with code 0 and is restarted, because restartPolicy is Always`,
+    fix: 'Run a process that stays in the foreground, or use a Job for a task that finishes.',
+  };
+}
+
+function exitsWithError(
+  { view, pod, container, status, title }: Subject,
+  exit: ContainerStateTerminated,
+  lines: readonly string[],
+): Cause {
   // Quote the last log line that mentions an error, because the very last line may be just a stack frame.
   const telling =
     lines.findLast((line) => /error|fatal|panic|exception/i.test(line)) ??
     lines.at(-1) ??
     (view.hidesOutput ? undefined : exit.message);
+  const previous = status.state?.running ? [flag('--previous')] : [];
+
   return {
     reason: 'ContainerFails',
     cause: `${title} exits with code ${exit.exitCode}${telling === undefined ? '' : `: ${telling.trim().slice(0, 200)}`}`,
-    evidence,
     fix: exitFix(pod, exit, lines),
-    command,
+    command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name), ...previous),
   };
 }
 
