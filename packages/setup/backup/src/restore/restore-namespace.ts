@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { KubernetesObject, Persisted, PersistentVolume } from '@flotilla/api';
+import type { Persisted, PersistentVolume } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import type { ControlPlane } from '../access/control-plane.js';
 import { replicatedVolumes, sections } from '../archive/format.js';
@@ -7,11 +7,12 @@ import { readJsonLines } from '../archive/json-lines.js';
 import { readArchive } from '../archive/read-archive.js';
 import type { Reporter } from '../reporter.js';
 import { withTransit } from '../room/transit.js';
-import { subjectsOf, subjectText, withdrawnAccess } from './access.js';
-import { createObjects, findLiveObjects, titleOf } from './create-objects.js';
+import { withdrawnAccess } from './access.js';
+import { createObjects, findLiveObjects, type RestoreItem } from './create-objects.js';
 import { sectionsOfImages } from './image-blobs.js';
 import { isImageCatalog, restoreNamespaceImages, savedImagesOf } from './namespace-images.js';
-import { changesTo, isKind, objectsToRestore } from './namespace-objects.js';
+import { objectsToRestore } from './namespace-objects.js';
+import { NamespaceReport } from './namespace-report.js';
 import { type ExtractedBackup, restoreClaimedVolumes } from './namespace-volumes.js';
 import { parseNodeMap } from './placement.js';
 
@@ -51,61 +52,70 @@ export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buff
   });
 }
 
-async function restoreExtracted(restore: ExtractedBackup & Options): Promise<void> {
-  const { client, directory, namespace, notes, reporter } = restore;
+type Restore = ExtractedBackup & Options;
+
+async function restoreExtracted(restore: Restore): Promise<void> {
+  const { client, manifest, namespace, notes, reporter } = restore;
   for (const { volume, message } of notes)
     if (volume === undefined || volume.claim?.namespace === namespace) reporter.warn(message);
-  const objects: Persisted[] = [];
-  const savedVolumes = new Map<string, PersistentVolume>();
-  for await (const object of readJsonLines<Persisted>(join(directory, sections.objects))) {
-    const { kind, metadata } = object;
-    if (metadata.namespace === undefined && kind === 'PersistentVolume')
-      savedVolumes.set(metadata.name, object as PersistentVolume);
-    else if ((metadata.namespace ?? metadata.name) === namespace && !isImageCatalog(object)) objects.push(object);
-  }
-  const changes = new Map<string, string[]>();
-  const name = (object: KubernetesObject, change: string) => {
-    const subjects = subjectsOf(object).map(subjectText).join(' and ');
-    changes.set(change, [...(changes.get(change) ?? []), `${titleOf(object)}${subjects && ` (for ${subjects})`}`]);
-  };
+
+  const report = new NamespaceReport();
   const errors: string[] = [];
-  const replicated = objects.filter(
-    ({ kind, metadata }) =>
-      kind === 'PersistentVolumeClaim' &&
-      replicatedVolumes(notes).some(({ claim }) => claim?.namespace === namespace && claim.name === metadata.name),
-  );
-  for (const claim of replicated) name(claim, 'Left out, because their StatefulSets create them empty');
-  const wanted = objectsToRestore(
-    objects.filter((object) => !replicated.includes(object)),
-    (object, reason) => name(object, `Left out, because ${reason}`),
-  );
-  const found = await findLiveObjects(client, wanted, errors);
-  const withheld = restore.restoresAccess ? [] : withdrawnAccess(found, namespace);
-  for (const { saved } of withheld)
-    name(saved, 'Left out, because the access may have been withdrawn; --restore-access creates them');
-  const allowed = found.filter((item) => !withheld.includes(item));
-  const items = await restoreClaimedVolumes(restore, allowed, savedVolumes, errors);
+  const { objects, volumes } = await readSaved(restore);
+  const found = await findLiveObjects(client, chooseObjects(restore, objects, report), errors);
+  const allowed = restore.restoresAccess ? found : withoutWithdrawnAccess(found, namespace, report);
+
+  const items = await restoreClaimedVolumes(restore, allowed, volumes, errors);
   // The images precede the pods, which would otherwise pull whatever a registry has under their names.
   errors.push(...(await restoreNamespaceImages(restore, namespace)));
   errors.push(...(await createObjects(items, reporter)));
-  for (const { saved, existing } of items)
-    for (const change of existing === undefined
-      ? [errors.length === 0 ? 'Created' : 'Missing before this run', ...changesTo(saved)]
-      : ['Left unchanged, because they exist'])
-      name(saved, change);
-  for (const [volumeName, volume] of savedVolumes) {
-    if (volume.spec?.claimRef?.namespace !== namespace) continue;
-    const claim = allowed.find(({ saved }) => isKind(saved, 'v1/PersistentVolumeClaim') && saved.spec.volumeName === volumeName);
-    const hasData = restore.manifest.volumes.some((saved) => saved.name === volumeName);
-    if (claim === undefined) name(volume, 'Left out, because no restored claim uses them');
-    else if (claim.existing === undefined && !hasData) name(volume, 'Left out, because the backup lacks their data');
-  }
-  for (const [change, titles] of changes) reporter.step(`${change}: ${titles.join(', ')}`);
-  reporter.step('Left out, because they belong to no namespace: CRDs, ClusterRoleBindings and other cluster-scoped objects');
+
+  for (const item of items) report.addOutcome(item, errors.length > 0);
+  for (const volume of volumes.values())
+    if (volume.spec?.claimRef?.namespace === namespace) report.addVolume(volume, allowed, manifest);
+  for (const line of report.lines()) reporter.step(line);
+
   if (errors.length > 0)
     throw new ConfigError(`the restore is incomplete; correct these errors and run it again:\n  ${errors.join('\n  ')}`);
   const kept = items.filter(({ existing }) => existing !== undefined).length;
   reporter.step(
     `Restored namespace ${namespace}: ${items.length - kept} objects created, ${kept} existing ones left unchanged. Created objects have new UIDs and no old status`,
   );
+}
+
+/** The Namespace with its objects, and all PersistentVolumes by name. */
+async function readSaved({ directory, namespace }: Restore) {
+  const objects: Persisted[] = [];
+  const volumes = new Map<string, PersistentVolume>();
+  for await (const object of readJsonLines<Persisted>(join(directory, sections.objects))) {
+    const { kind, metadata } = object;
+    if (metadata.namespace === undefined && kind === 'PersistentVolume') volumes.set(metadata.name, object as PersistentVolume);
+    else if ((metadata.namespace ?? metadata.name) === namespace && !isImageCatalog(object)) objects.push(object);
+  }
+  return { objects, volumes };
+}
+
+function chooseObjects(
+  { namespace, notes }: Restore,
+  objects: readonly Persisted[],
+  report: NamespaceReport,
+): readonly Persisted[] {
+  const isReplicated = ({ kind, metadata }: Persisted) =>
+    kind === 'PersistentVolumeClaim' &&
+    replicatedVolumes(notes).some(({ claim }) => claim?.namespace === namespace && claim.name === metadata.name);
+  const replicated = objects.filter(isReplicated);
+  for (const claim of replicated) report.leaveOut(claim, 'their StatefulSets create them empty');
+
+  const others = objects.filter((object) => !replicated.includes(object));
+  return objectsToRestore(others, (object, reason) => report.leaveOut(object, reason));
+}
+
+function withoutWithdrawnAccess(
+  items: readonly RestoreItem[],
+  namespace: string,
+  report: NamespaceReport,
+): readonly RestoreItem[] {
+  const withheld = withdrawnAccess(items, namespace);
+  for (const { saved } of withheld) report.leaveOut(saved, 'the access may have been withdrawn; --restore-access creates them');
+  return items.filter((item) => !withheld.includes(item));
 }

@@ -18,6 +18,22 @@ interface Before {
   readonly grants: readonly string[];
 }
 
+/** The restored store beside the cluster that it has replaced. */
+interface Comparison {
+  readonly before: Before;
+  readonly formerGrants: ReadonlySet<string>;
+  /** Every key, with its object if that matters for access and is readable. */
+  readonly restored: ReadonlyMap<string, Persisted | undefined>;
+}
+
+/** The access that an object of the snapshot gives, and that the cluster no longer had. */
+interface LostAccess {
+  readonly key: string;
+  readonly descriptions: readonly string[];
+  /** Without any, the object has no other purpose. */
+  readonly remainingSubjects: readonly Subject[];
+}
+
 const clusterKey = 'namespaces/kube-system';
 const mattersForAccess = (key: string) =>
   key === clusterKey || /^((cluster)?rolebindings|serviceaccounts)\//.test(key) || isCredential(key);
@@ -67,58 +83,86 @@ export async function recordBeforeRestore({ state, registry }: Plane, restoresAc
 export async function reviewRestoredStore({ state, registry }: Plane): Promise<void> {
   const files = backupFiles(state);
   const before: Before = JSON.parse(readFileSync(files.beforeRestore, 'utf8'));
-  const all = [];
-  for await (const { key, object } of objectsIn(registry)) all.push({ key, object });
-  const uids = new Map(all.map(({ key, object }) => [key, object?.metadata.uid]));
-  const wasUnreadable = (key: string) => before.objects[key] === '';
-  const isOtherObject = (key: string) => !wasUnreadable(key) && uids.get(key) !== before.objects[key];
-  const withdraws = !before.restoresAccess && !isOtherObject(clusterKey);
-  const grants = new Set(before.grants);
-  const hasReturned = ({ kind, namespace, name }: Subject, key = `serviceaccounts/${namespace}/${name}`) =>
-    kind === 'ServiceAccount' && namespace !== usersNamespace && uids.has(key) && isOtherObject(key);
-  const access: string[] = [];
-  const unchecked: string[] = [];
-  const returned = new Map<string, string[]>();
-  for (const { key, object } of all) {
-    if (mattersForAccess(key) && object === undefined) {
-      unchecked.push(key);
-      continue;
-    }
-    const isOlder = object !== undefined && Date.parse(object.metadata.creationTimestamp) <= before.timeMs;
-    const subjects = isOlder ? subjectsOf(object) : [];
-    const lost = isOlder
-      ? subjects.filter(
-          (subject) =>
-            !grants.has(grantText(object, subject)) && !hasReturned({ namespace: object.metadata.namespace ?? '', ...subject }),
-        )
-      : [];
-    const isRevoked = isOlder && isCredential(key) && before.objects[key] !== object.metadata.uid;
-    const note = wasUnreadable(key) ? ' (it was unreadable before the restore)' : '';
-    if (isOlder) access.push(...lost.map((subject) => `${grantText(object, subject)}${note}`));
-    if (isRevoked) access.push(`the ${credentialText(key)}${note}`);
-    if (withdraws && (isRevoked || (lost.length > 0 && lost.length === subjects.length)))
-      await registry.store.deleteRange({ key: registry.fullKey(key) });
-    else if (withdraws && lost.length > 0)
-      await registry.update<RoleBinding>(key, (binding) => ({
-        ...binding,
-        subjects: subjects.filter((subject) => !lost.includes(subject)),
-      }));
-    else if (!Object.hasOwn(before.objects, key)) {
-      const [resource = '', ...name] = key.split('/');
-      const names = returned.get(resource) ?? [];
-      names.push(name.join('/'));
-      returned.set(resource, names);
-    }
-  }
-  const more = (names: readonly string[]) => (names.length > namesListedMax ? ` and ${names.length - namesListedMax} more` : '');
-  const lines = [
-    ...[...returned].map(
-      ([resource, names]) => `Brought back ${resource}: ${names.slice(0, namesListedMax).join(', ')}${more(names)}`,
-    ),
-    ...access.map((text) => (withdraws ? `Still withdrawn: ${text}` : `Brought back ${text}`)),
-    ...(withdraws && access.length > 0 ? ['To bring that access back too, restore again with --restore-access'] : []),
-    ...unchecked.map((key) => `Restored ${key} unchecked, because it could not be read; review the access that it gives`),
-  ];
+  const restored = new Map<string, Persisted | undefined>();
+  for await (const { key, object } of objectsIn(registry)) restored.set(key, object);
+  const comparison = { before, formerGrants: new Set(before.grants), restored };
+
+  const lost = [...restored.keys()].flatMap((key) => findLostAccess(key, comparison) ?? []);
+  const withdraws = !before.restoresAccess && !isOtherObject(clusterKey, comparison);
+  if (withdraws) for (const access of lost) await withdraw(registry, access);
+
+  const lines = reportLines(lost, withdraws, comparison);
   writePrivate(files.restoreReport, lines.map((line) => `${line}\n`).join(''));
   rmSync(files.beforeRestore);
+}
+
+function findLostAccess(key: string, comparison: Comparison): LostAccess | undefined {
+  const { before, restored } = comparison;
+  const object = restored.get(key);
+  const isOlder = object !== undefined && Date.parse(object.metadata.creationTimestamp) <= before.timeMs;
+  if (!isOlder) return undefined;
+
+  const note = wasUnreadable(key, before) ? ' (it was unreadable before the restore)' : '';
+  const isRevoked = isCredential(key) && before.objects[key] !== object.metadata.uid;
+  if (isRevoked) return { key, descriptions: [`the ${credentialText(key)}${note}`], remainingSubjects: [] };
+
+  const subjects = subjectsOf(object);
+  const remainingSubjects = subjects.filter((subject) => keepsRole(object, subject, comparison));
+  const lostSubjects = subjects.filter((subject) => !remainingSubjects.includes(subject));
+  if (lostSubjects.length === 0) return undefined;
+  return { key, descriptions: lostSubjects.map((subject) => `${grantText(object, subject)}${note}`), remainingSubjects };
+}
+
+function keepsRole(binding: Persisted, subject: Subject, comparison: Comparison): boolean {
+  if (comparison.formerGrants.has(grantText(binding, subject))) return true;
+
+  const { kind, name, namespace = binding.metadata.namespace ?? '' } = subject;
+  const key = `serviceaccounts/${namespace}/${name}`;
+  const isApplication = kind === 'ServiceAccount' && namespace !== usersNamespace;
+  return isApplication && comparison.restored.has(key) && isOtherObject(key, comparison);
+}
+
+function wasUnreadable(key: string, before: Before): boolean {
+  return before.objects[key] === '';
+}
+
+function isOtherObject(key: string, { before, restored }: Comparison): boolean {
+  return !wasUnreadable(key, before) && restored.get(key)?.metadata.uid !== before.objects[key];
+}
+
+async function withdraw(registry: Registry, { key, remainingSubjects }: LostAccess): Promise<void> {
+  if (remainingSubjects.length === 0) await registry.store.deleteRange({ key: registry.fullKey(key) });
+  else await registry.update<RoleBinding>(key, (binding) => ({ ...binding, subjects: remainingSubjects }));
+}
+
+function reportLines(lost: readonly LostAccess[], isWithdrawn: boolean, { before, restored }: Comparison): readonly string[] {
+  const keys = [...restored.keys()];
+  const isUnchecked = (key: string) => mattersForAccess(key) && restored.get(key) === undefined;
+  const withdrawn = new Set(isWithdrawn ? lost.map(({ key }) => key) : []);
+  const returned = keys.filter((key) => !Object.hasOwn(before.objects, key) && !isUnchecked(key) && !withdrawn.has(key));
+  const access = lost.flatMap(({ descriptions }) => descriptions);
+
+  return [
+    ...listByResource(returned).map((list) => `Brought back ${list}`),
+    ...access.map((text) => (isWithdrawn ? `Still withdrawn: ${text}` : `Brought back ${text}`)),
+    ...(withdrawn.size > 0 ? ['To bring that access back too, restore again with --restore-access'] : []),
+    ...keys
+      .filter(isUnchecked)
+      .map((key) => `Restored ${key} unchecked, because it could not be read; review the access that it gives`),
+  ];
+}
+
+function listByResource(keys: readonly string[]): readonly string[] {
+  const byResource = new Map<string, string[]>();
+  for (const key of keys) {
+    const [resource = '', ...name] = key.split('/');
+    const names = byResource.get(resource) ?? [];
+    names.push(name.join('/'));
+    byResource.set(resource, names);
+  }
+
+  return [...byResource].map(([resource, names]) => {
+    const more = names.length > namesListedMax ? ` and ${names.length - namesListedMax} more` : '';
+    return `${resource}: ${names.slice(0, namesListedMax).join(', ')}${more}`;
+  });
 }
