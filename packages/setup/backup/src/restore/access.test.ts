@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import type { Persisted, RoleBinding } from '@flotilla/api';
 import { backupFiles, StateDir } from '@flotilla/cluster';
@@ -197,4 +197,25 @@ test('the report shortens only a long list of objects', async (t) => {
     Object.fromEntries([...many('pods', namesListedMax), ...many('secrets', namesListedMax + 2)]),
   );
   assert.match(report, /^Brought back pods: .*\d\nBrought back secrets: .* and 2 more\n$/);
+});
+
+test('a ClusterRole stays withdrawn if a Role of the same name has taken its place', async (t) => {
+  const grant = (kind: string) => ({
+    'rolebindings/shop/eve': object('RoleBinding', 'eve', { roleRef: { kind, name: 'admin' }, subjects: [eve] }),
+  });
+  assert.deepEqual((await review(t, grant('Role'), grant('ClusterRole'))).kept, []);
+});
+
+test('a restore that release 0.7 has begun keeps the grants in its record', async (t) => {
+  const state = new StateDir(temporaryDirectory(t));
+  const record = {
+    timeMs: Date.parse('2031-01-01'),
+    restoresAccess: false,
+    objects: { 'namespaces/kube-system': 'same' },
+    grants: ['the role team of user ann in shop'],
+  };
+  writeFileSync(backupFiles(state).beforeRestore, JSON.stringify(record));
+  const registry = await registryWith({ 'namespaces/kube-system': object('Namespace', 'same'), ...ordinaryAccess });
+  await reviewRestoredStore({ state, registry });
+  assert.deepEqual((await registry.get<RoleBinding>('rolebindings/shop/team'))?.subjects, [ann]);
 });

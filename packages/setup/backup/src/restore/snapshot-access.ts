@@ -15,7 +15,9 @@ interface Before {
   readonly restoresAccess: boolean;
   /** The UID of each object that matters for access, and `''` for any other or an unreadable one, by store key. */
   readonly objects: Readonly<Record<string, string>>;
+  /** The `grantText` of each grant, which is all that release 0.7 writes and reads. */
   readonly grants: readonly string[];
+  readonly grantIds?: readonly string[];
 }
 
 /** The restored store beside the cluster that it has replaced. */
@@ -44,6 +46,11 @@ function grantText(binding: KubernetesObject, subject: Subject): string {
   return `the role ${(binding as RoleBinding).roleRef.name} of ${subjectText(subject)} in ${namespace ?? 'all namespaces'}`;
 }
 
+/** A Role and a ClusterRole can have the same name. */
+function grantId(binding: KubernetesObject, subject: Subject): string {
+  return `${(binding as RoleBinding).roleRef.kind}: ${grantText(binding, subject)}`;
+}
+
 /** Reads from one member, because the others are stopped for a restore. */
 async function* objectsIn(registry: Registry): AsyncGenerator<{ readonly key: string; readonly object?: Persisted }> {
   const serializable = true;
@@ -65,14 +72,22 @@ async function* objectsIn(registry: Registry): AsyncGenerator<{ readonly key: st
 export async function recordBeforeRestore({ state, registry }: Plane, restoresAccess: boolean, nowMs: number): Promise<void> {
   const objects: Record<string, string> = {};
   const grants: string[] = [];
+  const grantIds: string[] = [];
   let timeMs = nowMs;
   for await (const { key, object } of objectsIn(registry)) {
     // With a clock that is behind, everything in the snapshot would look too new to have been revoked.
     timeMs = Math.max(timeMs, Date.parse(object?.metadata.creationTimestamp ?? '') || 0);
     objects[key] = object?.metadata.uid ?? '';
-    if (object !== undefined) grants.push(...subjectsOf(object).map((subject) => grantText(object, subject)));
+    if (object === undefined) continue;
+    for (const subject of subjectsOf(object)) {
+      grants.push(grantText(object, subject));
+      grantIds.push(grantId(object, subject));
+    }
   }
-  writePrivate(backupFiles(state).beforeRestore, JSON.stringify({ timeMs, restoresAccess, objects, grants } satisfies Before));
+  writePrivate(
+    backupFiles(state).beforeRestore,
+    JSON.stringify({ timeMs, restoresAccess, objects, grants, grantIds } satisfies Before),
+  );
 }
 
 /**
@@ -85,7 +100,7 @@ export async function reviewRestoredStore({ state, registry }: Plane): Promise<v
   const before: Before = JSON.parse(readFileSync(files.beforeRestore, 'utf8'));
   const restored = new Map<string, Persisted | undefined>();
   for await (const { key, object } of objectsIn(registry)) restored.set(key, object);
-  const comparison = { before, formerGrants: new Set(before.grants), restored };
+  const comparison = { before, formerGrants: new Set(before.grantIds ?? before.grants), restored };
 
   const lost = [...restored.keys()].flatMap((key) => findLostAccess(key, comparison) ?? []);
   const withdraws = !before.restoresAccess && !isOtherObject(clusterKey, comparison);
@@ -114,7 +129,8 @@ function findLostAccess(key: string, comparison: Comparison): LostAccess | undef
 }
 
 function keepsRole(binding: Persisted, subject: Subject, comparison: Comparison): boolean {
-  if (comparison.formerGrants.has(grantText(binding, subject))) return true;
+  const identify = comparison.before.grantIds === undefined ? grantText : grantId;
+  if (comparison.formerGrants.has(identify(binding, subject))) return true;
 
   const { kind, name, namespace = binding.metadata.namespace ?? '' } = subject;
   const key = `serviceaccounts/${namespace}/${name}`;
