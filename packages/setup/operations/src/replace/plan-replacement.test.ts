@@ -34,6 +34,7 @@ function plan(facts: Partial<ReplaceFacts>, request = {}) {
     nodes: [self, lost],
     volumes: [volumeOn('unrelated', 'cp'), volume('v')],
     claims: new Map([
+      ['unrelated', claim('unrelated')],
       ['v', claim('v')],
       ['w', claim('w')],
     ]),

@@ -128,6 +128,11 @@ test('pods that do not follow the volumes do not restrict the target', () => {
   assert.match(plan({ volumes: [v], pods: pods.map((one) => changed(one, onlyOn('old'))) }).text, /Move to idle/);
 });
 
+test('no step is planned for volumes that fit nowhere', () => {
+  const obstacles = new Map(['idle', 'busy'].map((name) => [name, `${name} is full`]));
+  assert.match(plan({ volumes: [v], room: { obstacles, present: new Map(), refusal: undefined } }).refusal, /^no room for v/);
+});
+
 test('a node without volumes needs no target', () => {
   assert.equal(plan({ nodes: [node('old')], pods: [pod('web')] }).ids, `cordon evict ${ending}`);
 });

@@ -50,7 +50,7 @@ test('a pod uses the claim of its ephemeral volume, but not one that is named li
 test('a volume that was never bound has no users and no claim in its title', () => {
   const available = changed(data, { spec: { claimRef: undefined }, status: { phase: 'Available' } });
   assert.ok(!usesVolume(pod('db', ['data']), available));
-  assert.equal(volumeTitle(available), 'data');
+  assert.deepEqual([available, data].map(volumeTitle), ['data', 'data (shop/data)']);
 });
 
 test('a target must accept every pod of the volumes', () => {
