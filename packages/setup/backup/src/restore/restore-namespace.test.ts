@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { imageCatalogKey, type Persisted, type PersistentVolume, type PersistentVolumeClaim, StatusError } from '@flotilla/api';
 import { StateDir } from '@flotilla/cluster';
@@ -13,6 +14,7 @@ import {
   streamOf,
   temporaryDirectory,
 } from '../testing/fixtures.js';
+import { titleOf } from './create-objects.js';
 import { restoreNamespace } from './restore-namespace.js';
 
 const namespace = (name: string) => shopObject('v1/Namespace', name, { metadata: { namespace: undefined } });
@@ -26,7 +28,8 @@ const diskBlockBytes = 4_096;
 interface Scene {
   /** The node of each claim whose data the backup has. */
   readonly claims?: Readonly<Record<string, string>>;
-  readonly objects?: readonly object[];
+  /** Each replaces a default object of its kind and name. */
+  readonly objects?: readonly Persisted[];
   readonly notes?: readonly BackupOmission[];
   readonly nodes?: readonly Persisted[];
 }
@@ -43,14 +46,17 @@ async function setUp(t: TestContext, { claims = {}, objects = [], notes = [], no
     ...homes.flatMap(([name, home]) => [claim(name), localVolume(name, home)]),
     ...objects,
   ];
-  const backup = await sampleBackup({ manifest, notes, objects: all, volume });
+  const byTitle = new Map(all.map((object) => [titleOf(object), object]));
+  const backup = await sampleBackup({ manifest, notes, objects: [...byTitle.values()], volume });
   const client = new FakeClient().add(...nodes, localVolume('unrelated', 'a'));
-  const plane = { state: new StateDir(temporaryDirectory(t)), saved: {}, client } as never;
+  const state = new StateDir(temporaryDirectory(t));
+  const plane = { state, saved: {}, client } as never;
   const { reporter, steps, warnings } = recordingReporter();
 
   const volumeNameOf = (name: string) =>
     (client.objects.get(`PersistentVolumeClaim ${name}`) as PersistentVolumeClaim).spec.volumeName;
   return {
+    state,
     client,
     steps,
     warnings,
@@ -77,6 +83,24 @@ test("only the namespace's own objects are restored, and never the cluster's ima
   await restore({ namespace: 'kube-system' });
   assert.deepEqual(client.writes, ['create Namespace kube-system', 'create ConfigMap dns']);
   assert.doesNotMatch(steps.join(), /pv-db/);
+});
+
+test("other namespaces' volumes take no room on the control plane", async (t) => {
+  const { state, client, restore } = await setUp(t, { claims: { db: 'a' } });
+  let extracted = '';
+  client.fault = () => {
+    extracted = readdirSync(state.data, { recursive: true }).join();
+  };
+  await restore({ namespace: 'kube-system' });
+  assert.deepEqual(
+    [sections.objects, sections.volume(0)].map((name) => extracted.includes(name)),
+    [true, false],
+  );
+});
+
+test('a custom resource of the kind PersistentVolume is not taken for a volume', async (t) => {
+  const { restore } = await setUp(t, { objects: [shopObject('example.com/v1/PersistentVolume', 'custom')] });
+  await assert.rejects(restore(), /PersistentVolume custom: no matches/);
 });
 
 test('withdrawn access is named, and restored only on request', async (t) => {
@@ -185,6 +209,12 @@ test('a claim gets data only if it was bound to that very volume', async (t) => 
   await restore();
   assert.equal(uploads(), 1);
   assert.deepEqual(warnings, ['the backup has no data for claim intruder, which waits for volume pv-db']);
+});
+
+test("a claim that was created again during the backup does not get its predecessor's data", async (t) => {
+  const { restore, uploads } = await setUp(t, { claims: { db: 'a' }, objects: [claim('db', 'Bound', 'pv-newer')] });
+  await restore();
+  assert.equal(uploads(), 0);
 });
 
 test("a repeated restore adopts only the claim's unused volume from the same archive", async (t) => {

@@ -309,3 +309,10 @@ test('an import into a store that was emptied after the same import fails, inste
   await registry.store.deleteRange({ key: registry.fullKey('secrets/a/b') });
   await assert.rejects(imported(t, { store }, registry), /was emptied after an earlier restore/);
 });
+
+test('a batch that fails for another reason than its size is not written in parts', async (t) => {
+  const registry = emptyRegistry();
+  t.mock.method(registry.store, 'txn').mock.mockImplementationOnce(() => Promise.reject(new Error('connection reset')));
+  await assert.rejects(imported(t, { store: { 'secrets/a/b': {} } }, registry), /connection reset/);
+  assert.equal((await registry.status()).count, 0);
+});
