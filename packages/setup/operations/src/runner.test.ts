@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { type Lease, operationAnnotations, StatusError, type UnfinishedOperation } from '@flotilla/api';
+import { operationAnnotations, StatusError, type UnfinishedOperation } from '@flotilla/api';
 import { sleep } from '@flotilla/base';
 import { lockMs, waitMsMax } from './limits.js';
 import { type Controller, callOff, type Plan, type PlannedStep, type Planner, refuse, runController, wait } from './runner.js';
@@ -10,7 +10,7 @@ import { LeaseServer } from './testing/lease-server.js';
 function setUp(unfinished: readonly UnfinishedOperation[] = [], holderIdentity = '') {
   const server = new LeaseServer();
   const annotations = { [operationAnnotations.unfinished]: JSON.stringify(unfinished) };
-  server.lease = { metadata: { annotations }, spec: { holderIdentity } } as Lease;
+  server.lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { annotations }, spec: { holderIdentity } };
   const { clock } = server;
   const journal = server.journalOn('cp1');
   const interruption = new AbortController();

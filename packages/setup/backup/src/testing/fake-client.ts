@@ -9,6 +9,8 @@ interface Request {
   readonly body?: unknown;
 }
 
+type Scope = { readonly namespace?: string };
+
 const servedKinds: Readonly<Record<string, readonly string[]>> = {
   '/api/v1': ['Namespace', 'ConfigMap', 'Secret', 'Service', 'ServiceAccount', 'PersistentVolumeClaim'],
   '/apis/apps/v1': ['StatefulSet'],
@@ -20,10 +22,10 @@ export function roomFor(bytes: number): object {
   return { result: { volumes: disk, images: disk, present: [] } };
 }
 
-/** An API client with its objects and kubelets in memory. Unlike `FakeCluster`, it carries binary data. It ignores namespaces. */
+/** An API client with its objects and kubelets in memory. Unlike `FakeCluster`, it carries binary data. */
 export class FakeClient {
   readonly clock = new ManualClock();
-  /** By `KIND NAME`. */
+  /** By `KIND NAME`, which must be unique across namespaces. */
   readonly objects = new Map<string, Persisted>();
   /** Each as `VERB KIND NAME`. */
   readonly writes: string[] = [];
@@ -48,14 +50,15 @@ export class FakeClient {
   }
 
   resource({ kind }: { readonly kind: string }): object {
-    const call = async (verb: string, name: string, body?: Persisted) => {
+    const call = async (verb: string, name: string, { namespace }: Scope, body?: Persisted) => {
       const key = `${kind} ${name}`;
       const error = this.fault(`${verb} ${key}`, body);
       if (error instanceof Error) throw error;
 
       const old = this.objects.get(key);
       if (verb === 'create' && old !== undefined) throw new StatusError(409, 'AlreadyExists', 'it already exists');
-      if (verb !== 'create' && old === undefined) throw new StatusError(404, 'NotFound', 'it does not exist');
+      const isFound = old !== undefined && old.metadata.namespace === namespace;
+      if (verb !== 'create' && !isFound) throw new StatusError(404, 'NotFound', 'it does not exist');
       if (body === undefined) return old;
 
       const uid = old?.metadata.uid ?? `new-${name}`;
@@ -64,9 +67,9 @@ export class FakeClient {
     };
     return {
       list: async () => ({ items: this.all(kind), metadata: {} }),
-      get: (name: string) => call('get', name),
-      create: (body: Persisted) => call('create', body.metadata.name, body),
-      patch: (name: string, body: Persisted) => call('patch', name, body),
+      get: (name: string, scope: Scope = {}) => call('get', name, scope),
+      create: (body: Persisted) => call('create', body.metadata.name, body.metadata, body),
+      patch: (name: string, body: Persisted, scope: Scope = {}) => call('patch', name, scope, body),
     };
   }
 

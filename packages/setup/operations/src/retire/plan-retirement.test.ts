@@ -152,13 +152,13 @@ test('a volume is not sent ahead twice, or for a pod that is already stopping', 
 test('the drain leaves static, finished and DaemonSet pods, and those that tolerate the cordon', () => {
   const mirror = { metadata: { annotations: { 'kubernetes.io/config.mirror': 'hash' }, ownerReferences: [] } };
   const pods = [pod('web'), pod('static', [], mirror), pod('job', [], finished), pod('agent', [], ofDaemonSet), pod('later')];
-  const earlierPods = new Set(['web', 'static', 'job', 'agent']);
+  const earlierPods = new Set(['web', 'static', 'job', 'agent'].map((name) => `uid-of-${name}`));
   assert.deepEqual(plan({ pods, run: { earlierPods } }).argumentsOf('evict'), [['web']]);
 });
 
 test('no held volume is copied while a pod that outlasts the drain can write to it', () => {
   const pods = [pod('agent', ['v'], ofDaemonSet), pod('later', ['w']), pod('job', ['v'], finished), pod('web')];
-  const { ids, argumentsOf } = plan({ ...moving, pods, run: { earlierPods: new Set(['agent']) } });
+  const { ids, argumentsOf } = plan({ ...moving, pods, run: { earlierPods: new Set(['uid-of-agent']) } });
   assert.equal(ids, `evict-users copy copy switch ${ending}`);
   assert.deepEqual(argumentsOf('evict-users'), [['agent', 'later']]);
 });

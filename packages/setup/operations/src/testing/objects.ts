@@ -60,7 +60,7 @@ export function volume(name: string, ...hosts: readonly string[]): Volume {
   } as never;
 }
 
-/** A running pod of a StatefulSet in `shop`, as admission leaves it. Its UID is its name. */
+/** A running pod of a StatefulSet in `shop`, as admission leaves it. */
 export function pod(name: string, claims: readonly string[] = [], parts: Parts = {}): Persisted<Pod> {
   const tolerations = ['not-ready', 'unreachable'].map((state) => ({
     key: `node.kubernetes.io/${state}`,
@@ -72,7 +72,12 @@ export function pod(name: string, claims: readonly string[] = [], parts: Parts =
     ...claims.map((claimName) => ({ name: `data-${claimName}`, persistentVolumeClaim: { claimName } })),
     { name: 'kube-api-access', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } },
   ];
-  const metadata = { namespace: 'shop', name, uid: name, ownerReferences: [{ kind: 'StatefulSet', controller: true }] };
+  const metadata = {
+    namespace: 'shop',
+    name,
+    uid: `uid-of-${name}`,
+    ownerReferences: [{ kind: 'StatefulSet', controller: true }],
+  };
   return changed({ metadata, spec: { tolerations, volumes }, status: { phase: 'Running' } }, parts) as never;
 }
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Plan } from '../runner.js';
 
 /** Stands in for a planner's actions. The `run` of each step is the list of its action's arguments. */
@@ -23,16 +24,23 @@ interface PlanSummary {
   argumentsOf(id: string): readonly unknown[];
 }
 
+/** A refusal appears in every field, so that it cannot pass for an empty plan. */
 export function summarize(plan: Plan): PlanSummary {
-  const { steps, warnings = [], notes = [] }: Plan = plan.kind === 'steps' ? plan : { kind: 'steps', steps: [] };
+  if (plan.kind === 'refuse') {
+    const text = `refused: ${plan.reason}`;
+    const refusal = `${plan.reason}; ${plan.fix}`;
+    return { refusal, ids: text, warnings: [text], notes: [text], text, argumentsOf: () => assert.fail(text) };
+  }
+
+  const { steps, warnings = [], notes = [] } = plan;
   return {
-    refusal: plan.kind === 'refuse' ? `${plan.reason}; ${plan.fix}` : '',
+    refusal: '',
     ids: steps.map(({ id }) => id).join(' '),
     warnings,
     notes,
     text: [...warnings, ...steps.map(({ title }) => title)].join('\n'),
     argumentsOf(id) {
-      const args = steps.find((step) => step.id === id)?.run ?? [];
+      const args = steps.find((step) => step.id === id)?.run ?? assert.fail(`the plan has no step ${id}`);
       return JSON.parse(JSON.stringify(args, (_, value) => value?.metadata?.name ?? value));
     },
   };
