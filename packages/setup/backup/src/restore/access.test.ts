@@ -18,6 +18,13 @@ const eve = { kind: 'User', name: 'eve' };
 const missing = (saved: Persisted) => ({ saved, existing: undefined });
 const present = (saved: Persisted) => ({ saved, existing: saved });
 
+function withheld(items: Parameters<typeof withdrawnAccess>[0], namespace: string) {
+  const bindings = items.flatMap(({ existing }) =>
+    existing?.kind === 'RoleBinding' ? (existing as Persisted<RoleBinding>) : [],
+  );
+  return withdrawnAccess(items, namespace, bindings);
+}
+
 test("a namespace's restore leaves out the access of identities that have outlived it", () => {
   const items = [
     missing(object('ServiceAccount', 'restored')),
@@ -31,7 +38,7 @@ test("a namespace's restore leaves out the access of identities that have outliv
     missing(object('Role', 'emptied')),
   ];
   assert.deepEqual(
-    withdrawnAccess(items, 'shop').map(({ saved }) => saved.metadata.name),
+    withheld(items, 'shop').map(({ saved }) => saved.metadata.name),
     ['of-running', 'of-ann', 'of-group', 'emptied'],
   );
 });
@@ -44,19 +51,19 @@ test('an application gets its permissions back if its ServiceAccount is new, wha
     present(binding('writer', account('app'))),
     missing(object('Role', 'writer')),
   ];
-  assert.deepEqual(withdrawnAccess(items, 'shop'), []);
+  assert.deepEqual(withheld(items, 'shop'), []);
 });
 
 test('a Role is not withheld for a binding to a ClusterRole of the same name', () => {
   const viewers = object('RoleBinding', 'viewers', { roleRef: { kind: 'ClusterRole', name: 'view' }, subjects: [eve] });
-  assert.deepEqual(withdrawnAccess([present(viewers), missing(object('Role', 'view'))], 'shop'), []);
+  assert.deepEqual(withheld([present(viewers), missing(object('Role', 'view'))], 'shop'), []);
 });
 
 test("a namespace's restore leaves out revoked users and deleted join tokens", () => {
   const [user, token] = [missing(object('ServiceAccount', 'ann')), missing(object('Secret', 'bootstrap-token-abcdef'))];
   const items = [user, token, missing(object('ServiceAccount', 'default'))];
-  assert.deepEqual(withdrawnAccess(items, 'flotilla-users'), [user]);
-  assert.deepEqual(withdrawnAccess(items, 'kube-system'), [token]);
+  assert.deepEqual(withheld(items, 'flotilla-users'), [user]);
+  assert.deepEqual(withheld(items, 'kube-system'), [token]);
 });
 
 test('different subjects of one name are told apart', () => {

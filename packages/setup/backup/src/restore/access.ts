@@ -23,8 +23,13 @@ interface Item {
 /**
  * The missing objects of a namespace that would give access to an identity that has outlived them. It may have been
  * withdrawn on purpose. An application whose own ServiceAccount is restored too gets its permissions back.
+ * @param bindings the namespace's current RoleBindings, including those that are newer than the backup
  */
-export function withdrawnAccess<T extends Item>(items: readonly T[], namespace: string): readonly T[] {
+export function withdrawnAccess<T extends Item>(
+  items: readonly T[],
+  namespace: string,
+  bindings: readonly RoleBinding[],
+): readonly T[] {
   const isRestoredToo = ({ kind, name, namespace: home = namespace }: Subject) =>
     kind === 'ServiceAccount' &&
     home === namespace &&
@@ -32,12 +37,10 @@ export function withdrawnAccess<T extends Item>(items: readonly T[], namespace: 
       ({ saved, existing }) =>
         saved.kind === kind && saved.metadata.name === name && existing?.metadata.uid === saved.metadata.uid,
     );
-  const grantsToOthers = (binding: Persisted | undefined) => binding !== undefined && !subjectsOf(binding).every(isRestoredToo);
+  const grantsToOthers = (binding: KubernetesObject) => !subjectsOf(binding).every(isRestoredToo);
   const isBound = (role: Persisted) =>
-    items.some(({ existing }) => {
-      const { kind, name } = (existing as Partial<RoleBinding> | undefined)?.roleRef ?? {};
-      return kind === 'Role' && name === role.metadata.name && grantsToOthers(existing);
-    });
+    bindings.filter(grantsToOthers).some(({ roleRef }) => roleRef.kind === 'Role' && roleRef.name === role.metadata.name);
+
   return items.filter(
     ({ saved, existing }) =>
       existing === undefined &&

@@ -113,6 +113,15 @@ test('withdrawn access is named, and restored only on request', async (t) => {
   assert.equal(client.writes.at(-1), 'create RoleBinding edit');
 });
 
+test('a deleted Role stays deleted if a binding that is newer than the backup refers to it', async (t) => {
+  const roles = ['bound', 'unused'].map((name) => shopObject('rbac.authorization.k8s.io/v1/Role', name));
+  const { client, restore } = await setUp(t, { objects: roles });
+  const grant = { roleRef: { kind: 'Role', name: 'bound' }, subjects: [{ kind: 'User', name: 'eve' }] };
+  client.add(namespace('shop'), shopObject('rbac.authorization.k8s.io/v1/RoleBinding', 'newer', grant));
+  await restore();
+  assert.deepEqual(client.writes, ['create Role unused']);
+});
+
 test('a replicated claim is left out, but no namesake of it', async (t) => {
   const skipped = [reference('replica'), reference('db', 'staging')];
   const notes = skipped.map((one) => ({ kind: 'warning', message: '', volume: one, isReplicated: true }) as const);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Persisted, PersistentVolume } from '@flotilla/api';
+import { type Persisted, type PersistentVolume, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import type { ControlPlane } from '../access/control-plane.js';
 import { replicatedVolumes, sections } from '../archive/format.js';
@@ -63,7 +63,7 @@ async function restoreExtracted(restore: Restore): Promise<void> {
   const errors: string[] = [];
   const { objects, volumes } = await readSaved(restore);
   const found = await findLiveObjects(client, chooseObjects(restore, objects, report), errors);
-  const allowed = restore.restoresAccess ? found : withoutWithdrawnAccess(found, namespace, report);
+  const allowed = restore.restoresAccess ? found : await withoutWithdrawnAccess(restore, found, report);
 
   const items = await restoreClaimedVolumes(restore, allowed, volumes, errors);
   // The images precede the pods, which would otherwise pull whatever a registry has under their names.
@@ -110,12 +110,13 @@ function chooseObjects(
   return objectsToRestore(others, (object, reason) => report.leaveOut(object, reason));
 }
 
-function withoutWithdrawnAccess(
+async function withoutWithdrawnAccess(
+  { client, namespace }: Restore,
   items: readonly RestoreItem[],
-  namespace: string,
   report: NamespaceReport,
-): readonly RestoreItem[] {
-  const withheld = withdrawnAccess(items, namespace);
+): Promise<readonly RestoreItem[]> {
+  const bindings = await client.resource(resourceTypes.roleBindings).list({ namespace });
+  const withheld = withdrawnAccess(items, namespace, bindings.items);
   for (const { saved } of withheld) report.leaveOut(saved, 'the access may have been withdrawn; --restore-access creates them');
   return items.filter((item) => !withheld.includes(item));
 }
