@@ -92,6 +92,7 @@ export function computeOwnershipChange(
     ownership.subresource === 'resize'
       ? { added: resizableFields(all.added), modified: resizableFields(all.modified), removed: resizableFields(all.removed) }
       : all;
+
   const changes = new Map<string, Change | undefined>([[ownership.apiVersion, changeOf(comparison)]]);
   const conflicts: Conflict[] = [];
   const others: Manager[] = [];
@@ -101,6 +102,7 @@ export function computeOwnershipChange(
     if (!changes.has(apiVersion)) changes.set(apiVersion, changeOf(compareIn(ownership, apiVersion, old, now, ignored)));
     const change = changes.get(apiVersion);
     if (change === undefined) continue;
+
     const taken = intersection(manager.fields, change.set);
     if (!isEmptySet(taken)) conflicts.push({ manager, fields: taken });
     // Intersect first, to visit only this manager's fields: there may be thousands of managers and
@@ -109,6 +111,7 @@ export function computeOwnershipChange(
     const left = difference(difference(manager.fields, taken), gone);
     if (!isEmptySet(left)) others.push(left === manager.fields ? manager : { ...manager, fields: left });
   }
+
   return { comparison, conflicts, others };
 }
 

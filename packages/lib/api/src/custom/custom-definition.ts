@@ -62,6 +62,7 @@ export function customDefinition(
   const gvk = [group, version.name, names.kind] as const;
   const rules = parts.rulesOf(schema);
   const checks = checksOf(version, schema, rules);
+
   return define<KubernetesObject>({
     group,
     version: version.name,
@@ -132,6 +133,7 @@ function checksOf(
     ...checkReplicas(object, scale?.specReplicasPath),
     ...checkReplicas(object, scale?.statusReplicasPath),
   ];
+
   /**
    * The ratcheted CEL errors of each object being written. Validation records them, and `warnings` returns
    * them to the client.
@@ -144,6 +146,7 @@ function checksOf(
     if (found.forgiven.length > 0) forgiven.set(draft, found.forgiven);
     return [...errors, ...found.errors];
   };
+
   return {
     warnings: (draft, old) => [...(forgiven.get(draft) ?? []).map(fieldErrorText), ...finalizerWarnings(draft, old)],
     validate(draft, old) {
@@ -157,11 +160,13 @@ function checksOf(
       ];
       return withRules(errors, draft, old);
     },
+
     validateStatusUpdate(draft, old) {
       const status = propertySchema(schema, 'status');
       const value = statusIn(draft);
       if (value === undefined || status === undefined)
         return withRules(checkReplicas(draft, scale?.statusReplicasPath), draft, old);
+
       const before = statusIn(old);
       const errors = [
         ...validateValue(status, value, { field: 'status', ...(before === undefined ? {} : { old: before }) }),

@@ -38,11 +38,13 @@ export function foreignOwners(list: ListObjects): ForeignOwner {
   for (const { status } of nodes) take(status?.addresses?.map(({ address }) => address) ?? [], 'the address of a node');
   for (const endpoints of list(resourceTypes.endpoints))
     if (isApiService(endpoints)) take(endpointAddresses(endpoints), 'the address of a control plane');
+
   const podNamespaces = new Map<string, readonly (string | undefined)[]>();
   for (const pod of list(resourceTypes.pods)) {
     if (pod.spec.hostNetwork === true || podIsTerminal(pod)) continue;
     for (const ip of podAddresses(pod)) podNamespaces.set(ip, [...(podNamespaces.get(ip) ?? []), pod.metadata.namespace]);
   }
+
   const ranges = [
     ['in the pod network, and no running pod of this namespace has it', nodes.flatMap(({ spec }) => spec?.podCIDRs ?? [])],
     ['in a Service CIDR', [...list(resourceTypes.serviceCidrs)].flatMap(({ spec }) => spec.cidrs ?? [])],
@@ -51,10 +53,12 @@ export function foreignOwners(list: ListObjects): ForeignOwner {
   const parsed = ranges.flatMap(([owner, texts]) =>
     texts.flatMap((text) => parseCidr(text) ?? []).map((cidr) => ({ owner, cidr })),
   );
+
   return (text, namespace) => {
     const address = parseAddress(text);
     if (address === undefined) return undefined;
     if (!isStandardAddress(text)) return 'written in an ambiguous form';
+
     const users = podNamespaces.get(addressText(address));
     if (users !== undefined)
       return users.every((user) => user === namespace) ? undefined : 'the address of a pod in another namespace';

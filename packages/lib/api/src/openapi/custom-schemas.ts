@@ -25,9 +25,11 @@ export function customSchemas(
   const gvk = (of: string) => ({ 'x-kubernetes-group-version-kind': [{ group, version, kind: of }] });
   const text = (field: string) => ({ type: 'string', description: descriptions[field] ?? '' });
   const typeMeta: TypeMeta = { apiVersion: text('apiVersion'), kind: text('kind') };
+
   // In OpenAPI 2, list no properties if unknown fields are preserved, because kubectl would reject every unlisted field.
   const open = context.dialect === 2 && schema['x-kubernetes-preserve-unknown-fields'] === true;
   const own = open ? { type: 'object' } : completed(shown(schema, context), typeMeta, context);
+
   const items = reference(model, context.dialect);
   const list = {
     description: `${listKind} is a list of ${name}`,
@@ -40,6 +42,7 @@ export function customSchemas(
     },
     ...gvk(listKind),
   };
+
   const fields = Object.keys(definition.selectableFields ?? {}).filter((path) => !path.startsWith('metadata.'));
   const selectable = fields.length === 0 ? {} : { 'x-kubernetes-selectable-fields': fields.map((fieldPath) => ({ fieldPath })) };
   return [

@@ -24,6 +24,7 @@ export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   const { metadata = {}, spec = {} } = pod;
   const ofAnnotations = validateAnnotationUpdates(pod, old);
   if (equalJson(spec, old.spec)) return [...validatePodAnnotations(metadata, spec, 'metadata.annotations'), ...ofAnnotations];
+
   const errors = [...validatePod(pod), ...ofAnnotations];
   for (const name of ['containers', 'initContainers'] as const) {
     const now = spec[name] ?? [];
@@ -36,14 +37,17 @@ export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
       errors.push(...validateImageSpace(container, at));
     }
   }
+
   const { stop, found } = validateDeadline(spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds);
   errors.push(...found);
   if (stop) return errors;
+
   if (!keepsTolerations(spec.tolerations ?? [], old.spec.tolerations ?? [])) {
     errors.push(forbidden('spec.tolerations', 'existing toleration can not be modified except its tolerationSeconds'));
   }
   errors.push(...validateSchedulingGates(spec.schedulingGates ?? [], old.spec.schedulingGates ?? []));
   if ((old.spec.schedulingGates ?? []).length > 0) errors.push(...validateGatedUpdate(spec, old.spec));
+
   // The stored pod may lack defaults that were introduced after it was written. If the specs differ, apply
   // the defaults to the stored spec and compare again.
   if (immutableChanges(spec, old.spec) !== undefined) {

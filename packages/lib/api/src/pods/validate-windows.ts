@@ -114,6 +114,7 @@ const foreignToContainers = [
 export function validateForOs(spec: Draft<PodSpec>, field: string): FieldError[] {
   const { securityContext: context } = spec;
   const containers = containersWithPaths(spec, field);
+
   if (spec.os?.name === 'linux') {
     const why = 'windows options cannot be set for a linux pod';
     return [
@@ -123,6 +124,7 @@ export function validateForOs(spec: Draft<PodSpec>, field: string): FieldError[]
       ),
     ];
   }
+
   const why = 'cannot be set for a windows pod';
   return [
     ...foreignToPods.flatMap((member) => {

@@ -87,12 +87,14 @@ function validateObject(
   const { minProperties, maxProperties } = schema;
   const results: ValueResult[] = [];
   const names = Object.keys(value);
+
   if (minProperties !== undefined && names.length < minProperties) {
     results.push(resultOf([invalid(field, names.length, `${path} in body should have at least ${minProperties} properties`)]));
   }
   if (maxProperties !== undefined && names.length > maxProperties) {
     results.push(resultOf([tooMany(field, names.length, maxProperties)]));
   }
+
   for (const name of names) {
     const property = propertySchema(schema, name);
     const member = property ?? additionalSchema(schema);
@@ -107,6 +109,7 @@ function validateObject(
       results.push(resultOf([invalid(field, name, `${at.path} in body is a forbidden property`)]));
     }
   }
+
   const missing = (schema.required ?? []).filter((name) => !Object.hasOwn(value, name));
   results.push(resultOf(missing.map((name) => required(childPath(field, name)))));
   return mergeResults(results);
@@ -120,6 +123,7 @@ function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown
   const { allOf = [], anyOf = [], oneOf = [], not } = schema;
   const results: ValueResult[] = [];
   const whole = (detail: string) => results.push(resultOf([invalid(place.whole, '', `${JSON.stringify(place.path)} ${detail}`)]));
+
   if (anyOf.length > 0) {
     const judged = anyOf.map((alternative) => validateNode(alternative, value, undefined, place));
     if (!judged.some(isValid)) {
@@ -127,6 +131,7 @@ function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown
       results.push(...furthest(judged));
     }
   }
+
   if (oneOf.length > 0) {
     const judged = oneOf.map((alternative) => validateNode(alternative, value, undefined, place));
     const valid = judged.filter(isValid).length;
@@ -136,6 +141,7 @@ function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown
       if (valid === 0) results.push(...furthest(judged));
     }
   }
+
   if (allOf.length > 0) {
     const judged = allOf.map((part) => validateNode(part, value, old, place));
     results.push(...judged);
@@ -143,6 +149,7 @@ function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown
       whole(`must validate all the schemas (allOf)${judged.some(isValid) ? '' : '. None validated'}`);
     }
   }
+
   if (not !== undefined && isValid(validateNode(not, value, undefined, place))) whole('must not validate the schema (not)');
   return mergeResults(results);
 }

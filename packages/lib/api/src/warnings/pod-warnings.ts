@@ -53,6 +53,7 @@ function warningsOfSpec(
     profile !== undefined || annotations[key] === undefined
       ? []
       : [`${atAnnotations}[${key}]: non-functional in v1.27+; use the "seccompProfile" field instead`];
+
   return [
     ...warnOfNodes(spec, at),
     ...deprecatedAnnotations.flatMap(([key, message]) =>

@@ -61,6 +61,7 @@ function loopOf({ macro, first }: Comprehension, { range, variables, condition, 
   const transform = result?.cost ?? selectCost;
   // An iteration tests the element, reads the accumulator, and calls the operator that updates it.
   const update = test + selectCost + callCost;
+
   switch (macro) {
     case 'all':
     case 'exists': {

@@ -57,15 +57,18 @@ export function parseUrl(text: string): CelUrl {
     new CelError(`URL parse error during conversion from string: parse ${JSON.stringify(text)}: ${why}`);
   if (text === '') throw fail('empty url');
   if (/[^ -~\x80-\uffff]/.test(text)) throw fail('net/url: invalid control character in URL');
+
   // Without a scheme, three slashes start a path rather than an empty authority.
   const match = /^(?:([a-z][a-z0-9+.-]*):)?(?:(?!^\/{3})\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/is.exec(text);
   const [, rawScheme = '', authority, rest = '', query, fragment = ''] = match ?? [];
   const scheme = rawScheme.toLowerCase();
   if (scheme === '' && !text.startsWith('/') && text !== '*') throw fail('invalid URI for request');
+
   // An opaque URL, such as `mailto:ann@example.com`, has no path.
   const path = scheme === '' || rest.startsWith('/') ? rest : '';
   const bad = /%(?![\da-fA-F]{2}).{0,2}/.exec(path + (authority ?? ''));
   if (bad !== null) throw fail(`invalid URL escape ${JSON.stringify(bad[0])}`);
+
   const host = (authority ?? '').replace(/^.*@/s, '');
   // For schemes other than HTTP(S), validate only the last port, because database URLs may list several
   // hosts, as in `a:5432,b:5432`.
@@ -78,9 +81,11 @@ export function parseUrl(text: string): CelUrl {
   }
   if (/[\s<>"^`{|}\\]/.test(host))
     throw fail(`invalid character ${JSON.stringify(/[\s<>"^`{|}\\]/.exec(host)?.[0])} in host name`);
+
   // Clients disagree on the host of a URL whose user info has characters such as a backslash.
   const userInfo = authority?.slice(0, authority.length - host.length) ?? '';
   if (/[^\w\-.~!$&'()*+,;=:%@]/.test(userInfo)) throw fail('net/url: invalid userinfo');
+
   const escapedPath = escapePath(path);
   const normalized = JSON.stringify([scheme, authority, escapedPath || rest, query, fragment]);
   // As in Go, a host may escape only non-ASCII bytes and the `%` before an IPv6 zone.

@@ -21,6 +21,7 @@ export async function* exchange(
   signal.throwIfAborted();
   const stream = open(session, path, more);
   hold(session, 1);
+
   let outcome: Readonly<Record<string, unknown>> = {};
   // An error without any message is sent as a trailers-only response, which arrives as headers.
   stream.on('response', (headers) => {
@@ -29,12 +30,14 @@ export async function* exchange(
   stream.on('trailers', (trailers) => {
     outcome = trailers;
   });
+
   const abort = () => {
     stream.close(constants.NGHTTP2_CANCEL);
     stream.destroy(signal.reason as Error); // The cast is safe, because callers always abort with an Error.
   };
   signal.addEventListener('abort', abort, { once: true });
   stream.end(frame(message));
+
   const received: Buffer[] = [];
   const reader = new MessageReader(messageBytesMax, 'identity', (response) => received.push(response));
   try {
@@ -50,6 +53,7 @@ export async function* exchange(
     if (!stream.closed) stream.close(constants.NGHTTP2_CANCEL);
     hold(session, -1);
   }
+
   signal.throwIfAborted();
   const failure = statusOf(outcome);
   if (failure !== undefined) throw failure;

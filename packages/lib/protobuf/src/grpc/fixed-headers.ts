@@ -21,6 +21,7 @@ export function withFixedHeaders(socket: Socket, path: string): Duplex {
     rewritten.writeUInt8((frame.readUInt8(4) & flags.endStream) | flags.endHeaders, 4);
     return rewritten;
   };
+
   const connection = new Duplex({
     read: () => void socket.resume(),
     write: (chunk: Buffer, _encoding, done) => void socket.write(chunk, done),
@@ -30,6 +31,7 @@ export function withFixedHeaders(socket: Socket, path: string): Duplex {
       done(error);
     },
   });
+
   let pending = Buffer.alloc(0);
   let isPreface = true;
   socket.on('data', (chunk: Buffer) => {
@@ -45,6 +47,7 @@ export function withFixedHeaders(socket: Socket, path: string): Duplex {
       if (!connection.push(type === frameTypes.headers ? rewrite(frame) : frame)) socket.pause();
     }
   });
+
   for (const event of ['error', 'close']) socket.on(event, () => connection.destroy());
   return connection;
 }

@@ -36,12 +36,14 @@ export function validateCrd(draft: Crd, old: CustomResourceDefinition | undefine
 function checkSpec(path: string, spec: NonNullable<Crd['spec']>): FieldError[] {
   const versions = spec.versions ?? [];
   if (hasTooManyPatterns(versions)) return [forbidden(`${path}.versions`, 'the patterns are too many and too large')];
+
   const names = versions.map(({ name = '' }) => name);
   const separated = separateParts(versions);
   const errors = [
     ...checkGroup(`${path}.group`, spec.group ?? ''),
     ...oneOf(`${path}.scope`, spec.scope, ['Cluster', 'Namespaced']),
   ];
+
   versions.forEach((version, index) => {
     if (version.schema?.openAPIV3Schema === undefined) errors.push(required(`${path}.versions[${index}].schema.openAPIV3Schema`));
   });
@@ -51,6 +53,7 @@ function checkSpec(path: string, spec: NonNullable<Crd['spec']>): FieldError[] {
     if (problems.length > 0) errors.push(invalid(`${at}.name`, version.name ?? '', problems.join(',')));
     errors.push(...checkVersion(at, separated.versions[index] ?? version, hasStatus(version)));
   });
+
   if (new Set(names).size < names.length) {
     errors.push(invalid(`${path}.versions`, separated.versions.map(versionForm), 'must contain unique version names'));
   }
@@ -59,6 +62,7 @@ function checkSpec(path: string, spec: NonNullable<Crd['spec']>): FieldError[] {
       invalid(`${path}.versions`, separated.versions.map(versionForm), 'must have exactly one version marked as storage version'),
     );
   }
+
   errors.push(
     ...checkNames(`${path}.names`, spec.names ?? {}),
     ...checkParts(path, `${path}.validation`, separated.shared, versions.some(hasStatus)),

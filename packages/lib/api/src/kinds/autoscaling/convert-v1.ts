@@ -44,6 +44,7 @@ export function toV1({
   const used = currentMetrics.findLast(
     ({ type, resource }) => type === 'Resource' && resource?.name === 'cpu' && resource.current?.averageUtilization !== undefined,
   );
+
   const others = metrics.filter((metric) => !isCpuShare(metric)).map(metricToV1);
   const told: Partial<Record<AnnotationName, unknown>> = {
     ...(others.length > 0 ? { metrics: others } : {}),
@@ -52,6 +53,7 @@ export function toV1({
     ...(behavior === undefined ? {} : { behavior: behaviorToV1(behavior) }),
   };
   const annotations = { ...withoutOurs(metadata.annotations), ...annotationsOf(told) };
+
   return {
     apiVersion: 'autoscaling/v1',
     kind: 'HorizontalPodAutoscaler',
@@ -76,11 +78,13 @@ export function fromV1({
   const { targetCPUUtilizationPercentage: share, ...targets } = spec;
   const { currentCPUUtilizationPercentage: used, ...counts } = status;
   const readAnnotation = (name: AnnotationName): unknown => parse(annotations, name);
+
   const metrics = [...listOf(readAnnotation('metrics')).map(metricFromV1), ...(share === undefined ? [] : [cpuMetric(share)])];
   const cpu = { type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: used } } };
   const currentMetrics = annotations[`${prefix}current-metrics`] === undefined && used !== undefined ? [cpu] : undefined;
   const behavior = behaviorFromV1(readAnnotation('behavior'));
   const hasNoRules = isRecord(behavior) && behavior['scaleUp'] == null && behavior['scaleDown'] == null;
+
   return {
     apiVersion: 'autoscaling/v2',
     kind: 'HorizontalPodAutoscaler',

@@ -113,11 +113,13 @@ export function validateProgress(
   const field = 'status.conditions';
   const of = (request: Request, type: string) => (request.status?.conditions ?? []).filter((one) => one.type === type);
   const before = old as Request; // The cast is safe, because a stored object is a valid draft.
+
   const errors = onlyTrue.flatMap((type) =>
     of(draft, type).length < of(before, type).length
       ? [forbidden(field, `updates may not remove a condition of type ${JSON.stringify(type)}`)]
       : [],
   );
+
   if (path !== 'approval') {
     for (const type of decisions) {
       const now = of(draft, type);
@@ -129,6 +131,7 @@ export function validateProgress(
       }
     }
   }
+
   const certificate = draft.status?.certificate ?? '';
   const issued = old.status?.certificate ?? '';
   if (certificate === issued) return errors;

@@ -69,11 +69,13 @@ function validateOrder(item: Item, name: string, at: string, ofPod: boolean): Fi
   const ratio = amountOf(item, 'maxLimitRequestRatio', name);
   const limit = ofPod ? undefined : amountOf(item, 'default', name);
   const request = ofPod ? undefined : amountOf(item, 'defaultRequest', name);
+
   const above = (a: string | undefined, b: string | undefined): boolean =>
     a !== undefined && b !== undefined && compareQuantities(a, b) > 0;
   const errors: FieldError[] = [];
   const refuse = (bound: Bound, value: string | undefined, why: string) =>
     errors.push(invalid(`${at}.${bound}[${name}]`, value, why));
+
   if (above(min, max)) refuse('min', min, `min value ${min} is greater than max value ${max}`);
   if (above(min, request)) refuse('defaultRequest', request, `min value ${min} is greater than default request value ${request}`);
   if (above(request, max)) refuse('defaultRequest', request, `default request value ${request} is greater than max value ${max}`);
@@ -82,6 +84,7 @@ function validateOrder(item: Item, name: string, at: string, ofPod: boolean): Fi
   }
   if (above(min, limit)) refuse('default', min, `min value ${min} is greater than default value ${limit}`);
   if (above(limit, max)) refuse('default', max, `default value ${limit} is greater than max value ${max}`);
+
   if (above('1', ratio)) refuse('maxLimitRequestRatio', ratio, `ratio ${ratio} is less than 1`);
   if (ratio !== undefined && min !== undefined && max !== undefined) {
     const most = quantityMilliValue(max) / quantityMilliValue(min);
@@ -89,6 +92,7 @@ function validateOrder(item: Item, name: string, at: string, ofPod: boolean): Fi
       refuse('maxLimitRequestRatio', ratio, `ratio ${ratio} is greater than max/min = ${most.toFixed(6)}`);
     }
   }
+
   if (!allowsOvercommit(name) && limit !== undefined && request !== undefined && compareQuantities(limit, request) !== 0) {
     refuse('defaultRequest', request, `default value ${limit} must equal to defaultRequest value ${request} in ${name}`);
   }
