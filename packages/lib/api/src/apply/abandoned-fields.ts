@@ -34,32 +34,47 @@ function abandonedBelow({ schema, value, last, owners }: Place, covered: boolean
   const type = deduceSchema(schema, value);
   if (type.kind === 'scalar' || typeof value !== 'object' || value === null) return noFields;
   const items = type.kind === 'list' && type.listType !== 'atomic' && Array.isArray(value) ? byElement(type, value) : undefined;
+
   let result: Record<string, FieldSet> | undefined;
   for (const element in last) {
     const node = last[element];
     if (element === selfKey || node === undefined) continue;
     // A leaf that still has an owner is pruned only together with an ancestor.
     if (!gone && isEmptySet(node) && owners.some((owner) => isOwnedLeaf(owner[element]))) continue;
+
     const name = element.slice(2);
     const item = items === undefined ? memberOf(value, name) : items.get(element)?.[0];
     if (item === undefined) continue;
-    // No manager owns a struct itself, but it is pruned when none of its fields is still owned.
+
+    const child: Place = {
+      schema: type.kind === 'map' ? fieldSchema(type, name) : type.items,
+      value: item,
+      last: node,
+      owners: owners.flatMap((owner) => owner[element] ?? []),
+    };
     const isNamed = type.kind === 'map' && type.field(name) !== undefined;
-    const own = isNamed || isMember(node);
-    const others = owners.flatMap((owner) => owner[element] ?? []);
-    const isOwned = others.some((other) => isNamed || isMember(other));
-    const isCovered = covered || own;
-    const goes = gone || (isCovered && !isOwned);
-    const below = type.kind === 'map' ? fieldSchema(type, name) : type.items;
-    const left =
-      own && goes && isField(below, item, isNamed)
-        ? leaf
-        : nodeOf(abandonedBelow({ schema: below, value: item, last: node, owners: others }, isCovered, goes), false);
-    if (left === undefined) continue;
+    const abandoned = abandonedAt(child, isNamed, covered, gone);
+    if (abandoned === undefined) continue;
+
     result ??= {};
-    result[element] = left;
+    result[element] = abandoned;
   }
   return result ?? noFields;
+}
+
+/**
+ * Decides what to prune of one value: all of it, some fields below it, or nothing (undefined).
+ * @param isNamed whether the value is a field that its parent's schema declares
+ */
+function abandonedAt(place: Place, isNamed: boolean, covered: boolean, gone: boolean): FieldSet | undefined {
+  // No manager owns a struct itself, but it is pruned when none of its fields is still owned.
+  const wasOwned = isNamed || isMember(place.last);
+  const isOwned = place.owners.some((owner) => isNamed || isMember(owner));
+  const isCovered = covered || wasOwned;
+  const goes = gone || (isCovered && !isOwned);
+
+  if (wasOwned && goes && isField(place.schema, place.value, isNamed)) return leaf;
+  return nodeOf(abandonedBelow(place, isCovered, goes), false);
 }
 
 function isOwnedLeaf(node: FieldSet | undefined): boolean {

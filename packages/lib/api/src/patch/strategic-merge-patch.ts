@@ -46,32 +46,74 @@ function mergeMember(
   const value = Object.hasOwn(patch, field) ? patch[field] : undefined;
   const before = Object.hasOwn(target, field) ? target[field] : undefined;
   if (value === null) return undefined;
-  const memberSchema = memberOf(schema, field);
-  const rule = schema?.type === 'ref' ? listRule(schema.model, field) : undefined;
-  const merges = rule?.patchStrategy?.startsWith('merge') === true;
-  const order = patch[directives.setElementOrder(field)];
-  const deletions = patch[directives.deleteFromPrimitiveList(field)];
-  const items = memberSchema?.type === 'list' ? memberSchema.of : undefined;
-  const hasDirectives = order !== undefined || deletions !== undefined;
-  if (merges && (Array.isArray(value) || hasDirectives)) {
-    const result = mergeList({ before, value, order, deletions, mergeKey: rule?.patchMergeKey, field, items }, mergeMaps);
-    return result.length === 0 && before === undefined && value === undefined ? undefined : result;
-  }
-  const list = value ?? before;
-  if (items !== undefined && hasDirectives && Array.isArray(list)) {
-    // An atomic list is replaced first, and the directives apply to the result. Defaulting `order` to an
-    // empty list keeps duplicate items in their positions.
-    const lists = { before: withoutDirectives(list), value: withoutDirectives(value), order: order ?? [], deletions };
-    return mergeList({ ...lists, mergeKey: undefined, isAtomic: true, field, items }, mergeMaps);
-  }
+
+  const member: Member = {
+    field,
+    before,
+    value,
+    order: patch[directives.setElementOrder(field)],
+    deletions: patch[directives.deleteFromPrimitiveList(field)],
+    schema: memberOf(schema, field),
+    rule: schema?.type === 'ref' ? listRule(schema.model, field) : undefined,
+  };
+  if (isMergedList(member)) return mergeItems(member);
+  if (isListWithDirectives(member)) return replaceItems(member);
+  if (isRecord(value)) return mergeObject(member, value);
+
   // Drop the `$patch` items of a new list. An undefined schema means that the list is inside a replacement
   // value, where Kubernetes leaves lists unchanged.
   if (schema !== undefined && Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(withoutNulls(value));
-  if (!isRecord(value)) return value === undefined ? before : cloneJson(value);
+  return value === undefined ? before : cloneJson(value);
+}
+
+/** One field: its value in the target and in the patch, the patch's list directives for it, and its type. */
+interface Member {
+  readonly field: string;
+  readonly before: unknown;
+  readonly value: unknown;
+  readonly order: unknown;
+  readonly deletions: unknown;
+  readonly schema: Schema | undefined;
+  readonly rule: ReturnType<typeof listRule>;
+}
+
+function hasDirectives({ order, deletions }: Member): boolean {
+  return order !== undefined || deletions !== undefined;
+}
+
+function isMergedList(member: Member): boolean {
+  const merges = member.rule?.patchStrategy?.startsWith('merge') === true;
+  return merges && (Array.isArray(member.value) || hasDirectives(member));
+}
+
+function isListWithDirectives(member: Member): boolean {
+  return member.schema?.type === 'list' && hasDirectives(member) && Array.isArray(member.value ?? member.before);
+}
+
+function mergeItems({ field, before, value, order, deletions, schema, rule }: Member): unknown {
+  const result = mergeList(
+    { before, value, order, deletions, mergeKey: rule?.patchMergeKey, field, items: itemsOf(schema) },
+    mergeMaps,
+  );
+  return result.length === 0 && before === undefined && value === undefined ? undefined : result;
+}
+
+/** An atomic list is replaced first, and the directives apply to the result. */
+function replaceItems({ field, before, value, order, deletions, schema }: Member): unknown {
+  // Defaulting `order` to an empty list keeps duplicate items in their positions.
+  const lists = { before: withoutDirectives(value ?? before), value: withoutDirectives(value), order: order ?? [], deletions };
+  return mergeList({ ...lists, mergeKey: undefined, isAtomic: true, field, items: itemsOf(schema) }, mergeMaps);
+}
+
+function mergeObject({ before, schema, rule }: Member, value: Record<string, unknown>): unknown {
   // Deleting an absent object must not create an empty one, because even `{}` can select a volume type or define a probe.
   if (before === undefined && value['$patch'] === 'delete') return undefined;
   if (rule?.patchStrategy === 'replace') return stripped(value);
-  return mergeMaps(isRecord(before) ? before : {}, value, memberSchema);
+  return mergeMaps(isRecord(before) ? before : {}, value, schema);
+}
+
+function itemsOf(schema: Schema | undefined): Schema | undefined {
+  return schema?.type === 'list' ? schema.of : undefined;
 }
 
 function memberOf(schema: Schema | undefined, field: string): Schema | undefined {

@@ -28,7 +28,12 @@ export function validateJobStatusUpdate(job: Draft<Job>, old: Job): FieldError[]
   return [
     ...counters.flatMap((member) => nonNegative(at(member), change.status[member])),
     ...validateUncounted(change.status),
-    ...validateEnd(change),
+    ...validateOneOutcome(change),
+    ...validateCompletionTime(change),
+    ...validateInterimConditions(change),
+    ...(change.finished ? validateFinished(change) : []),
+    ...validateReadyCount(change),
+    ...validateSuccessCriteria(change),
     ...validateIndexes(change),
     ...validateNoRegression(change),
   ];
@@ -66,59 +71,86 @@ function validateUncounted({ uncountedTerminatedPods = {} }: Draft<JobStatus>): 
   );
 }
 
-/** Checks that the terminal conditions are consistent with each other and with the status. */
-function validateEnd({ job, status, holds, finished, changed }: Change): FieldError[] {
-  const { active = 0, ready = 0, terminating = 0, startTime, completionTime, uncountedTerminatedPods: uncounted = {} } = status;
-  const complete = holds('Complete');
-  const emptyAndSuspended = job.spec?.suspend === true && job.spec.completions === 0;
-  const uncountedPods = (uncounted.succeeded ?? []).length + (uncounted.failed ?? []).length;
-  const rules: readonly (readonly [applies: boolean, error: FieldError])[] = [
+/** A complete Job has not failed, and is not about to. */
+function validateOneOutcome({ holds, changed }: Change): FieldError[] {
+  return errorsThatApply([
     [
-      complete && holds('Failed') && changed('Complete', 'Failed'),
+      holds('Complete') && holds('Failed') && changed('Complete', 'Failed'),
       inConditions('cannot set Complete=True and Failed=true conditions'),
     ],
     [
-      complete && holds('FailureTarget') && changed('Complete', 'FailureTarget'),
+      holds('Complete') && holds('FailureTarget') && changed('Complete', 'FailureTarget'),
       inConditions('cannot set Complete=True and FailureTarget=true conditions'),
     ],
+  ]);
+}
+
+/** Exactly the complete Jobs have a `completionTime`. */
+function validateCompletionTime({ status, holds, changed }: Change): FieldError[] {
+  const { startTime, completionTime } = status;
+  return errorsThatApply([
     [
-      completionTime !== undefined && !complete && changed('Complete', 'completionTime'),
+      completionTime !== undefined && !holds('Complete') && changed('Complete', 'completionTime'),
       invalid(at('completionTime'), completionTime, 'cannot set completionTime when there is no Complete=True condition'),
     ],
     [
-      completionTime === undefined && complete && changed('Complete', 'completionTime'),
+      completionTime === undefined && holds('Complete') && changed('Complete', 'completionTime'),
       required(at('completionTime'), 'completionTime is required for Complete jobs'),
     ],
     [
       (completionTime ?? startTime ?? '') < (startTime ?? '') && changed('startTime', 'completionTime'),
       invalid(at('completionTime'), completionTime, 'must be equal to or after `startTime`'),
     ],
+  ]);
+}
+
+/** A terminal condition needs the interim condition that announces it. */
+function validateInterimConditions({ holds, changed }: Change): FieldError[] {
+  return errorsThatApply([
     [
       // Kubernetes also applies this rule when only `failedIndexes` changes. No valid write leads to such a Job.
       holds('Failed') && !holds('FailureTarget') && changed('Failed', 'FailureTarget'),
       inConditions('cannot set Failed=True condition without the FailureTarget=true condition'),
     ],
     [
-      complete && !holds('SuccessCriteriaMet') && changed('Complete', 'SuccessCriteriaMet'),
+      holds('Complete') && !holds('SuccessCriteriaMet') && changed('Complete', 'SuccessCriteriaMet'),
       inConditions('cannot set Complete=True condition without the SuccessCriteriaMet=true condition'),
     ],
+  ]);
+}
+
+/** A finished Job has started, and all its pods are gone and counted. */
+function validateFinished({ job, status, changed }: Change): FieldError[] {
+  const { active = 0, terminating = 0, startTime, uncountedTerminatedPods: uncounted = {} } = status;
+  const emptyAndSuspended = job.spec?.suspend === true && job.spec.completions === 0;
+  const uncountedPods = (uncounted.succeeded ?? []).length + (uncounted.failed ?? []).length;
+
+  return errorsThatApply([
+    [active > 0 && changed('finished', 'active'), invalid(at('active'), active, 'active>0 is invalid for finished job')],
     [
-      finished && active > 0 && changed('finished', 'active'),
-      invalid(at('active'), active, 'active>0 is invalid for finished job'),
-    ],
-    [
-      finished && startTime === undefined && changed('finished', 'startTime') && !emptyAndSuspended,
+      startTime === undefined && changed('finished', 'startTime') && !emptyAndSuspended,
       required(at('startTime'), 'startTime is required for finished job'),
     ],
     [
-      finished && uncountedPods > 0 && changed('finished', 'uncountedTerminatedPods'),
+      uncountedPods > 0 && changed('finished', 'uncountedTerminatedPods'),
       invalid(at('uncountedTerminatedPods'), uncounted, 'must be empty for finished job'),
     ],
     [
-      finished && terminating > 0 && changed('finished', 'terminating'),
+      terminating > 0 && changed('finished', 'terminating'),
       invalid(at('terminating'), terminating, 'terminating>0 is invalid for finished job'),
     ],
-    [ready > active && changed('ready', 'active'), invalid(at('ready'), ready, 'cannot set more ready pods than active')],
+  ]);
+}
+
+function validateReadyCount({ status: { ready = 0, active = 0 }, changed }: Change): FieldError[] {
+  return ready > active && changed('ready', 'active')
+    ? [invalid(at('ready'), ready, 'cannot set more ready pods than active')]
+    : [];
+}
+
+/** These rules apply even if the conditions are unchanged. */
+function validateSuccessCriteria({ job, holds }: Change): FieldError[] {
+  return errorsThatApply([
     [
       holds('SuccessCriteriaMet') && holds('Failed'),
       inConditions('cannot set SuccessCriteriaMet=True and Failed=true conditions'),
@@ -128,10 +160,13 @@ function validateEnd({ job, status, holds, finished, changed }: Change): FieldEr
       inConditions('cannot set SuccessCriteriaMet=True and FailureTarget=true conditions'),
     ],
     [
-      job.spec?.successPolicy !== undefined && !holds('SuccessCriteriaMet') && complete,
+      job.spec?.successPolicy !== undefined && !holds('SuccessCriteriaMet') && holds('Complete'),
       inConditions('cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True'),
     ],
-  ];
+  ]);
+}
+
+function errorsThatApply(rules: readonly (readonly [applies: boolean, error: FieldError])[]): FieldError[] {
   return rules.flatMap(([applies, error]) => (applies ? [error] : []));
 }
 
