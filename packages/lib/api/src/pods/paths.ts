@@ -1,4 +1,5 @@
 import { type FieldError, invalid } from '../errors/field-error.js';
+import { noErrors, type Rule } from '../validation/rules.js';
 
 /** Where a path may lead: anywhere, to something inside a directory, or to a file that the kubelet writes into a volume. */
 type PathUse = 'anywhere' | 'inside' | 'volumeFile';
@@ -14,4 +15,9 @@ export function pathErrors(use: PathUse, path: string, field: string): FieldErro
   return faults
     .filter(({ uses, pattern }) => uses.includes(use) && pattern.test(path))
     .map(({ detail }) => invalid(field, path, detail));
+}
+
+export function filePath(use: PathUse): Rule<string> {
+  const patterns = faults.filter(({ uses }) => uses.includes(use)).map(({ pattern }) => pattern);
+  return (path = '', field) => (patterns.some((pattern) => pattern.test(path)) ? pathErrors(use, path, field) : noErrors);
 }

@@ -1,22 +1,16 @@
-import { duplicate, type FieldError, forbidden, invalid, required } from '../errors/field-error.js';
-import type { Container, ContainerResizePolicy, Lifecycle, PodSpec } from '../generated/types.js';
+import { duplicate, type FieldError, invalid, required } from '../errors/field-error.js';
+import type { Container, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { oneOf, problemsOf } from '../validation/check.js';
 import { dns1123LabelProblems } from '../validation/names.js';
-import { repeated } from '../validation/repeated.js';
+import { eachKeyed, fields, noErrors, type Rule, reportedAt, untilError } from '../validation/rules.js';
+import { absent, among, nonEmpty, requiredFormat, textThat } from '../validation/value-rules.js';
 import { validateEnv, validateEnvFrom } from './validate-env.js';
 import { type Volumes, validateDevices, validateMounts } from './validate-mounts.js';
 import { hostPortConflicts, validateContainerPorts } from './validate-ports.js';
-import { validateHandler, validateProbe } from './validate-probe.js';
+import { validateHook, validateProbes } from './validate-probe.js';
 import { validateResources } from './validate-resources.js';
 import { validateRestartRules } from './validate-restart-rules.js';
 import { validateSecurityContext } from './validate-security-context.js';
-
-const pullPolicies = ['Always', 'IfNotPresent', 'Never'];
-const messagePolicies = ['File', 'FallbackToLogsOnError'];
-const resizePolicies = ['NotRequired', 'RestartContainer'];
-const resizable = ['cpu', 'memory'];
-const probes = ['livenessProbe', 'readinessProbe', 'startupProbe'] as const;
 
 /** The pod-level information that container validation needs. */
 export interface ContainerContext {
@@ -27,105 +21,113 @@ export interface ContainerContext {
   readonly hostUsers: boolean;
 }
 
+/** What a container's checks know about its place in the pod. */
+interface Place {
+  readonly pod: ContainerContext;
+  readonly listPath: string;
+  readonly isNameTaken: boolean;
+}
+
+type Check<Context> = (container: Draft<Container>, path: string, context: Context) => readonly FieldError[];
+
+const basics: Rule<Draft<Container>> = fields({
+  name: requiredFormat(dns1123LabelProblems),
+  image: nonEmpty(),
+  terminationMessagePolicy: untilError(nonEmpty(), among('File', 'FallbackToLogsOnError')),
+  ports: validateContainerPorts,
+  env: validateEnv,
+  envFrom: validateEnvFrom,
+});
+
+const pullPolicy: Rule<Draft<Container>> = fields({
+  imagePullPolicy: untilError(nonEmpty(), among('Always', 'IfNotPresent', 'Never')),
+});
+
+/** Most errors in `resizePolicy` have the path of the list, as in Kubernetes. */
+function resizePolicies(...onRestartPolicy: readonly Rule<string>[]): Rule<Draft<Container>> {
+  const atList = (...rules: readonly Rule<string>[]): Rule<string> => reportedAt('', reportedAt('', ...rules));
+  return fields({
+    resizePolicy: eachKeyed((unique) =>
+      fields({
+        resourceName: [reportedAt('', unique), atList(untilError(nonEmpty(), among('cpu', 'memory')))],
+        restartPolicy: atList(untilError(nonEmpty(), among('NotRequired', 'RestartContainer')), ...onRestartPolicy),
+      }),
+    ),
+  });
+}
+
+const anyResize = resizePolicies();
+const resizeInPlace = resizePolicies(
+  textThat((policy) => policy === 'NotRequired', "must be 'NotRequired' when pod `restartPolicy` is 'Never'"),
+);
+
+/** Validation that regular, init and ephemeral containers share. */
+export const validateCommon: Check<ContainerContext> = inOrder<ContainerContext>(
+  basics,
+  (container, path, { volumes }) => validateMounts(container, volumes, `${path}.volumeMounts`),
+  (container, path, { volumes }) => validateDevices(container, volumes, `${path}.volumeDevices`),
+  pullPolicy,
+  ({ resources }, path, { claims }) => validateResources(resources, `${path}.resources`, claims),
+  (container, path, { restartPolicy }) => (restartPolicy === 'Never' ? resizeInPlace : anyResize)(container, path),
+  ({ securityContext }, path, { hostUsers }) => validateSecurityContext(securityContext, `${path}.securityContext`, hostUsers),
+);
+
+const common: Check<Place> = (container, path, { pod }) => validateCommon(container, path, pod);
+const uniqueName: Check<Place> = ({ name = '' }, path, { isNameTaken }) => (isNameTaken ? [duplicate(`${path}.name`, name)] : []);
+const ownHostPorts: Check<Place> = (container, _path, { listPath }) => hostPortConflicts([container], listPath);
+const hooks: Check<Place> = ({ lifecycle }, path, { pod }) => [
+  ...validateHook(lifecycle?.postStart, `${path}.lifecycle.postStart`, pod.graceSeconds),
+  ...validateHook(lifecycle?.preStop, `${path}.lifecycle.preStop`, pod.graceSeconds),
+];
+
+const sidecarsOnly = absent('may not be set for init containers without restartPolicy=Always');
+const noHooksOrProbes: Rule<Draft<Container>> = fields({
+  lifecycle: sidecarsOnly,
+  livenessProbe: sidecarsOnly,
+  readinessProbe: sidecarsOnly,
+  startupProbe: sidecarsOnly,
+});
+
+const byRole = {
+  regular: inOrder(common, uniqueName, hooks, validateProbes, validateRestartRules),
+  sidecar: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, hooks, validateProbes),
+  init: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, noHooksOrProbes),
+};
+
 /**
  * Validates a pod's regular and init containers.
  * @param field the path of the pod's spec
  */
-export function validateContainers(spec: Draft<PodSpec>, field: string, context: ContainerContext): FieldError[] {
+export function validateContainers(spec: Draft<PodSpec>, field: string, pod: ContainerContext): FieldError[] {
   const { containers = [], initContainers = [] } = spec;
-  return [
-    ...validateRegular(containers, `${field}.containers`, context),
-    ...validateInit(initContainers, new Set(containers.map(({ name = '' }) => name)), `${field}.initContainers`, context),
-  ];
-}
-
-function validateRegular(containers: readonly Draft<Container>[], field: string, context: ContainerContext): FieldError[] {
-  if (containers.length === 0) return [required(field)];
   const names = new Set<string>();
-  const errors = containers.flatMap((container, index) => {
-    const at = `${field}[${index}]`;
+  const check = (role: keyof typeof byRole, container: Draft<Container>, index: number) => {
     const { name = '' } = container;
-    const all = validateCommon(container, at, context);
-    if (names.has(name)) all.push(duplicate(`${at}.name`, name));
-    names.add(name);
-    return [...all, ...validateRunning(container, at, context), ...validateRestartRules(container, at)];
-  });
-  return [...errors, ...hostPortConflicts(containers, field)];
-}
+    const listPath = `${field}.${role === 'regular' ? 'containers' : 'initContainers'}`;
+    const isNameTaken = names.has(name);
+    if (name !== '' || role === 'regular') names.add(name);
+    return byRole[role](container, `${listPath}[${index}]`, { pod, listPath, isNameTaken });
+  };
 
-function validateInit(
-  containers: readonly Draft<Container>[],
-  names: Set<string>,
-  field: string,
-  context: ContainerContext,
-): FieldError[] {
-  return containers.flatMap((container, index) => {
-    const at = `${field}[${index}]`;
-    const { name = '', restartPolicy } = container;
-    const errors = [...validateCommon(container, at, context), ...validateRestartRules(container, at)];
-    if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
-    else if (name !== '') names.add(name);
-    errors.push(...hostPortConflicts([container], field));
-    if (restartPolicy === 'Always') return [...errors, ...validateRunning(container, at, context)];
-    // An init container may have lifecycle hooks and probes only if it is a sidecar.
-    const foreign = (['lifecycle', ...probes] as const).filter((member) => container[member] !== undefined);
-    const why = 'may not be set for init containers without restartPolicy=Always';
-    return [...errors, ...foreign.map((member) => forbidden(`${at}.${member}`, why))];
-  });
-}
-
-/** Validation that regular, init and ephemeral containers share. */
-export function validateCommon(container: Draft<Container>, at: string, context: ContainerContext): FieldError[] {
-  const { name = '', image = '', terminationMessagePolicy } = container;
   return [
-    ...(name === '' ? [required(`${at}.name`)] : problemsOf(`${at}.name`, name, dns1123LabelProblems(name))),
-    ...(image === '' ? [required(`${at}.image`)] : []),
-    ...oneOf(`${at}.terminationMessagePolicy`, terminationMessagePolicy, messagePolicies),
-    ...validateContainerPorts(container.ports ?? [], `${at}.ports`),
-    ...validateEnv(container.env ?? [], `${at}.env`),
-    ...validateEnvFrom(container.envFrom ?? [], `${at}.envFrom`),
-    ...validateMounts(container, context.volumes, `${at}.volumeMounts`),
-    ...validateDevices(container, context.volumes, `${at}.volumeDevices`),
-    ...oneOf(`${at}.imagePullPolicy`, container.imagePullPolicy, pullPolicies),
-    ...validateResources(container.resources, `${at}.resources`, context.claims),
-    ...validateResizePolicies(container.resizePolicy ?? [], `${at}.resizePolicy`, context.restartPolicy),
-    ...validateSecurityContext(container.securityContext, `${at}.securityContext`, context.hostUsers),
+    ...(containers.length === 0 ? [required(`${field}.containers`)] : []),
+    ...containers.flatMap((container, index) => check('regular', container, index)),
+    ...hostPortConflicts(containers, `${field}.containers`),
+    ...initContainers.flatMap((container, index) =>
+      check(container.restartPolicy === 'Always' ? 'sidecar' : 'init', container, index),
+    ),
   ];
 }
 
-/** Validates a container's `resizePolicy` list. Most error paths omit the list index, as in Kubernetes. */
-function validateResizePolicies(
-  policies: readonly Draft<ContainerResizePolicy>[],
-  field: string,
-  podRestartPolicy: string,
-): FieldError[] {
-  const repeats = repeated(policies.map(({ resourceName }) => resourceName));
-  return policies.flatMap(({ resourceName = '', restartPolicy = '' }, index) => [
-    ...(repeats.has(index) ? [duplicate(`${field}[${index}]`, resourceName)] : []),
-    ...oneOf(field, resourceName, resizable),
-    ...oneOf(field, restartPolicy, resizePolicies),
-    ...(podRestartPolicy === 'Never' && restartPolicy !== 'NotRequired'
-      ? [invalid(field, restartPolicy, "must be 'NotRequired' when pod `restartPolicy` is 'Never'")]
-      : []),
-  ]);
-}
-
-function validateRunning(container: Draft<Container>, at: string, { graceSeconds }: ContainerContext): FieldError[] {
-  return [
-    ...validateLifecycle(container.lifecycle, `${at}.lifecycle`, graceSeconds),
-    ...probes.flatMap((kind) => validateProbe(container[kind], kind, at)),
-  ];
-}
-
-function validateLifecycle(
-  lifecycle: Draft<Lifecycle> = {},
-  field: string,
-  graceSeconds: number | bigint | undefined,
-): FieldError[] {
-  return (['postStart', 'preStop'] as const).flatMap((name) => {
-    const handler = lifecycle[name];
-    return handler === undefined ? [] : validateHandler(handler, `${field}.${name}`, graceSeconds);
-  });
+function inOrder<Context>(...checks: readonly Check<Context>[]): Check<Context> {
+  return (container, path, context) => {
+    let errors = noErrors;
+    for (const check of checks) {
+      const found = check(container, path, context);
+      if (found.length > 0) errors = errors.concat(found);
+    }
+    return errors;
+  };
 }
 
 /**

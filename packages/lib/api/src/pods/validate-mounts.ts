@@ -1,97 +1,133 @@
-import { type FieldError, forbidden, invalid, notFound, notSupported, required } from '../errors/field-error.js';
-import type { Container, Volume, VolumeMount } from '../generated/types.js';
+import { type FieldError, notFound } from '../errors/field-error.js';
+import type { Container, Volume, VolumeDevice, VolumeMount } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { pathErrors } from './paths.js';
+import { repeated } from '../validation/repeated.js';
+import {
+  eachKeyed,
+  fields,
+  isSet,
+  noErrors,
+  optional,
+  type Rule,
+  reportedAt,
+  unlessEmpty,
+  untilError,
+  when,
+} from '../validation/rules.js';
+import { among, forbid, nonEmpty, reject, textThat } from '../validation/value-rules.js';
+import { filePath } from './paths.js';
 
 export type Volumes = ReadonlyMap<string, Draft<Volume>>;
 
-const propagations = ['Bidirectional', 'HostToContainer', 'None'];
-const recursions = ['Disabled', 'Enabled', 'IfPossible'];
+/** How a mount or a block device relates to the rest of its pod. The other list is `volumeDevices` for a mount, and vice versa. */
+interface Relations {
+  readonly volume: Draft<Volume> | undefined;
+  readonly isNameInOtherList: boolean;
+  readonly isPathInOtherList: boolean;
+}
 
-/** Validates a container's volumeMounts. Some error paths omit the list index, as in Kubernetes. */
-export function validateMounts(container: Draft<Container>, volumes: Volumes, field: string): FieldError[] {
-  const { volumeMounts: mounts = [], volumeDevices: devices = [] } = container;
-  const deviceNames = new Set(devices.map(({ name }) => name));
-  const devicePaths = new Set(devices.map(({ devicePath }) => devicePath));
-  const paths = new Set<string>();
-  return mounts.flatMap((mount, index) => {
-    const at = `${field}[${index}]`;
-    const { name = '', mountPath = '' } = mount;
-    const errors: FieldError[] = name === '' ? [required(`${at}.name`)] : [];
-    if (!volumes.has(name)) errors.push(notFound(`${at}.name`, name));
-    if (mountPath === '') errors.push(required(`${at}.mountPath`));
-    if (paths.has(mountPath)) errors.push(invalid(`${at}.mountPath`, mountPath, 'must be unique'));
-    paths.add(mountPath);
-    if (deviceNames.has(name)) {
-      errors.push(invalid(`${at}.name`, name, 'must not already exist in volumeDevices'));
-    }
-    if (devicePaths.has(mountPath)) {
-      errors.push(invalid(`${at}.mountPath`, mountPath, 'must not already exist as a path in volumeDevices'));
-    }
-    return [
-      ...errors,
-      ...validateSubPaths(mount, at, field),
-      ...validatePropagation(mount.mountPropagation, container, `${field}.mountPropagation`),
-      ...validateRecursion(mount, `${field}.recursiveReadOnly`),
-    ];
+type Mount = Draft<VolumeMount> & Relations & { readonly isPrivileged: boolean };
+type BlockDevice = Draft<VolumeDevice> & Relations & { readonly isNameRepeated: boolean };
+
+const repeat = reject('must be unique');
+const unknownVolume: Rule<string> = (name = '', path) => [notFound(path, name)];
+
+/** Kubernetes omits the mount's index from the paths of these errors. */
+const mountOptions: Rule<Mount> = reportedAt(
+  '',
+  fields({
+    subPathExpr: optional(filePath('inside')),
+    mountPropagation: optional(among('Bidirectional', 'HostToContainer', 'None')),
+  }),
+  when(
+    ({ mountPropagation, isPrivileged }) => mountPropagation === 'Bidirectional' && !isPrivileged,
+    fields({ mountPropagation: forbid('Bidirectional mount propagation is available only to privileged containers') }),
+  ),
+  fields({ recursiveReadOnly: optional(among('Disabled', 'Enabled', 'IfPossible')) }),
+  when(
+    ({ recursiveReadOnly }) => recursiveReadOnly === 'Enabled' || recursiveReadOnly === 'IfPossible',
+    when(({ readOnly }) => !readOnly, fields({ recursiveReadOnly: forbid('may only be specified when readOnly is true') })),
+    when(
+      ({ mountPropagation = 'None' }) => mountPropagation !== 'None',
+      fields({ recursiveReadOnly: forbid('may only be specified when mountPropagation is None or not specified') }),
+    ),
+  ),
+);
+
+const mountList: Rule<readonly Mount[]> = eachKeyed(
+  (unique) => [
+    fields({ name: nonEmpty() }),
+    when(({ volume }) => volume === undefined, fields({ name: unknownVolume })),
+    fields({ mountPath: [nonEmpty(), unique] }),
+    when((mount) => mount.isNameInOtherList === true, fields({ name: reject('must not already exist in volumeDevices') })),
+    when(
+      (mount) => mount.isPathInOtherList === true,
+      fields({ mountPath: reject('must not already exist as a path in volumeDevices') }),
+    ),
+    when(
+      ({ subPath }) => isSet(subPath),
+      reportedAt('', fields({ subPath: filePath('inside') })),
+      fields({ subPathExpr: unlessEmpty(reject('subPathExpr and subPath are mutually exclusive')) }),
+    ),
+    when((mount) => (mount.subPathExpr ?? mount.mountPropagation ?? mount.recursiveReadOnly) !== undefined, mountOptions),
+  ],
+  repeat,
+);
+
+const noBacksteps = textThat((path) => !path.split('/').includes('..'), "can not contain backsteps ('..')");
+
+const deviceList: Rule<readonly BlockDevice[]> = eachKeyed(
+  (unique) => [
+    untilError(
+      fields({ name: nonEmpty() }),
+      when((device) => device.isNameRepeated === true, fields({ name: repeat })),
+    ),
+    untilError(
+      when(({ volume }) => volume === undefined, fields({ name: unknownVolume })),
+      when(
+        ({ volume }) => !volume?.persistentVolumeClaim && !volume?.ephemeral,
+        fields({ name: reject('can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode') }),
+      ),
+    ),
+    fields({ devicePath: [nonEmpty(), untilError(noBacksteps, unique)] }),
+    when((device) => device.isNameInOtherList === true, fields({ name: reject('must not already exist in volumeMounts') })),
+    when(
+      (device) => device.isPathInOtherList === true,
+      fields({ devicePath: reject('must not already exist as a path in volumeMounts') }),
+    ),
+  ],
+  repeat,
+);
+
+function relationsTo(
+  others: readonly Draft<VolumeMount & VolumeDevice>[] = [],
+  volumes: Volumes,
+): (name?: string, path?: string) => Relations {
+  const names = new Set(others.map(({ name }) => name));
+  const paths = new Set(others.map(({ mountPath, devicePath }) => mountPath ?? devicePath));
+  return (name = '', path = '') => ({
+    volume: volumes.get(name),
+    isNameInOtherList: names.has(name),
+    isPathInOtherList: paths.has(path),
   });
 }
 
-function validateSubPaths({ subPath = '', subPathExpr = '' }: Draft<VolumeMount>, at: string, field: string): FieldError[] {
-  const errors = subPath === '' ? [] : pathErrors('inside', subPath, `${field}.subPath`);
-  if (subPathExpr === '') return errors;
-  if (subPath !== '') {
-    errors.push(invalid(`${at}.subPathExpr`, subPathExpr, 'subPathExpr and subPath are mutually exclusive'));
-  }
-  return [...errors, ...pathErrors('inside', subPathExpr, `${field}.subPathExpr`)];
+export function validateMounts(container: Draft<Container>, volumes: Volumes, field: string): readonly FieldError[] {
+  if (container.volumeMounts === undefined) return noErrors;
+  const relate = relationsTo(container.volumeDevices, volumes);
+  const isPrivileged = container.securityContext?.privileged === true;
+  const mounts = container.volumeMounts.map((mount) => ({ isPrivileged, ...mount, ...relate(mount.name, mount.mountPath) }));
+  return mountList(mounts, field);
 }
 
-function validatePropagation(mode: string | undefined, { securityContext }: Draft<Container>, field: string): FieldError[] {
-  if (mode === undefined) return [];
-  const errors = propagations.includes(mode) ? [] : [notSupported(field, mode, propagations)];
-  if (mode !== 'Bidirectional' || securityContext?.privileged === true) return errors;
-  return [...errors, forbidden(field, 'Bidirectional mount propagation is available only to privileged containers')];
-}
-
-function validateRecursion(
-  { recursiveReadOnly: mode, readOnly, mountPropagation }: Draft<VolumeMount>,
-  field: string,
-): FieldError[] {
-  if (mode === undefined || mode === 'Disabled') return [];
-  if (!recursions.includes(mode)) return [notSupported(field, mode, recursions)];
-  const errors = readOnly === true ? [] : [forbidden(field, 'may only be specified when readOnly is true')];
-  if (mountPropagation === undefined || mountPropagation === 'None') return errors;
-  return [...errors, forbidden(field, 'may only be specified when mountPropagation is None or not specified')];
-}
-
-export function validateDevices(container: Draft<Container>, volumes: Volumes, field: string): FieldError[] {
-  const { volumeMounts: mounts = [], volumeDevices: devices = [] } = container;
-  const mountNames = new Set(mounts.map((mount) => mount.name));
-  const mountPaths = new Set(mounts.map(({ mountPath }) => mountPath));
-  const names = new Set<string>();
-  const paths = new Set<string>();
-  return devices.flatMap(({ name = '', devicePath: path = '' }, index) => {
-    const at = `${field}[${index}]`;
-    const volume = volumes.get(name);
-    const errors: FieldError[] = name === '' ? [required(`${at}.name`)] : [];
-    if (names.has(name)) errors.push(invalid(`${at}.name`, name, 'must be unique'));
-    if (volume === undefined) errors.push(notFound(`${at}.name`, name));
-    else if (volume.persistentVolumeClaim === undefined && volume.ephemeral === undefined) {
-      const why = 'can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode';
-      errors.push(invalid(`${at}.name`, name, why));
-    }
-    if (path === '') errors.push(required(`${at}.devicePath`));
-    if (paths.has(path)) errors.push(invalid(`${at}.devicePath`, path, 'must be unique'));
-    if (pathErrors('anywhere', path, at).length > 0) {
-      errors.push(invalid(`${at}.devicePath`, path, "can not contain backsteps ('..')"));
-    } else paths.add(path);
-    if (mountNames.has(name)) {
-      errors.push(invalid(`${at}.name`, name, 'must not already exist in volumeMounts'));
-    }
-    if (mountPaths.has(path)) {
-      errors.push(invalid(`${at}.devicePath`, path, 'must not already exist as a path in volumeMounts'));
-    }
-    if (name !== '') names.add(name);
-    return errors;
-  });
+export function validateDevices(container: Draft<Container>, volumes: Volumes, field: string): readonly FieldError[] {
+  if (container.volumeDevices === undefined) return noErrors;
+  const relate = relationsTo(container.volumeMounts, volumes);
+  const repeats = repeated(container.volumeDevices.map(({ name }) => name));
+  const devices = container.volumeDevices.map((device, index) => ({
+    isNameRepeated: repeats.has(index),
+    ...device,
+    ...relate(device.name, device.devicePath),
+  }));
+  return deviceList(devices, field);
 }

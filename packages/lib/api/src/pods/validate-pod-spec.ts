@@ -1,11 +1,23 @@
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required, tooLong } from '../errors/field-error.js';
+import { type FieldError, forbidden, required } from '../errors/field-error.js';
 import { goForm } from '../errors/go-form.js';
 import type { PodResourceClaim, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { between, oneOf, problemsOf } from '../validation/check.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from '../validation/names.js';
 import { validateLabels } from '../validation/object-meta.js';
-import { repeated } from '../validation/repeated.js';
+import {
+  all,
+  derived,
+  each,
+  eachKeyed,
+  fields,
+  optional,
+  type Rule,
+  reportedAt,
+  unlessEmpty,
+  untilError,
+  when,
+} from '../validation/rules.js';
+import { absent, among, format, inRange, maxLength, nonEmpty, reject } from '../validation/value-rules.js';
 import { type ContainerContext, validateContainers } from './validate-containers.js';
 import { validateDns, validateHostAliases } from './validate-dns.js';
 import { validateEnvFileVolumes } from './validate-env.js';
@@ -16,11 +28,8 @@ import { validateAffinity, validateTolerations, validateTopologySpread } from '.
 import { validateHostUsers, validatePodSecurityContext } from './validate-security-context.js';
 import { validateVolumes } from './validate-volumes.js';
 import { validateForOs, validateHostProcess } from './validate-windows.js';
+import { containersOf } from './visit-containers.js';
 
-const restartPolicies = ['Always', 'OnFailure', 'Never'];
-const dnsPolicies = ['ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None'];
-const preemptionPolicies = ['PreemptLowerPriority', 'Never'];
-const systems = ['linux', 'windows'];
 const hostnameBytesMax = 64;
 const int32Max = 2_147_483_647;
 const goClaim = { Name: '', ResourceClaimName: null, ResourceClaimTemplateName: null } as const;
@@ -31,6 +40,80 @@ interface PodContext {
   /** Whether this is a mirror pod. */
   readonly mirror: boolean;
 }
+
+const dnsLabel = format(dns1123LabelProblems);
+const objectName = format(dns1123SubdomainProblems);
+const qualifiedName = format(qualifiedNameProblems);
+
+function rejectClaim(detail: string): Rule<Draft<PodResourceClaim>> {
+  return derived((claim) => reject(detail, goForm(claim, goClaim)));
+}
+
+const claimList: Rule<readonly Draft<PodResourceClaim>[]> = eachKeyed((unique) => [
+  fields({ name: untilError(nonEmpty(), unique, dnsLabel) }),
+  when(
+    (claim) => claim.resourceClaimName !== undefined && claim.resourceClaimTemplateName !== undefined,
+    rejectClaim('at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified'),
+  ),
+  when(
+    (claim) => claim.resourceClaimName === undefined && claim.resourceClaimTemplateName === undefined,
+    rejectClaim('must specify one of: `resourceClaimName`, `resourceClaimTemplateName`'),
+  ),
+  fields({ resourceClaimName: optional(objectName), resourceClaimTemplateName: optional(objectName) }),
+]);
+
+function hasWindowsOptions(spec: Draft<PodSpec>): boolean {
+  return [spec, ...containersOf(spec)].some(({ securityContext }) => securityContext?.windowsOptions !== undefined);
+}
+
+/** The rules that depend on nothing but the spec. */
+const settings: Rule<Draft<PodSpec>> = all(
+  fields({
+    restartPolicy: untilError(nonEmpty(), among('Always', 'OnFailure', 'Never')),
+    dnsPolicy: untilError(nonEmpty(), among('ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None')),
+    nodeSelector: optional(validateLabels),
+  }),
+  (spec = {}, path) => validatePodSecurityContext(spec.securityContext, spec, `${path}.securityContext`),
+  fields({ affinity: validateAffinity }),
+  (spec = {}, path) => validateDns(spec, `${path}.dnsConfig`),
+  fields({
+    readinessGates: each(fields({ conditionType: qualifiedName })),
+    schedulingGates: eachKeyed((unique) => fields({ name: reportedAt('', qualifiedName, unique) })),
+    topologySpreadConstraints: validateTopologySpread,
+  }),
+  when(hasWindowsOptions, (spec = {}, path) => validateHostProcess(spec, path)),
+  (spec = {}, path) => validateHostUsers(spec, path),
+  when(
+    (spec) => spec.setHostnameAsFQDN === true,
+    fields({ hostnameOverride: absent('may not be specified when setHostnameAsFQDN is true') }),
+  ),
+  when(
+    (spec) => spec.hostNetwork === true,
+    fields({ hostnameOverride: absent('may not be specified when hostNetwork is true') }),
+  ),
+  fields({
+    hostnameOverride: optional(maxLength(hostnameBytesMax), objectName),
+    serviceAccountName: unlessEmpty(objectName),
+    nodeName: unlessEmpty(objectName),
+    activeDeadlineSeconds: optional(inRange(1, int32Max)),
+    hostname: unlessEmpty(dnsLabel),
+    subdomain: unlessEmpty(dnsLabel),
+    tolerations: validateTolerations,
+    hostAliases: optional((aliases = [], path) => validateHostAliases(aliases, path)),
+    priorityClassName: unlessEmpty(objectName),
+    runtimeClassName: optional(objectName),
+    preemptionPolicy: optional(untilError(nonEmpty(), among('PreemptLowerPriority', 'Never'))),
+    overhead: optional((limits, path) => validateResources({ limits }, path, new Set())),
+  }),
+  when(
+    ({ os }) => os !== undefined,
+    untilError(
+      fields({ os: fields({ name: untilError(nonEmpty(), reportedAt('', among('linux', 'windows'))) }) }),
+      (spec = {}, path) => validateForOs(spec, path),
+    ),
+  ),
+  (spec = {}, path) => validateEnvFileVolumes(spec, path),
+);
 
 /**
  * Validates a PodSpec and returns the errors in Kubernetes' order.
@@ -47,114 +130,17 @@ export function validatePodSpec(spec: Draft<PodSpec>, field: string, pod?: PodCo
     graceSeconds,
     hostUsers: spec.hostUsers ?? true,
   };
+
   return [
     ...(graceSeconds === undefined ? [required(`${field}.terminationGracePeriodSeconds`)] : []),
     ...volumeErrors,
     ...(pod?.mirror === true
       ? resourceClaims.map(() => forbidden('', 'static pods do not support resource claims'))
-      : validateResourceClaims(resourceClaims, `${field}.resourceClaims`)),
+      : claimList(resourceClaims, `${field}.resourceClaims`)),
     ...validateContainers(spec, field, context),
     ...validateEphemeralContainers(spec, `${field}.ephemeralContainers`, context),
     ...validatePodResources(spec, `${field}.resources`, context.claims),
     ...validateHostNetworkPorts(spec, field, pod !== undefined),
-    ...oneOf(`${field}.restartPolicy`, spec.restartPolicy, restartPolicies),
-    ...oneOf(`${field}.dnsPolicy`, spec.dnsPolicy, dnsPolicies),
-    ...validateLabels(spec.nodeSelector, `${field}.nodeSelector`),
-    ...validatePodSecurityContext(spec.securityContext, spec, `${field}.securityContext`),
-    ...validateAffinity(spec.affinity, `${field}.affinity`),
-    ...validateDns(spec, `${field}.dnsConfig`),
-    ...validateGates(spec, field),
-    ...validateTopologySpread(spec.topologySpreadConstraints ?? [], `${field}.topologySpreadConstraints`),
-    ...validateHostProcess(spec, field),
-    ...validateHostUsers(spec, field),
-    ...validateHostnameOverride(spec, `${field}.hostnameOverride`),
-    ...validateNames(spec, field),
-    ...validateRest(spec, field),
-    ...validateSystem(spec, field),
-    ...validateEnvFileVolumes(spec, field),
+    ...settings(spec, field),
   ];
-}
-
-function validateResourceClaims(claims: readonly Draft<PodResourceClaim>[], field: string): FieldError[] {
-  const repeats = repeated(claims.map(({ name }) => name));
-  return claims.flatMap((claim, index) => {
-    const at = `${field}[${index}]`;
-    const { name = '', resourceClaimName: one, resourceClaimTemplateName: template } = claim;
-    const errors: FieldError[] = [];
-    if (name === '') errors.push(required(`${at}.name`));
-    else if (repeats.has(index)) errors.push(duplicate(`${at}.name`, name));
-    else errors.push(...problemsOf(`${at}.name`, name, dns1123LabelProblems(name)));
-    if (one !== undefined && template !== undefined) {
-      const why = 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified';
-      errors.push(invalid(at, goForm(claim, goClaim), why));
-    }
-    if (one === undefined && template === undefined) {
-      errors.push(invalid(at, goForm(claim, goClaim), 'must specify one of: `resourceClaimName`, `resourceClaimTemplateName`'));
-    }
-    for (const [member, value] of Object.entries({ resourceClaimName: one, resourceClaimTemplateName: template })) {
-      if (value !== undefined) errors.push(...problemsOf(`${at}.${member}`, value, dns1123SubdomainProblems(value)));
-    }
-    return errors;
-  });
-}
-
-function validateGates({ readinessGates = [], schedulingGates = [] }: Draft<PodSpec>, field: string): FieldError[] {
-  const gates = repeated(schedulingGates.map(({ name = '' }) => name));
-  return [
-    ...readinessGates.flatMap(({ conditionType = '' }, index) =>
-      problemsOf(`${field}.readinessGates[${index}].conditionType`, conditionType, qualifiedNameProblems(conditionType)),
-    ),
-    ...schedulingGates.flatMap(({ name = '' }, index) => {
-      const at = `${field}.schedulingGates[${index}]`;
-      return [...problemsOf(at, name, qualifiedNameProblems(name)), ...(gates.has(index) ? [duplicate(at, name)] : [])];
-    }),
-  ];
-}
-
-function validateHostnameOverride(spec: Draft<PodSpec>, field: string): FieldError[] {
-  const { hostnameOverride: name } = spec;
-  if (name === undefined) return [];
-  const conflicts = (['setHostnameAsFQDN', 'hostNetwork'] as const).filter((other) => spec[other] === true);
-  return [
-    ...conflicts.map((other) => forbidden(field, `may not be specified when ${other} is true`)),
-    ...(name.length > hostnameBytesMax ? [tooLong(field, hostnameBytesMax)] : []),
-    ...problemsOf(field, name, dns1123SubdomainProblems(name)),
-  ];
-}
-
-function validateNames(spec: Draft<PodSpec>, field: string): FieldError[] {
-  const checked = (name: 'serviceAccountName' | 'nodeName' | 'hostname' | 'subdomain', problems: (value: string) => string[]) => {
-    const value = spec[name] ?? '';
-    return value === '' ? [] : problemsOf(`${field}.${name}`, value, problems(value));
-  };
-  return [
-    ...checked('serviceAccountName', dns1123SubdomainProblems),
-    ...checked('nodeName', dns1123SubdomainProblems),
-    ...between(`${field}.activeDeadlineSeconds`, spec.activeDeadlineSeconds, 1, int32Max),
-    ...checked('hostname', dns1123LabelProblems),
-    ...checked('subdomain', dns1123LabelProblems),
-  ];
-}
-
-function validateRest(spec: Draft<PodSpec>, field: string): FieldError[] {
-  const { priorityClassName = '', runtimeClassName, preemptionPolicy, overhead } = spec;
-  return [
-    ...validateTolerations(spec.tolerations ?? [], `${field}.tolerations`),
-    ...validateHostAliases(spec.hostAliases ?? [], `${field}.hostAliases`),
-    ...(priorityClassName === ''
-      ? []
-      : problemsOf(`${field}.priorityClassName`, priorityClassName, dns1123SubdomainProblems(priorityClassName))),
-    ...(runtimeClassName === undefined
-      ? []
-      : problemsOf(`${field}.runtimeClassName`, runtimeClassName, dns1123SubdomainProblems(runtimeClassName))),
-    ...(preemptionPolicy === undefined ? [] : oneOf(`${field}.preemptionPolicy`, preemptionPolicy, preemptionPolicies)),
-    ...(overhead === undefined ? [] : validateResources({ limits: overhead }, `${field}.overhead`, new Set())),
-  ];
-}
-
-function validateSystem(spec: Draft<PodSpec>, field: string): FieldError[] {
-  if (spec.os === undefined) return [];
-  const { name = '' } = spec.os;
-  if (name === '') return [required(`${field}.os.name`)];
-  return systems.includes(name) ? validateForOs(spec, field) : [notSupported(`${field}.os`, name, systems)];
 }

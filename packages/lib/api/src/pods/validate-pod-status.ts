@@ -1,20 +1,26 @@
 import { isIpv4 } from '@flotilla/base';
-import { duplicate, type FieldError, invalid, required } from '../errors/field-error.js';
+import { duplicate, type FieldError, invalid } from '../errors/field-error.js';
 import { goForm } from '../errors/go-form.js';
-import type {
-  Pod,
-  PodCondition,
-  PodExtendedResourceClaimStatus,
-  PodResourceClaimStatus,
-  PodSpec,
-  PodStatus,
-} from '../generated/types.js';
+import type { ContainerExtendedResourceRequest, Pod, PodCondition, PodIP, PodSpec, PodStatus } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { problemsOf } from '../validation/check.js';
 import { validateIp } from '../validation/ip.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from '../validation/names.js';
 import { immutable } from '../validation/object-meta.js';
-import { repeated } from '../validation/repeated.js';
+import {
+  all,
+  derived,
+  each,
+  eachKeyed,
+  fields,
+  isSet,
+  noErrors,
+  optional,
+  type Rule,
+  reportedAt,
+  untilError,
+  when,
+} from '../validation/rules.js';
+import { atLeast, format, nonEmpty, reject, textThat } from '../validation/value-rules.js';
 import { validateAllUsers, validateTerminatedStates } from './validate-container-status.js';
 import { validatePodAnnotations } from './validate-pod.js';
 import { validateAnnotationUpdates } from './validate-pod-update.js';
@@ -22,106 +28,93 @@ import { validateResourceHealth } from './validate-resource-health.js';
 
 const ownConditions = ['PodScheduled', 'Ready', 'Initialized'];
 
+const observedGeneration = atLeast(0, 'must be a non-negative integer');
+const objectName = format(dns1123SubdomainProblems);
+
+const conditions: Rule<readonly Draft<PodCondition>[]> = each(
+  fields({ observedGeneration }),
+  when(({ type = '' }) => !ownConditions.includes(type), fields({ type: reportedAt('.Type', format(qualifiedNameProblems)) })),
+);
+
+const ipList: Rule<readonly Draft<PodIP>[]> = all(
+  each((entry, path) => validateIp(path, entry?.ip ?? '')),
+  (entries = [], path) => {
+    if (entries.length < 2 || new Set(entries.map(({ ip = '' }) => isIpv4(ip))).size === entries.length) return noErrors;
+    return [invalid(path, goForm(entries, { IP: '' }), 'may specify no more than one IP for each IP family')];
+  },
+);
+
+const addresses: Rule<Draft<PodStatus>> = all(
+  fields({ podIPs: ipList }),
+  ({ hostIP = '', hostIPs: [first] = [] }: Draft<PodStatus> = {}, path) => {
+    if (first === undefined || (first.ip ?? '') === hostIP) return noErrors;
+    return [invalid(`${path}.hostIPs[0].ip`, first.ip ?? '', 'must be equal to `hostIP`')];
+  },
+  fields({ hostIPs: ipList }),
+);
+
+/** The claims in a pod's status must be those that its spec asks for. */
+function claimsOf(spec: PodSpec): Rule<Draft<PodStatus>> {
+  const declared = new Set(spec.resourceClaims?.map(({ name }) => name));
+  const containers = [...(spec.initContainers ?? []), ...spec.containers];
+
+  const requested: Rule<Draft<ContainerExtendedResourceRequest>> = derived(({ containerName = '' }) => {
+    const container = containers.find(({ name }) => name === containerName);
+    if (container === undefined) return fields({ containerName: reject('must be the name of a container or init container') });
+    const requests = container.resources?.requests ?? {};
+    return fields({
+      resourceName: textThat((name) => Object.hasOwn(requests, name), 'must be a resource that the container requests'),
+    });
+  });
+
+  return fields({
+    resourceClaimStatuses: eachKeyed((unique) =>
+      fields({
+        name: [textThat((name) => declared.has(name), 'must match the name of an entry in `spec.resourceClaims`'), unique],
+        resourceClaimName: optional(objectName),
+      }),
+    ),
+    extendedResourceClaimStatus: optional(
+      fields({
+        requestMappings: [
+          nonEmpty('at least one request mapping is required'),
+          each(requested, fields({ requestName: format(dns1123LabelProblems) }), mappedOnce()),
+        ],
+        resourceClaimName: untilError(nonEmpty(), objectName),
+      }),
+    ),
+  });
+}
+
+/** Returns a rule for the items of one list. */
+function mappedOnce(): Rule<Draft<ContainerExtendedResourceRequest>> {
+  const seen = new Set<string>();
+  return ({ containerName, resourceName, requestName } = {}, path) => {
+    const key = JSON.stringify([containerName, resourceName, requestName]);
+    if (seen.has(key)) return [duplicate(`${path}.requestName`, requestName ?? '')];
+    seen.add(key);
+    return noErrors;
+  };
+}
+
 /** Validates an update of a pod's status subresource. */
 export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   const status = pod.status ?? {};
   const before = old.status ?? {};
-  const { nominatedNodeName: node = '' } = status;
+  const isNewlyNominated = isSet(status.nominatedNodeName) && status.nominatedNodeName !== before.nominatedNodeName;
+  const hasClaims = isSet(status.resourceClaimStatuses) || isSet(status.extendedResourceClaimStatus);
+
   return [
     ...validateAnnotationUpdates(pod, old),
     ...validatePodAnnotations(pod.metadata ?? {}, pod.spec ?? {}, 'metadata.annotations'),
-    ...validateConditions(status.conditions ?? [], 'status.conditions'),
-    ...(node === '' || node === before.nominatedNodeName
-      ? []
-      : problemsOf('status.nominatedNodeName', node, dns1123SubdomainProblems(node))),
-    ...validateObserved(status.observedGeneration, 'status'),
+    ...conditions(status.conditions, 'status.conditions'),
+    ...(isNewlyNominated ? objectName(status.nominatedNodeName, 'status.nominatedNodeName') : []),
+    ...observedGeneration(status.observedGeneration, 'status.observedGeneration'),
     ...immutable('status.qosClass', status.qosClass, before.qosClass),
     ...validateTerminatedStates(status, before, old.spec),
-    ...validateClaims(status.resourceClaimStatuses ?? [], old.spec, 'status.resourceClaimStatuses'),
-    ...validateExtendedClaim(status.extendedResourceClaimStatus, old.spec, 'status.extendedResourceClaimStatus'),
-    ...validateAddresses(status.podIPs ?? [], 'status.podIPs'),
-    ...validateHostAddresses(status),
+    ...(hasClaims ? claimsOf(old.spec)(status, 'status') : []),
+    ...addresses(status, 'status'),
     ...validateAllUsers(status, old.spec),
     ...validateResourceHealth(status, old.spec),
-  ];
-}
-
-function validateConditions(conditions: readonly Draft<PodCondition>[], field: string): FieldError[] {
-  return conditions.flatMap(({ type = '', observedGeneration }, index) => [
-    ...validateObserved(observedGeneration, `${field}[${index}]`),
-    ...(ownConditions.includes(type) ? [] : problemsOf(`${field}[${index}].Type`, type, qualifiedNameProblems(type))),
-  ]);
-}
-
-function validateObserved(generation: number | bigint | undefined, at: string): FieldError[] {
-  if (generation === undefined || generation >= 0) return [];
-  return [invalid(`${at}.observedGeneration`, generation, 'must be a non-negative integer')];
-}
-
-function validateClaims(
-  statuses: readonly Draft<PodResourceClaimStatus>[],
-  { resourceClaims = [] }: PodSpec,
-  field: string,
-): FieldError[] {
-  const repeats = repeated(statuses.map(({ name = '' }) => name));
-  const known = new Set(resourceClaims.map(({ name }) => name));
-  return statuses.flatMap(({ name = '', resourceClaimName: claim }, index) => {
-    const at = `${field}[${index}].name`;
-    return [
-      ...(known.has(name) ? [] : [invalid(at, name, 'must match the name of an entry in `spec.resourceClaims`')]),
-      ...(repeats.has(index) ? [duplicate(at, name)] : []),
-      ...(claim === undefined ? [] : problemsOf(`${field}[${index}].resourceClaimName`, claim, dns1123SubdomainProblems(claim))),
-    ];
-  });
-}
-
-function validateExtendedClaim(
-  status: Draft<PodExtendedResourceClaimStatus> | undefined,
-  spec: PodSpec,
-  field: string,
-): FieldError[] {
-  if (status === undefined) return [];
-  const { requestMappings: mappings = [], resourceClaimName: claim = '' } = status;
-  const containers = [...(spec.initContainers ?? []), ...spec.containers];
-  const repeats = repeated(
-    mappings.map((mapping) => JSON.stringify([mapping.containerName, mapping.resourceName, mapping.requestName])),
-  );
-  const errors = mappings.flatMap(({ containerName = '', resourceName = '', requestName = '' }, index) => {
-    const at = `${field}.requestMappings[${index}]`;
-    const container = containers.find(({ name }) => name === containerName);
-    const isRequested = container === undefined || Object.hasOwn(container.resources?.requests ?? {}, resourceName);
-    return [
-      ...(container === undefined
-        ? [invalid(`${at}.containerName`, containerName, 'must be the name of a container or init container')]
-        : []),
-      ...(isRequested ? [] : [invalid(`${at}.resourceName`, resourceName, 'must be a resource that the container requests')]),
-      ...problemsOf(`${at}.requestName`, requestName, dns1123LabelProblems(requestName)),
-      ...(repeats.has(index) ? [duplicate(`${at}.requestName`, requestName)] : []),
-    ];
-  });
-  const nameField = `${field}.resourceClaimName`;
-  return [
-    ...(mappings.length === 0 ? [required(`${field}.requestMappings`, 'at least one request mapping is required')] : errors),
-    ...(claim === '' ? [required(nameField)] : problemsOf(nameField, claim, dns1123SubdomainProblems(claim))),
-  ];
-}
-
-type Addresses = readonly { readonly ip?: string | undefined }[];
-
-/** Requires valid IPs, and at most one per IP family. */
-function validateAddresses(addresses: Addresses, field: string): FieldError[] {
-  const all = addresses.map(({ ip = '' }) => ip);
-  const errors = all.flatMap((ip, index) => validateIp(`${field}[${index}]`, ip));
-  const fits = all.length < 2 || (all.length === 2 && new Set(all.map(isIpv4)).size === 2);
-  const why = 'may specify no more than one IP for each IP family';
-  return fits ? errors : [...errors, invalid(field, goForm(addresses, { IP: '' }), why)];
-}
-
-function validateHostAddresses({ hostIP = '', hostIPs = [] }: Draft<PodStatus>): FieldError[] {
-  const first = hostIPs[0]?.ip ?? '';
-  if (hostIPs.length === 0) return [];
-  return [
-    ...(first === hostIP ? [] : [invalid('status.hostIPs[0].ip', first, 'must be equal to `hostIP`')]),
-    ...validateAddresses(hostIPs, 'status.hostIPs'),
   ];
 }

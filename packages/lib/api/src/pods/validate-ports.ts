@@ -1,29 +1,21 @@
 import { duplicate, type FieldError, invalid, required } from '../errors/field-error.js';
 import type { Container, ContainerPort, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { oneOf, portNumber, problemsOf } from '../validation/check.js';
+import { portNumber, problemsOf } from '../validation/check.js';
 import { portNameProblems } from '../validation/names.js';
+import { eachKeyed, fields, noErrors, type Rule, unlessEmpty, untilError } from '../validation/rules.js';
+import { among, format, nonEmpty, validPort } from '../validation/value-rules.js';
 
 export const protocols = ['SCTP', 'TCP', 'UDP'];
 
-export function validateContainerPorts(ports: readonly Draft<ContainerPort>[], field: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const names = new Set<string>();
-  for (const [index, { name = '', containerPort = 0, hostPort = 0, protocol }] of ports.entries()) {
-    const at = `${field}[${index}]`;
-    if (name !== '') {
-      const problems = portNameProblems(name);
-      if (problems.length > 0) errors.push(...problemsOf(`${at}.name`, name, problems));
-      else if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
-      names.add(name);
-    }
-    if (containerPort === 0) errors.push(required(`${at}.containerPort`));
-    else errors.push(...portNumber(`${at}.containerPort`, containerPort));
-    if (hostPort !== 0) errors.push(...portNumber(`${at}.hostPort`, hostPort));
-    errors.push(...oneOf(`${at}.protocol`, protocol, protocols));
-  }
-  return errors;
-}
+export const validateContainerPorts: Rule<readonly Draft<ContainerPort>[]> = eachKeyed((unique) =>
+  fields({
+    name: unlessEmpty(untilError(format(portNameProblems), unique)),
+    containerPort: (port, path) => (port ? validPort(port, path) : [required(path)]),
+    hostPort: (port, path) => (port ? validPort(port, path) : noErrors),
+    protocol: untilError(nonEmpty(), among(...protocols)),
+  }),
+);
 
 /**
  * With hostNetwork, hostPort must equal containerPort.
@@ -47,15 +39,16 @@ export function validateHostNetworkPorts(
 /** Rejects a host port that is used twice with the same protocol and hostIP. */
 export function hostPortConflicts(containers: readonly Draft<Container>[], field: string): FieldError[] {
   const taken = new Set<string>();
-  return containers.flatMap(({ ports = [] }, index) =>
-    ports.flatMap(({ hostPort = 0, hostIP = '', protocol = '' }, portIndex) => {
-      if (hostPort === 0) return [];
+  const errors: FieldError[] = [];
+  for (const [index, { ports = [] }] of containers.entries()) {
+    for (const [portIndex, { hostPort = 0, hostIP = '', protocol = '' }] of ports.entries()) {
+      if (hostPort === 0) continue;
       const key = `${protocol}/${hostIP}/${hostPort}`;
-      if (taken.has(key)) return [duplicate(`${field}[${index}].ports[${portIndex}].hostPort`, key)];
+      if (taken.has(key)) errors.push(duplicate(`${field}[${index}].ports[${portIndex}].hostPort`, key));
       taken.add(key);
-      return [];
-    }),
-  );
+    }
+  }
+  return errors;
 }
 
 /** Validates a port that is given by number or by name. */

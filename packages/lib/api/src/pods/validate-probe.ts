@@ -1,83 +1,71 @@
-import { type FieldError, forbidden, invalid, notSupported, required } from '../errors/field-error.js';
-import type { HTTPGetAction, LifecycleHandler, Probe, SleepAction } from '../generated/types.js';
+import type { FieldError } from '../errors/field-error.js';
+import type {
+  Container,
+  ExecAction,
+  GRPCAction,
+  HTTPGetAction,
+  HTTPHeader,
+  LifecycleHandler,
+  Probe,
+  TCPSocketAction,
+} from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { isEmpty, nonNegative, portNumber, problemsOf } from '../validation/check.js';
 import { httpHeaderNameProblems } from '../validation/names.js';
+import { all, alternatives, each, fields, optional, type Rule, reportedAt } from '../validation/rules.js';
+import { among, atLeast, demand, forbid, format, inRange, nonEmpty, reject, validPort } from '../validation/value-rules.js';
 import { validatePortReference } from './validate-ports.js';
 
-const counts = ['initialDelaySeconds', 'timeoutSeconds', 'periodSeconds', 'successThreshold', 'failureThreshold'] as const;
-const schemes = ['HTTP', 'HTTPS'];
+/** Kubernetes reports a header's name at the path of the list. */
+const headerNames: Rule<readonly Draft<HTTPHeader>[]> = each(
+  reportedAt('', fields({ name: reportedAt('', format(httpHeaderNameProblems)) })),
+);
 
-/**
- * @param kind liveness and startup probes need a successThreshold of 1; readiness probes never kill
- *   the container, so they may not set a grace period
- */
-export function validateProbe(
-  probe: Draft<Probe> | undefined,
-  kind: 'livenessProbe' | 'readinessProbe' | 'startupProbe',
-  at: string,
-): FieldError[] {
-  if (probe === undefined) return [];
-  const field = `${at}.${kind}`;
-  const { terminationGracePeriodSeconds: grace, successThreshold = 0 } = probe;
-  const errors = [
-    ...validateHandler(probe, field, undefined),
-    ...counts.flatMap((name) => nonNegative(`${field}.${name}`, probe[name])),
-  ];
-  const graceField = `${field}.terminationGracePeriodSeconds`;
-  if (grace !== undefined && grace <= 0) errors.push(invalid(graceField, grace, 'must be greater than 0'));
-  if (kind !== 'readinessProbe') {
-    return successThreshold === 1 ? errors : [...errors, invalid(`${field}.successThreshold`, successThreshold, 'must be 1')];
-  }
-  return grace === undefined ? errors : [...errors, invalid(graceField, grace, 'must not be set for readinessProbes')];
-}
+const httpGet: Rule<Draft<HTTPGetAction>> = fields({
+  path: nonEmpty(),
+  port: validatePortReference,
+  scheme: among('HTTP', 'HTTPS'),
+  httpHeaders: headerNames,
+});
+const exec: Rule<Draft<ExecAction>> = fields({ command: nonEmpty() });
+const tcpSocket: Rule<Draft<TCPSocketAction>> = fields({ port: validatePortReference });
+const grpc: Rule<Draft<GRPCAction>> = fields({ port: validPort });
+const exactlyOne = { none: demand('must specify a handler type'), extra: forbid('may not specify more than 1 handler type') };
 
-type Handler = Draft<LifecycleHandler> & Pick<Draft<Probe>, 'grpc'>;
+const anyProbe: Rule<Draft<Probe>> = all(
+  alternatives({ exec, httpGet, tcpSocket, grpc }, exactlyOne),
+  fields({
+    initialDelaySeconds: atLeast(0),
+    timeoutSeconds: atLeast(0),
+    periodSeconds: atLeast(0),
+    successThreshold: atLeast(0),
+    failureThreshold: atLeast(0),
+    terminationGracePeriodSeconds: optional(atLeast(1, 'must be greater than 0')),
+  }),
+);
 
-/**
- * Validates a probe or lifecycle handler, which must have exactly one action.
- * @param graceSeconds the upper limit of a `sleep` action
- */
-export function validateHandler(handler: Handler, field: string, graceSeconds: number | bigint | undefined): FieldError[] {
-  const given = (['exec', 'httpGet', 'tcpSocket', 'grpc', 'sleep'] as const).filter((name) => handler[name] !== undefined);
-  const [first, ...others] = given;
-  if (first === undefined) return [required(field, 'must specify a handler type')];
-  return [
-    ...validateAction(handler, first, `${field}.${first}`, graceSeconds),
-    ...others.map((name) => forbidden(`${field}.${name}`, 'may not specify more than 1 handler type')),
-  ];
-}
+const killingProbe: Rule<Draft<Probe>> = optional(anyProbe, fields({ successThreshold: inRange(1, 1, 'must be 1') }));
 
-function validateAction(
-  { exec, httpGet = {}, tcpSocket, grpc, sleep = {} }: Handler,
-  name: keyof Handler,
-  at: string,
+export const validateProbes: Rule<Draft<Container>> = fields({
+  livenessProbe: killingProbe,
+  // A readiness probe never kills the container, so it has no use for a grace period.
+  readinessProbe: optional(
+    anyProbe,
+    fields({ terminationGracePeriodSeconds: optional(reject('must not be set for readinessProbes')) }),
+  ),
+  startupProbe: killingProbe,
+});
+
+const hook: Rule<Draft<LifecycleHandler>> = optional(alternatives({ exec, httpGet, tcpSocket, sleep: [] }, exactlyOne));
+
+/** @param graceSeconds the upper limit of a `sleep` action */
+export function validateHook(
+  handler: Draft<LifecycleHandler> | undefined,
+  path: string,
   graceSeconds: number | bigint | undefined,
-): FieldError[] {
-  switch (name) {
-    case 'exec':
-      return (exec?.command ?? []).length === 0 ? [required(`${at}.command`)] : [];
-    case 'httpGet':
-      return validateHttpGet(httpGet, at);
-    case 'tcpSocket':
-      return validatePortReference(tcpSocket?.port, `${at}.port`);
-    case 'grpc':
-      return portNumber(`${at}.port`, grpc?.port ?? 0);
-    case 'sleep':
-      return validateSleep(sleep, at, graceSeconds);
-  }
-}
+): readonly FieldError[] {
+  const errors = hook(handler, path);
+  if (errors.length > 0 || handler?.sleep === undefined || graceSeconds === undefined) return errors;
 
-function validateHttpGet({ path, port, scheme = '', httpHeaders = [] }: Draft<HTTPGetAction>, at: string): FieldError[] {
-  return [
-    ...(isEmpty(path) ? [required(`${at}.path`)] : []),
-    ...validatePortReference(port, `${at}.port`),
-    ...(schemes.includes(scheme) ? [] : [notSupported(`${at}.scheme`, scheme, schemes)]),
-    ...httpHeaders.flatMap(({ name = '' }) => problemsOf(`${at}.httpHeaders`, name, httpHeaderNameProblems(name))),
-  ];
-}
-
-function validateSleep({ seconds = 0 }: Draft<SleepAction>, at: string, graceSeconds: number | bigint | undefined): FieldError[] {
-  if (graceSeconds === undefined || (seconds >= 0 && seconds <= graceSeconds)) return [];
-  return [invalid(at, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`)];
+  const detail = `must be non-negative and less than terminationGracePeriodSeconds (${graceSeconds})`;
+  return inRange(0, graceSeconds, detail)(handler.sleep.seconds, `${path}.sleep`);
 }

@@ -7,41 +7,38 @@ import type {
   ServiceAccountTokenProjection,
 } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { pathErrors } from './paths.js';
-import { validateFieldRef, validateResourceFieldRef } from './validate-env.js';
+import { all, alternatives, fields, isSet, type Rule, reportedAt } from '../validation/rules.js';
+import { atLeast, atMost, demand, inRange, nonEmpty, reject } from '../validation/value-rules.js';
+import { fieldRefIn, resourceFieldRefIn } from './downward-api.js';
+import { filePath } from './paths.js';
 
 const modeMax = 0o777;
 const tokenSecondsMin = 600;
-const volumeFields = ['metadata.annotations', 'metadata.labels', 'metadata.name', 'metadata.namespace', 'metadata.uid'];
 
-export function validateMode(mode: number | undefined, field: string): FieldError[] {
-  if (mode === undefined || (mode >= 0 && mode <= modeMax)) return [];
-  return [invalid(field, mode, 'must be a number between 0 and 0777 (octal), both inclusive')];
-}
+export const validateMode: Rule<number> = inRange(0, modeMax, 'must be a number between 0 and 0777 (octal), both inclusive');
 
-export function validateKeyToPath({ key = '', path = '', mode }: Draft<KeyToPath>, at: string): FieldError[] {
-  return [
-    ...(key === '' ? [required(`${at}.key`)] : []),
-    ...(path === '' ? [required(`${at}.path`)] : []),
-    ...pathErrors('volumeFile', path, `${at}.path`),
-    ...validateMode(mode, `${at}.mode`),
-  ];
-}
+const fileName: Rule<string> = all(nonEmpty(), filePath('volumeFile'));
 
-export function validateDownwardFile(file: Draft<DownwardAPIVolumeFile>, at: string): FieldError[] {
-  const { path = '', fieldRef, resourceFieldRef } = file;
-  const errors: FieldError[] = path === '' ? [required(`${at}.path`)] : [];
-  errors.push(...pathErrors('volumeFile', path, `${at}.path`));
-  if (fieldRef !== undefined) {
-    errors.push(...validateFieldRef(fieldRef, volumeFields, `${at}.fieldRef`));
-    if (resourceFieldRef !== undefined) {
-      errors.push(invalid(at, 'resource', 'fieldRef and resourceFieldRef can not be specified simultaneously'));
-    }
-  } else if (resourceFieldRef !== undefined) {
-    errors.push(...validateResourceFieldRef(resourceFieldRef, `${at}.resourceFieldRef`, true));
-  } else errors.push(required(at, 'one of fieldRef and resourceFieldRef is required'));
-  return [...errors, ...validateMode(file.mode, `${at}.mode`)];
-}
+export const validateKeyToPath: Rule<Draft<KeyToPath>> = fields({ key: nonEmpty(), path: fileName, mode: validateMode });
+
+export const validateDownwardFile: Rule<Draft<DownwardAPIVolumeFile>> = all(
+  fields({ path: fileName }),
+  alternatives(
+    { fieldRef: fieldRefIn('volume'), resourceFieldRef: resourceFieldRefIn('volume') },
+    {
+      none: demand('one of fieldRef and resourceFieldRef is required'),
+      extra: reportedAt('', reject('fieldRef and resourceFieldRef can not be specified simultaneously', 'resource')),
+    },
+  ),
+  fields({ mode: validateMode }),
+);
+
+const tokenLifetime: Rule<Draft<ServiceAccountTokenProjection>> = fields({
+  expirationSeconds: [
+    atLeast(tokenSecondsMin, 'may not specify a duration less than 10 minutes'),
+    atMost(2 ** 32, 'may not specify a duration larger than 2^32 seconds'),
+  ],
+});
 
 /** Validates a projected volume. Its sources share one directory, so their paths must be unique. */
 export function validateProjected({ defaultMode, sources = [] }: Draft<ProjectedVolumeSource>, at: string): FieldError[] {
@@ -52,19 +49,20 @@ export function validateProjected({ defaultMode, sources = [] }: Draft<Projected
     paths.add(path);
     return [];
   };
-  const errors = validateMode(defaultMode, `${at}.defaultMode`);
+
+  const errors = [...validateMode(defaultMode, `${at}.defaultMode`)];
   for (const [index, source] of sources.entries()) {
     const here = `${at}.sources[${index}]`;
-    const { secret, configMap, downwardAPI, serviceAccountToken } = source;
+    const { secret, configMap, downwardAPI, serviceAccountToken: token } = source;
     if (secret !== undefined) errors.push(...validateKeys(secret, `${here}.secret`, taken));
     if (configMap !== undefined) errors.push(...validateKeys(configMap, `${here}.configMap`, taken));
     for (const file of downwardAPI?.items ?? []) {
       errors.push(...validateDownwardFile(file, `${here}.downwardAPI`), ...taken(file.path ?? '', file.path ?? ''));
     }
-    if (serviceAccountToken !== undefined) {
-      errors.push(...validateToken(serviceAccountToken, `${here}.serviceAccountToken`, `${at}.path`));
+    if (token !== undefined) {
+      errors.push(...tokenLifetime(token, `${here}.serviceAccountToken`), ...fileName(token.path, `${at}.path`));
     }
-    if (Object.values(source).filter((one) => one !== undefined).length > 1) {
+    if (Object.values(source).filter(isSet).length > 1) {
       errors.push(forbidden(here, 'may not specify more than 1 volume type per source'));
     }
   }
@@ -76,23 +74,9 @@ function validateKeys(
   at: string,
   taken: (path: string, named: string) => FieldError[],
 ): FieldError[] {
-  return [
-    ...(name === '' ? [required(`${at}.name`)] : []),
-    ...items.flatMap((item, index) => [...validateKeyToPath(item, `${at}.items[${index}]`), ...taken(item.path ?? '', name)]),
-  ];
-}
-
-function validateToken(
-  { expirationSeconds: seconds = 0, path = '' }: Draft<ServiceAccountTokenProjection>,
-  at: string,
-  pathField: string,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  if (seconds < tokenSecondsMin) {
-    errors.push(invalid(`${at}.expirationSeconds`, seconds, 'may not specify a duration less than 10 minutes'));
+  const errors = name === '' ? [required(`${at}.name`)] : [];
+  for (const [index, item] of items.entries()) {
+    errors.push(...validateKeyToPath(item, `${at}.items[${index}]`), ...taken(item.path ?? '', name));
   }
-  if (seconds > 2 ** 32) {
-    errors.push(invalid(`${at}.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds'));
-  }
-  return [...errors, ...(path === '' ? [required(pathField)] : pathErrors('volumeFile', path, pathField))];
+  return errors;
 }

@@ -1,98 +1,144 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from '../errors/field-error.js';
-import type { PodSpec, ResourceRequirements } from '../generated/types.js';
+import type { Container, PodSpec, ResourceRequirements } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { problemsOf } from '../validation/check.js';
 import { allowsOvercommit, isHugePages, resourceNameProblems, validateResourceAmount } from '../validation/resource-names.js';
+import { all, each, fields, noErrors, optional, type Rule, when } from '../validation/rules.js';
+import { absent, forbid } from '../validation/value-rules.js';
 import { compareQuantities, parseQuantity } from '../values/quantity.js';
 import { containerAmounts, isPodLevelResource } from './pod-amounts.js';
 import { validateClaimUses } from './validate-claim-uses.js';
 
 type Resources = Draft<ResourceRequirements>;
 type DraftAmounts = Resources['limits'];
-type Level = 'container' | 'pod';
 
 // Kubernetes also accepts an exponent, and rejects a fraction of a byte. No node reports such page sizes.
 const pageSizeInName = /^hugepages-(\d+(?:\.\d+)?(?:[KMGTPE]i|[mkMGTPE])?)$/;
+
+/** One line of `limits` or `requests`. */
+interface Entry {
+  readonly name: string;
+  readonly amount: string;
+  /** The limit of the same resource. A limit is its own limit, so it meets the rules that compare the two. */
+  readonly limit: string | undefined;
+  readonly path: string;
+}
+
+/** `field` is the path of the object that has both lists. */
+type EntryRule = (entry: Entry, field: string) => readonly FieldError[];
+
+const containerName: EntryRule = ({ name, path }) => problemsOf(path, name, resourceNameProblems(name, 'container'));
+
+const podName: EntryRule = ({ name, path }) => {
+  const problems = resourceNameProblems(name, 'general');
+  if (problems.length > 0) return problemsOf(path, name, problems);
+  return isPodLevelResource(name) ? noErrors : [notSupported(path, name, ['cpu', 'hugepages-', 'memory'])];
+};
+
+const validAmount: EntryRule = ({ name, amount, path }) => validateResourceAmount(name, amount, path);
+
+const wholePages: EntryRule = ({ name, amount, path }) => {
+  if (!isHugePages(name)) return noErrors;
+  const pageSize = parseQuantity(pageSizeInName.exec(name)?.[1] ?? '0').nano;
+  const isWhole = pageSize > 0n && parseQuantity(amount).nano % pageSize === 0n;
+  return isWhole ? noErrors : [invalid(path, amount, `${amount} is not positive integer multiple of ${name}`)];
+};
+
+const hasNeededLimit: EntryRule = ({ name, limit }, field) => {
+  if (limit !== undefined || allowsOvercommit(name)) return noErrors;
+  return [required(`${field}.limits`, 'Limit must be set for non overcommitable resources')];
+};
+
+const agreesWithLimit: EntryRule = ({ name, amount, limit = amount }, field) => {
+  const order = amount === limit ? 0 : compareQuantities(amount, limit);
+  if (order === 0 || (order < 0 && allowsOvercommit(name))) return noErrors;
+  const relation = allowsOvercommit(name) ? 'less than or equal to' : 'equal to';
+  return [invalid(`${field}.requests`, amount, `must be ${relation} ${name} limit of ${limit}`)];
+};
+
+function entriesOf(resources: Resources, field: string): Entry[] {
+  const entries: Entry[] = [];
+  for (const list of ['limits', 'requests'] as const) {
+    for (const [name, amount = '0'] of Object.entries(resources[list] ?? {})) {
+      entries.push({ name, amount, limit: amountOf(resources.limits, name), path: `${field}.${list}[${name}]` });
+    }
+  }
+  return entries;
+}
+
+function eachEntry(...rules: readonly EntryRule[]): Rule<Resources> {
+  return (resources = {}, field) => {
+    const errors: FieldError[] = [];
+    for (const entry of entriesOf(resources, field)) {
+      for (const rule of rules) {
+        for (const error of rule(entry, field)) errors.push(error);
+      }
+    }
+    return errors;
+  };
+}
+
+function hasHugePagesWithoutCompute({ limits = {}, requests = {} }: Resources): boolean {
+  const names = Object.keys(limits).concat(Object.keys(requests));
+  return names.some(isHugePages) && !names.includes('cpu') && !names.includes('memory');
+}
+
+function amountsWith(name: EntryRule): Rule<Resources> {
+  return optional(
+    eachEntry(name, validAmount, wholePages, hasNeededLimit, agreesWithLimit),
+    when(hasHugePagesWithoutCompute, forbid('HugePages require cpu or memory')),
+  );
+}
+
+const ofContainer = amountsWith(containerName);
+const ofPod = amountsWith(podName);
 
 /**
  * Validates the resources of a container, or a pod's overhead.
  * @param claims the names in the pod's `resourceClaims`
  */
-export function validateResources(resources: Resources | undefined, field: string, claims: ReadonlySet<string>): FieldError[] {
-  return resources === undefined ? [] : errorsAtLevel('container', resources, field, claims);
+export function validateResources(
+  resources: Resources | undefined,
+  field: string,
+  claims: ReadonlySet<string>,
+): readonly FieldError[] {
+  const errors = ofContainer(resources, field);
+  return resources?.claims ? errors.concat(validateClaimUses(resources.claims, `${field}.claims`, claims)) : errors;
 }
 
 /** Validates `spec.resources`, whose path is `field`, and checks that the containers fit into it. */
-export function validatePodResources(spec: Draft<PodSpec>, field: string, claims: ReadonlySet<string>): FieldError[] {
-  const { resources } = spec;
-  if (resources === undefined) return [];
+export function validatePodResources(spec: Draft<PodSpec>, field: string, claims: ReadonlySet<string>): readonly FieldError[] {
+  if (spec.resources === undefined) return noErrors;
   if (spec.os?.name === 'windows') return [forbidden(field, 'may not be set for a windows pod')];
-  return [
-    ...(resources.claims ? [forbidden(`${field}.claims`, 'claims may not be set for Resources at pod-level')] : []),
-    ...errorsAtLevel('pod', resources, field, claims),
-    ...containersAbovePod(spec, field),
-  ];
+
+  const budget: Rule<Resources> = all(
+    fields({ claims: absent('claims may not be set for Resources at pod-level') }),
+    ofPod,
+    fields({
+      claims: (uses = [], path) => validateClaimUses(uses, path, claims),
+      requests: coversTotal(spec, 'requests', () => true),
+      limits: coversTotal(spec, 'limits', isHugePages),
+    }),
+  );
+  const containers: Rule<Draft<PodSpec>> = fields({ containers: each(limitedBy(spec.resources.limits)) });
+  return [...budget(spec.resources, field), ...containers(spec, field)];
 }
 
-function containersAbovePod(spec: Draft<PodSpec>, field: string): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const kind of ['requests', 'limits'] as const) {
-    for (const { name, amount, bound } of excesses(containerAmounts(spec, kind), spec.resources?.[kind])) {
-      if (kind === 'limits' && !isHugePages(name)) continue;
-      const detail = `must be greater than or equal to aggregate container ${kind} of ${amount}`;
-      errors.push(invalid(`${field}.${kind}[${name}]`, bound, detail));
-    }
-  }
-  for (const [index, { resources }] of (spec.containers ?? []).entries()) {
-    for (const { name, amount, bound } of excesses(resources?.limits, spec.resources?.limits)) {
-      const detail = `must be less than or equal to pod limits of ${bound}`;
-      errors.push(invalid(`${field}.containers[${index}][${name}].limits`, amount, detail));
-    }
-  }
-  return errors;
+/** The pod's amounts must be at least its containers' totals, for the resources that `addsUp` selects. */
+function coversTotal(spec: Draft<PodSpec>, list: 'limits' | 'requests', addsUp: (name: string) => boolean): Rule<DraftAmounts> {
+  return (bounds, path) =>
+    excesses(containerAmounts(spec, list), bounds)
+      .filter(({ name }) => addsUp(name))
+      .map(({ name, amount, bound }) =>
+        invalid(`${path}[${name}]`, bound, `must be greater than or equal to aggregate container ${list} of ${amount}`),
+      );
 }
 
-function errorsAtLevel(level: Level, resources: Resources, field: string, claims: ReadonlySet<string>): FieldError[] {
-  const errors: FieldError[] = [];
-  const names: string[] = [];
-  for (const kind of ['limits', 'requests'] as const) {
-    for (const [name, amount = '0'] of Object.entries(resources[kind] ?? {})) {
-      const at = `${field}.${kind}[${name}]`;
-      names.push(name);
-      errors.push(...nameErrors(level, name, at), ...validateResourceAmount(name, amount, at));
-      if (isHugePages(name) && !isWholePages(name, amount)) {
-        errors.push(invalid(at, amount, `${amount} is not positive integer multiple of ${name}`));
-      }
-      if (kind === 'requests') errors.push(...errorsAgainstLimit(name, amount, amountOf(resources.limits, name), field));
-    }
-  }
-  if (names.some(isHugePages) && !names.includes('cpu') && !names.includes('memory')) {
-    errors.push(forbidden(field, 'HugePages require cpu or memory'));
-  }
-  return resources.claims ? errors.concat(validateClaimUses(resources.claims, `${field}.claims`, claims)) : errors;
-}
-
-function nameErrors(level: Level, name: string, at: string): FieldError[] {
-  if (level === 'container') return problemsOf(at, name, resourceNameProblems(name, 'container'));
-  const problems = resourceNameProblems(name, 'general');
-  if (problems.length === 0 && !isPodLevelResource(name)) return [notSupported(at, name, ['cpu', 'hugepages-', 'memory'])];
-  return problemsOf(at, name, problems);
-}
-
-function isWholePages(name: string, amount: string): boolean {
-  const pageSize = parseQuantity(pageSizeInName.exec(name)?.[1] ?? '0').nano;
-  return pageSize > 0n && parseQuantity(amount).nano % pageSize === 0n;
-}
-
-function errorsAgainstLimit(name: string, request: string, limit: string | undefined, field: string): FieldError[] {
-  const mayBeLower = allowsOvercommit(name);
-  if (limit === undefined) {
-    return mayBeLower ? [] : [required(`${field}.limits`, 'Limit must be set for non overcommitable resources')];
-  }
-  const order = compareQuantities(request, limit);
-  if (order === 0 || (order < 0 && mayBeLower)) return [];
-  const relation = mayBeLower ? 'less than or equal to' : 'equal to';
-  return [invalid(`${field}.requests`, request, `must be ${relation} ${name} limit of ${limit}`)];
+function limitedBy(podLimits: DraftAmounts): Rule<Draft<Container>> {
+  return (container, path) =>
+    excesses(container?.resources?.limits, podLimits).map(({ name, amount, bound }) =>
+      invalid(`${path}[${name}].limits`, amount, `must be less than or equal to pod limits of ${bound}`),
+    );
 }
 
 interface Excess {

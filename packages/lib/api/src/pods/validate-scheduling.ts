@@ -1,16 +1,14 @@
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from '../errors/field-error.js';
+import { duplicate, type FieldError, invalid } from '../errors/field-error.js';
 import type {
   Affinity,
   NodeSelector,
   NodeSelectorRequirement,
-  NodeSelectorTerm,
   PodAffinity,
   PodAffinityTerm,
   Toleration,
   TopologySpreadConstraint,
 } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { oneOf, problemsOf } from '../validation/check.js';
 import { validateLabelSelector } from '../validation/label-selector.js';
 import {
   dns1123LabelProblems,
@@ -19,214 +17,213 @@ import {
   qualifiedNameProblems,
 } from '../validation/names.js';
 import { repeated } from '../validation/repeated.js';
+import {
+  all,
+  cases,
+  derived,
+  each,
+  fields,
+  isSet,
+  noErrors,
+  optional,
+  type Rule,
+  reportedAt,
+  unlessEmpty,
+  when,
+} from '../validation/rules.js';
+import {
+  among,
+  demand,
+  forbid,
+  format,
+  inRange,
+  joinedFormat,
+  nonEmpty,
+  positive,
+  reject,
+  textThat,
+} from '../validation/value-rules.js';
 
 export const taintEffects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
-export function validateTolerations(tolerations: readonly Draft<Toleration>[], field: string): FieldError[] {
-  return tolerations.flatMap((toleration, index) => {
-    const at = `${field}[${index}]`;
-    const { key = '', operator = '', value = '', effect = '', tolerationSeconds } = toleration;
-    const errors = key === '' ? [] : problemsOf(`${at}.key`, key, qualifiedNameProblems(key));
-    if (key === '' && operator !== 'Exists') {
-      const why = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
-      errors.push(invalid(`${at}.operator`, operator, why));
-    }
-    if (tolerationSeconds !== undefined && effect !== 'NoExecute') {
-      errors.push(invalid(`${at}.effect`, effect, "effect must be 'NoExecute' when `tolerationSeconds` is set"));
-    }
-    const problems = labelValueProblems(value);
-    if (operator === '' || operator === 'Equal') {
-      if (problems.length > 0) errors.push(invalid(`${at}.operator`, value, problems.join(';')));
-    } else if (operator !== 'Exists') errors.push(notSupported(`${at}.operator`, operator, ['Equal', 'Exists']));
-    else if (value !== '') errors.push(invalid(`${at}.operator`, value, "value must be empty when `operator` is 'Exists'"));
-    return effect === '' ? errors : [...errors, ...oneOf(`${at}.effect`, effect, taintEffects)];
-  });
+const labelKey = format(qualifiedNameProblems);
+const weight = inRange(1, 100, 'must be in the range 1-100');
+
+export const validateTolerations: Rule<readonly Draft<Toleration>[]> = each(
+  fields({ key: unlessEmpty(labelKey) }),
+  when(
+    ({ key, operator }) => !key && operator !== 'Exists',
+    fields({ operator: reject('operator must be Exists when `key` is empty, which means "match all values and all keys"') }),
+  ),
+  when(
+    ({ tolerationSeconds, effect }) => tolerationSeconds !== undefined && effect !== 'NoExecute',
+    fields({ effect: reject("effect must be 'NoExecute' when `tolerationSeconds` is set") }),
+  ),
+  when(
+    ({ operator }) => !operator || operator === 'Equal',
+    fields({ value: unlessEmpty(reportedAt('.operator', joinedFormat(labelValueProblems, ';'))) }),
+  ),
+  when(
+    ({ operator, value }) => operator === 'Exists' && isSet(value),
+    fields({ value: reportedAt('.operator', reject("value must be empty when `operator` is 'Exists'")) }),
+  ),
+  fields({ operator: unlessEmpty(among('Equal', 'Exists')), effect: unlessEmpty(among(...taintEffects)) }),
+);
+
+/** How many values some operators of a node selector take, and the error for any other number. */
+interface Arity {
+  readonly operators: readonly string[];
+  readonly min: number;
+  readonly max?: number;
+  readonly error: Rule<unknown>;
 }
 
-export function validateAffinity(affinity: Draft<Affinity> | undefined, field: string): FieldError[] {
-  const { nodeAffinity, podAffinity, podAntiAffinity } = affinity ?? {};
-  const { requiredDuringSchedulingIgnoredDuringExecution: needed, preferredDuringSchedulingIgnoredDuringExecution: wished = [] } =
-    nodeAffinity ?? {};
-  const node = `${field}.nodeAffinity`;
-  return [
-    ...(needed === undefined ? [] : validateNodeSelector(needed, `${node}.requiredDuringSchedulingIgnoredDuringExecution`)),
-    ...wished.flatMap(({ weight, preference }, index) => {
-      const at = `${node}.preferredDuringSchedulingIgnoredDuringExecution[${index}]`;
-      return [...validateWeight(weight, at), ...validateNodeTerm(preference ?? {}, `${at}.preference`, 'any')];
-    }),
-    ...validatePodAffinity(podAffinity, `${field}.podAffinity`),
-    ...validatePodAffinity(podAntiAffinity, `${field}.podAntiAffinity`),
-  ];
+const labelOperators: readonly Arity[] = [
+  { operators: ['In', 'NotIn'], min: 1, error: demand("must be specified when `operator` is 'In' or 'NotIn'") },
+  {
+    operators: ['Exists', 'DoesNotExist'],
+    min: 0,
+    max: 0,
+    error: forbid("may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
+  },
+  { operators: ['Gt', 'Lt'], min: 1, max: 1, error: demand("must be specified single value when `operator` is 'Lt' or 'Gt'") },
+];
+const fieldOperators: readonly Arity[] = [
+  {
+    operators: ['In', 'NotIn'],
+    min: 1,
+    max: 1,
+    error: demand("must be only one value when `operator` is 'In' or 'NotIn' for node field selector"),
+  },
+];
+
+function operatorFrom(arities: readonly Arity[]): Rule<Draft<NodeSelectorRequirement>> {
+  return ({ operator = '', values = [] } = {}, path) => {
+    const arity = arities.find(({ operators }) => operators.includes(operator));
+    if (arity === undefined) return [invalid(`${path}.operator`, operator, 'not a valid selector operator')];
+    const { min, max = Number.POSITIVE_INFINITY, error } = arity;
+    return values.length < min || values.length > max ? error(values, `${path}.values`) : noErrors;
+  };
 }
 
-export function validateNodeSelector({ nodeSelectorTerms: terms = [] }: Draft<NodeSelector>, field: string): FieldError[] {
-  const at = `${field}.nodeSelectorTerms`;
-  if (terms.length === 0) return [required(at, 'must have at least one node selector term')];
-  return terms.flatMap((term, index) => validateNodeTerm(term, `${at}[${index}]`, 'labels'));
-}
+const matchFields: Rule<readonly Draft<NodeSelectorRequirement>[]> = each(
+  operatorFrom(fieldOperators),
+  cases(
+    'key',
+    { 'metadata.name': fields({ values: each(format(dns1123SubdomainProblems)) }) },
+    fields({ key: reject('not a valid field selector key') }),
+  ),
+);
 
-const nodeOperators = ['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'];
-
-/**
- * Validates a node selector term.
- * @param values `labels` requires valid label values in `matchExpressions`; `any`, for preferred node
- * affinity, accepts any string
- */
-function validateNodeTerm(
-  { matchExpressions = [], matchFields = [] }: Draft<NodeSelectorTerm>,
-  field: string,
-  values: 'labels' | 'any',
-): FieldError[] {
-  return [
-    ...matchExpressions.flatMap((requirement, index) =>
-      validateNodeRequirement(requirement, `${field}.matchExpressions[${index}]`, values),
+export const validateNodeSelector: Rule<Draft<NodeSelector>> = fields({
+  nodeSelectorTerms: [
+    nonEmpty('must have at least one node selector term'),
+    each(
+      fields({
+        matchExpressions: each(operatorFrom(labelOperators), fields({ key: labelKey, values: each(format(labelValueProblems)) })),
+        matchFields,
+      }),
     ),
-    ...matchFields.flatMap((requirement, index) => validateNodeField(requirement, `${field}.matchFields[${index}]`)),
-  ];
-}
+  ],
+});
 
-function validateNodeRequirement(
-  { key = '', operator = '', values = [] }: Draft<NodeSelectorRequirement>,
-  at: string,
-  allowed: 'labels' | 'any',
-): FieldError[] {
-  const errors: FieldError[] = [];
-  if ((operator === 'In' || operator === 'NotIn') && values.length === 0) {
-    errors.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
-  } else if ((operator === 'Exists' || operator === 'DoesNotExist') && values.length > 0) {
-    errors.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-  } else if ((operator === 'Gt' || operator === 'Lt') && values.length !== 1) {
-    errors.push(required(`${at}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
-  } else if (!nodeOperators.includes(operator)) {
-    errors.push(invalid(`${at}.operator`, operator, 'not a valid selector operator'));
-  }
-  errors.push(...problemsOf(`${at}.key`, key, qualifiedNameProblems(key)));
-  if (allowed === 'any') return errors;
-  return [...errors, ...values.flatMap((value, index) => problemsOf(`${at}.values[${index}]`, value, labelValueProblems(value)))];
-}
+type LabelKeys = Pick<Draft<PodAffinityTerm>, 'matchLabelKeys' | 'mismatchLabelKeys' | 'labelSelector'>;
 
-/** Validates a `matchFields` requirement. Only `metadata.name` is supported. */
-function validateNodeField({ key = '', operator = '', values = [] }: Draft<NodeSelectorRequirement>, at: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (operator !== 'In' && operator !== 'NotIn') {
-    errors.push(invalid(`${at}.operator`, operator, 'not a valid selector operator'));
-  } else if (values.length !== 1) {
-    const why = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
-    errors.push(required(`${at}.values`, why));
-  }
-  if (key !== 'metadata.name') return [...errors, invalid(`${at}.key`, key, 'not a valid field selector key')];
-  return [
-    ...errors,
-    ...values.flatMap((value, index) => problemsOf(`${at}.values[${index}]`, value, dns1123SubdomainProblems(value))),
-  ];
-}
+const needsSelector: Rule<unknown> = unlessEmpty(forbid('must not be specified when labelSelector is not set'));
 
-function validatePodAffinity(affinity: Draft<PodAffinity> | undefined, field: string): FieldError[] {
-  const {
-    requiredDuringSchedulingIgnoredDuringExecution: needed = [],
-    preferredDuringSchedulingIgnoredDuringExecution: wished = [],
-  } = affinity ?? {};
-  return [
-    ...needed.flatMap((term, index) =>
-      validatePodTerm(term, `${field}.requiredDuringSchedulingIgnoredDuringExecution[${index}]`),
-    ),
-    ...wished.flatMap(({ weight, podAffinityTerm }, index) => {
-      const at = `${field}.preferredDuringSchedulingIgnoredDuringExecution[${index}]`;
-      return [...validateWeight(weight, at), ...validatePodTerm(podAffinityTerm ?? {}, `${at}.podAffinityTerm`)];
-    }),
-  ];
-}
-
-function validatePodTerm(term: Draft<PodAffinityTerm>, field: string): FieldError[] {
-  const { topologyKey = '', labelSelector, namespaceSelector, namespaces = [] } = term;
-  return [
-    ...validateLabelSelector(labelSelector, `${field}.labelSelector`),
-    ...validateLabelSelector(namespaceSelector, `${field}.namespaceSelector`),
-    ...namespaces.flatMap((name) => problemsOf(`${field}.namespace`, name, dns1123LabelProblems(name))),
-    ...validateLabelKeys(term, field),
-    ...(topologyKey === '' ? [required(`${field}.topologyKey`, 'can not be empty')] : []),
-    ...problemsOf(`${field}.topologyKey`, topologyKey, qualifiedNameProblems(topologyKey)),
-  ];
-}
-
-/**
- * Validates matchLabelKeys and mismatchLabelKeys, which are merged into the label selector when the
- * pod is created.
- */
-function validateLabelKeys(
-  term: Pick<Draft<PodAffinityTerm>, 'matchLabelKeys' | 'mismatchLabelKeys' | 'labelSelector'>,
-  field: string,
-): FieldError[] {
-  const { matchLabelKeys = [], mismatchLabelKeys = [], labelSelector } = term;
-  const errors = (['matchLabelKeys', 'mismatchLabelKeys'] as const).flatMap((name) => {
-    const keys = term[name] ?? [];
-    if (keys.length > 0 && labelSelector === undefined) {
-      return [forbidden(`${field}.${name}`, 'must not be specified when labelSelector is not set')];
-    }
-    return keys.flatMap((key, index) => problemsOf(`${field}.${name}[${index}]`, key, qualifiedNameProblems(key)));
-  });
-  const mismatched = new Set(mismatchLabelKeys);
-  const lastPlaces = new Map(matchLabelKeys.map((key, index) => [key, index]));
-  const seen = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
-  for (const { key = '' } of labelSelector?.matchExpressions ?? []) {
-    const index = lastPlaces.get(key);
-    if (index !== undefined && seen.has(key)) {
-      errors.push(invalid(`${field}[${index}]`, key, 'exists in both matchLabelKeys and labelSelector'));
-    }
-    seen.add(key);
-  }
-  return [
-    ...errors,
-    ...matchLabelKeys.flatMap((key, index) =>
-      mismatched.has(key)
-        ? [invalid(`${field}.matchLabelKeys[${index}]`, key, 'exists in both matchLabelKeys and mismatchLabelKeys')]
-        : [],
-    ),
-  ];
-}
-
-function validateWeight(weight: number | undefined, field: string): FieldError[] {
-  return weight !== undefined && weight >= 1 && weight <= 100
-    ? []
-    : [invalid(`${field}.weight`, weight ?? 0, 'must be in the range 1-100')];
-}
-
-const unsatisfiableActions = ['DoNotSchedule', 'ScheduleAnyway'];
-const inclusionPolicies = ['Honor', 'Ignore'];
-
-export function validateTopologySpread(constraints: readonly Draft<TopologySpreadConstraint>[], field: string): FieldError[] {
-  const meanings = constraints.map(({ topologyKey = '', whenUnsatisfiable = '' }) => `${topologyKey}, ${whenUnsatisfiable}`);
-  // Search the constraints in reverse order, because Kubernetes reports the error on the first of two duplicates.
-  const repeats = repeated(meanings.reverse());
-  return constraints.flatMap((constraint, index) => {
-    const at = `${field}[${index}]`;
-    const { maxSkew = 0, topologyKey = '', whenUnsatisfiable: action = '', minDomains } = constraint;
-    const errors: FieldError[] = [];
-    if (maxSkew <= 0) errors.push(invalid(`${at}.maxSkew`, maxSkew, 'must be greater than zero'));
-    if (topologyKey === '') errors.push(required(`${at}.topologyKey`, 'can not be empty'));
-    if (!unsatisfiableActions.includes(action)) {
-      errors.push(notSupported(`${at}.whenUnsatisfiable`, action, unsatisfiableActions));
-    }
-    if (repeats.has(constraints.length - 1 - index))
-      errors.push(duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`));
-    if (minDomains !== undefined) errors.push(...validateMinDomains(minDomains, action, `${at}.minDomains`));
-    for (const name of ['nodeAffinityPolicy', 'nodeTaintsPolicy'] as const) {
-      const policy = constraint[name];
-      if (policy === undefined || inclusionPolicies.includes(policy)) continue;
-      errors.push(notSupported(`${at}.${name}`, policy, inclusionPolicies));
-    }
+/** `matchLabelKeys` and `mismatchLabelKeys` are merged into the label selector when the pod is created. */
+const mergeableKeys: Rule<LabelKeys> = when(
+  ({ matchLabelKeys, mismatchLabelKeys }) => isSet(matchLabelKeys) || isSet(mismatchLabelKeys),
+  derived(({ labelSelector, mismatchLabelKeys }) => {
+    const keys: Rule<readonly string[]> = labelSelector === undefined ? needsSelector : each(labelKey);
+    const mismatched = new Set(mismatchLabelKeys);
     return [
-      ...errors,
-      ...validateLabelKeys(constraint, at),
-      ...validateLabelSelector(constraint.labelSelector, `${at}.labelSelector`),
+      fields({ matchLabelKeys: keys, mismatchLabelKeys: keys }),
+      selectedOnce,
+      fields({
+        matchLabelKeys: each(textThat((key) => !mismatched.has(key), 'exists in both matchLabelKeys and mismatchLabelKeys')),
+      }),
     ];
-  });
+  }),
+);
+
+/** The merge adds each key to the selector once, so a key that occurs twice was there before. */
+function selectedOnce({ matchLabelKeys = [], labelSelector = {} }: LabelKeys = {}, path: string): FieldError[] {
+  const { matchLabels = {}, matchExpressions = [] } = labelSelector;
+  const selected = [...Object.keys(matchLabels), ...matchExpressions.map(({ key = '' }) => key)];
+  const repeats = repeated(selected);
+  const indexes = new Map(matchLabelKeys.map((key, index) => [key, index]));
+  return selected
+    .filter((key, index) => repeats.has(index) && indexes.has(key))
+    .map((key) => invalid(`${path}[${indexes.get(key)}]`, key, 'exists in both matchLabelKeys and labelSelector'));
 }
 
-function validateMinDomains(minDomains: number, action: string, at: string): FieldError[] {
-  const why = `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`;
-  return [
-    ...(minDomains <= 0 ? [invalid(at, minDomains, 'must be greater than zero')] : []),
-    ...(action === 'DoNotSchedule' ? [] : [invalid(at, minDomains, why)]),
-  ];
+const podAffinityTerm: Rule<Draft<PodAffinityTerm>> = all(
+  fields({
+    labelSelector: validateLabelSelector,
+    namespaceSelector: validateLabelSelector,
+    namespaces: unlessEmpty(reportedAt('.namespace', each(reportedAt('', format(dns1123LabelProblems))))),
+  }),
+  mergeableKeys,
+  fields({ topologyKey: [nonEmpty('can not be empty'), labelKey] }),
+);
+
+const towardPods: Rule<Draft<PodAffinity>> = fields({
+  requiredDuringSchedulingIgnoredDuringExecution: each(podAffinityTerm),
+  preferredDuringSchedulingIgnoredDuringExecution: each(fields({ weight, podAffinityTerm })),
+});
+
+export const validateAffinity: Rule<Draft<Affinity>> = optional(
+  fields({
+    nodeAffinity: fields({
+      requiredDuringSchedulingIgnoredDuringExecution: optional(validateNodeSelector),
+      preferredDuringSchedulingIgnoredDuringExecution: each(
+        fields({
+          weight,
+          // A preference may compare with any string, not only with valid label values.
+          preference: fields({ matchExpressions: each(operatorFrom(labelOperators), fields({ key: labelKey })), matchFields }),
+        }),
+      ),
+    }),
+    podAffinity: towardPods,
+    podAntiAffinity: towardPods,
+  }),
+);
+
+type Spread = Draft<TopologySpreadConstraint>;
+
+const inclusionPolicy: Rule<string> = optional(among('Honor', 'Ignore'));
+
+const spreadGoal: Rule<Spread> = fields({
+  maxSkew: positive,
+  topologyKey: nonEmpty('can not be empty'),
+  whenUnsatisfiable: among('DoNotSchedule', 'ScheduleAnyway'),
+});
+
+const spreadScope: Rule<Spread> = all(
+  fields({ minDomains: optional(positive) }),
+  when(
+    ({ minDomains, whenUnsatisfiable }) => minDomains !== undefined && whenUnsatisfiable !== 'DoNotSchedule',
+    derived(({ whenUnsatisfiable = '' }) =>
+      fields({ minDomains: reject(`can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${whenUnsatisfiable}`) }),
+    ),
+  ),
+  fields({ nodeAffinityPolicy: inclusionPolicy, nodeTaintsPolicy: inclusionPolicy }),
+  mergeableKeys,
+  fields({ labelSelector: validateLabelSelector }),
+);
+
+/** Of constraints with the same key and action, all but the last are duplicates. The rule must see each constraint once, in order. */
+function notRepeatedLater(constraints: readonly Spread[]): Rule<Spread> {
+  const keyOf = ({ topologyKey = '', whenUnsatisfiable = '' }: Spread = {}) => `{${topologyKey}, ${whenUnsatisfiable}}`;
+  const lastIndexes = new Map(constraints.map((constraint, index) => [keyOf(constraint), index]));
+  let index = 0;
+  return (constraint, path) => {
+    const key = keyOf(constraint);
+    return lastIndexes.get(key) === index++ ? noErrors : [duplicate(`${path}.{topologyKey, whenUnsatisfiable}`, key)];
+  };
 }
+
+export const validateTopologySpread: Rule<readonly Spread[]> = unlessEmpty((constraints = [], path) =>
+  each<readonly Spread[]>(spreadGoal, notRepeatedLater(constraints), spreadScope)(constraints, path),
+);

@@ -8,24 +8,12 @@ import { compareQuantities } from '../values/quantity.js';
 import { pathErrors } from './paths.js';
 import { validateClaimTemplate } from './validate-claim.js';
 import { validateDownwardFile, validateKeyToPath, validateMode, validateProjected } from './validate-projected.js';
-import {
-  requireFields,
-  validateAzureDisk,
-  validateFc,
-  validateFlex,
-  validateFlocker,
-  validateHostPath,
-  validateIscsi,
-  validateNfs,
-  validatePartition,
-  validateQuobyte,
-  validateStorageOs,
-} from './volume-sources.js';
+import { requireFields, sharedSources } from './volume-sources.js';
 
 const iscsiNameMax = 64;
 
 type SourceName = Exclude<keyof Volume, 'name'>;
-type Validate<K extends SourceName> = (source: Draft<NonNullable<Volume[K]>>, at: string) => FieldError[];
+type Validate<K extends SourceName> = (source: Draft<NonNullable<Volume[K]>>, at: string) => readonly FieldError[];
 
 /**
  * The validator of each volume source type, in the order in which Kubernetes checks them. The first source
@@ -36,22 +24,22 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
     sizeLimit !== undefined && compareQuantities(sizeLimit, 0) < 0
       ? [forbidden(`${at}.sizeLimit`, 'SizeLimit field must be a valid resource quantity')]
       : [],
-  hostPath: validateHostPath,
+  hostPath: sharedSources.hostPath,
   gitRepo: (source, at) => [
     ...requireFields(source, at, 'repository'),
     ...pathErrors('inside', source.directory ?? '', `${at}.directory`),
   ],
-  gcePersistentDisk: (source, at) => validatePartition(source, at.replace(/gcePersistentDisk$/, 'persistentDisk'), 'pdName'),
-  awsElasticBlockStore: (source, at) => validatePartition(source, at, 'volumeID'),
+  gcePersistentDisk: sharedSources.gcePersistentDisk,
+  awsElasticBlockStore: sharedSources.awsElasticBlockStore,
   secret: (source, at) => [
     ...requireFields(source, at, 'secretName'),
     ...validateMode(source.defaultMode, `${at}.defaultMode`),
     ...(source.items ?? []).flatMap((item, index) => validateKeyToPath(item, `${at}.items[${index}]`)),
   ],
-  nfs: validateNfs,
-  iscsi: validateIscsi,
+  nfs: sharedSources.nfs,
+  iscsi: sharedSources.iscsi,
   glusterfs: (source, at) => requireFields(source, at, 'endpoints', 'path'),
-  flocker: validateFlocker,
+  flocker: sharedSources.flocker,
   persistentVolumeClaim: (source, at) => requireFields(source, at, 'claimName'),
   rbd: (source, at) => requireFields(source, at, 'monitors', 'image'),
   cinder: (source, at) => [
@@ -59,13 +47,13 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
     ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name')),
   ],
   cephfs: (source, at) => requireFields(source, at, 'monitors'),
-  quobyte: validateQuobyte,
+  quobyte: sharedSources.quobyte,
   downwardAPI: (source, at) => [
     ...validateMode(source.defaultMode, `${at}.defaultMode`),
     ...(source.items ?? []).flatMap((file) => validateDownwardFile(file, at)),
   ],
-  fc: validateFc,
-  flexVolume: validateFlex,
+  fc: sharedSources.fc,
+  flexVolume: sharedSources.flexVolume,
   configMap: (source, at) => [
     ...requireFields(source, at, 'name'),
     ...validateMode(source.defaultMode, `${at}.defaultMode`),
@@ -75,9 +63,9 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
   vsphereVolume: (source, at) => requireFields(source, at, 'volumePath'),
   photonPersistentDisk: (source, at) => requireFields(source, at, 'pdID'),
   portworxVolume: (source, at) => requireFields(source, at, 'volumeID'),
-  azureDisk: validateAzureDisk,
+  azureDisk: sharedSources.azureDisk,
   storageos: (source, at) => [
-    ...validateStorageOs(source, at),
+    ...sharedSources.storageos(source, at),
     ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name')),
   ],
   projected: validateProjected,
@@ -134,7 +122,7 @@ function validateSource(volume: Draft<Volume>, at: string, pod: string | undefin
   const given = sourceNames.filter((name) => keys.includes(name) && volume[name] !== undefined);
   const [first, ...others] = given;
   if (first === undefined) return [required(at, 'must specify a volume type')];
-  const errors = validateOne(first, volume, at);
+  const errors = [...validateOne(first, volume, at)];
   const { iscsi, name = '' } = volume;
   if (iscsi?.initiatorName !== undefined && `${name}:${iscsi.targetPortal ?? ''}`.length > iscsiNameMax) {
     const why = `Total length of <volume name>:<iscsi.targetPortal> must be under ${iscsiNameMax} characters if iscsi.initiatorName is specified.`;
@@ -154,7 +142,7 @@ function validateClaimName(name: string, pod: string, field: string): FieldError
   return dns1123SubdomainProblems(claim).map((problem) => invalid(field, name, `PVC name ${JSON.stringify(claim)}: ${problem}`));
 }
 
-function validateOne<K extends SourceName>(name: K, volume: Draft<Volume>, at: string): FieldError[] {
+function validateOne<K extends SourceName>(name: K, volume: Draft<Volume>, at: string): readonly FieldError[] {
   const source = volume[name] as Draft<NonNullable<Volume[K]>>; // safe cast: the caller checked that this source is set
   return validators[name](source, `${at}.${name}`);
 }

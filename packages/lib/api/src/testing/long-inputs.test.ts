@@ -13,7 +13,7 @@ import { fieldErrorsMax } from '../errors/field-error.js';
 import { kinds } from '../kinds/kinds.js';
 import { jsonPatch } from '../patch/json-patch.js';
 import { strategicMergePatch } from '../patch/strategic-merge-patch.js';
-import { validateFieldRef } from '../pods/validate-env.js';
+import { fieldRefIn } from '../pods/downward-api.js';
 import { decodeModel } from '../schema/decode.js';
 import { matchesRequirements } from '../selectors/requirement.js';
 import { validateValue } from '../structural/validate-value.js';
@@ -44,9 +44,9 @@ test('parses or rejects quantities and durations with a million digits', () => {
 });
 
 test('rejects a fieldPath with a million brackets', () => {
-  const errors = validateFieldRef({ apiVersion: 'v1', fieldPath: `a${"['".repeat(many)}` }, [], 'at');
+  const errors = fieldRefIn('env')({ apiVersion: 'v1', fieldPath: `a${"['".repeat(many)}` }, 'at');
   assert.match(errors[0]?.message ?? '', /field label not supported/);
-  assert.deepEqual(validateFieldRef({ apiVersion: 'v1', fieldPath: "metadata.labels['a']" }, [], 'at'), []);
+  assert.deepEqual(fieldRefIn('env')({ apiVersion: 'v1', fieldPath: "metadata.labels['a']" }, 'at'), []);
 });
 
 test('checks volume file paths with a million slashes for overlaps', () => {

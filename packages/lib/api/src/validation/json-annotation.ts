@@ -11,8 +11,8 @@ export function checkListAnnotation(
   field: string,
   key: string,
   model: string,
-  check: (items: Record<string, unknown>[], field: string) => FieldError[],
-): FieldError[] {
+  check: (items: Record<string, unknown>[], field: string) => readonly FieldError[],
+): readonly FieldError[] {
   const { [key]: text = '' } = annotations;
   if (text === '') return [];
   const list = readList(text, model);

@@ -8,7 +8,7 @@ import { qualifiedNameProblems } from '../../validation/names.js';
 const conditionsMax = 64;
 
 /** Validates match conditions without compiling their CEL expressions. */
-export function validateMatchConditions(conditions: readonly Draft<MatchCondition>[], field: string): FieldError[] {
+export function validateMatchConditions(conditions: readonly Draft<MatchCondition>[] = [], field: string): FieldError[] {
   const names = new Set<string>();
   return [
     ...(conditions.length > conditionsMax ? [tooMany(field, conditions.length, conditionsMax)] : []),

@@ -1,15 +1,12 @@
-import { duplicate, type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
 import type { LabelSelector, MatchResources, NamedRuleWithOperations, RuleWithOperations } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { pathSegmentProblems } from '../../validation/names.js';
-import { repeated } from '../../validation/repeated.js';
+import { each, eachKeyed, fields, optional, type Rule } from '../../validation/rules.js';
+import { among, format, listThat, nonEmpty, wildcardAlone } from '../../validation/value-rules.js';
 
-export const failurePolicies = ['Fail', 'Ignore'];
-export const matchPolicies = ['Equivalent', 'Exact'];
-const operations = ['*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'];
-const scopes = ['*', 'Cluster', 'Namespaced'];
+export const failurePolicy: Rule<string> = among('Fail', 'Ignore');
+export const matchPolicy: Rule<string> = among('Equivalent', 'Exact');
 
 interface Selecting {
   matchPolicy?: string | undefined;
@@ -35,76 +32,52 @@ export function defaultMatchResources(resources: Draft<MatchResources> | undefin
   defaultRules(resources.excludeResourceRules);
 }
 
-export function validateMatchResources(resources: Draft<MatchResources> | undefined, field: string): FieldError[] {
-  if (resources === undefined) return [];
-  const { matchPolicy = '', namespaceSelector, objectSelector, resourceRules = [], excludeResourceRules = [] } = resources;
-  return [
-    ...(matchPolicies.includes(matchPolicy) ? [] : [notSupported(`${field}.matchPolicy`, matchPolicy, matchPolicies)]),
-    ...validateLabelSelector(namespaceSelector, `${field}.namespaceSelector`),
-    ...validateLabelSelector(objectSelector, `${field}.objectSelector`),
-    ...resourceRules.flatMap((rule, index) => validateNamedRule(rule, `${field}.resourceRules[${index}]`)),
-    ...excludeResourceRules.flatMap((rule, index) => validateNamedRule(rule, `${field}.excludeResourceRules[${index}]`)),
-  ];
-}
-
-function validateNamedRule(rule: Draft<NamedRuleWithOperations>, field: string): FieldError[] {
-  const names = rule.resourceNames ?? [];
-  const repeats = repeated(names);
-  return [
-    ...names.flatMap((name, index) => {
-      const at = `${field}.resourceNames[${index}]`;
-      return [...problemsOf(at, name, pathSegmentProblems(name)), ...(repeats.has(index) ? [duplicate(at, name)] : [])];
-    }),
-    ...validateRule(rule, field),
-  ];
-}
-
-export function validateRule(rule: Draft<RuleWithOperations>, field: string): FieldError[] {
-  const { operations: wanted = [], apiGroups = [], apiVersions = [], resources = [], scope } = rule;
-  return [
-    ...someOrAll(wanted, `${field}.operations`, 'operations'),
-    ...wanted.flatMap((operation, index) =>
-      operations.includes(operation) ? [] : [notSupported(`${field}.operations[${index}]`, operation, operations)],
+/** Which requests a webhook or a policy applies to. */
+export const requestPattern: Rule<Draft<RuleWithOperations>> = fields({
+  operations: [nonEmpty(), wildcardAlone('operations'), each(among('*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'))],
+  apiGroups: [nonEmpty(), wildcardAlone('API groups')],
+  apiVersions: [nonEmpty(), wildcardAlone('API versions'), each(nonEmpty())],
+  resources: [
+    nonEmpty(),
+    (resources, path) => each<readonly string[]>(nonEmpty(), notCoveredEarlier())(resources, path),
+    listThat(
+      (resources) => resources.length === 1 || !resources.includes('*/*'),
+      "if '*/*' is present, must not specify other resources",
     ),
-    ...someOrAll(apiGroups, `${field}.apiGroups`, 'API groups'),
-    ...someOrAll(apiVersions, `${field}.apiVersions`, 'API versions'),
-    ...apiVersions.flatMap((version, index) => (version === '' ? [required(`${field}.apiVersions[${index}]`)] : [])),
-    ...validateResources(resources, `${field}.resources`),
-    ...(scope === undefined || scopes.includes(scope) ? [] : [notSupported(`${field}.scope`, scope, scopes)]),
-  ];
+    listThat(hasNoResourceAfterWildcard, "if '*' is present, must not specify other resources without subresources"),
+  ],
+  scope: optional(among('*', 'Cluster', 'Namespaced')),
+});
+
+const namedPatterns: Rule<readonly Draft<NamedRuleWithOperations>[]> = each(
+  fields({ resourceNames: eachKeyed((unique) => [format(pathSegmentProblems), unique]) }),
+  requestPattern,
+);
+
+export const validateMatchResources: Rule<Draft<MatchResources>> = optional(
+  fields({
+    matchPolicy,
+    namespaceSelector: validateLabelSelector,
+    objectSelector: validateLabelSelector,
+    resourceRules: namedPatterns,
+    excludeResourceRules: namedPatterns,
+  }),
+);
+
+/** Returns a rule for the entries of one list, which rejects a subresource that an earlier wildcard already matches. */
+function notCoveredEarlier(): Rule<string> {
+  const earlier = new Set<string>();
+  return format((entry) => {
+    const slash = entry.indexOf('/');
+    const wildcards = slash < 0 ? [] : [`${entry.slice(0, slash)}/*`, `*${entry.slice(slash)}`];
+    const covering = wildcards.filter((wildcard) => earlier.has(wildcard));
+    earlier.add(entry);
+    return covering.map((wildcard) => `if '${wildcard}' is present, must not specify ${entry}`);
+  });
 }
 
-/** Requires a non-empty list in which the wildcard `*`, if present, is the only entry. */
-function someOrAll(values: readonly string[], field: string, what: string): FieldError[] {
-  if (values.length === 0) return [required(field)];
-  if (values.length === 1 || !values.includes('*')) return [];
-  return [invalid(field, values, `if '*' is present, must not specify other ${what}`)];
-}
-
-function validateResources(resources: readonly string[], field: string): FieldError[] {
-  if (resources.length === 0) return [required(field)];
-  const errors: FieldError[] = [];
-  const allParts = new Set<string>();
-  const ofAll = new Set<string>();
-  for (const [index, resource] of resources.entries()) {
-    const at = `${field}[${index}]`;
-    if (resource === '') errors.push(required(at));
-    const slash = resource.indexOf('/');
-    if (slash < 0) continue;
-    const main = resource.slice(0, slash);
-    const part = resource.slice(slash + 1);
-    if (allParts.has(main)) errors.push(invalid(at, resource, `if '${main}/*' is present, must not specify ${resource}`));
-    if (ofAll.has(part)) errors.push(invalid(at, resource, `if '*/${part}' is present, must not specify ${resource}`));
-    if (part === '*') allParts.add(main);
-    if (main === '*') ofAll.add(part);
-  }
-  if (resources.length > 1 && resources.includes('*/*')) {
-    errors.push(invalid(field, resources, "if '*/*' is present, must not specify other resources"));
-  }
-  // As in Kubernetes, `*` conflicts with a named resource only if `*` is not the last entry without a subresource.
-  const last = resources.findLast((resource) => resource !== '' && !resource.includes('/'));
-  if (resources.includes('*') && last !== '*') {
-    errors.push(invalid(field, resources, "if '*' is present, must not specify other resources without subresources"));
-  }
-  return errors;
+/** As in Kubernetes, a named resource may precede `*`, and a subresource may also follow it. */
+function hasNoResourceAfterWildcard(resources: readonly string[]): boolean {
+  const index = resources.lastIndexOf('*');
+  return index < 0 || resources.slice(index + 1).every((entry) => entry === '' || entry.includes('/'));
 }

@@ -1,17 +1,16 @@
 import { ageColumn, type Column, nameColumn, textColumn } from '../../columns/column.js';
-import { type FieldError, forbidden, notSupported, required } from '../../errors/field-error.js';
+import type { FieldError } from '../../errors/field-error.js';
 import type { MutatingAdmissionPolicyBindingSpec, ParamRef } from '../../generated/types.js';
 import type { Draft, KubernetesObject } from '../../objects.js';
 import { labelSelectorGoText } from '../../selectors/label-selector.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { dns1123SubdomainProblems, pathSegmentProblems } from '../../validation/names.js';
+import { derived, fields, optional, type Rule, unlessEmpty, untilError } from '../../validation/rules.js';
+import { among, demand, forbid, format, nonEmpty, requiredFormat } from '../../validation/value-rules.js';
 import { validateMatchResources } from './match-rules.js';
 
 /** The fields that the bindings of validating and mutating admission policies share. */
 type BindingSpec = MutatingAdmissionPolicyBindingSpec;
-
-const missingActions = ['Deny', 'Allow'];
 
 export const bindingColumns: readonly Column<KubernetesObject & { readonly spec: BindingSpec }>[] = [
   nameColumn,
@@ -20,32 +19,26 @@ export const bindingColumns: readonly Column<KubernetesObject & { readonly spec:
   ageColumn,
 ];
 
-export function validateBindingSpec({ policyName = '', paramRef, matchResources }: Draft<BindingSpec>): FieldError[] {
-  return [
-    ...(policyName === ''
-      ? [required('spec.policyName')]
-      : problemsOf('spec.policyName', policyName, dns1123SubdomainProblems(policyName))),
-    ...(paramRef === undefined ? [] : validateParamRef(paramRef, 'spec.paramRef')),
-    ...validateMatchResources(matchResources, 'spec.matchResources'),
-  ];
-}
+const exclusive = forbid('name and selector are mutually exclusive');
 
-function validateParamRef(reference: Draft<ParamRef>, field: string): FieldError[] {
-  const { name = '', selector, parameterNotFoundAction: action = '' } = reference;
-  const exclusive = 'name and selector are mutually exclusive';
-  const both = name !== '' && selector !== undefined;
-  return [
-    ...(name === '' ? [] : problemsOf(`${field}.name`, name, pathSegmentProblems(name))),
-    ...(both ? [forbidden(`${field}.name`, exclusive)] : []),
-    ...validateLabelSelector(selector, `${field}.selector`),
-    ...(both ? [forbidden(`${field}.selector`, exclusive)] : []),
-    ...(name === '' && selector === undefined ? [required(field, 'one of name or selector must be specified')] : []),
-    ...(action === ''
-      ? [required(`${field}.parameterNotFoundAction`)]
-      : missingActions.includes(action)
-        ? []
-        : [notSupported(`${field}.parameterNotFoundAction`, action, missingActions)]),
-  ];
+const bindingSpec: Rule<Draft<BindingSpec>> = fields({
+  policyName: requiredFormat(dns1123SubdomainProblems),
+  paramRef: optional(
+    derived(({ name, selector }) => {
+      if (!name && selector === undefined) return demand('one of name or selector must be specified');
+      const conflict = name && selector !== undefined ? [exclusive] : [];
+      return fields({
+        name: unlessEmpty(format(pathSegmentProblems), ...conflict),
+        selector: [validateLabelSelector, ...conflict],
+      });
+    }),
+    fields({ parameterNotFoundAction: untilError(nonEmpty(), among('Deny', 'Allow')) }),
+  ),
+  matchResources: validateMatchResources,
+});
+
+export function validateBindingSpec(spec: Draft<BindingSpec>): readonly FieldError[] {
+  return bindingSpec(spec, 'spec');
 }
 
 function paramText(reference: ParamRef | undefined): string {

@@ -1,14 +1,13 @@
-import { duplicate, type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
+import { type FieldError, required } from '../../errors/field-error.js';
 import type {
-  AuditAnnotation,
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicySpec,
-  Validation,
+  ValidatingAdmissionPolicyStatus,
 } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { isEmpty, problemsOf } from '../../validation/check.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
-import { repeated } from '../../validation/repeated.js';
+import { all, each, eachKeyed, fields, isSet, optional, type Rule, when } from '../../validation/rules.js';
+import { among, demand, format, listThat, nonBlank, nonEmpty, reject, textThat } from '../../validation/value-rules.js';
 import { utf8Length } from '../../values/utf8.js';
 import { validatePolicySpec } from './policy-spec.js';
 
@@ -18,74 +17,59 @@ const auditAnnotationsMax = 20;
  * which concatenation can make longer than the expression.
  */
 const auditExpressionBytesMax = 5 * 1024;
-const reasons = ['Forbidden', 'Invalid', 'RequestEntityTooLarge'];
+
+const needsOutcome = demand('validations or auditAnnotations must contain at least one item');
+const notOnlySpace = textThat((text) => text === '' || text.trim() !== '', 'must be non-empty if specified');
+
+const fitsAuditLog: Rule<string> = (expression = '', path) =>
+  utf8Length(expression.trim()) > auditExpressionBytesMax
+    ? [required(path, `must not exceed ${auditExpressionBytesMax} bytes in length`)]
+    : [];
+
+/** In the audit log, an annotation's key has the policy's name as its prefix. */
+function auditKey(policyName: string): Rule<string> {
+  if (policyName === '') return reject('requires metadata.name be non-empty');
+  return (key = '', path) => format(qualifiedNameProblems)(`${policyName}/${key}`, path);
+}
 
 export function validatePolicy({ metadata, spec = {} }: Draft<ValidatingAdmissionPolicy>): FieldError[] {
-  return [...validatePolicySpec(spec), ...validateOutcomes(spec, metadata?.name ?? '')];
-}
-
-function validateOutcomes(spec: Draft<ValidatingAdmissionPolicySpec>, name: string): FieldError[] {
-  const { validations = [], auditAnnotations = [] } = spec;
-  if (validations.length + auditAnnotations.length === 0) {
-    const why = 'validations or auditAnnotations must contain at least one item';
-    return [required('spec.validations', why), required('spec.auditAnnotations', why)];
-  }
-  const errors = validations.flatMap((validation, index) => validateValidation(validation, `spec.validations[${index}]`));
-  const field = 'spec.auditAnnotations';
-  if (auditAnnotations.length > auditAnnotationsMax) {
-    errors.push(invalid(field, auditAnnotations, `must not have more than ${auditAnnotationsMax} auditAnnotations`));
-  }
-  const repeats = repeated(auditAnnotations.map(({ key = '' }) => key));
-  return [
-    ...errors,
-    ...auditAnnotations.flatMap((annotation, index) => [
-      ...validateAuditAnnotation(annotation, name, `${field}[${index}]`),
-      ...(repeats.has(index) ? [duplicate(`${field}[${index}].key`, annotation.key ?? '')] : []),
-    ]),
-  ];
-}
-
-function validateValidation(validation: Draft<Validation>, at: string): FieldError[] {
-  const { expression = '', message = '', messageExpression = '', reason } = validation;
-  const errors = expression.trim() === '' ? [required(`${at}.expression`, 'expression is not specified')] : [];
-  if (messageExpression !== '' && messageExpression.trim() === '') {
-    errors.push(invalid(`${at}.messageExpression`, messageExpression, 'must be non-empty if specified'));
-  }
-  if (message !== '' && message.trim() === '') {
-    errors.push(invalid(`${at}.message`, message, 'must be non-empty if specified'));
-  } else if (/[\r\n]/.test(message.trim())) {
-    errors.push(invalid(`${at}.message`, message, 'must not contain line breaks'));
-  }
-  if (reason !== undefined && !reasons.includes(reason)) errors.push(notSupported(`${at}.reason`, reason, reasons));
-  return errors;
-}
-
-function validateAuditAnnotation(
-  { key = '', valueExpression = '' }: Draft<AuditAnnotation>,
-  name: string,
-  at: string,
-): FieldError[] {
-  const field = `${at}.valueExpression`;
-  const full = `${name}/${key}`;
-  const errors =
-    name === ''
-      ? [invalid(`${at}.key`, key, 'requires metadata.name be non-empty')]
-      : problemsOf(`${at}.key`, full, qualifiedNameProblems(full));
-  const expression = valueExpression.trim();
-  if (expression === '') errors.push(required(field, 'valueExpression is not specified'));
-  else if (utf8Length(expression) > auditExpressionBytesMax) {
-    errors.push(required(field, `must not exceed ${auditExpressionBytesMax} bytes in length`));
-  }
-  return errors;
+  const outcomes: Rule<Draft<ValidatingAdmissionPolicySpec>> = all(
+    when(
+      ({ validations, auditAnnotations }) => !isSet(validations) && !isSet(auditAnnotations),
+      fields({ validations: needsOutcome, auditAnnotations: needsOutcome }),
+    ),
+    fields({
+      validations: each(
+        fields({
+          expression: nonBlank('expression is not specified'),
+          messageExpression: notOnlySpace,
+          message: [notOnlySpace, textThat((text) => !/[\r\n]/.test(text.trim()), 'must not contain line breaks')],
+          reason: optional(among('Forbidden', 'Invalid', 'RequestEntityTooLarge')),
+        }),
+      ),
+      auditAnnotations: [
+        listThat(
+          ({ length }) => length <= auditAnnotationsMax,
+          `must not have more than ${auditAnnotationsMax} auditAnnotations`,
+        ),
+        eachKeyed((unique) => [
+          fields({
+            key: auditKey(metadata?.name ?? ''),
+            valueExpression: [nonBlank('valueExpression is not specified'), fitsAuditLog],
+          }),
+          fields({ key: unique }),
+        ]),
+      ],
+    }),
+  );
+  return [...validatePolicySpec(spec), ...outcomes(spec, 'spec')];
 }
 
 /** Kubernetes also parses each `fieldRef`. Here the API server itself writes them. */
-export function validatePolicyStatus({ status = {} }: Draft<ValidatingAdmissionPolicy>): FieldError[] {
-  return (status.typeChecking?.expressionWarnings ?? []).flatMap(({ warning, fieldRef }, index) => {
-    const at = `status.typeChecking.expressionWarnings[${index}]`;
-    return [
-      ...(isEmpty(warning) ? [required(`${at}.warning`)] : []),
-      ...((fieldRef ?? '').trim() === '' ? [required(`${at}.fieldRef`)] : []),
-    ];
-  });
+const policyStatus: Rule<Draft<ValidatingAdmissionPolicyStatus>> = fields({
+  typeChecking: fields({ expressionWarnings: each(fields({ warning: nonEmpty(), fieldRef: nonBlank() })) }),
+});
+
+export function validatePolicyStatus({ status }: Draft<ValidatingAdmissionPolicy>): readonly FieldError[] {
+  return policyStatus(status, 'status');
 }

@@ -1,4 +1,4 @@
-import { duplicate, type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
+import type { FieldError } from '../../errors/field-error.js';
 import type {
   MutatingWebhook,
   MutatingWebhookConfiguration,
@@ -7,10 +7,12 @@ import type {
 } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
-import { dns1035LabelProblems, fullyQualifiedNameProblems } from '../../validation/names.js';
-import { repeated } from '../../validation/repeated.js';
+import { fullyQualifiedNameProblems } from '../../validation/names.js';
+import { reviewVersions } from '../../validation/review-versions.js';
+import { each, eachKeyed, fields, optional, type Rule, unlessEmpty, untilError } from '../../validation/rules.js';
+import { among, inRange, nonEmpty, present, requiredFormat } from '../../validation/value-rules.js';
 import { validateMatchConditions } from './match-conditions.js';
-import { failurePolicies, matchPolicies, validateRule } from './match-rules.js';
+import { failurePolicy, matchPolicy, requestPattern } from './match-rules.js';
 import { validateWebhookClient } from './webhook-client.js';
 
 type Configuration = ValidatingWebhookConfiguration | MutatingWebhookConfiguration;
@@ -18,61 +20,28 @@ type Webhook = ValidatingWebhook & Pick<MutatingWebhook, 'reinvocationPolicy'>;
 
 /** A webhook must have no side effects, or suppress them on dry runs. */
 const sideEffectClasses = ['None', 'NoneOnDryRun'];
-const reviewVersions = ['v1', 'v1beta1'];
-const reinvocationPolicies = ['IfNeeded', 'Never'];
 const timeoutSecondsMax = 30;
 
-export function validateWebhooks({ webhooks = [] }: Draft<Configuration>): FieldError[] {
-  const names = new Set<string>();
-  return webhooks.flatMap((webhook, index) => {
-    const at = `webhooks[${index}]`;
-    const { name = '', admissionReviewVersions = [] } = webhook;
-    const errors = [
-      ...validateWebhook(webhook, at),
-      ...validateReviewVersions(admissionReviewVersions, `${at}.admissionReviewVersions`),
-    ];
-    if (name !== '' && names.has(name)) errors.push(duplicate(`${at}.name`, name));
-    names.add(name);
-    return errors;
-  });
-}
+const webhookList: Rule<readonly Draft<Webhook>[]> = eachKeyed((unique) => [
+  fields({
+    name: requiredFormat(fullyQualifiedNameProblems),
+    rules: each(requestPattern),
+    failurePolicy: optional(failurePolicy),
+    matchPolicy: optional(matchPolicy),
+    sideEffects: untilError(present(`must specify one of ${sideEffectClasses.join(', ')}`), among(...sideEffectClasses)),
+    timeoutSeconds: optional(
+      inRange(1, timeoutSecondsMax, `the timeout value must be between 1 and ${timeoutSecondsMax} seconds`),
+    ),
+    namespaceSelector: validateLabelSelector,
+    objectSelector: validateLabelSelector,
+    reinvocationPolicy: optional(among('IfNeeded', 'Never')),
+    clientConfig: validateWebhookClient,
+    matchConditions: validateMatchConditions,
+    admissionReviewVersions: [nonEmpty('must specify one of v1, v1beta1'), reviewVersions],
+  }),
+  fields({ name: unlessEmpty(unique) }),
+]);
 
-function validateWebhook(webhook: Draft<Webhook>, at: string): FieldError[] {
-  const { name = '', rules = [], timeoutSeconds: seconds, sideEffects, matchConditions = [] } = webhook;
-  const tooLong = seconds !== undefined && (seconds < 1 || seconds > timeoutSecondsMax);
-  return [
-    ...(name === ''
-      ? [required(`${at}.name`)]
-      : fullyQualifiedNameProblems(name).map((problem) => invalid(`${at}.name`, name, problem))),
-    ...rules.flatMap((rule, index) => validateRule(rule, `${at}.rules[${index}]`)),
-    ...known(`${at}.failurePolicy`, webhook.failurePolicy, failurePolicies),
-    ...known(`${at}.matchPolicy`, webhook.matchPolicy, matchPolicies),
-    ...(sideEffects === undefined
-      ? [required(`${at}.sideEffects`, `must specify one of ${sideEffectClasses.join(', ')}`)]
-      : known(`${at}.sideEffects`, sideEffects, sideEffectClasses)),
-    ...(tooLong
-      ? [invalid(`${at}.timeoutSeconds`, seconds, `the timeout value must be between 1 and ${timeoutSecondsMax} seconds`)]
-      : []),
-    ...validateLabelSelector(webhook.namespaceSelector, `${at}.namespaceSelector`),
-    ...validateLabelSelector(webhook.objectSelector, `${at}.objectSelector`),
-    ...known(`${at}.reinvocationPolicy`, webhook.reinvocationPolicy, reinvocationPolicies),
-    ...validateWebhookClient(webhook.clientConfig, `${at}.clientConfig`),
-    ...validateMatchConditions(matchConditions, `${at}.matchConditions`),
-  ];
-}
-
-function known(field: string, value: string | undefined, supported: readonly string[]): FieldError[] {
-  return value === undefined || supported.includes(value) ? [] : [notSupported(field, value, supported)];
-}
-
-function validateReviewVersions(versions: readonly string[], field: string): FieldError[] {
-  if (versions.length === 0) return [required(field, `must specify one of ${reviewVersions.join(', ')}`)];
-  const repeats = repeated(versions);
-  const errors = versions.flatMap((version, index) => {
-    const at = `${field}[${index}]`;
-    if (repeats.has(index)) return [invalid(at, version, 'duplicate version')];
-    return dns1035LabelProblems(version).map((problem) => invalid(at, version, problem));
-  });
-  if (versions.some((version) => reviewVersions.includes(version))) return errors;
-  return [...errors, invalid(field, versions, `must include at least one of ${reviewVersions.join(', ')}`)];
+export function validateWebhooks({ webhooks }: Draft<Configuration>): readonly FieldError[] {
+  return webhookList(webhooks, 'webhooks');
 }

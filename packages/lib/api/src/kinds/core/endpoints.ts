@@ -1,19 +1,49 @@
 import { joinHostPort } from '@flotilla/base';
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { truncatedList } from '../../columns/truncated-list.js';
-import { type FieldError, required } from '../../errors/field-error.js';
-import type { EndpointAddress, EndpointPort, Endpoints } from '../../generated/types.js';
+import type { EndpointAddress, EndpointPort, EndpointSubset, Endpoints } from '../../generated/types.js';
 import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { protocols } from '../../pods/validate-ports.js';
-import { oneOf, portNumber, problemsOf } from '../../validation/check.js';
 import { validateEndpointIp, validateIp, validateMulticastScope } from '../../validation/ip.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from '../../validation/names.js';
+import { each, fields, isSet, optional, type Rule, textRule, unlessEmpty, untilError, when } from '../../validation/rules.js';
+import { among, demand, format, nonEmpty, requiredFormat, validPort } from '../../validation/value-rules.js';
 import { warnOfAddress } from '../../warnings/address-warnings.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
 const managerLabel = 'endpoints.kubernetes.io/managed-by';
+
+const addressList: Rule<readonly Draft<EndpointAddress>[]> = each(
+  fields({
+    ip: textRule(validateIp),
+    hostname: unlessEmpty(format(dns1123LabelProblems)),
+    nodeName: optional(format(dns1123SubdomainProblems)),
+  }),
+  fields({ ip: textRule(validateEndpointIp) }),
+);
+
+function portList(name: Rule<string>): Rule<readonly Draft<EndpointPort>[]> {
+  return each(
+    fields({
+      name,
+      port: validPort,
+      protocol: untilError(nonEmpty(), among(...protocols)),
+      appProtocol: optional(format(qualifiedNameProblems)),
+    }),
+  );
+}
+
+const subsetList: Rule<readonly Draft<EndpointSubset>[]> = each(
+  when(
+    ({ addresses, notReadyAddresses }) => !isSet(addresses) && !isSet(notReadyAddresses),
+    demand('must specify `addresses` or `notReadyAddresses`'),
+  ),
+  fields({ addresses: addressList, notReadyAddresses: addressList }),
+  when(({ ports = [] }) => ports.length === 1, fields({ ports: portList(unlessEmpty(format(dns1123LabelProblems))) })),
+  when(({ ports = [] }) => ports.length > 1, fields({ ports: portList(requiredFormat(dns1123LabelProblems)) })),
+);
 
 export const endpoints = define<Endpoints>({
   ...resourceTypes.endpoints,
@@ -33,17 +63,7 @@ export const endpoints = define<Endpoints>({
   /** Skips unchanged subsets, which may have been accepted under older rules. */
   validate({ subsets = [] }, old) {
     if (old !== undefined && equalIgnoringEmptyLists(subsets, old.subsets ?? [])) return [];
-    return subsets.flatMap(({ addresses = [], notReadyAddresses = [], ports = [] }, index) => {
-      const at = `subsets[${index}]`;
-      return [
-        ...(addresses.length + notReadyAddresses.length === 0
-          ? [required(at, 'must specify `addresses` or `notReadyAddresses`')]
-          : []),
-        ...addresses.flatMap((address, each) => validateAddress(address, `${at}.addresses[${each}]`)),
-        ...notReadyAddresses.flatMap((address, each) => validateAddress(address, `${at}.notReadyAddresses[${each}]`)),
-        ...ports.flatMap((port, each) => validatePort(port, ports.length > 1, `${at}.ports[${each}]`)),
-      ];
-    });
+    return subsetList(subsets, 'subsets');
   },
 
   validateStrictly: ({ subsets = [] }) =>
@@ -63,26 +83,6 @@ export const endpoints = define<Endpoints>({
           return [...addresses('addresses'), ...addresses('notReadyAddresses')];
         }),
 });
-
-function validateAddress({ ip = '', hostname = '', nodeName }: Draft<EndpointAddress>, at: string): FieldError[] {
-  return [
-    ...validateIp(`${at}.ip`, ip),
-    ...(hostname === '' ? [] : problemsOf(`${at}.hostname`, hostname, dns1123LabelProblems(hostname))),
-    ...(nodeName === undefined ? [] : problemsOf(`${at}.nodeName`, nodeName, dns1123SubdomainProblems(nodeName))),
-    ...validateEndpointIp(`${at}.ip`, ip),
-  ];
-}
-
-function validatePort(port: Draft<EndpointPort>, named: boolean, at: string): FieldError[] {
-  const { name = '', port: number = 0, protocol, appProtocol } = port;
-  return [
-    ...(named && name === '' ? [required(`${at}.name`)] : []),
-    ...(name === '' ? [] : problemsOf(`${at}.name`, name, dns1123LabelProblems(name))),
-    ...portNumber(`${at}.port`, number),
-    ...oneOf(`${at}.protocol`, protocol, protocols),
-    ...(appProtocol === undefined ? [] : problemsOf(`${at}.appProtocol`, appProtocol, qualifiedNameProblems(appProtocol))),
-  ];
-}
 
 function endpointsText({ subsets = [] }: Endpoints): string {
   if (subsets.length === 0) return '<none>';

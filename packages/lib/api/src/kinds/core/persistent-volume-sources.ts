@@ -1,7 +1,7 @@
 import { type FieldError, invalid } from '../../errors/field-error.js';
 import type { GlusterfsPersistentVolumeSource, ISCSIPersistentVolumeSource } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { requireFields, validateIscsi } from '../../pods/volume-sources.js';
+import { requireFields, sharedSources } from '../../pods/volume-sources.js';
 import { problemsOf } from '../../validation/check.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
 
@@ -27,7 +27,7 @@ export function validateIscsiVolume(source: Draft<ISCSIPersistentVolumeSource>, 
   return [
     ...(isLong ? [invalid(`${at}.targetportal`, targetPortal, portalTooLong)] : []),
     // Shorten the error for a malformed iSCSI name, because Kubernetes omits the list of prefixes for a PV.
-    ...validateIscsi(source, at).map(({ message, ...error }) => ({
+    ...sharedSources.iscsi(source, at).map(({ message, ...error }) => ({
       ...error,
       message: message.replace(/ starting with iqn, eui, or naa$/, ''),
     })),

@@ -6,18 +6,7 @@ import type { Draft } from '../../objects.js';
 import { pathErrors } from '../../pods/paths.js';
 import { validateAccessModes, validateClassName, volumeModes } from '../../pods/validate-claim.js';
 import { validateNodeSelector } from '../../pods/validate-scheduling.js';
-import {
-  requireFields,
-  validateAzureDisk,
-  validateFc,
-  validateFlex,
-  validateFlocker,
-  validateHostPath,
-  validateNfs,
-  validatePartition,
-  validateQuobyte,
-  validateStorageOs,
-} from '../../pods/volume-sources.js';
+import { requireFields, sharedSources } from '../../pods/volume-sources.js';
 import { problemsOf } from '../../validation/check.js';
 import { validateDriverName } from '../../validation/driver-name.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
@@ -41,29 +30,29 @@ const others = [
 ] as const;
 type SourceName = Exclude<keyof PersistentVolumeSpec, (typeof others)[number]>;
 type Source<K extends SourceName> = Draft<NonNullable<PersistentVolumeSpec[K]>>;
-type Validate<K extends SourceName> = (source: Source<K>, at: string, name: string) => FieldError[];
+type Validate<K extends SourceName> = (source: Source<K>, at: string, name: string) => readonly FieldError[];
 
 /**
  * The validator of each volume source, in Kubernetes' order. The order matters: the first source that a PV
  * sets is validated, and later ones are forbidden.
  */
 const validators: { readonly [K in SourceName]: Validate<K> } = {
-  hostPath: validateHostPath,
-  gcePersistentDisk: (source, at) => validatePartition(source, at.replace(/gcePersistentDisk$/, 'persistentDisk'), 'pdName'),
-  awsElasticBlockStore: (source, at) => validatePartition(source, at, 'volumeID'),
+  hostPath: sharedSources.hostPath,
+  gcePersistentDisk: sharedSources.gcePersistentDisk,
+  awsElasticBlockStore: sharedSources.awsElasticBlockStore,
   glusterfs: validateGlusterfsVolume,
-  flocker: validateFlocker,
-  nfs: validateNfs,
+  flocker: sharedSources.flocker,
+  nfs: sharedSources.nfs,
   rbd: (source, at) => requireFields(source, at, 'monitors', 'image'),
-  quobyte: validateQuobyte,
+  quobyte: sharedSources.quobyte,
   cephfs: (source, at) => requireFields(source, at, 'monitors'),
   iscsi: validateIscsiVolume,
   cinder: (source, at) => [
     ...requireFields(source, at, 'volumeID'),
     ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name', 'namespace')),
   ],
-  fc: validateFc,
-  flexVolume: validateFlex,
+  fc: sharedSources.fc,
+  flexVolume: sharedSources.flexVolume,
   azureFile: (source, at) => [
     ...requireFields(source, at, 'secretName', 'shareName'),
     ...(source.secretNamespace === '' ? [required(`${at}.secretNamespace`)] : []),
@@ -71,11 +60,11 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
   vsphereVolume: (source, at) => requireFields(source, at, 'volumePath'),
   photonPersistentDisk: (source, at) => requireFields(source, at, 'pdID'),
   portworxVolume: (source, at) => requireFields(source, at, 'volumeID'),
-  azureDisk: validateAzureDisk,
+  azureDisk: sharedSources.azureDisk,
   scaleIO: (source, at) => requireFields(source, at, 'gateway', 'system', 'volumeName'),
   local: ({ path = '' }, at) => (path === '' ? [required(`${at}.path`)] : pathErrors('anywhere', path, `${at}.path`)),
   storageos: (source, at) => [
-    ...validateStorageOs(source, at),
+    ...sharedSources.storageos(source, at),
     ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name', 'namespace')),
   ],
   csi: (source, at) => [
@@ -142,7 +131,7 @@ function validateCapacity(capacity: Readonly<Record<string, string | undefined>>
   ];
 }
 
-function validateNodeAffinity({ nodeAffinity }: Draft<PersistentVolumeSpec>): FieldError[] {
+function validateNodeAffinity({ nodeAffinity }: Draft<PersistentVolumeSpec>): readonly FieldError[] {
   if (nodeAffinity === undefined) return [];
   const at = 'spec.nodeAffinity.required';
   if (nodeAffinity.required === undefined) return [required(at, 'must specify required node constraints')];
@@ -186,7 +175,7 @@ export function validateVolumeSource(spec: Draft<PersistentVolumeSpec>, volume: 
   ];
 }
 
-function validateOne<K extends SourceName>(name: K, spec: Draft<PersistentVolumeSpec>, volume: string): FieldError[] {
+function validateOne<K extends SourceName>(name: K, spec: Draft<PersistentVolumeSpec>, volume: string): readonly FieldError[] {
   const source = spec[name] as Source<K>; // The cast is safe, because callers name only sources that are set.
   return validators[name](source, `spec.${name}`, volume);
 }

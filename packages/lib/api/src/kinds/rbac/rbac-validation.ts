@@ -1,57 +1,80 @@
-import { type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
+import { type FieldError, invalid } from '../../errors/field-error.js';
 import { goForm } from '../../errors/go-form.js';
-import type { ClusterRole, ClusterRoleBinding, PolicyRule, Role, RoleBinding, Subject } from '../../generated/types.js';
+import type { ClusterRole, ClusterRoleBinding, LabelSelector, PolicyRule, Role, RoleBinding } from '../../generated/types.js';
 import { equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { dns1123SubdomainProblems, pathSegmentProblems } from '../../validation/names.js';
+import { cases, each, fields, isSet, optional, type Rule, unlessEmpty, when } from '../../validation/rules.js';
+import { among, format, nonEmpty, reject, requiredFormat } from '../../validation/value-rules.js';
 
 const group = 'rbac.authorization.k8s.io';
 
-export function validateRole({ rules = [] }: Draft<Role>): FieldError[] {
-  return rules.flatMap((rule, index) => validateRule(rule, `rules[${index}]`, true));
+/** @param onUrls applies to the `nonResourceURLs` of a permission that has some */
+function permissions(...onUrls: readonly Rule<unknown>[]): Rule<readonly Draft<PolicyRule>[]> {
+  return each(
+    fields({ verbs: nonEmpty('verbs must contain at least one value'), nonResourceURLs: unlessEmpty(...onUrls) }),
+    when(
+      ({ apiGroups, resources, resourceNames }) => [apiGroups, resources, resourceNames].some(isSet),
+      fields({ nonResourceURLs: unlessEmpty(reject('rules cannot apply to both regular resources and non-resource URLs')) }),
+    ),
+    when(
+      ({ nonResourceURLs }) => !isSet(nonResourceURLs),
+      fields({
+        apiGroups: nonEmpty('resource rules must supply at least one api group'),
+        resources: nonEmpty('resource rules must supply at least one resource'),
+      }),
+    ),
+  );
 }
 
-export function validateClusterRole({ rules = [], aggregationRule }: Draft<ClusterRole>): FieldError[] {
-  const selectors = aggregationRule?.clusterRoleSelectors ?? [];
-  const field = 'aggregationRule.clusterRoleSelectors';
-  return [
-    ...rules.flatMap((rule, index) => validateRule(rule, `rules[${index}]`, false)),
-    ...(aggregationRule !== undefined && selectors.length === 0
-      ? [required(field, 'at least one clusterRoleSelector required if aggregationRule is non-nil')]
-      : selectors.flatMap((selector, index) => {
-          const errors = validateLabelSelector(selector, `${field}[${index}]`);
-          return errors.length === 0 ? [] : [...errors, invalid(`${field}[${index}]`, null, 'invalid label selector.')];
-        })),
-  ];
-}
+const roleSelector: Rule<Draft<LabelSelector>> = (selector, path) => {
+  const errors = validateLabelSelector(selector, path);
+  return errors.length === 0 ? [] : [...errors, invalid(path, null, 'invalid label selector.')];
+};
 
-function validateRule(rule: Draft<PolicyRule>, field: string, namespaced: boolean): FieldError[] {
-  const { verbs = [], apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } = rule;
-  const errors: FieldError[] = verbs.length === 0 ? [required(`${field}.verbs`, 'verbs must contain at least one value')] : [];
-  if (nonResourceURLs.length > 0) {
-    const at = `${field}.nonResourceURLs`;
-    if (namespaced) errors.push(invalid(at, nonResourceURLs, 'namespaced rules cannot apply to non-resource URLs'));
-    if (apiGroups.length + resources.length + resourceNames.length > 0) {
-      errors.push(invalid(at, nonResourceURLs, 'rules cannot apply to both regular resources and non-resource URLs'));
-    }
-    return errors;
-  }
-  if (apiGroups.length === 0) errors.push(required(`${field}.apiGroups`, 'resource rules must supply at least one api group'));
-  if (resources.length === 0) errors.push(required(`${field}.resources`, 'resource rules must supply at least one resource'));
-  return errors;
-}
+const role: Rule<Draft<Role>> = fields({ rules: permissions(reject('namespaced rules cannot apply to non-resource URLs')) });
+
+const clusterRole: Rule<Draft<ClusterRole>> = fields({
+  rules: permissions(),
+  aggregationRule: optional(
+    fields({
+      clusterRoleSelectors: [
+        nonEmpty('at least one clusterRoleSelector required if aggregationRule is non-nil'),
+        each(roleSelector),
+      ],
+    }),
+  ),
+});
 
 type Binding = RoleBinding | ClusterRoleBinding;
 
-export function validateRoleBinding(draft: Draft<RoleBinding>): FieldError[] {
-  return validateBinding(draft, ['Role', 'ClusterRole'], true);
+function binding(roleKind: Rule<string>, ...accountNamespace: readonly Rule<string>[]): Rule<Draft<Binding>> {
+  return fields({
+    roleRef: fields({ apiGroup: among(group), kind: roleKind, name: requiredFormat(pathSegmentProblems) }),
+    subjects: each(
+      fields({ name: nonEmpty() }),
+      cases('kind', {
+        ServiceAccount: fields({
+          name: unlessEmpty(format(dns1123SubdomainProblems)),
+          apiGroup: among(''),
+          namespace: accountNamespace,
+        }),
+        User: fields({ apiGroup: among(group) }),
+        Group: fields({ apiGroup: among(group) }),
+      }),
+    ),
+  });
 }
 
-export function validateClusterRoleBinding(draft: Draft<ClusterRoleBinding>): FieldError[] {
-  return validateBinding(draft, ['ClusterRole'], false);
-}
+const roleBinding = binding(among('Role', 'ClusterRole'));
+const clusterRoleBinding = binding(among('ClusterRole'), nonEmpty());
+
+export const validateRole = (draft: Draft<Role>): readonly FieldError[] => role(draft, '');
+export const validateClusterRole = (draft: Draft<ClusterRole>): readonly FieldError[] => clusterRole(draft, '');
+export const validateRoleBinding = (draft: Draft<RoleBinding>): readonly FieldError[] => roleBinding(draft, '');
+export const validateClusterRoleBinding = (draft: Draft<ClusterRoleBinding>): readonly FieldError[] =>
+  clusterRoleBinding(draft, '');
 
 const roleRefShape = { APIGroup: '', Kind: '', Name: '' } as const;
 
@@ -60,35 +83,4 @@ export function validateBindingUpdate({ roleRef }: Draft<Binding>, old: Binding)
   return equalJson(roleRef, old.roleRef)
     ? []
     : [invalid('roleRef', goForm(roleRef ?? {}, roleRefShape), 'cannot change roleRef')];
-}
-
-/** @param namespaced true for a RoleBinding, whose ServiceAccount subjects may omit `namespace` */
-function validateBinding(
-  { roleRef = {}, subjects = [] }: Draft<Binding>,
-  roleKinds: readonly string[],
-  namespaced: boolean,
-): FieldError[] {
-  const { apiGroup = '', kind = '', name = '' } = roleRef;
-  return [
-    ...(apiGroup === group ? [] : [notSupported('roleRef.apiGroup', apiGroup, [group])]),
-    ...(roleKinds.includes(kind) ? [] : [notSupported('roleRef.kind', kind, roleKinds)]),
-    ...(name === '' ? [required('roleRef.name')] : problemsOf('roleRef.name', name, pathSegmentProblems(name))),
-    ...subjects.flatMap((subject, index) => validateSubject(subject, `subjects[${index}]`, namespaced)),
-  ];
-}
-
-function validateSubject(
-  { kind = '', name = '', namespace = '', apiGroup = '' }: Draft<Subject>,
-  field: string,
-  namespaced: boolean,
-): FieldError[] {
-  const errors: FieldError[] = name === '' ? [required(`${field}.name`)] : [];
-  if (kind === 'ServiceAccount') {
-    if (name !== '') errors.push(...problemsOf(`${field}.name`, name, dns1123SubdomainProblems(name)));
-    if (apiGroup !== '') errors.push(notSupported(`${field}.apiGroup`, apiGroup, ['']));
-    if (namespace === '' && !namespaced) errors.push(required(`${field}.namespace`));
-  } else if (kind !== 'User' && kind !== 'Group') {
-    errors.push(notSupported(`${field}.kind`, kind, ['ServiceAccount', 'User', 'Group']));
-  } else if (apiGroup !== group) errors.push(notSupported(`${field}.apiGroup`, apiGroup, [group]));
-  return errors;
 }

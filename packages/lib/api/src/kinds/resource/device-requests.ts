@@ -1,8 +1,19 @@
-import { type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
-import type { DeviceRequest, DeviceSubRequest, DeviceToleration, ExactDeviceRequest } from '../../generated/types.js';
+import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { problemsOf } from '../../validation/check.js';
 import { dns1123SubdomainProblems, labelValueProblems, qualifiedNameProblems } from '../../validation/names.js';
+import {
+  all,
+  alternatives,
+  cases,
+  each,
+  fields,
+  isSet,
+  type Rule,
+  unlessEmpty,
+  untilError,
+  when,
+} from '../../validation/rules.js';
+import { among, demand, format, positive, reject, requiredFormat } from '../../validation/value-rules.js';
 import { listErrors } from './collections.js';
 import { nameErrors } from './device-names.js';
 import { validateSelectors } from './device-selectors.js';
@@ -18,57 +29,42 @@ export function defaultRequest({ exactly, firstAvailable = [] }: Draft<DeviceReq
   }
 }
 
-export function validateRequest({ name, exactly, firstAvailable = [] }: Draft<DeviceRequest>, at: string): FieldError[] {
-  const rule = 'exactly one of `exactly` or `firstAvailable` is required';
-  const errors = nameErrors('label', name, `${at}.name`);
-  if (exactly === undefined && firstAvailable.length === 0) return [...errors, required(at, rule)];
-  if (exactly !== undefined && firstAvailable.length > 0)
-    return [...errors, invalid(at, null, `${rule}, but multiple fields are set`)];
-  if (exactly !== undefined) return [...errors, ...validateWanted(exactly, `${at}.exactly`)];
-  return [
-    ...errors,
-    ...listErrors(firstAvailable, `${at}.firstAvailable`, {
-      max: alternativesMax,
-      uniqueBy: ({ name = '' }) => name,
-      each: (alternative, field) => [
-        ...nameErrors('label', alternative.name, `${field}.name`),
-        ...validateWanted(alternative, field),
-      ],
-    }),
-  ];
-}
-
-function validateWanted(
-  { deviceClassName = '', selectors, tolerations = [], ...wanted }: WantedDevices,
-  at: string,
-): FieldError[] {
-  const field = `${at}.deviceClassName`;
-  return [
-    ...(deviceClassName === ''
-      ? [required(field)]
-      : problemsOf(field, deviceClassName, dns1123SubdomainProblems(deviceClassName))),
-    ...validateSelectors(selectors, `${at}.selectors`),
-    ...validateCount(wanted, at),
-    ...tolerations.flatMap((toleration, index) => validateToleration(toleration, `${at}.tolerations[${index}]`)),
-  ];
-}
-
-function validateCount({ allocationMode = '', count = 0 }: WantedDevices, at: string): FieldError[] {
-  if (allocationMode === 'ExactCount') return count > 0 ? [] : [invalid(`${at}.count`, count, 'must be greater than zero')];
-  if (allocationMode !== 'All') return [notSupported(`${at}.allocationMode`, allocationMode, ['All', 'ExactCount'])];
-  return count === 0 ? [] : [invalid(`${at}.count`, count, "must not be specified when allocationMode is 'All'")];
-}
-
-const operators = ['Equal', 'Exists'];
 export const effects = ['NoExecute', 'NoSchedule', 'None'];
 
-function validateToleration(
-  { key = '', operator = '', value = '', effect = '' }: Draft<DeviceToleration>,
-  at: string,
-): FieldError[] {
-  const errors = key === '' ? [] : problemsOf(`${at}.key`, key, qualifiedNameProblems(key));
-  if (!operators.includes(operator)) errors.push(notSupported(`${at}.operator`, operator, operators));
-  else if (operator === 'Equal') errors.push(...problemsOf(`${at}.value`, value, labelValueProblems(value)));
-  else if (value !== '') errors.push(invalid(`${at}.value`, value, 'must be empty for operator `Exists`'));
-  return effect === '' || effects.includes(effect) ? errors : [...errors, notSupported(`${at}.effect`, effect, effects)];
-}
+const wantedDevices: Rule<WantedDevices> = all(
+  fields({ deviceClassName: requiredFormat(dns1123SubdomainProblems), selectors: validateSelectors }),
+  cases('allocationMode', {
+    All: when(({ count = 0 }) => count !== 0, fields({ count: reject("must not be specified when allocationMode is 'All'") })),
+    ExactCount: fields({ count: positive }),
+  }),
+  fields({
+    tolerations: each(
+      fields({ key: unlessEmpty(format(qualifiedNameProblems)) }),
+      cases('operator', {
+        Equal: fields({ value: format(labelValueProblems) }),
+        Exists: fields({ value: unlessEmpty(reject('must be empty for operator `Exists`')) }),
+      }),
+      fields({ effect: unlessEmpty(among(...effects)) }),
+    ),
+  }),
+);
+
+const requestName: Rule<string> = (name, path) => nameErrors('label', name, path);
+const subrequest: Rule<Draft<DeviceSubRequest>> = all(fields({ name: requestName }), wantedDevices);
+const exactlyOne = 'exactly one of `exactly` or `firstAvailable` is required';
+
+export const validateRequest: Rule<Draft<DeviceRequest>> = all(
+  fields({ name: requestName }),
+  untilError(
+    when(({ exactly, firstAvailable }) => !isSet(exactly) && !isSet(firstAvailable), demand(exactlyOne)),
+    when(
+      ({ exactly, firstAvailable }) => isSet(exactly) && isSet(firstAvailable),
+      reject(`${exactlyOne}, but multiple fields are set`, null),
+    ),
+    alternatives({
+      exactly: wantedDevices,
+      firstAvailable: (items = [], path) =>
+        listErrors(items, path, { max: alternativesMax, uniqueBy: ({ name = '' }) => name, each: subrequest }),
+    }),
+  ),
+);

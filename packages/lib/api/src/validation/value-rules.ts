@@ -1,0 +1,106 @@
+import { forbidden, invalid, notSupported, required, tooLong, tooMany } from '../errors/field-error.js';
+import { portNumber, problemsOf } from './check.js';
+import { isSet, noErrors, optional, type Rule, untilError } from './rules.js';
+
+/** The leaves of a tree of rules (see `rules.ts`). `detail` is the end of the error message. */
+
+type Problems = (text: string) => readonly string[];
+
+/** Always reports "Required value". Like the next two, it belongs under a condition. */
+export function demand(detail = ''): Rule<unknown> {
+  return (_value, path) => [required(path, detail)];
+}
+
+/** Always reports "Forbidden". */
+export function forbid(detail: string): Rule<unknown> {
+  return (_value, path) => [forbidden(path, detail)];
+}
+
+/** Always reports "Invalid value", with `shown` in place of the value if it is given. */
+export function reject(detail: string, shown?: unknown): Rule<unknown> {
+  return (value, path) => [invalid(path, shown === undefined ? (value ?? '') : shown, detail)];
+}
+
+/** The field must be present, but may be empty. */
+export function present(detail = ''): Rule<unknown> {
+  return (value, path) => (value === undefined ? [required(path, detail)] : noErrors);
+}
+
+export function absent(detail: string): Rule<unknown> {
+  return optional(forbid(detail));
+}
+
+export function nonEmpty(detail = ''): Rule<unknown> {
+  return (value, path) => (isSet(value) ? noErrors : [required(path, detail)]);
+}
+
+export function nonBlank(detail = ''): Rule<string> {
+  return (text = '', path) => (text.trim() === '' ? [required(path, detail)] : noErrors);
+}
+
+export function among(...supported: readonly string[]): Rule<string> {
+  return (text = '', path) => (supported.includes(text) ? noErrors : [notSupported(path, text, supported)]);
+}
+
+export function textThat(holds: (text: string) => boolean, detail: string): Rule<string> {
+  return (text = '', path) => (holds(text) ? noErrors : [invalid(path, text, detail)]);
+}
+
+/** Reports each problem of a string as an error of its own. */
+export function format(problems: Problems): Rule<string> {
+  return (text = '', path) => {
+    const found = problems(text);
+    return found.length === 0 ? noErrors : problemsOf(path, text, found);
+  };
+}
+
+export function requiredFormat(problems: Problems, detail = ''): Rule<string> {
+  return untilError(nonEmpty(detail), format(problems));
+}
+
+/** Reports all problems of a string in one error. */
+export function joinedFormat(problems: Problems, separator: string, prefix = ''): Rule<string> {
+  return (text = '', path) => {
+    const found = problems(text);
+    return found.length === 0 ? noErrors : [invalid(path, text, prefix + found.join(separator))];
+  };
+}
+
+export function inRange(
+  min: number,
+  max: number | bigint,
+  detail = `must be between ${min} and ${max}, inclusive`,
+): Rule<number | bigint> {
+  return (value = 0, path) => (value < min || value > max ? [invalid(path, value, detail)] : noErrors);
+}
+
+export function atLeast(min: number, detail = `must be greater than or equal to ${min}`): Rule<number | bigint> {
+  return inRange(min, Number.POSITIVE_INFINITY, detail);
+}
+
+export function atMost(max: number, detail = `must be less than or equal to ${max}`): Rule<number | bigint> {
+  return inRange(Number.NEGATIVE_INFINITY, max, detail);
+}
+
+export const positive: Rule<number | bigint> = atLeast(1, 'must be greater than zero');
+export const validPort: Rule<number> = (port, path) => portNumber(path, port ?? 0);
+
+export function listThat<L extends readonly unknown[]>(
+  holds: (items: readonly NoInfer<L>[number][]) => boolean,
+  detail: string,
+): Rule<L> {
+  return (items, path) => (holds(items ?? []) ? noErrors : [invalid(path, items ?? [], detail)]);
+}
+
+export function maxItems(max: number): Rule<readonly unknown[]> {
+  return (items = [], path) => (items.length > max ? [tooMany(path, items.length, max)] : noErrors);
+}
+
+export function maxLength(max: number): Rule<string> {
+  return (text = '', path) => (text.length > max ? [tooLong(path, max)] : noErrors);
+}
+
+/** A list that has the wildcard `*` must have nothing else. */
+export function wildcardAlone(plural: string): Rule<readonly string[]> {
+  return listThat((items) => items.length === 1 || !items.includes('*'), `if '*' is present, must not specify other ${plural}`);
+}
