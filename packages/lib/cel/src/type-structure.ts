@@ -34,23 +34,16 @@ export function replaceVariables(type: CelType, replace: (name: string) => CelTy
   }
 }
 
-type Relation = (left: CelType, right: CelType) => boolean;
+export type Pair = readonly [CelType, CelType];
 
-/** Whether the lists have the same length and `holds` is true at each position. Stops at the first position where it is not. */
-export function everyPair(left: readonly CelType[], right: readonly CelType[], holds: Relation): boolean {
-  if (left.length !== right.length) return false;
-  return left.every((type, index) => {
-    const other = right[index];
-    return other !== undefined && holds(type, other);
-  });
+/** Pairs the types by position, or returns undefined if the lists differ in length. */
+export function pairsOf(left: readonly CelType[], right: readonly CelType[]): readonly Pair[] | undefined {
+  // The cast is safe, because the lists have the same length.
+  return left.length === right.length ? left.map((type, index) => [type, right[index] as CelType]) : undefined;
 }
 
-/**
- * Whether two types have the same kind and name, and `holds` is true of their components. All type values
- * have one type in CEL, so `type(int)` matches `type(string)`.
- */
-export function structuresMatch(left: CelType, right: CelType, holds: Relation): boolean {
+/** Whether two types have the same kind and name, whatever their components are. */
+export function haveSameConstructor(left: CelType, right: CelType): boolean {
   if (left.kind !== right.kind) return false;
-  if ('name' in left && 'name' in right && left.name !== right.name) return false;
-  return left.kind === 'type' || everyPair(componentsOf(left), componentsOf(right), holds);
+  return 'name' in left && 'name' in right ? left.name === right.name : true;
 }
