@@ -12,6 +12,12 @@ import { type Clock, within } from '@flotilla/base';
 const budgetMs = 1_000;
 const examinedPodsMax = 3_000;
 
+/** The result for one pod. `reason` is empty if the level admits the pod. */
+interface Finding {
+  readonly name: string;
+  readonly reason: string;
+}
+
 /** Returns warnings about the pods in a namespace that its new enforce level would not admit. */
 export async function warningsOnPods(
   namespace: string,
@@ -24,40 +30,54 @@ export async function warningsOnPods(
   const pods = await within(clock, budgetMs, () => listing).catch(() => undefined);
   if (pods === undefined) return ['failed to list pods while checking new PodSecurity enforce level'];
 
-  const namesByReason = new Map<string, string[]>();
-  let examined = 0;
-  for (const pod of mostVariedFirst(pods)) {
-    if (examined === examinedPodsMax || clock.monotonicMs() > deadlineMs) break;
-    examined += 1;
-    // The cast is safe, because the checks only read the pod.
-    const reason = violationReasons(podSecurityViolations(level, pod as Draft<KubernetesObject>));
-    if (reason === '') continue;
-    const names = namesByReason.get(reason) ?? [];
-    names.push(pod.metadata.name ?? '');
-    namesByReason.set(reason, names);
+  const findings: Finding[] = [];
+  for (const pod of sampleOf(pods)) {
+    if (clock.monotonicMs() > deadlineMs) break;
+    findings.push(examine(pod, level));
   }
 
-  const lines = Array.from(namesByReason, ([reason, names]) => `${podsText(names)}: ${reason}`).sort();
-  const caveat = `new PodSecurity enforce level only checked against the first ${examined} of ${pods.length} existing pods`;
+  return [...coverageWarnings(findings.length, pods.length), ...violationWarnings(findings, namespace, level)];
+}
+
+/** The pods of one controller are usually alike, so the sample starts with one pod of each. A pod without a controller stands for itself. */
+function sampleOf(pods: readonly KubernetesObject[]): readonly KubernetesObject[] {
+  const workloads = groupsOf(pods, (pod) => pod.metadata.ownerReferences?.find(({ controller }) => controller)?.uid ?? pod);
+  const representatives = workloads.map(([first]) => first);
+  return [...new Set([...representatives, ...pods])].slice(0, examinedPodsMax);
+}
+
+function examine(pod: KubernetesObject, level: LevelVersion): Finding {
+  // The cast is safe, because the checks only read the pod.
+  const violations = podSecurityViolations(level, pod as Draft<KubernetesObject>);
+  return { name: pod.metadata.name ?? '', reason: violationReasons(violations) };
+}
+
+function coverageWarnings(examined: number, total: number): string[] {
+  if (examined === total) return [];
+  return [`new PodSecurity enforce level only checked against the first ${examined} of ${total} existing pods`];
+}
+
+/** Returns a heading and one line for each reason, which names the alphabetically first pod and counts the others. */
+function violationWarnings(findings: readonly Finding[], namespace: string, level: LevelVersion): string[] {
+  const violators = findings.filter(({ reason }) => reason !== '').sort((a, b) => (a.name < b.name ? -1 : 1));
+  if (violators.length === 0) return [];
+
+  const lines = groupsOf(violators, ({ reason }) => reason).map(([{ name, reason }, ...others]) => {
+    if (others.length === 0) return `${name}: ${reason}`;
+    return `${name} (and ${others.length} other ${others.length === 1 ? 'pod' : 'pods'}): ${reason}`;
+  });
   const heading = `existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${JSON.stringify(levelVersionText(level))}`;
-  return [...(examined < pods.length ? [caveat] : []), ...(lines.length > 0 ? [heading, ...lines] : [])];
+  return [heading, ...lines.sort()];
 }
 
-/** The pods of one controller are usually alike, so all but its first wait until the end. */
-function* mostVariedFirst(pods: readonly KubernetesObject[]): Iterable<KubernetesObject> {
-  const represented = new Set<string>();
-  const waiting: KubernetesObject[] = [];
-  for (const pod of pods) {
-    const uid = pod.metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid;
-    if (uid !== undefined && represented.has(uid)) waiting.push(pod);
-    else yield pod;
-    if (uid !== undefined) represented.add(uid);
+/** Groups items by key, in their order. */
+function groupsOf<T>(items: readonly T[], keyOf: (item: T) => unknown): [T, ...T[]][] {
+  const groups = new Map<unknown, [T, ...T[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
   }
-  yield* waiting;
-}
-
-function podsText(names: readonly string[]): string {
-  const [least = ''] = [...names].sort();
-  const others = names.length - 1;
-  return others === 0 ? least : `${least} (and ${others} other ${others === 1 ? 'pod' : 'pods'})`;
+  return [...groups.values()];
 }
