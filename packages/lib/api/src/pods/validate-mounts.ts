@@ -69,6 +69,7 @@ const mountList: Rule<readonly Mount[]> = eachKeyed(
       reportedAt('', fields({ subPath: filePath('inside') })),
       fields({ subPathExpr: unlessEmpty(reject('subPathExpr and subPath are mutually exclusive')) }),
     ),
+    // The condition only saves time, because most mounts have no options. It must name each field of `mountOptions`.
     when((mount) => (mount.subPathExpr ?? mount.mountPropagation ?? mount.recursiveReadOnly) !== undefined, mountOptions),
   ],
   repeat,
@@ -116,7 +117,7 @@ export function validateMounts(container: Draft<Container>, volumes: Volumes, fi
   if (container.volumeMounts === undefined) return noErrors;
   const relate = relationsTo(container.volumeDevices, volumes);
   const isPrivileged = container.securityContext?.privileged === true;
-  const mounts = container.volumeMounts.map((mount) => ({ isPrivileged, ...mount, ...relate(mount.name, mount.mountPath) }));
+  const mounts = container.volumeMounts.map((mount) => ({ ...mount, ...relate(mount.name, mount.mountPath), isPrivileged }));
   return mountList(mounts, field);
 }
 
@@ -125,8 +126,8 @@ export function validateDevices(container: Draft<Container>, volumes: Volumes, f
   const relate = relationsTo(container.volumeMounts, volumes);
   const repeats = repeated(container.volumeDevices.map(({ name }) => name));
   const devices = container.volumeDevices.map((device, index) => ({
-    isNameRepeated: repeats.has(index),
     ...device,
+    isNameRepeated: repeats.has(index),
     ...relate(device.name, device.devicePath),
   }));
   return deviceList(devices, field);

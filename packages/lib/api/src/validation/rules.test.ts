@@ -70,3 +70,13 @@ test('reportedAt replaces an index or a field name', () => {
   const rule: Rule<Item[]> = each(reportedAt('', fields({ name: reportedAt('.Name', nonEmpty()) })));
   assert.deepEqual(errorsOf(rule, [{}]), ['spec.Name: Required value']);
 });
+
+test('the paths of fields at the root have no leading dot', () => {
+  const rules: Rule<Item>[] = [
+    fields({ kind: demand() }),
+    alternatives({ kind: demand() }),
+    cases('kind', {}),
+    fields({ name: reportedAt('.kind', demand()) }),
+  ];
+  for (const rule of rules) assert.equal(rule({ kind: 'a' }, '')[0]?.field, 'kind');
+});

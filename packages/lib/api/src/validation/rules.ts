@@ -50,7 +50,7 @@ export function fields<T>(rules: NoInfer<FieldRules<T>>): Rule<T> {
     for (const { name, suffix, rule, isOptional } of table) {
       const value = object?.[name];
       if (value === undefined && isOptional) continue;
-      errors = append(errors, rule(value, path === '' ? name : path + suffix));
+      errors = append(errors, rule(value, pathOf(path, suffix)));
     }
     return errors ?? noErrors;
   };
@@ -110,7 +110,8 @@ export function alternatives<T>(
     for (const { name, suffix, rule } of table) {
       const value = object?.[name];
       if (value === undefined) continue;
-      found = found === undefined ? rule(value, path + suffix) : found.concat(extra(value, path + suffix));
+      const at = pathOf(path, suffix);
+      found = found === undefined ? rule(value, at) : found.concat(extra(value, at));
     }
     return found ?? none(object, path);
   };
@@ -152,7 +153,7 @@ export function cases<T>(
   return (object, path) => {
     const value = object?.[name] ?? '';
     const rule = rules.get(value) ?? otherwise;
-    return rule === undefined ? [notSupported(`${path}.${name}`, value, Object.keys(table))] : rule(object, path);
+    return rule === undefined ? [notSupported(pathOf(path, `.${name}`), value, Object.keys(table))] : rule(object, path);
   };
 }
 
@@ -166,13 +167,18 @@ export function reportedAt<T>(replacement: string, ...rules: Rules<T>): Rule<T> 
   const rule = combine(rules);
   return (value, path) => {
     const end = path.lastIndexOf(path.endsWith(']') ? '[' : '.');
-    return rule(value, path.slice(0, end) + replacement);
+    return rule(value, pathOf(path.slice(0, Math.max(end, 0)), replacement));
   };
 }
 
 /** Turns a function that takes the path first, such as `validateIp`, into a rule for a string. */
 export function textRule(validate: (path: string, text: string) => readonly FieldError[]): Rule<string> {
   return (text, path) => validate(path, text ?? '');
+}
+
+/** Appends a suffix such as `.name`. The fields at the root of an object have no leading dot. */
+function pathOf(parent: string, suffix: string): string {
+  return parent === '' ? suffix.slice(1) : parent + suffix;
 }
 
 function markOptional<T>(rule: Rule<T>): Rule<T> {
