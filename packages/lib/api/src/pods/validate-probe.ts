@@ -11,13 +11,13 @@ import type {
 } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { httpHeaderNameProblems } from '../validation/names.js';
-import { all, alternatives, each, fields, optional, type Rule, reportedAt } from '../validation/rules.js';
+import { all, alternatives, eachUnindexed, fields, optional, type Rule, reportedAt } from '../validation/rules.js';
 import { among, atLeast, demand, forbid, format, inRange, nonEmpty, reject, validPort } from '../validation/value-rules.js';
 import { validatePortReference } from './validate-ports.js';
 
 /** Kubernetes reports a header's name at the path of the list. */
-const headerNames: Rule<readonly Draft<HTTPHeader>[]> = each(
-  reportedAt('', fields({ name: reportedAt('', format(httpHeaderNameProblems)) })),
+const headerNames: Rule<readonly Draft<HTTPHeader>[]> = eachUnindexed(
+  fields({ name: reportedAt('', format(httpHeaderNameProblems)) }),
 );
 
 const httpGet: Rule<Draft<HTTPGetAction>> = fields({

@@ -1,14 +1,26 @@
-import { type FieldError, forbidden, invalid, required } from '../errors/field-error.js';
+import { invalid } from '../errors/field-error.js';
 import type {
-  ConfigMapProjection,
   DownwardAPIVolumeFile,
   KeyToPath,
   ProjectedVolumeSource,
   ServiceAccountTokenProjection,
+  VolumeProjection,
 } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { all, alternatives, fields, isSet, type Rule, reportedAt } from '../validation/rules.js';
-import { atLeast, atMost, demand, inRange, nonEmpty, reject } from '../validation/value-rules.js';
+import {
+  all,
+  alternatives,
+  each,
+  eachUnindexed,
+  fields,
+  isSet,
+  noErrors,
+  optional,
+  type Rule,
+  reportedAt,
+  when,
+} from '../validation/rules.js';
+import { atLeast, atMost, demand, forbid, inRange, nonEmpty, reject } from '../validation/value-rules.js';
 import { fieldRefIn, resourceFieldRefIn } from './downward-api.js';
 import { filePath } from './paths.js';
 
@@ -33,50 +45,78 @@ export const validateDownwardFile: Rule<Draft<DownwardAPIVolumeFile>> = all(
   fields({ mode: validateMode }),
 );
 
-const tokenLifetime: Rule<Draft<ServiceAccountTokenProjection>> = fields({
-  expirationSeconds: [
-    atLeast(tokenSecondsMin, 'may not specify a duration less than 10 minutes'),
-    atMost(2 ** 32, 'may not specify a duration larger than 2^32 seconds'),
-  ],
+/** `conflict` is set if an earlier file of the volume has the same path. It is the value that the error shows. */
+type Marked<File> = File & { readonly conflict?: string };
+
+interface MarkedFiles<File> {
+  readonly name?: string | undefined;
+  readonly items?: readonly Marked<File>[] | undefined;
+}
+
+interface MarkedSource {
+  readonly secret: MarkedFiles<Draft<KeyToPath>> | undefined;
+  readonly configMap: MarkedFiles<Draft<KeyToPath>> | undefined;
+  readonly downwardAPI: MarkedFiles<Draft<DownwardAPIVolumeFile>> | undefined;
+  readonly serviceAccountToken: Draft<ServiceAccountTokenProjection> | undefined;
+  readonly typeCount: number;
+}
+
+/** Kubernetes reports some errors in a source at the path of the volume. */
+function volumePathOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('.sources['));
+}
+
+const ownsItsPath: Rule<Marked<object>> = (file, path) =>
+  file?.conflict === undefined ? noErrors : [invalid(volumePathOf(path), file.conflict, 'conflicting duplicate paths')];
+
+const keysOfObject: Rule<MarkedFiles<Draft<KeyToPath>>> = optional(
+  fields({ name: nonEmpty(), items: each(validateKeyToPath, ownsItsPath) }),
+);
+
+const sourceList: Rule<readonly MarkedSource[]> = each(
+  fields({
+    secret: keysOfObject,
+    configMap: keysOfObject,
+    downwardAPI: optional(fields({ items: reportedAt('', eachUnindexed(validateDownwardFile, ownsItsPath)) })),
+    serviceAccountToken: optional(
+      fields({
+        expirationSeconds: [
+          atLeast(tokenSecondsMin, 'may not specify a duration less than 10 minutes'),
+          atMost(2 ** 32, 'may not specify a duration larger than 2^32 seconds'),
+        ],
+        path: (name, path) => fileName(name, `${volumePathOf(path)}.path`),
+      }),
+    ),
+  }),
+  when(({ typeCount = 0 }) => typeCount > 1, forbid('may not specify more than 1 volume type per source')),
+);
+
+/** The sources share one directory, and the first file with a path gets it. As in Kubernetes, tokens do not take part. */
+function markConflicts(sources: readonly Draft<VolumeProjection>[]): MarkedSource[] {
+  const taken = new Set<string>();
+  const mark = <File extends { path?: string | undefined }>(
+    { name, items }: MarkedFiles<File>,
+    shown?: string,
+  ): MarkedFiles<File> => ({
+    name,
+    items: items?.map((file) => {
+      if (!file.path) return file;
+      if (taken.has(file.path)) return { ...file, conflict: shown ?? file.path };
+      taken.add(file.path);
+      return file;
+    }),
+  });
+
+  return sources.map((source) => ({
+    secret: source.secret && mark(source.secret, source.secret.name ?? ''),
+    configMap: source.configMap && mark(source.configMap, source.configMap.name ?? ''),
+    downwardAPI: source.downwardAPI && mark(source.downwardAPI),
+    serviceAccountToken: source.serviceAccountToken,
+    typeCount: Object.values(source).filter(isSet).length,
+  }));
+}
+
+export const validateProjected: Rule<Draft<ProjectedVolumeSource>> = fields({
+  defaultMode: validateMode,
+  sources: (sources = [], path) => sourceList(markConflicts(sources), path),
 });
-
-/** Validates a projected volume. Its sources share one directory, so their paths must be unique. */
-export function validateProjected({ defaultMode, sources = [] }: Draft<ProjectedVolumeSource>, at: string): FieldError[] {
-  const paths = new Set<string>();
-  const taken = (path: string, named: string): FieldError[] => {
-    if (path === '') return [];
-    if (paths.has(path)) return [invalid(at, named, 'conflicting duplicate paths')];
-    paths.add(path);
-    return [];
-  };
-
-  const errors = [...validateMode(defaultMode, `${at}.defaultMode`)];
-  for (const [index, source] of sources.entries()) {
-    const here = `${at}.sources[${index}]`;
-    const { secret, configMap, downwardAPI, serviceAccountToken: token } = source;
-    if (secret !== undefined) errors.push(...validateKeys(secret, `${here}.secret`, taken));
-    if (configMap !== undefined) errors.push(...validateKeys(configMap, `${here}.configMap`, taken));
-    for (const file of downwardAPI?.items ?? []) {
-      errors.push(...validateDownwardFile(file, `${here}.downwardAPI`), ...taken(file.path ?? '', file.path ?? ''));
-    }
-    if (token !== undefined) {
-      errors.push(...tokenLifetime(token, `${here}.serviceAccountToken`), ...fileName(token.path, `${at}.path`));
-    }
-    if (Object.values(source).filter(isSet).length > 1) {
-      errors.push(forbidden(here, 'may not specify more than 1 volume type per source'));
-    }
-  }
-  return errors;
-}
-
-function validateKeys(
-  { name = '', items = [] }: Draft<ConfigMapProjection>,
-  at: string,
-  taken: (path: string, named: string) => FieldError[],
-): FieldError[] {
-  const errors = name === '' ? [required(`${at}.name`)] : [];
-  for (const [index, item] of items.entries()) {
-    errors.push(...validateKeyToPath(item, `${at}.items[${index}]`), ...taken(item.path ?? '', name));
-  }
-  return errors;
-}

@@ -22,6 +22,7 @@ import {
   cases,
   derived,
   each,
+  eachUnindexed,
   fields,
   isSet,
   noErrors,
@@ -162,7 +163,7 @@ const podAffinityTerm: Rule<Draft<PodAffinityTerm>> = all(
   fields({
     labelSelector: validateLabelSelector,
     namespaceSelector: validateLabelSelector,
-    namespaces: unlessEmpty(reportedAt('.namespace', each(reportedAt('', format(dns1123LabelProblems))))),
+    namespaces: unlessEmpty(reportedAt('.namespace', eachUnindexed(format(dns1123LabelProblems)))),
   }),
   mergeableKeys,
   fields({ topologyKey: [nonEmpty('can not be empty'), labelKey] }),

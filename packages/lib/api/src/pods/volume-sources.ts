@@ -28,8 +28,6 @@ import {
 } from '../validation/value-rules.js';
 import { filePath } from './paths.js';
 
-/** The rules of the sources that pod volumes and PersistentVolumes share. */
-
 /** Returns a Required error for each named field that is missing or empty. */
 export function requireFields<T extends object>(source: T, at: string, ...names: readonly (keyof T & string)[]): FieldError[] {
   return names.flatMap((name) => {
@@ -86,6 +84,7 @@ type SharedName =
   | 'quobyte'
   | 'storageos';
 
+/** The rules of the sources that pod volumes and PersistentVolumes share. */
 export const sharedSources: { readonly [K in SharedName]: Rule<Draft<NonNullable<Volume[K]>>> } = {
   awsElasticBlockStore: fields({ volumeID: nonEmpty(), partition }),
   azureDisk: all(

@@ -1,12 +1,25 @@
-import { type FieldError, forbidden, invalid, required, tooLong } from '../errors/field-error.js';
+import { type FieldError, forbidden, invalid, tooLong } from '../errors/field-error.js';
 import { type GoShape, goForm } from '../errors/go-form.js';
 import type { ObjectMeta, OwnerReference } from '../generated/types.js';
 import { equalIgnoringEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
 import { utf8Length } from '../values/utf8.js';
-import { isEmpty, nonNegative, problemsOf } from './check.js';
 import { validateManagedFields } from './field-manager.js';
 import { dns1123LabelProblems, labelValueProblems, pathSegmentProblems, qualifiedNameProblems } from './names.js';
+import {
+  all,
+  each,
+  eachUnindexed,
+  fields,
+  isSet,
+  mapEntries,
+  noErrors,
+  optional,
+  type Rule,
+  unlessEmpty,
+  when,
+} from './rules.js';
+import { atLeast, forbid, format, listThat, reject, requiredFormat, textThat } from './value-rules.js';
 
 /** Limit on the total size of an object's annotation keys and values. */
 const annotationsBytesMax = 256 * 1024;
@@ -22,28 +35,99 @@ interface MetaRules {
   nameProblems(name: string, prefix: boolean): readonly string[];
 }
 
-/** Validates metadata on create, after name generation. */
-export function validateObjectMeta(meta: Draft<ObjectMeta>, rules: MetaRules): FieldError[] {
-  const errors = generateNameErrors(meta, (prefix) => rules.nameProblems(prefix, true));
-  const { name = '' } = meta;
-  if (name === '') errors.push(required('metadata.name', 'name or generateName is required'));
-  else for (const problem of rules.nameProblems(name, false)) errors.push(invalid('metadata.name', name, problem));
-  return [...errors, ...validateNamespace(meta.namespace, rules), ...validateMetaMembers(meta), ...validateOrigins(meta, rules)];
+type Strings = Readonly<Record<string, string | undefined>>;
+type Meta = Draft<ObjectMeta>;
+
+const qualifiedName = format(qualifiedNameProblems);
+const qualifiedInAnyCase = format((name) => qualifiedNameProblems(name.toLowerCase()));
+const labelValue = format(labelValueProblems);
+
+const labelMap = mapEntries(
+  (key, _value, path) => qualifiedName(key, path),
+  (_key, value, path) => labelValue(value, path),
+);
+
+const annotationMap: Rule<Strings> = optional(
+  mapEntries((key, _value, path) => qualifiedInAnyCase(key, path)),
+  when(
+    (annotations) => bytesOf(annotations) > annotationsBytesMax,
+    (_annotations, path) => [tooLong(path, annotationsBytesMax)],
+  ),
+);
+
+function bytesOf(map: Strings): number {
+  return Object.entries(map).reduce((sum, [key, value = '']) => sum + utf8Length(key) + utf8Length(value), 0);
 }
 
-/** Validates metadata on update. */
-export function validateObjectMetaUpdate(
-  meta: Draft<ObjectMeta>,
-  old: ObjectMeta,
-  rules: Pick<MetaRules, 'plainFinalizers'>,
-): FieldError[] {
-  return [
-    ...generateNameErrors(meta, pathSegmentProblems),
-    ...validateMetaMembers(meta),
-    ...(old.deletionTimestamp === undefined ? [] : validateNoNewFinalizers(meta.finalizers, old.finalizers)),
-    ...immutableMembers.flatMap((name) => immutable(`metadata.${name}`, meta[name], old[name])),
-    ...validateOrigins(meta, rules),
-  ];
+/** Reports one error however many owners are controllers, because its message prints all owners. */
+const oneController: Rule<readonly Draft<OwnerReference>[]> = (owners = [], path) => {
+  const controllers = owners.filter(({ controller }) => controller === true);
+  if (controllers.length < 2) return noErrors;
+  const names = controllers.slice(0, 2).map(({ kind = '', name = '' }) => `${kind}/${name}`);
+  const detail = `Only one reference can have Controller set to true. Found "true" in references for ${names.join(' and ')}`;
+  return [invalid(path, owners, detail)];
+};
+
+const filled = textThat(isSet, 'must not be empty');
+
+/** The rules that are the same for every kind and every write. */
+const contents: Rule<Meta> = fields({
+  generation: optional(atLeast(0)),
+  labels: labelMap,
+  annotations: annotationMap,
+  ownerReferences: optional(
+    eachUnindexed(
+      fields({
+        apiVersion: textThat((text) => /^([^/]*\/)?[^/]+$/.test(text), 'version must not be empty'),
+        kind: filled,
+        name: filled,
+        uid: filled,
+      }),
+      when(
+        ({ apiVersion, kind }) => kind === 'Event' && (apiVersion === 'v1' || apiVersion === '/v1'),
+        reject('/v1, Kind=Event is disallowed from being an owner'),
+      ),
+    ),
+    oneController,
+  ),
+  finalizers: optional(
+    eachUnindexed(qualifiedName),
+    listThat(
+      (names) => !exclusiveFinalizers.every((name) => names.includes(name)),
+      `finalizer ${exclusiveFinalizers.join(' and ')} cannot be both set`,
+    ),
+  ),
+  managedFields: optional((entries = [], path) => validateManagedFields(entries, path)),
+});
+
+const standardOrPrefixed = textThat(
+  (name) => name.includes('/') || standardFinalizers.includes(name),
+  'name is neither a standard finalizer name nor is it fully qualified',
+);
+
+const prefixedFinalizers: Rule<Meta> = fields({ finalizers: each(standardOrPrefixed) });
+const inNamespace: Rule<Meta> = fields({ namespace: requiredFormat(dns1123LabelProblems) });
+const inCluster: Rule<Meta> = fields({ namespace: unlessEmpty(forbid('not allowed on this type')) });
+const harmlessPrefix: Rule<Meta> = fields({ generateName: unlessEmpty(format(pathSegmentProblems)) });
+const anything: Rule<Meta> = all();
+
+// The next rules depend on the kind or the stored object. Every write builds them, so they are plain closures.
+
+function namedFor(kind: MetaRules): Rule<Meta> {
+  const prefix = format((text) => (text === '' ? [] : kind.nameProblems(text, true)));
+  const name = requiredFormat((text) => kind.nameProblems(text, false), 'name or generateName is required');
+  return (meta, path) => [...prefix(meta?.generateName, `${path}.generateName`), ...name(meta?.name, `${path}.name`)];
+}
+
+function onlyFinalizersOf(old: ObjectMeta): Rule<Meta> {
+  const stored = new Set(old.finalizers);
+  return ({ finalizers = [] } = {}, path) => {
+    const added = finalizers.filter((name) => !stored.has(name)).sort();
+    if (added.length === 0) return noErrors;
+    const list = `[]string{${added.map((name) => JSON.stringify(name)).join(', ')}}`;
+    const detail = `no new finalizers can be added if the object is being deleted, found new finalizers ${list}`;
+    return [forbidden(`${path}.finalizers`, detail)];
+  };
 }
 
 const immutableMembers = [
@@ -55,110 +139,50 @@ const immutableMembers = [
   'deletionGracePeriodSeconds',
 ] as const;
 
-function generateNameErrors(
-  { generateName = '' }: Draft<ObjectMeta>,
-  problems: (prefix: string) => readonly string[],
-): FieldError[] {
-  if (generateName === '') return [];
-  return problems(generateName).map((problem) => invalid('metadata.generateName', generateName, problem));
+function sameObjectAs(old: ObjectMeta): Rule<Meta> {
+  return (meta = {}, path) =>
+    immutableMembers
+      .filter((name) => meta[name] !== old[name])
+      .flatMap((name) => immutable(`${path}.${name}`, meta[name], old[name]));
 }
 
-/** An object that is being deleted may only lose finalizers. */
-function validateNoNewFinalizers(now: readonly string[] = [], old: readonly string[] = []): FieldError[] {
-  const before = new Set(old);
-  const added = now.filter((finalizer) => !before.has(finalizer)).sort();
-  if (added.length === 0) return [];
-  const list = `[]string{${added.map((finalizer) => JSON.stringify(finalizer)).join(', ')}}`;
-  const why = 'no new finalizers can be added if the object is being deleted, found new finalizers';
-  return [forbidden('metadata.finalizers', `${why} ${list}`)];
+/** Validates metadata on create, after name generation. */
+export function validateObjectMeta(meta: Meta, kind: MetaRules): readonly FieldError[] {
+  const rule = all<Meta>(
+    namedFor(kind),
+    kind.namespaced ? inNamespace : inCluster,
+    contents,
+    kind.plainFinalizers ? anything : prefixedFinalizers,
+  );
+  return rule(meta, 'metadata');
 }
 
-function validateNamespace(namespace: string | undefined, { namespaced }: MetaRules): FieldError[] {
-  if (!namespaced) return isEmpty(namespace) ? [] : [forbidden('metadata.namespace', 'not allowed on this type')];
-  if (namespace === undefined || namespace === '') return [required('metadata.namespace')];
-  return dns1123LabelProblems(namespace).map((problem) => invalid('metadata.namespace', namespace, problem));
+/** Validates metadata on update. An object that is being deleted may only lose finalizers. */
+export function validateObjectMetaUpdate(
+  meta: Meta,
+  old: ObjectMeta,
+  kind: Pick<MetaRules, 'plainFinalizers'>,
+): readonly FieldError[] {
+  const rule = all<Meta>(
+    harmlessPrefix,
+    contents,
+    old.deletionTimestamp === undefined ? anything : onlyFinalizersOf(old),
+    sameObjectAs(old),
+    kind.plainFinalizers ? anything : prefixedFinalizers,
+  );
+  return rule(meta, 'metadata');
 }
-
-function validateMetaMembers(meta: Draft<ObjectMeta>): FieldError[] {
-  return [
-    ...nonNegative('metadata.generation', meta.generation),
-    ...validateLabels(meta.labels, 'metadata.labels'),
-    ...validateAnnotations(meta.annotations, 'metadata.annotations'),
-    ...validateOwnerReferences(meta.ownerReferences ?? []),
-    ...validateFinalizerNames(meta.finalizers ?? [], 'metadata.finalizers'),
-    ...validateManagedFields(meta.managedFields ?? [], 'metadata.managedFields'),
-  ];
-}
-
-type Strings = Readonly<Record<string, string | undefined>>;
 
 export function validateLabels(labels: Strings | undefined, field: string): FieldError[] {
-  return Object.entries(labels ?? {}).flatMap(([key, value = '']) => [
-    ...qualifiedNameProblems(key).map((problem) => invalid(field, key, problem)),
-    ...labelValueProblems(value).map((problem) => invalid(field, value, problem)),
-  ]);
+  return [...labelMap(labels, field)];
 }
 
 export function validateAnnotations(annotations: Strings | undefined, field: string): FieldError[] {
-  let bytes = 0;
-  const errors = Object.entries(annotations ?? {}).flatMap(([key, value = '']) => {
-    bytes += utf8Length(key) + utf8Length(value);
-    return qualifiedNameProblems(key.toLowerCase()).map((problem) => invalid(field, key, problem));
-  });
-  return bytes > annotationsBytesMax ? [...errors, tooLong(field, annotationsBytesMax)] : errors;
+  return [...annotationMap(annotations, field)];
 }
 
-function validateOwnerReferences(references: readonly Draft<OwnerReference>[]): FieldError[] {
-  const field = 'metadata.ownerReferences';
-  const errors: FieldError[] = [];
-  const controllers: string[] = [];
-  for (const reference of references) {
-    const { apiVersion = '', kind = '', name = '' } = reference;
-    if (!/^([^/]*\/)?[^/]+$/.test(apiVersion)) {
-      errors.push(invalid(`${field}.apiVersion`, apiVersion, 'version must not be empty'));
-    }
-    for (const member of ['kind', 'name', 'uid'] as const) {
-      if (isEmpty(reference[member])) errors.push(invalid(`${field}.${member}`, '', 'must not be empty'));
-    }
-    if ((apiVersion === 'v1' || apiVersion === '/v1') && kind === 'Event') {
-      errors.push(invalid(field, reference, '/v1, Kind=Event is disallowed from being an owner'));
-    }
-    if (reference.controller === true) controllers.push(`${kind}/${name}`);
-  }
-  if (controllers.length < 2) return errors;
-  // Report one error however many owner references are controllers, because its value lists all references.
-  const why = `Only one reference can have Controller set to true. Found "true" in references for ${controllers.slice(0, 2).join(' and ')}`;
-  return [...errors, invalid(field, references, why)];
-}
-
-function validateFinalizerNames(finalizers: readonly string[], field: string): FieldError[] {
-  const errors = finalizers.flatMap((finalizer) => problemsOf(field, finalizer, qualifiedNameProblems(finalizer)));
-  if (!exclusiveFinalizers.every((name) => finalizers.includes(name))) return errors;
-  return [...errors, invalid(field, finalizers, `finalizer ${exclusiveFinalizers.join(' and ')} cannot be both set`)];
-}
-
-/** Requires a domain prefix on non-standard finalizers, unless the kind allows plain names. */
-function validateOrigins(
-  { finalizers = [] }: Draft<ObjectMeta>,
-  { plainFinalizers = false }: Pick<MetaRules, 'plainFinalizers'>,
-): FieldError[] {
-  return plainFinalizers
-    ? []
-    : finalizers.flatMap((finalizer, index) => validateKnown(finalizer, `metadata.finalizers[${index}]`));
-}
-
-function validateKnown(finalizer: string, field: string): FieldError[] {
-  if (finalizer.includes('/') || standardFinalizers.includes(finalizer)) return [];
-  return [invalid(field, finalizer, 'name is neither a standard finalizer name nor is it fully qualified')];
-}
-
-/**
- * Validates a finalizer outside metadata, such as in a Namespace's spec: a qualified name that is
- * standard or has a domain prefix.
- */
-export function validateFinalizer(finalizer: string, field: string): FieldError[] {
-  return [...problemsOf(field, finalizer, qualifiedNameProblems(finalizer)), ...validateKnown(finalizer, field)];
-}
+/** A finalizer outside metadata, such as in a Namespace's spec. */
+export const validateFinalizer: Rule<string> = all(qualifiedName, standardOrPrefixed);
 
 /**
  * Returns an error if an update changes an immutable field.

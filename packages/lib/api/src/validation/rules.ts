@@ -67,6 +67,31 @@ export function each<L extends readonly unknown[]>(...rules: Rules<L[number]>): 
   });
 }
 
+/** Like `each`, but the paths have no index, as Kubernetes reports the items of some lists. */
+export function eachUnindexed<L extends readonly unknown[]>(...rules: Rules<L[number]>): Rule<L> {
+  const rule = combine(rules);
+  return markOptional((items, path) => {
+    let errors: FieldError[] | undefined;
+    for (const item of items ?? []) errors = append(errors, rule(item, path));
+    return errors ?? noErrors;
+  });
+}
+
+export type StringMap = Readonly<Record<string, string | undefined>>;
+
+/** Applies checks to each entry of a map. They get the map's path, because kinds differ in how they print a key. */
+export function mapEntries(
+  ...checks: readonly ((key: string, value: string | undefined, path: string) => readonly FieldError[])[]
+): Rule<StringMap> {
+  return markOptional((map, path) => {
+    let errors: FieldError[] | undefined;
+    for (const [key, value] of Object.entries(map ?? {})) {
+      for (const check of checks) errors = append(errors, check(key, value, path));
+    }
+    return errors ?? noErrors;
+  });
+}
+
 /**
  * Like `each`, for a list whose items have a key.
  * @param describe returns the rules of an item, with `unique` among the rules of its key

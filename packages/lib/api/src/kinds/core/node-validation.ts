@@ -1,54 +1,69 @@
 import { parseCidr } from '@flotilla/base';
-import { duplicate, type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
-import type { Node, NodeStatus, Taint } from '../../generated/types.js';
-import { equalJson, isRecord, readJson } from '../../json.js';
+import { duplicate, type FieldError, forbidden, invalid } from '../../errors/field-error.js';
+import type { Node, NodeAddress, NodeSpec, NodeStatus, Taint } from '../../generated/types.js';
+import { isRecord, readJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { taintEffects } from '../../pods/validate-scheduling.js';
-import { oneOf, problemsOf } from '../../validation/check.js';
 import { validateCidr } from '../../validation/ip.js';
 import { checkListAnnotation } from '../../validation/json-annotation.js';
 import { labelValueProblems, qualifiedNameProblems } from '../../validation/names.js';
 import { repeated } from '../../validation/repeated.js';
 import { validateResourceAmount } from '../../validation/resource-names.js';
+import {
+  all,
+  each,
+  fields,
+  mapEntries,
+  noErrors,
+  optional,
+  type Rule,
+  reportedAt,
+  type StringMap,
+  textRule,
+  untilError,
+  when,
+} from '../../validation/rules.js';
+import { among, format, joinedFormat, listThat, nonEmpty, positive, present, reject } from '../../validation/value-rules.js';
 import { validateDeclaredFeatures } from './declared-features.js';
 
 const avoidance = 'scheduler.alpha.kubernetes.io/preferAvoidPods';
 
-/** Validates a Node. As in Kubernetes, errors in taints and swap capacity have field paths that start with `metadata`. */
-export function validateNode({ metadata, spec = {}, status = {} }: Draft<Node>): FieldError[] {
-  const swap = status.nodeInfo?.swap?.capacity;
-  return [
-    ...validateAnnotations(metadata?.annotations ?? {}, 'metadata.annotations'),
-    ...validateTaints(spec.taints ?? [], 'metadata.taints'),
-    ...validateAmounts(status),
-    ...(swap === undefined || swap > 0 ? [] : [invalid('metadata.nodeSwapStatus.capacity', swap, 'must be greater than zero')]),
-    ...validateDeclaredFeatures(status),
-    ...validatePodCidrs(spec.podCIDRs ?? [], 'spec.podCIDRs'),
-  ];
+/** Like `each`, and `onRepeat` also applies to an item with the identity of an earlier one. */
+function distinctBy<T>(identityOf: (item: T) => string, onRepeat: Rule<T>, rule: Rule<T> = all()): Rule<readonly T[]> {
+  const ofRepeat = all<T>(rule, onRepeat);
+  return optional((items = [], path) => {
+    const repeats = repeated(items.map(identityOf));
+    return items.flatMap((item, index) => (repeats.has(index) ? ofRepeat : rule)(item, `${path}[${index}]`));
+  });
 }
 
-type Annotations = Readonly<Record<string, string | undefined>>;
+// Kubernetes prints a duplicate taint or address as its internal Go struct.
+const taintList = distinctBy<Draft<Taint>>(
+  ({ key = '', effect }) => `${key}:${effect}`,
+  ({ key = '', value = '', effect = '', timeAdded } = {}, path) => {
+    const error = duplicate(path, { Key: key, Value: value, Effect: effect, TimeAdded: timeAdded ?? null });
+    return [{ ...error, message: `${error.message}: taints must be unique by key and effect pair` }];
+  },
+  fields({
+    key: format(qualifiedNameProblems),
+    value: joinedFormat(labelValueProblems, ';'),
+    effect: untilError(nonEmpty(), among(...taintEffects)),
+  }),
+);
 
-/** Validates the legacy scheduler annotations, although they no longer have any effect. */
-function validateAnnotations(annotations: Annotations, field: string): FieldError[] {
-  return [
-    ...checkListAnnotation(annotations, field, 'scheduler.alpha.kubernetes.io/taints', 'Taint', validateTaints),
-    ...validateAvoidance(annotations, field),
-  ];
-}
+const addressList = distinctBy<Draft<NodeAddress>>(
+  ({ type, address }) => JSON.stringify([type, address]),
+  ({ type, address } = {}, path) => [duplicate(path, { Type: type, Address: address })],
+);
 
-/** Validates the `preferAvoidPods` annotation, which identifies pods by their controller. */
-function validateAvoidance({ [avoidance]: text = '' }: Annotations, field: string): FieldError[] {
-  if (text === '') return [];
-  const { value, problem } = readJson(text);
-  if (problem !== undefined) return [invalid(`${field}.AvoidPods`, avoidance, problem)];
-  const entries = memberOf(value, 'preferAvoidPods');
-  return (Array.isArray(entries) ? entries : []).flatMap((entry, index) => {
-    const at = `${field}.${avoidance}[${index}].PodSignature`;
-    const controller = memberOf(memberOf(entry, 'podSignature'), 'podController');
-    if (!isRecord(controller)) return [required(at)];
-    if (controller['controller'] === true) return [];
-    return [invalid(`${at}.PodController.Controller`, false, 'must point to a controller')];
+/** The value of the `preferAvoidPods` annotation, with the field names that Kubernetes' errors use. */
+type Avoided = readonly { readonly PodSignature?: { readonly PodController: { readonly Controller: boolean } } }[];
+
+function avoidedIn(json: unknown): Avoided {
+  const entries = memberOf(json, 'preferAvoidPods');
+  return (Array.isArray(entries) ? entries : []).map((entry) => {
+    const owner = memberOf(memberOf(entry, 'podSignature'), 'podController');
+    return isRecord(owner) ? { PodSignature: { PodController: { Controller: owner['controller'] === true } } } : {};
   });
 }
 
@@ -56,74 +71,104 @@ function memberOf(value: unknown, name: string): unknown {
   return isRecord(value) ? value[name] : undefined;
 }
 
-function validateTaints(taints: readonly Draft<Taint>[], field: string): FieldError[] {
-  const seen = new Set<string>();
-  return taints.flatMap((taint, index) => {
-    const at = `${field}[${index}]`;
-    const { key = '', value = '', effect } = taint;
-    const errors = problemsOf(`${at}.key`, key, qualifiedNameProblems(key));
-    const problems = labelValueProblems(value);
-    if (problems.length > 0) errors.push(invalid(`${at}.value`, value, problems.join(';')));
-    errors.push(...oneOf(`${at}.effect`, effect, taintEffects));
-    if (seen.has(`${key}:${effect}`)) errors.push(repeatedTaint(taint, at));
-    seen.add(`${key}:${effect}`);
-    return errors;
-  });
+const avoidedList: Rule<Avoided> = each(
+  fields({
+    PodSignature: untilError(
+      present(),
+      fields({
+        PodController: when(({ Controller }) => !Controller, fields({ Controller: reject('must point to a controller') })),
+      }),
+    ),
+  }),
+);
+
+/** The legacy scheduler annotations must be valid, although they no longer have any effect. */
+const legacyAnnotations: Rule<StringMap> = optional(
+  (annotations = {}, path) => checkListAnnotation(annotations, path, 'scheduler.alpha.kubernetes.io/taints', 'Taint', taintList),
+  (annotations, path) => {
+    const text = annotations?.[avoidance];
+    if (!text) return noErrors;
+    const { value, problem } = readJson(text);
+    if (problem !== undefined) return [invalid(`${path}.AvoidPods`, avoidance, problem)];
+    return avoidedList(avoidedIn(value), `${path}.${avoidance}`);
+  },
+);
+
+const amounts = mapEntries((name, amount, path) => validateResourceAmount(name, amount ?? '0', `${path}.${name}`));
+const features: Rule<Draft<NodeStatus>> = (status = {}) => validateDeclaredFeatures(status);
+
+function hasDistinctFamilies(cidrs: readonly string[]): boolean {
+  return cidrs.length < 2 || repeated(cidrs.map((cidr) => parseCidr(cidr)?.family)).size === 0;
 }
 
-/** Kubernetes prints the duplicate taint as its internal Go struct. */
-function repeatedTaint({ key = '', value = '', effect = '', timeAdded }: Draft<Taint>, at: string): FieldError {
-  const { message, ...error } = duplicate(at, { Key: key, Value: value, Effect: effect, TimeAdded: timeAdded ?? null });
-  return { ...error, message: `${message}: taints must be unique by key and effect pair` };
+/** As in Kubernetes, errors in taints and swap capacity have paths that start with `metadata`. */
+const wholeNode: Rule<Draft<Node>> = all(
+  fields({
+    metadata: fields({ annotations: legacyAnnotations }),
+    spec: reportedAt('.metadata', fields({ taints: taintList })),
+    status: [
+      fields({
+        capacity: amounts,
+        allocatable: amounts,
+        nodeInfo: fields({
+          swap: fields({ capacity: optional((bytes) => positive(bytes, 'metadata.nodeSwapStatus.capacity')) }),
+        }),
+      }),
+      features,
+    ],
+  }),
+  fields({
+    spec: fields({
+      podCIDRs: untilError(
+        each(textRule(validateCidr)),
+        listThat(hasDistinctFamilies, 'may specify no more than one CIDR for each IP family'),
+      ),
+    }),
+  }),
+);
+
+const reportedByKubelet: Rule<Draft<Node>> = fields({
+  metadata: fields({ annotations: legacyAnnotations }),
+  status: [fields({ capacity: amounts, allocatable: amounts }), features, fields({ addresses: addressList })],
+});
+
+export function validateNode(node: Draft<Node>): readonly FieldError[] {
+  return wholeNode(node, '');
 }
 
-function validateAmounts({ capacity = {}, allocatable = {} }: Draft<NodeStatus>): FieldError[] {
-  return Object.entries({ capacity, allocatable }).flatMap(([member, amounts]) =>
-    Object.entries(amounts).flatMap(([name, amount]) => validateResourceAmount(name, amount ?? '0', `status.${member}.${name}`)),
-  );
+export function validateNodeStatus(node: Draft<Node>): readonly FieldError[] {
+  return reportedByKubelet(node, '');
 }
 
-/** Allows at most one CIDR per IP family. */
-function validatePodCidrs(cidrs: readonly string[], field: string): FieldError[] {
-  const errors = cidrs.flatMap((cidr, index) => validateCidr(`${field}[${index}]`, cidr));
-  if (errors.length > 0 || cidrs.length < 2) return errors;
-  const families = new Set(cidrs.map((cidr) => parseCidr(cidr)?.family));
-  if (families.size === cidrs.length) return [];
-  return [invalid(field, cidrs, 'may specify no more than one CIDR for each IP family')];
+interface GuardedField {
+  readonly name: keyof NodeSpec;
+  readonly allows: (spec: Draft<NodeSpec>, old: NodeSpec) => boolean;
+  readonly detail: string;
 }
 
-/**
- * Each pod CIDR and `providerID` can be set only once, and `externalID` is immutable. Unlike in Kubernetes, a node may gain the
- * CIDR of a second family, so that a cluster adds IPv6 without replacing its nodes.
- */
-export function validateNodeUpdate(node: Draft<Node>, old: Node): FieldError[] {
-  const { spec = {}, status = {} } = node;
-  const errors = validateAddresses(status);
-  const podCidrs = old.spec.podCIDRs ?? [];
-  if (!equalJson((spec.podCIDRs ?? []).slice(0, podCidrs.length), podCidrs)) {
-    errors.push(forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid'));
-  }
-  if ((old.spec.providerID ?? '') !== '' && spec.providerID !== old.spec.providerID) {
-    errors.push(forbidden('spec.providerID', 'node updates may not change providerID except from "" to valid'));
-  }
-  if ((spec.externalID ?? '') !== (old.spec.externalID ?? '')) errors.push(forbidden('spec.externalID', 'may not be updated'));
-  return errors;
-}
+const guardedFields: readonly GuardedField[] = [
+  {
+    name: 'podCIDRs',
+    // Unlike in Kubernetes, a node may gain the CIDR of a second family, so that a cluster adds IPv6 without replacing its nodes.
+    allows: ({ podCIDRs = [] }, old) => (old.podCIDRs ?? []).every((cidr, index) => cidr === podCIDRs[index]),
+    detail: 'node updates may not change podCIDR except from "" to valid',
+  },
+  {
+    name: 'providerID',
+    allows: ({ providerID }, old) => !old.providerID || providerID === old.providerID,
+    detail: 'node updates may not change providerID except from "" to valid',
+  },
+  {
+    name: 'externalID',
+    allows: ({ externalID = '' }, old) => externalID === (old.externalID ?? ''),
+    detail: 'may not be updated',
+  },
+];
 
-export function validateNodeStatus({ metadata, status = {} }: Draft<Node>): FieldError[] {
+export function validateNodeUpdate({ spec = {}, status }: Draft<Node>, old: Node): FieldError[] {
+  const refused = guardedFields.filter(({ allows }) => !allows(spec, old.spec));
   return [
-    ...validateAnnotations(metadata?.annotations ?? {}, 'metadata.annotations'),
-    ...validateAmounts(status),
-    ...validateDeclaredFeatures(status),
-    ...validateAddresses(status),
+    ...addressList(status?.addresses, 'status.addresses'),
+    ...refused.map(({ name, detail }) => forbidden(`spec.${name}`, detail)),
   ];
-}
-
-function validateAddresses({ addresses = [] }: Draft<NodeStatus>): FieldError[] {
-  const repeats = repeated(addresses.map(({ type, address }) => JSON.stringify([type, address])));
-  return addresses.flatMap((address, index) => {
-    // The error prints the address as a Go struct, as in Kubernetes.
-    const shown = { Type: address.type, Address: address.address };
-    return repeats.has(index) ? [duplicate(`status.addresses[${index}]`, shown)] : [];
-  });
 }

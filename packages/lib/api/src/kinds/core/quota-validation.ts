@@ -1,43 +1,121 @@
-import { type FieldError, invalid, required } from '../../errors/field-error.js';
-import type { ResourceQuota, ResourceQuotaSpec, ScopedResourceSelectorRequirement } from '../../generated/types.js';
+import { type FieldError, invalid } from '../../errors/field-error.js';
+import type {
+  ResourceQuota,
+  ResourceQuotaSpec,
+  ResourceQuotaStatus,
+  ScopedResourceSelectorRequirement,
+} from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { problemsOf } from '../../validation/check.js';
 import { immutableMessage } from '../../validation/object-meta.js';
 import { isStandardQuotaName, resourceNameProblems, validateResourceAmount } from '../../validation/resource-names.js';
+import {
+  cases,
+  derived,
+  eachUnindexed,
+  fields,
+  mapEntries,
+  type Rule,
+  unlessEmpty,
+  untilError,
+  when,
+} from '../../validation/rules.js';
+import { listThat, nonEmpty, reject, textThat } from '../../validation/value-rules.js';
 
-const countsOfPods = ['pods'];
-const ofPods = [...countsOfPods, 'cpu', 'memory', 'limits.cpu', 'limits.memory', 'requests.cpu', 'requests.memory'];
-/** The standard resources that a quota may limit, by scope. */
-const resourcesOfScope = new Map([
-  ['BestEffort', countsOfPods],
-  ['CrossNamespacePodAffinity', ofPods],
-  ['NotBestEffort', ofPods],
-  ['NotTerminating', ofPods],
-  ['PriorityClass', ofPods],
-  ['Terminating', ofPods],
-  ['VolumeAttributesClass', ['persistentvolumeclaims', 'requests.storage']],
+interface Scope {
+  /** The standard resources that a quota with this scope may limit. */
+  readonly limits: readonly string[];
+  /** Whether a selector can compare the scope with values, rather than only test for it. */
+  readonly hasValues?: boolean;
+  readonly excludes?: string;
+}
+
+const ofPods = ['pods', 'cpu', 'memory', 'limits.cpu', 'limits.memory', 'requests.cpu', 'requests.memory'];
+
+const knownScopes: ReadonlyMap<string, Scope> = new Map([
+  ['BestEffort', { limits: ['pods'], excludes: 'NotBestEffort' }],
+  ['CrossNamespacePodAffinity', { limits: ofPods }],
+  ['NotBestEffort', { limits: ofPods }],
+  ['NotTerminating', { limits: ofPods }],
+  ['PriorityClass', { limits: ofPods, hasValues: true }],
+  ['Terminating', { limits: ofPods, excludes: 'NotTerminating' }],
+  ['VolumeAttributesClass', { limits: ['persistentvolumeclaims', 'requests.storage'], hasValues: true }],
 ]);
-const exclusive = [
-  ['BestEffort', 'NotBestEffort'],
-  ['Terminating', 'NotTerminating'],
-] as const;
-const withoutValues = ['BestEffort', 'NotBestEffort', 'Terminating', 'NotTerminating', 'CrossNamespacePodAffinity'];
 
-type Amounts = Readonly<Record<string, string | undefined>>;
+const amounts = mapEntries(
+  (name, _amount, path) => problemsOf(`${path}[${name}]`, name, resourceNameProblems(name, 'quota')),
+  (name, amount, path) => validateResourceAmount(name, amount ?? '0', `${path}[${name}]`),
+);
 
-function validateAmounts(amounts: Amounts | undefined, field: string): FieldError[] {
-  return Object.entries(amounts ?? {}).flatMap(([name, amount = '0']) => {
-    const at = `${field}[${name}]`;
-    return [...problemsOf(at, name, resourceNameProblems(name, 'quota')), ...validateResourceAmount(name, amount, at)];
+type Expression = Draft<ScopedResourceSelectorRequirement>;
+
+const someValues: Rule<Expression> = fields({
+  values: nonEmpty("must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"),
+});
+const noValues: Rule<Expression> = fields({
+  values: unlessEmpty(reject("must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")),
+});
+const onlyExists = textThat(
+  (operator) => operator === 'Exists',
+  "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity",
+);
+
+const expressionList: Rule<readonly Expression[]> = eachUnindexed(
+  untilError(
+    fields({ scopeName: textThat((name) => knownScopes.has(name), 'unsupported scope') }),
+    when(({ scopeName = '' }) => !knownScopes.get(scopeName)?.hasValues, fields({ operator: onlyExists })),
+  ),
+  cases(
+    'operator',
+    { In: someValues, NotIn: someValues, Exists: noValues, DoesNotExist: noValues },
+    fields({ operator: reject('not a valid selector operator') }),
+  ),
+);
+
+/**
+ * Scopes that apply together must each support the quota's resources, and must not exclude each other.
+ * An unsupported resource is reported once rather than per scope, because the message prints `shown`, which has all scopes.
+ */
+function combinable(names: readonly string[], { hard = {}, scopes }: Draft<ResourceQuotaSpec>, shown: unknown): Rule<unknown>[] {
+  const used = [...new Set(names)].map((name) => knownScopes.get(name));
+  const resources = Object.keys(hard).filter(isStandardQuotaName);
+  const isSupported = resources.every((resource) => used.every((scope) => scope?.limits.includes(resource)));
+  const conflicting = used.filter((scope) => scope?.excludes !== undefined && names.includes(scope.excludes));
+
+  return [
+    ...(isSupported ? [] : [reject('unsupported scope applied to resource', shown)]),
+    ...conflicting.map(() => reject('conflicting scopes', scopes ?? null)),
+  ];
+}
+
+/** Kubernetes prints a selector as its internal Go struct. */
+function printed({ scopeName = '', operator = '', values }: Expression): object {
+  return { ScopeName: scopeName, Operator: operator, Values: values ?? null };
+}
+
+const quotaSpec: Rule<Draft<ResourceQuotaSpec>> = derived((spec) => {
+  const { scopes = [], scopeSelector: { matchExpressions = [] } = {} } = spec;
+  const selected = matchExpressions.map(({ scopeName = '' }) => scopeName);
+  const selector = { MatchExpressions: matchExpressions.map(printed) };
+
+  return fields({
+    hard: amounts,
+    scopes: [
+      listThat((names) => names.every((name) => knownScopes.has(name)), 'unsupported scope'),
+      ...combinable(scopes, spec, scopes),
+    ],
+    scopeSelector: fields({ matchExpressions: [expressionList, ...combinable(selected, spec, selector)] }),
   });
+});
+
+const quotaStatus: Rule<Draft<ResourceQuotaStatus>> = fields({ hard: amounts, used: amounts });
+
+export function validateQuota({ spec }: Draft<ResourceQuota>): readonly FieldError[] {
+  return quotaSpec(spec, 'spec');
 }
 
-export function validateQuota({ spec = {} }: Draft<ResourceQuota>): FieldError[] {
-  return [...validateAmounts(spec.hard, 'spec.hard'), ...validateScopes(spec), ...validateSelector(spec)];
-}
-
-export function validateQuotaStatus({ status = {} }: Draft<ResourceQuota>): FieldError[] {
-  return [...validateAmounts(status.hard, 'status.hard'), ...validateAmounts(status.used, 'status.used')];
+export function validateQuotaStatus({ status }: Draft<ResourceQuota>): readonly FieldError[] {
+  return quotaStatus(status, 'status');
 }
 
 /** Scopes are immutable, because a change would invalidate the recorded usage. */
@@ -48,70 +126,4 @@ export function validateQuotaUpdate({ spec = {} }: Draft<ResourceQuota>, old: Re
   const present = new Set<string>(before);
   const same = now.every((scope) => present.has(scope)) && before.every((scope) => wanted.has(scope));
   return same ? [] : [invalid('spec.scopes', now, immutableMessage)];
-}
-
-/** Whether `hard` limits a standard resource that one of the scopes does not support. */
-function misapplied(scopes: readonly string[], hard: Amounts = {}): boolean {
-  const names = Object.keys(hard).filter(isStandardQuotaName);
-  return [...new Set(scopes)].some((scope) => names.some((name) => resourcesOfScope.get(scope)?.includes(name) !== true));
-}
-
-function conflicts(scopes: readonly string[], shown: readonly string[] | null, field: string): FieldError[] {
-  return exclusive.flatMap((pair) =>
-    pair.every((scope) => scopes.includes(scope)) ? [invalid(field, shown, 'conflicting scopes')] : [],
-  );
-}
-
-function validateScopes({ scopes = [], hard }: Draft<ResourceQuotaSpec>): FieldError[] {
-  const field = 'spec.scopes';
-  return [
-    // Report each kind of error once rather than per scope, because its message prints the whole list of scopes.
-    ...(scopes.every((scope) => resourcesOfScope.has(scope)) ? [] : [invalid(field, scopes, 'unsupported scope')]),
-    ...(misapplied(scopes, hard) ? [invalid(field, scopes, 'unsupported scope applied to resource')] : []),
-    ...conflicts(scopes, scopes, field),
-  ];
-}
-
-function validateSelector({ scopeSelector, hard, scopes }: Draft<ResourceQuotaSpec>): FieldError[] {
-  const requirements = scopeSelector?.matchExpressions ?? [];
-  const names = requirements.map(({ scopeName = '' }) => scopeName);
-  const field = 'spec.scopeSelector.matchExpressions';
-  // Kubernetes prints the selector as its internal Go struct.
-  const shown = {
-    MatchExpressions: requirements.map(({ scopeName = '', operator = '', values = null }) => {
-      return { ScopeName: scopeName, Operator: operator, Values: values };
-    }),
-  };
-  return [
-    ...requirements.flatMap((requirement) => [
-      ...(resourcesOfScope.has(requirement.scopeName ?? '')
-        ? []
-        : [invalid(`${field}.scopeName`, requirement.scopeName ?? '', 'unsupported scope')]),
-      ...validateRequirement(requirement, field),
-    ]),
-    ...(misapplied(names, hard) ? [invalid(field, shown, 'unsupported scope applied to resource')] : []),
-    ...conflicts(names, scopes ?? null, field),
-  ];
-}
-
-function validateRequirement(
-  { scopeName = '', operator = '', values = [] }: Draft<ScopedResourceSelectorRequirement>,
-  field: string,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  if (withoutValues.includes(scopeName) && operator !== 'Exists') {
-    const why =
-      "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
-    errors.push(invalid(`${field}.operator`, operator, why));
-  }
-  const at = `${field}.values`;
-  if (operator === 'In' || operator === 'NotIn') {
-    const why = "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector";
-    return values.length > 0 ? errors : [...errors, required(at, why)];
-  }
-  if (operator !== 'Exists' && operator !== 'DoesNotExist') {
-    return [...errors, invalid(`${field}.operator`, operator, 'not a valid selector operator')];
-  }
-  const why = "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector";
-  return values.length === 0 ? errors : [...errors, invalid(at, values, why)];
 }

@@ -1,9 +1,21 @@
 import { parseAddress } from '@flotilla/base';
-import { duplicate, type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
+import { type FieldError, invalid } from '../../errors/field-error.js';
 import type { Service, ServiceSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateIp } from '../../validation/ip.js';
-import { repeated } from '../../validation/repeated.js';
+import {
+  all,
+  derived,
+  eachKeyed,
+  fields,
+  isSet,
+  optional,
+  type Rule,
+  unlessEmpty,
+  untilError,
+  when,
+} from '../../validation/rules.js';
+import { among, listThat, nonEmpty, reject } from '../../validation/value-rules.js';
 
 type Spec = Draft<ServiceSpec>;
 
@@ -16,40 +28,61 @@ export function isHeadless({ clusterIPs = [] }: Spec): boolean {
   return clusterIPs.length === 1 && clusterIPs[0] === 'None';
 }
 
+function familyOf(address: string): string {
+  return parseAddress(address)?.family === 6 ? 'IPv6' : 'IPv4';
+}
+
+const mirrorsClusterIp: Rule<Spec> = untilError(
+  when(
+    ({ clusterIP }) => !clusterIP,
+    fields({ clusterIPs: unlessEmpty(reject('must be empty when `clusterIP` is not specified')) }),
+  ),
+  when(
+    ({ clusterIP, clusterIPs = [] }) => isSet(clusterIP) && clusterIPs[0] !== clusterIP,
+    fields({ clusterIPs: untilError(nonEmpty(), reject('first value must match `clusterIP`')) }),
+  ),
+);
+
+const readable: Rule<readonly string[]> = all(
+  listThat((addresses) => addresses[0] !== 'None' || addresses.length === 1, "'None' must be the first and only value"),
+  (addresses = [], path) =>
+    addresses.flatMap((address, index) => (index === 0 && address === 'None' ? [] : validateIp(`${path}[${index}]`, address))),
+);
+const fewEnough: Rule<readonly string[]> = listThat(
+  ({ length }) => length <= addressesMax,
+  `may only hold up to ${addressesMax} values`,
+);
+const mixed: Rule<readonly string[]> = listThat(
+  (addresses) => addresses.length < 2 || new Set(addresses.map(familyOf)).size > 1,
+  'may specify no more than one IP for each IP family',
+);
+
+/** Families are compared only if every address can be read. */
+function addressesOf(declared: readonly string[]): Rule<readonly string[]> {
+  const asDeclared: Rule<readonly string[]> = (addresses = [], path) =>
+    declared.flatMap((family, index) => {
+      const address = addresses[index] ?? 'None';
+      if (address === 'None' || !families.includes(family) || familyOf(address) === family) return [];
+      return [invalid(`${path}[${index}]`, address, `expected an ${family} value as indicated by \`ipFamilies[${index}]\``)];
+    });
+
+  return (addresses, path) => {
+    const unreadable = readable(addresses, path);
+    const rest: Rule<readonly string[]> = unreadable.length > 0 ? fewEnough : all(fewEnough, mixed, asDeclared);
+    return unreadable.concat(rest(addresses, path));
+  };
+}
+
+const addressing: Rule<Spec> = when(
+  ({ type }) => type !== 'ExternalName',
+  mirrorsClusterIp,
+  fields({ ipFamilies: eachKeyed((unique) => [among(...families), unique]), ipFamilyPolicy: optional(among(...familyPolicies)) }),
+  derived(({ ipFamilies = [] }) => fields({ clusterIPs: addressesOf(ipFamilies) })),
+);
+
 /** Validates cluster IPs and IP families. An ExternalName Service has neither. */
-export function validateAddresses(spec: Spec): FieldError[] {
-  if (spec.type === 'ExternalName') return [];
-  const { clusterIP = '', clusterIPs = [] } = spec;
-  const at = 'spec.clusterIPs';
-  const errors = [...validateFirst(clusterIP, clusterIPs, at), ...validateFamilies(spec)];
-  const bad = clusterIPs.flatMap((address, index) => {
-    if (index > 0 || address !== 'None') return validateIp(`${at}[${index}]`, address);
-    return clusterIPs.length > 1 ? [invalid(at, clusterIPs, "'None' must be the first and only value")] : [];
-  });
-  errors.push(...bad);
-  if (clusterIPs.length > addressesMax) errors.push(invalid(at, clusterIPs, `may only hold up to ${addressesMax} values`));
-  return bad.length > 0 ? errors : [...errors, ...validateFamilyOfEach(spec, at)];
-}
-
-function validateFirst(clusterIP: string, clusterIPs: readonly string[], at: string): FieldError[] {
-  if (clusterIP === '') {
-    return clusterIPs.length === 0 ? [] : [invalid(at, clusterIPs, 'must be empty when `clusterIP` is not specified')];
-  }
-  if (clusterIPs.length === 0) return [required(at)];
-  return clusterIPs[0] === clusterIP ? [] : [invalid(at, clusterIPs, 'first value must match `clusterIP`')];
-}
-
-function validateFamilies({ ipFamilies = [], ipFamilyPolicy }: Spec): FieldError[] {
-  const repeats = repeated(ipFamilies);
-  const errors = ipFamilies.flatMap((family, index) => {
-    const at = `spec.ipFamilies[${index}]`;
-    return [
-      ...(families.includes(family) ? [] : [notSupported(at, family, families)]),
-      ...(repeats.has(index) ? [duplicate(at, family)] : []),
-    ];
-  });
-  if (ipFamilyPolicy === undefined || familyPolicies.includes(ipFamilyPolicy)) return errors;
-  return [...errors, notSupported('spec.ipFamilyPolicy', ipFamilyPolicy, familyPolicies)];
+export function validateAddresses(spec: Spec): readonly FieldError[] {
+  return addressing(spec, 'spec');
 }
 
 /** For a headless Service without a selector. The allocation of cluster IPs rejects any other. */
@@ -59,22 +92,39 @@ export function validateFamilyCount({ spec: { ipFamilies = [], ipFamilyPolicy } 
   return [invalid('spec.ipFamilyPolicy', ipFamilyPolicy, message)];
 }
 
-function isIpv6(address: string): boolean {
-  return parseAddress(address)?.family === 6;
+/** The lists with one entry per IP stack, the primary first, and what errors call an entry. */
+const entryNames = { clusterIPs: 'clusterIP', ipFamilies: 'ipFamily' } as const;
+type StackList = keyof typeof entryNames;
+
+/** Returns the lists that an update must keep. A headless Service has no allocated address that would tie it to a family. */
+function pinnedLists(spec: Spec, old: Spec): readonly StackList[] {
+  if (spec.type === 'ExternalName' || old.type === 'ExternalName') return [];
+  if (isHeadless(spec) && isHeadless(old)) return [];
+  return isHeadless(spec) || isHeadless(old) ? ['clusterIPs'] : ['clusterIPs', 'ipFamilies'];
 }
 
-function validateFamilyOfEach(spec: Spec, at: string): FieldError[] {
-  const { clusterIPs = [], ipFamilies = [] } = spec;
-  const sixes = clusterIPs.filter(isIpv6).length;
-  const mixed = clusterIPs.length < 2 || (sixes > 0 && sixes < clusterIPs.length);
-  const errors = mixed ? [] : [invalid(at, clusterIPs, 'may specify no more than one IP for each IP family')];
-  if (isHeadless(spec)) return errors;
-  const others = clusterIPs.flatMap((address, index) => {
-    const family = ipFamilies[index];
-    if (family === undefined || !families.includes(family) || (family === 'IPv6') === isIpv6(address)) return [];
-    return [invalid(`${at}[${index}]`, address, `expected an ${family} value as indicated by \`ipFamilies[${index}]\``)];
-  });
-  return [...errors, ...others];
+/** Returns the positions whose entry an update replaces. If it also changes the length, only the primary counts. */
+function replacedPositions(now: readonly string[], before: readonly string[]): number[] {
+  const compared = now.length === before.length ? now : now.slice(0, Math.min(before.length, 1));
+  return [...compared.keys()].filter((index) => now[index] !== before[index]);
+}
+
+function forbiddenEdits(list: StackList, spec: Spec, before: readonly string[]): FieldError[] {
+  const { [list]: now = [], clusterIPs = [], ipFamilyPolicy } = spec;
+  const shrinks = now.length < before.length;
+  const dropsPrimary = shrinks && clusterIPs.length === 0;
+  const dropsWantedSecondary = shrinks && now.length === 1 && ipFamilyPolicy !== 'SingleStack';
+
+  // Kubernetes reports any replaced family at index 0, and shows the addresses instead if the length changes too.
+  const at = (index: number) => `spec.${list}[${list === 'ipFamilies' ? 0 : index}]`;
+  const shown = now.length === before.length ? now : clusterIPs;
+  const needsSingleStack = `must be set to 'SingleStack' when releasing the secondary ${entryNames[list]}`;
+
+  return [
+    ...(dropsPrimary ? [invalid(at(0), now, `primary ${entryNames[list]} can not be unset`)] : []),
+    ...replacedPositions(now, before).map((index) => invalid(at(index), shown, 'may not change once set')),
+    ...(dropsWantedSecondary ? [invalid('spec.ipFamilyPolicy', ipFamilyPolicy, needsSingleStack)] : []),
+  ];
 }
 
 /**
@@ -82,39 +132,6 @@ function validateFamilyOfEach(spec: Spec, at: string): FieldError[] {
  * secondary one may be added or removed.
  */
 export function validateAddressesUpdate(spec: Spec, { spec: old }: Service): FieldError[] {
-  if (spec.type === 'ExternalName' || old.type === 'ExternalName') return [];
-  const before: Spec = { ...old } as Spec; // a stored object is a valid draft
-  const now = isHeadless(spec);
-  const then = isHeadless(before);
-  return [...(now && then ? [] : keptAddresses(spec, before)), ...(now || then ? [] : keptFamilies(spec, before))];
-}
-
-function keptAddresses(spec: Spec, { clusterIPs: old = [] }: Spec): FieldError[] {
-  const { clusterIPs = [] } = spec;
-  const at = 'spec.clusterIPs';
-  const changed = (index: number) => invalid(`${at}[${index}]`, clusterIPs, 'may not change once set');
-  if (old.length === clusterIPs.length) return old.flatMap((address, i) => (address === clusterIPs[i] ? [] : [changed(i)]));
-  const first = old.length > 0 && clusterIPs.length > 0 && old[0] !== clusterIPs[0] ? [changed(0)] : [];
-  if (old.length < clusterIPs.length) return first;
-  const unset = clusterIPs.length === 0 ? [invalid(`${at}[0]`, clusterIPs, 'primary clusterIP can not be unset')] : [];
-  return [...unset, ...first, ...(clusterIPs.length === 1 ? singleStack(spec, 'clusterIP') : [])];
-}
-
-function keptFamilies(spec: Spec, { ipFamilies: old = [] }: Spec): FieldError[] {
-  const { ipFamilies = [], clusterIPs = [] } = spec;
-  const at = 'spec.ipFamilies[0]';
-  const changed = (value: readonly string[]) => invalid(at, value, 'may not change once set');
-  if (old.length === ipFamilies.length)
-    return old.flatMap((family, i) => (family === ipFamilies[i] ? [] : [changed(ipFamilies)]));
-  const first = old.length > 0 && ipFamilies.length > 0 && old[0] !== ipFamilies[0] ? [changed(clusterIPs)] : [];
-  if (old.length < ipFamilies.length) return first;
-  const unset = clusterIPs.length === 0 ? [invalid(at, ipFamilies, 'primary ipFamily can not be unset')] : [];
-  return [...unset, ...first, ...(ipFamilies.length === 1 ? singleStack(spec, 'ipFamily') : [])];
-}
-
-function singleStack({ ipFamilyPolicy }: Spec, released: string): FieldError[] {
-  if (ipFamilyPolicy === 'SingleStack') return [];
-  return [
-    invalid('spec.ipFamilyPolicy', ipFamilyPolicy, `must be set to 'SingleStack' when releasing the secondary ${released}`),
-  ];
+  // The cast is safe, because a stored object is a valid draft.
+  return pinnedLists(spec, old as Spec).flatMap((list) => forbiddenEdits(list, spec, old[list] ?? []));
 }

@@ -18,7 +18,7 @@ export const topologyHints = 'service.kubernetes.io/topology-aware-hints';
 
 type Spec = Draft<ServiceSpec>;
 
-export function validateService(draft: Draft<Service>, old?: Service): FieldError[] {
+export function validateService(draft: Draft<Service>, old?: Service): readonly FieldError[] {
   const { spec = {} } = draft;
   const ports = spec.ports ?? [];
   const names = repeated(ports.map(({ name }) => name));

@@ -1,71 +1,91 @@
-import { type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
-import type { CapacityRequestPolicyRange, DeviceCapacity } from '../../generated/types.js';
+import { type FieldError, invalid } from '../../errors/field-error.js';
+import type { CapacityRequestPolicy, DeviceCapacity } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { fields, isSet, noErrors, optional, type Rule, unlessEmpty, untilError, when } from '../../validation/rules.js';
+import { forbid, present, textThat } from '../../validation/value-rules.js';
 import { addQuantities, compareQuantities, parseQuantity, quantityValue } from '../../values/quantity.js';
 import { listErrors } from './collections.js';
 import { validValuesMax } from './limits.js';
 
-const exceeds = (a: string, b: string) => compareQuantities(a, b) > 0;
+type Policy = Draft<CapacityRequestPolicy>;
+
+/** A claim about a policy's amounts, and the error if it is false: the end of its path, the amount it shows, and its detail. */
+type Constraint = readonly [holds: boolean, suffix: string, shown: string | undefined, detail: string];
+
+function satisfying(...constraints: readonly Constraint[]): Rule<unknown> {
+  return (_value, path) =>
+    constraints.filter(([holds]) => !holds).map(([, suffix, shown, detail]) => invalid(path + suffix, shown, detail));
+}
+
+/** Whether `low` is at most `high`. An absent amount is no bound. */
+function ordered(low: string | undefined, high: string | undefined): boolean {
+  return low === undefined || high === undefined || compareQuantities(low, high) <= 0;
+}
+
+const ascending: Rule<readonly string[]> = (amounts = [], path) =>
+  amounts.flatMap((amount, index) =>
+    ordered(amounts[index - 1], amount) ? [] : [invalid(`${path}[${index}]`, amount, 'values must be sorted in ascending order')],
+  );
+
+/** Which fields a policy must and may have. */
+const shape: Rule<Policy> = untilError(
+  when(
+    ({ validValues, validRange }) => isSet(validValues) && isSet(validRange),
+    forbid('exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time'),
+  ),
+  when(({ validValues }) => isSet(validValues), fields({ default: present('required when validValues is defined') })),
+  when(({ validRange }) => isSet(validRange), fields({ default: present('required when validRange is defined') })),
+  fields({ validRange: optional(fields({ min: present('required when validRange is defined') })) }),
+);
+
+/** How the amounts of a policy with a valid shape relate to each other, and to the device's capacity. */
+function amountsWithin(capacity: string, { default: preset = '0', validValues = [], validRange = {} }: Policy): Rule<Policy> {
+  const { min = '0', max, step } = validRange;
+  const tooLarge = `is larger than capacity value: ${capacity}`;
+  const option = textThat((amount) => ordered(amount, capacity), `option ${tooLarge}`);
+  const listsDefault = validValues.some((amount) => compareQuantities(amount, preset) === 0);
+
+  const stride = parseQuantity(step ?? '0').nano;
+  const firstStep = addQuantities([min, step ?? '0']);
+  const isOnStep = (amount = min) => stride <= 0n || (parseQuantity(amount).nano - parseQuantity(min).nano) % stride === 0n;
+  const offStep = `value is not a multiple of a given step (${step}) from (${min})`;
+
+  return fields({
+    validValues: unlessEmpty(
+      ascending,
+      (amounts = [], path) =>
+        listErrors(amounts, path, { max: validValuesMax, uniqueBy: (amount) => String(quantityValue(amount)), each: option }),
+      satisfying([listsDefault, '', preset, 'default value is not valid according to the requestPolicy']),
+    ),
+    validRange: optional(
+      satisfying(
+        [ordered(min, capacity), '.min', min, `min ${tooLarge}`],
+        [ordered(min, preset), '.min', preset, `default is less than min: ${min}`],
+        [ordered(min, max), '.max', min, `min is larger than max: ${max}`],
+        [ordered(max, capacity), '.max', max, `max ${tooLarge}`],
+        [ordered(preset, max), '.max', preset, `default is more than max: ${max}`],
+        [step === undefined || stride > 0n, '.step', step, 'must be greater than zero'],
+        [stride <= 0n || ordered(firstStep, capacity), '.step', step, `one step ${firstStep} ${tooLarge}`],
+        [isOnStep(preset), '.step', preset, offStep],
+        [isOnStep(max), '.step', max, offStep],
+      ),
+    ),
+  });
+}
 
 /**
  * Validates which amounts of a device's capacity a claim may consume.
  * Steps are exact here, while Kubernetes rounds them up to integers.
  * @param isShared whether the device allows multiple allocations
  */
-export function validateRequestPolicy(capacity: Draft<DeviceCapacity>, isShared: boolean, field: string): FieldError[] {
-  const { value = '0', requestPolicy } = capacity;
-  const at = `${field}.requestPolicy`;
-  if (requestPolicy === undefined) return [];
-  if (!isShared) return [forbidden(at, 'allowMultipleAllocations must be true')];
-  const { default: byDefault, validValues = [], validRange } = requestPolicy;
-  if (validValues.length === 0 && validRange === undefined) return [];
-  if (validValues.length > 0 && validRange !== undefined) {
-    return [forbidden(at, 'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time')];
-  }
-  const policy = validRange === undefined ? 'validValues' : 'validRange';
-  if (byDefault === undefined) return [required(`${at}.default`, `required when ${policy} is defined`)];
-  return validRange === undefined
-    ? validateValues(validValues, byDefault, value, `${at}.${policy}`)
-    : validateRange(validRange, byDefault, value, `${at}.${policy}`);
-}
-
-function validateValues(values: readonly string[], byDefault: string, total: string, at: string): FieldError[] {
-  const hasDefault = values.some((value) => compareQuantities(value, byDefault) === 0);
-  return [
-    ...values.flatMap((value, index) =>
-      exceeds(values[index - 1] ?? value, value)
-        ? [invalid(`${at}[${index}]`, value, 'values must be sorted in ascending order')]
-        : [],
-    ),
-    ...listErrors(values, at, {
-      max: validValuesMax,
-      uniqueBy: (value) => String(quantityValue(value)),
-      each: (value, field) =>
-        exceeds(value, total) ? [invalid(field, value, `option is larger than capacity value: ${total}`)] : [],
-    }),
-    ...(hasDefault ? [] : [invalid(at, byDefault, 'default value is not valid according to the requestPolicy')]),
-  ];
-}
-
-function validateRange(range: Draft<CapacityRequestPolicyRange>, byDefault: string, total: string, at: string): FieldError[] {
-  const { min, max, step } = range;
-  if (min === undefined) return [required(`${at}.min`, 'required when validRange is defined')];
-  const errors: FieldError[] = [];
-  const reject = (name: string, value: string, why: string) => errors.push(invalid(`${at}.${name}`, value, why));
-  if (exceeds(min, total)) reject('min', min, `min is larger than capacity value: ${total}`);
-  if (exceeds(min, byDefault)) reject('min', byDefault, `default is less than min: ${min}`);
-  if (max !== undefined) {
-    if (exceeds(min, max)) reject('max', min, `min is larger than max: ${max}`);
-    if (exceeds(max, total)) reject('max', max, `max is larger than capacity value: ${total}`);
-    if (exceeds(byDefault, max)) reject('max', byDefault, `default is more than max: ${max}`);
-  }
-  if (step === undefined) return errors;
-  if (!exceeds(step, '0')) return [...errors, invalid(`${at}.step`, step, 'must be greater than zero')];
-  const first = addQuantities([min, step]);
-  if (exceeds(first, total)) reject('step', step, `one step ${first} is larger than capacity value: ${total}`);
-  for (const value of max === undefined ? [byDefault] : [byDefault, max]) {
-    const remainder = (parseQuantity(value).nano - parseQuantity(min).nano) % parseQuantity(step).nano;
-    if (remainder !== 0n) reject('step', value, `value is not a multiple of a given step (${step}) from (${min})`);
-  }
-  return errors;
+export function validateRequestPolicy(
+  { value = '0', requestPolicy }: Draft<DeviceCapacity>,
+  isShared: boolean,
+  field: string,
+): readonly FieldError[] {
+  if (requestPolicy === undefined) return noErrors;
+  const rule: Rule<Policy> = isShared
+    ? untilError(shape, amountsWithin(value, requestPolicy))
+    : forbid('allowMultipleAllocations must be true');
+  return rule(requestPolicy, `${field}.requestPolicy`);
 }
