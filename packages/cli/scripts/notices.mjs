@@ -30,12 +30,24 @@ export const embeddedWorks = [
   `Kubernetes, kube-openapi and structured-merge-diff
 
 Copyright The Kubernetes Authors.
+Copyright 2015 go-swagger maintainers
 ${apacheLicense}
 
 The API's types, schemas and descriptions are generated from the models of @kubernetes/client-node.
 Protocol definitions, and many error and event messages, are Kubernetes' too. In releases up to 0.6.0,
 parts of the API library, the API server, the scheduler, the controllers and the kubelet, and some help
-texts, are adapted from these projects. Later releases take the same steps where compatibility requires it.`,
+texts, are adapted from these projects. In 0.7.0, so are much of the API library's validation and the
+Pod Security warnings about existing pods. In all releases, so are parts of validation, the Pod Security
+checks, and the checks and pruning of custom resources and their schemas. Other code takes the same
+steps where compatibility requires it.`,
+
+  `govalidator
+
+The patterns of some string formats in custom resource schemas are adapted from govalidator.
+
+Copyright (c) 2014 Alex Saskevich
+
+${mitTerms}`,
 
   `etcd and etcd-io/raft
 
@@ -50,7 +62,9 @@ Raft library, the store's validation and some help texts are adapted from these 
 Copyright 2018, 2022 Google LLC
 ${apacheLicense}
 
-In releases up to 0.6.0, CEL's type assignability and cost estimation are adapted from cel-go's checker.`,
+In releases up to 0.6.0, CEL's type assignability and cost estimation are adapted from cel-go's checker.
+In 0.7.0, so is type inference. All releases use its rules for compatible types, its overload resolution,
+its cost formulas and its error messages.`,
 
   `robfig/cron
 
