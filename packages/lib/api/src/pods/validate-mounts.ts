@@ -117,7 +117,10 @@ export function validateMounts(container: Draft<Container>, volumes: Volumes, fi
   if (container.volumeMounts === undefined) return noErrors;
   const relate = relationsTo(container.volumeDevices, volumes);
   const isPrivileged = container.securityContext?.privileged === true;
-  const mounts = container.volumeMounts.map((mount) => ({ ...mount, ...relate(mount.name, mount.mountPath), isPrivileged }));
+  // Every pod has mounts, and spreading several objects into one costs more than all their rules.
+  const mounts = container.volumeMounts.map((mount) =>
+    Object.assign({}, mount, relate(mount.name, mount.mountPath), { isPrivileged }),
+  );
   return mountList(mounts, field);
 }
 
