@@ -66,21 +66,26 @@ export function addFlags(command: Command, lease: string): void {
   addDelegatedAccessFlags(command);
   booleanFlag(command, 'use-service-account-credentials', 'each controller writes as its own service account', false);
   addLeaderElectionFlags(command, lease);
+
   listFlag(command, 'controllers', "controllers to run: '*' enables the default ones, 'NAME' enables one, '-NAME' disables one", [
     '*',
   ]);
+
   listFlag(command, 'cluster-cidr', 'pod CIDR of the cluster, or one per IP family');
   listFlag(command, 'service-cluster-ip-range', 'Service CIDR, from which no pod CIDR is allocated');
   integerFlag(command, 'node-cidr-mask-size', "prefix length of each node's IPv4 pod CIDR", 24, { min: 1, max: 32 });
   integerFlag(command, 'node-cidr-mask-size-ipv4', 'overrides --node-cidr-mask-size, unless 0', 0, { min: 0, max: 32 });
   integerFlag(command, 'node-cidr-mask-size-ipv6', "prefix length of each node's IPv6 pod CIDR", 64, { min: 0, max: 126 });
+
   listFlag(command, 'load-balancer-addresses', 'address pool for LoadBalancer Services: IP, FIRST-LAST or CIDR');
   booleanFlag(command, 'node-load-balancer', "serve LoadBalancer Services on the nodes' own addresses", false);
   listFlag(command, 'node-load-balancer-reserved-ports', 'ports that no Service gets on those addresses, such as 6443/TCP');
   command.option('--cloud-provider <name>', 'external leaves LoadBalancer Services to a cloud-controller-manager', '');
   booleanFlag(command, 'allocate-node-cidrs', 'allocate a pod CIDR from --cluster-cidr to each node', false);
+
   durationFlag(command, 'cluster-signing-duration', 'maximum validity of signed certificates', '8760h');
   listFlag(command, 'reserved-serving-hosts', 'hosts that no kubelet is certified for: NAME, *.DOMAIN, IP, FIRST-LAST or CIDR');
+
   durationFlag(command, 'node-monitor-period', 'how often a node that is not Ready is checked', '5s');
   command.option(
     '--node-monitor-grace-period <duration>',
@@ -90,6 +95,7 @@ export function addFlags(command: Command, lease: string): void {
   durationFlag(command, 'node-startup-grace-period', 'the grace period of a node that has not posted its status yet', '1m0s');
   addNodeEvictionFlags(command);
   booleanFlag(command, 'disable-force-detach-on-timeout', 'detach a mounted volume only from an out-of-service node', false);
+
   const autoscaler = 'horizontal-pod-autoscaler';
   durationFlag(command, `${autoscaler}-sync-period`, 'how often autoscalers read their metrics', '15s');
   durationFlag(command, `${autoscaler}-downscale-stabilization`, 'default stabilization window for scaling down', '5m0s');
@@ -110,6 +116,7 @@ export function addFlags(command: Command, lease: string): void {
     'time after a pod starts in which readiness changes count as initial',
     '30s',
   );
+
   integerFlag(command, 'terminated-pod-gc-threshold', 'number of terminated pods to keep; 0 or less keeps all', 12_500);
 }
 
@@ -121,6 +128,7 @@ export function settingsOf(
   if (flags.allocateNodeCidrs && flags.clusterCidr.length === 0) {
     throw new ConfigError('--allocate-node-cidrs needs --cluster-cidr');
   }
+
   const nodeCidrMaskSize = flags.nodeCidrMaskSizeIpv4 || flags.nodeCidrMaskSize;
   const nodeCidrMaskSizeIpv6 = flags.nodeCidrMaskSizeIpv6 || 64;
   for (const cidr of flags.clusterCidr) {
@@ -131,10 +139,12 @@ export function settingsOf(
       throw new ConfigError(`--cluster-cidr: ${errorMessage(error)}`);
     }
   }
+
   const serviceCidrs = flags.allocateNodeCidrs ? (flags.serviceClusterIpRange ?? []) : [];
   const malformed = serviceCidrs.find((cidr) => parseCidr(cidr) === undefined);
   if (malformed !== undefined)
     throw new ConfigError(`--service-cluster-ip-range: "${malformed}" is not a CIDR such as 10.96.0.0/16`);
+
   return {
     clusterCidrs: flags.clusterCidr,
     serviceCidrs,

@@ -70,6 +70,7 @@ export async function runElectedDaemon(
   const client = new ApiClient({ ...options, moreHeaders });
   // Leader election has its own client, so that a Lease renewal never waits for a connection that other requests keep busy.
   const leases = new ApiClient({ ...options, userAgent: `${component}/leader-election` });
+
   registerBuildInfo(metrics);
   const onLeading = leaderGauge(metrics, component);
   const access = await openNonResourceAccess(flags, client);
@@ -82,6 +83,7 @@ export async function runElectedDaemon(
     zPages: zPages(component, context),
     log,
   });
+
   const election = {
     ...electionOf(flags),
     leases: leases.resource(resourceTypes.leases),
@@ -89,6 +91,7 @@ export async function runElectedDaemon(
     leaseName: component,
   };
   const recorder = new EventRecorder({ events: client.resource(resourceTypes.events), component, clock, random, log });
+
   const close = () => Promise.all([health.close(), client.close(), leases.close()]);
   try {
     await runElected(

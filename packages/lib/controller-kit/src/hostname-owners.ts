@@ -193,6 +193,7 @@ function decide<Claim extends HostClaim>(oldestFirst: readonly Claim[]): Decisio
     earlierUsers.has(namespace) || listeners.some((listener) => listener.namespace === namespace || listener.admits?.(namespace))
       ? undefined
       : listeners[0];
+
   for (const claim of oldestFirst) {
     if (reservedAgainst(claim.namespace) !== undefined) continue;
     claims.push(claim);
@@ -203,12 +204,14 @@ function decide<Claim extends HostClaim>(oldestFirst: readonly Claim[]): Decisio
     if (first.namespace !== claim.namespace || specificity(claim) < specificity(first)) continue;
     listeners = specificity(claim) > specificity(first) ? [claim] : [...listeners, claim];
   }
+
   const allowed = claims.filter(({ namespace }) => reservedAgainst(namespace) === undefined);
   const closest = allowed.reduce((most, other) => Math.max(most, specificity(other)), 0);
   // The wildcard of an Ingress is only a fallback, while that of a listener owns every name below it.
   const owner = allowed.find(
     (other) => specificity(other) === closest || (other.use === 'listener' && other.host !== ''),
   )?.namespace;
+
   const certificates = allowed.filter(({ use }) => use === 'certificate');
   const certificate =
     certificates.find(({ namespace }) => namespace === owner) ?? certificates.find(({ host }) => host !== '') ?? certificates[0];

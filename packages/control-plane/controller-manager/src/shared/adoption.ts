@@ -61,18 +61,21 @@ export async function applyClaims<T extends KubernetesObject>(
   if (claims.adopt.length > 0 && !(await ownerExists(owner, clients.owners, signal))) {
     throw new Error(`${ownerType.kind} ${owner.metadata.name} cannot adopt objects: it is being deleted or was recreated`);
   }
+
   const reference = controllerReference(owner, ownerType);
   const owned = [...claims.owned];
   const errors: unknown[] = [];
   const patch = (object: Persisted, lists: OwnerLists) => unlessNotFound(patchMeta(clients.objects, object, lists, signal));
   const recordError = (error: unknown): undefined => void errors.push(error);
   const otherOwners = ({ metadata }: Persisted) => metadata.ownerReferences?.filter(({ uid }) => uid !== reference.uid) ?? [];
+
   for (const object of claims.adopt) {
     const { finalizers = [] } = object.metadata;
     const added = finalizer === undefined || finalizers.includes(finalizer) ? {} : { finalizers: [...finalizers, finalizer] };
     const adopted = await patch(object, { ownerReferences: [...otherOwners(object), reference], ...added }).catch(recordError);
     if (adopted !== undefined) owned.push(adopted);
   }
+
   for (const object of claims.release) {
     const { finalizers = [] } = object.metadata;
     const removed =
@@ -84,6 +87,7 @@ export async function applyClaims<T extends KubernetesObject>(
       if (!hasReason(error, 'Invalid')) recordError(error);
     });
   }
+
   if (errors.length > 0) throw errors[0];
   return owned;
 }

@@ -33,6 +33,7 @@ export async function createOnce<T extends KubernetesObject>(
   const { clock, random } = resource.client;
   const startMs = clock.monotonicMs();
   let attemptMs = firstAttemptMs;
+
   for (let failures = 0; ; ) {
     signal.throwIfAborted();
     const isRetry = failures > 0;
@@ -47,6 +48,7 @@ export async function createOnce<T extends KubernetesObject>(
       // Keep trying if a retry gets 503 or 429, because the earlier create request may still have succeeded.
       if (!isOutcomeUnknown(error) && !(isRetry && hasReason(error, 'ServiceUnavailable', 'TooManyRequests'))) throw error;
       if (hasReason(error, 'Timeout') && clock.monotonicMs() - startMs > timeoutRetriesMs) throw error;
+
       if (error instanceof DeadlineError) attemptMs = Math.min(2 * attemptMs, longestAttemptMs);
       failures++;
       await sleep(clock, backoffMs(failures, retry, random), signal);

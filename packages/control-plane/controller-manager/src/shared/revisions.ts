@@ -193,12 +193,14 @@ async function create<O extends RevisionOwner>(
       data: dataOf(template),
       revision,
     };
+
     try {
       const created = await createOnce(revisions.resource, object, signal);
       if (created !== undefined) return { update: created, collisionCount };
     } catch (error) {
       if (!hasReason(error, 'AlreadyExists')) throw error;
     }
+
     const existing = await revisions.resource.get(object.metadata.name ?? '', { namespace, signal });
     if (equalJson(existing.data, object.data)) return { update: existing, collisionCount };
   }

@@ -102,6 +102,7 @@ export class FakeApi {
         method === 'GET' ? old : storage.update(definition, namespace, name, scaled(old, body), false),
       );
     }
+
     if (method === 'GET') return name === undefined ? this.#list(target) : storage.get(definition, namespace, name);
     if (method === 'POST') {
       this.admit(body as KubernetesObject); // The cast is safe, because test clients send well-formed objects.
@@ -113,9 +114,11 @@ export class FakeApi {
       for (const { metadata } of all) storage.delete(definition, metadata.namespace ?? '', metadata.name, body as object);
       return { kind: 'Status', apiVersion: 'v1', status: 'Success' };
     }
+
     if (name === undefined) throw statusErrors.notFoundPath();
     // The cast is safe, because a DELETE body is a DeleteOptions object.
     if (method === 'DELETE') return storage.delete(definition, namespace, name, body as object);
+
     const old = storage.get(definition, namespace, name);
     if (subresource === 'finalize') return storage.delete(definition, namespace, name, {});
     // The cast is safe, because applyPatch rejects an unknown patch type.

@@ -37,6 +37,7 @@ export class FakeWire implements Wire {
       toClient(() => listener.end());
     };
     const write = (text: string) => toClient(() => listener.data(text));
+
     const arrive = () => {
       const isWatch = new URL(url, 'http://fake').searchParams.get('watch') === 'true';
       const fault = this.#api.receive(`${isWatch ? 'WATCH' : method} ${url}`);
@@ -46,6 +47,7 @@ export class FakeWire implements Wire {
         fault,
       );
       if (!('watch' in answer) && answer.code === 200 && fault === 'lose') return reset();
+
       toClient(() => listener.head('watch' in answer ? 200 : answer.code, {}));
       if ('watch' in answer) stopWatch = answer.watch((line) => write(`${line}\n`), end);
       else if (answer.code === 200 && fault === 'cut') reset();
@@ -54,6 +56,7 @@ export class FakeWire implements Wire {
         end();
       }
     };
+
     this.#open.add(reset);
     this.#time.deliver(latencyMs, () => this.#open.has(reset) && arrive());
     return () => {

@@ -82,6 +82,7 @@ export class Issuer {
     const refund = await this.#budget.spend(request, settings, isScheduled(cause));
     const secret = joinKey(request.namespace, request.secretName);
     log.info({ secret, hosts, reason: cause.reason, explanation: cause.explanation }, 'ordering a certificate');
+
     const previous = issuedCertificate(existing, settings.server);
     const replaces = hosts.some((host) => previous?.checkHost(host)) ? previous?.toString() : undefined;
     const signal = this.#signal;
@@ -92,6 +93,7 @@ export class Issuer {
       await withdraw();
       await configMaps.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name }, data }, { signal });
     };
+
     try {
       return await this.#order({ settings, accountKey, hosts, replaces, publish, clock, signal });
     } catch (error) {

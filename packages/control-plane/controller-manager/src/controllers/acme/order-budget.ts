@@ -42,6 +42,7 @@ export class OrderBudget {
     const { namespace } = request;
     const key = { atMs: client.clock.wallMs(), namespace, server: shortHash(settings.server), hosts: shortHash(request.hosts) };
     const ledger = new Ledger(client, () => this.#existing(settings), signal);
+
     await ledger.update((placed) => {
       // Only the ledger proves a renewal, because the namespace can write its Secrets.
       const order = { ...key, domains: isRenewal(placed, key) ? [] : [...new Set(request.hosts.map(domainOf))] };
@@ -52,6 +53,7 @@ export class OrderBudget {
         isShared: (domain) => hostsOutside(namespace).some((host) => host.endsWith(domain) && domainOf(host) === domain),
         isDue,
       });
+
       if (refusal !== undefined && !trustsNamespaces()) throw refusal;
       if (hourly !== undefined) throw hourly;
       const { legacyReason, legacyAnnotation } = gatewaySharing;
@@ -63,6 +65,7 @@ export class OrderBudget {
         );
       return [...placed, order];
     });
+
     const isThis = ({ atMs, hosts }: PlacedOrder) => atMs === key.atMs && hosts === key.hosts;
     return () => ledger.update((placed) => placed.map((other) => (isThis(other) ? { ...other, failed: true } : other)));
   }

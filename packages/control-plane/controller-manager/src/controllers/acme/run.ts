@@ -42,6 +42,7 @@ export async function runAcme(
   const changed = new Wakeup();
   const caches = watchObjects(context, changed.wake);
   configs.addHandler({ added: changed.wake, updated: changed.wake, deleted: changed.wake });
+
   const { secrets, records, claimTimes } = caches;
   const recorder = context.recorder('acme-controller');
   const trustsNamespaces = () => caches.keepsLegacy(gatewaySharing.legacyAnnotation);
@@ -54,6 +55,7 @@ export async function runAcme(
   const issuer = new Issuer({ client, order, budget, windows, signal });
   const untyped = new UntypedCertificates(client);
   const deps = { secrets, untyped, records, issuer, windows, recorder, clock, log, signal };
+
   let times: ClaimTimes | undefined;
   const requests = () => {
     if (!caches.hasSynced()) return undefined;
@@ -61,6 +63,7 @@ export async function runAcme(
     const [stored] = claimTimes.list();
     const current = updateClaimTimes(times ?? (stored && (stored.data ?? {})), uses, clock.wallMs());
     times = current;
+
     const ages = caches.gatewayClaims.list()[0]?.data;
     const isLegacy = trustsNamespaces() || caches.keepsLegacy('legacy.flotilla.local/unowned-hostnames');
     const owners = new HostnameOwners(isLegacy ? undefined : parseHostnameRecords(caches.hostnames.list()[0]?.data));
@@ -70,6 +73,7 @@ export async function runAcme(
     );
     return configs.size === 0 ? [] : certificateRequests(uses, owners);
   };
+
   let checked: ConfigMap | undefined;
   while (!signal.aborted) {
     await sleepUnlessAborted(clock, settleMs, signal);
@@ -78,6 +82,7 @@ export async function runAcme(
     if (config !== undefined && config !== checked && settings instanceof AcmeError)
       deps.recorder.warning(config, settings.reason, settings.message);
     checked = config;
+
     let nextMs = 0;
     try {
       nextMs = await reconcileCertificates({ ...deps, settings, requests });
@@ -107,10 +112,12 @@ function watchObjects({ informers, served }: ControllerContext, onChange: () => 
   };
   const configMap = (name: string) =>
     watch(resourceTypes.configMaps, { namespace: acmeNames.namespace, fieldSelector: `metadata.name=${name}` });
+
   const ingresses = watch(resourceTypes.ingresses);
   const classes = watch(resourceTypes.ingressClasses);
   const namespaces = watch(resourceTypes.namespaces);
   const definitions = watch(resourceTypes.customResourceDefinitions);
+
   const custom = new Map<string, Informer<GatewayApiObject>>();
   served.follow((resource, gone) => {
     if (resource.group !== gatewayApiGroup || !gatewayApiKinds.includes(resource.kind)) return;
@@ -123,6 +130,7 @@ function watchObjects({ informers, served }: ControllerContext, onChange: () => 
       informers.release(informer);
     });
   });
+
   // Discovery may lag behind the CRDs, and a hostname must not look free because its Gateway is not known yet.
   const installedKinds = () =>
     definitions
@@ -130,6 +138,7 @@ function watchObjects({ informers, served }: ControllerContext, onChange: () => 
       .filter(({ spec }) => spec.group === gatewayApiGroup && spec.versions.some((version) => version.served))
       .map(({ spec }) => spec.names.kind)
       .filter((kind) => gatewayApiKinds.includes(kind));
+
   return {
     secrets: watch(resourceTypes.secrets, { fieldSelector: 'type=kubernetes.io/tls' }),
     records: watch(resourceTypes.configMaps, { labelSelector: acmeNames.orderLabel }),

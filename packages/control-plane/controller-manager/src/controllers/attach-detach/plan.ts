@@ -73,6 +73,7 @@ export function planNode(state: NodeState): NodePlan {
   const { nodeName, node, deletedNode, wanted, attachments, isElsewhere } = state;
   const lastNode = node ?? deletedNode;
   const inUse = byAttachmentName(lastNode?.status?.volumesInUse ?? [], nodeName);
+
   const detach: Detachment[] = [];
   const attached: string[] = [];
   const waitsMs: number[] = [];
@@ -94,6 +95,7 @@ export function planNode(state: NodeState): NodePlan {
     const uniqueName = volume === undefined ? inUse.get(name) : attachedVolumeName(volume);
     if (isAttached && uniqueName !== undefined) attached.push(uniqueName);
   }
+
   const existing = new Set(attachments.map(({ metadata }) => metadata.name));
   const missing = isManagedNode(node) ? [...wanted].flatMap(([name, volume]) => (existing.has(name) ? [] : [volume])) : [];
   const blocked = missing.filter((volume) => !volume.isShared && isElsewhere(volume));

@@ -130,10 +130,12 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
   const request = deps.requests.get(key);
   if (request === undefined || isIssued(request) || hasCondition(request, 'Approved') || hasCondition(request, 'Denied'))
     return done;
+
   const { SigningRequest } = await import('@flotilla/pki'); // imported lazily: large and rarely needed
   const asked = await SigningRequest.parse(pemOf(request));
   const { signerName, usages = [] } = request.spec;
   if (signerRules[signerName]?.(asked, usages) !== undefined) return done;
+
   const fitting = recognizers.filter(({ signer, recognizes }) => signer === signerName && recognizes(request, asked));
   for (const { subresource, message, objection } of fitting) {
     if (!(await mayCreate(client, request, subresource, signal))) continue;
@@ -142,6 +144,7 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
       throw new Error(
         `csr "${key}" was not auto-approved: ${problem.message}; review it, then run "kubectl certificate approve" or "deny"`,
       );
+
     const condition =
       problem?.denial === undefined
         ? ({ type: 'Approved', reason: 'AutoApproved', message } as const)
@@ -152,6 +155,7 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
     );
     return done;
   }
+
   // Leave a serving CSR pending, for an administrator or another approver to decide.
   if (signerName === kubeletServing) return done;
   const tried = fitting.map(({ subresource }) => subresource).join(' ');

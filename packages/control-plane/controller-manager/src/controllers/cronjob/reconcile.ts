@@ -121,6 +121,7 @@ async function start(
     const text = `CRON_TZ or TZ used in schedule ${JSON.stringify(cronJob.spec.schedule)} is not officially supported`;
     recorder.warning(cronJob, 'UnsupportedSchedule', `${text}; use spec.timeZone instead`);
   }
+
   const due = findDueRun(cronJob, timetable, clock.wallMs(), deps.steadySinceMs());
   if ('reason' in due) {
     recorder.warning(cronJob, due.reason, due.message);
@@ -132,12 +133,14 @@ async function start(
     const text = 'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
     recorder.warning(cronJob, 'TooManyMissedTimes', text);
   }
+
   const { concurrencyPolicy } = cronJob.spec;
   if (concurrencyPolicy === 'Forbid' && status.active.length > 0) {
     const text = 'Not starting job because prior execution is running and concurrency policy is Forbid';
     recorder.normal(cronJob, 'JobAlreadyActive', text);
     return { status, nextMs };
   }
+
   let { active } = status;
   try {
     if (concurrencyPolicy === 'Replace') {

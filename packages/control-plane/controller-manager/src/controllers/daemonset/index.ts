@@ -25,6 +25,7 @@ export const daemonSetController: Controller = {
     const revisions = informers.informer(resourceTypes.controllerRevisions);
     revisions.addIndex(orphanIndex, byOrphanNamespace);
     const nodes = informers.informer(resourceTypes.nodes);
+
     const controller = newController(name, { workers });
     const deps = {
       queue: controller.queue,
@@ -36,6 +37,7 @@ export const daemonSetController: Controller = {
       backoff: new FailureBackoff(clock),
       history: { type: resourceTypes.daemonSets, hashLabel, owners: client.resource(resourceTypes.daemonSets), revisions },
     };
+
     // A node's deletion or NoSchedule taint changes the statuses immediately; in Kubernetes, at their next sync.
     return controller
       .for(pods.owners)

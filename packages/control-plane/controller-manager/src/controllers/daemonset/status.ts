@@ -22,11 +22,13 @@ export function observeDaemons(
   const ready = pods.filter(podIsReady);
   const waits = ready.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0);
   const numberAvailable = waits.filter((wait) => wait === 0).length;
+
   // Include surge pods and misscheduled pods in the time until the next pod is available, because a rolling
   // update waits for them.
   const pending = nodes
     .flatMap((node) => node.pods.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0))
     .filter((wait) => wait > 0);
+
   const status = {
     currentNumberScheduled: pods.length,
     desiredNumberScheduled: desired.length,

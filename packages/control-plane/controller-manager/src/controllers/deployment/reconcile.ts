@@ -47,6 +47,7 @@ export async function reconcile(key: string, deps: DeploymentDeps, signal: Abort
     deps.recorder.warning(deployment, 'SelectingAll', 'This deployment is selecting all pods. A non-empty selector is required.');
     return done;
   }
+
   const family = classifyReplicaSets(deployment, await claimReplicaSets(deployment, deps, signal));
   const rollback = planRollback(deployment, family);
   if (rollback !== undefined) {
@@ -54,6 +55,7 @@ export async function reconcile(key: string, deps: DeploymentDeps, signal: Abort
     deps.recorder[rollback.type](deployment, rollback.reason, rollback.message);
     return done;
   }
+
   const oldPods = family.old.flatMap((replicaSet) => dependentsOf<Pod>(replicaSet, deps.pods));
   const step = planStep(deployment, family, oldPods);
   let outcome: ReplicaSetCreation = {};
@@ -69,6 +71,7 @@ export async function reconcile(key: string, deps: DeploymentDeps, signal: Abort
       outcome = { createError };
     }
   }
+
   const result = await syncStatus(deployment, family, outcome, deps, signal);
   if (failure !== undefined) throw failure.error;
   return result;

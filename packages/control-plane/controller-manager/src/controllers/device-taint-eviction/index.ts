@@ -35,6 +35,7 @@ export const deviceTaintEvictionController: Controller = {
       'device_taint_eviction_controller_pod_deletions_total',
       'Pods deleted because of a device taint.',
     );
+
     const evict = async (pod: Persisted<Pod>, signal: AbortSignal) => {
       const { name: podName, namespace, uid } = pod.metadata;
       const message = 'Device Taint manager: deleting due to NoExecute taint';
@@ -44,12 +45,14 @@ export const deviceTaintEvictionController: Controller = {
       await pods.resource.delete(podName, { namespace, preconditions: { uid }, signal });
       deletions.inc();
     };
+
     return withOptionalApi(() => {
       const claims = informers.informer(resourceTypes.resourceClaims);
       const slices = informers.informer(resourceTypes.resourceSlices);
       claims.addIndex(poolIndex, (claim) => [...new Set(resultsOf(claim).map(poolOfResult))]);
       slices.addIndex(poolIndex, (slice) => [poolOfSlice(slice)]);
       const claimsOfPod = (pod: Pod) => resourceClaimNamesOf(pod).map((claim) => joinKey(pod.metadata.namespace, claim));
+
       const run = newController(name, { workers: 4 })
         .for(claims)
         .watches(slices, (slice) => claims.byIndex(poolIndex, poolOfSlice(slice)).map(keyOf))

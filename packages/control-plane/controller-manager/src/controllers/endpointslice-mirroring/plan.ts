@@ -44,9 +44,11 @@ export function planMirror(
   const wanted = (endpoints.subsets ?? []).flatMap((subset) =>
     (['IPv4', 'IPv6'] as const).flatMap((addressType) => sliceOf(endpoints, subset, addressType)),
   );
+
   // The slices of earlier Endpoints of this name are not reused: the garbage collector deletes them.
   const reusable = existing.filter((slice) => (controllerOf(slice)?.uid ?? uid) === uid);
   const matches = matchSlices(wanted, reusable);
+
   const names = new Set(existing.map(({ metadata }) => metadata.name));
   const unused = new Set(existing);
   const create: EndpointSlice[] = [];
@@ -59,6 +61,7 @@ export function planMirror(
       create.push({ ...slice, metadata: { ...slice.metadata, name } });
       continue;
     }
+
     unused.delete(before);
     const { labels = {}, annotations = {}, ownerReferences = [] } = slice.metadata;
     // Terminating Endpoints may be orphaning their slices.
@@ -67,6 +70,7 @@ export function planMirror(
     const metadata = { ...before.metadata, labels, annotations, ...(adopts && { ownerReferences }) };
     update.push({ ...before, ...slice, metadata });
   }
+
   return { create: deletionTimestamp === undefined ? create : [], update, delete: [...unused] };
 }
 

@@ -37,10 +37,12 @@ export class ZoneHints {
       what: string,
       addressType = types[0] ?? 'IPv4',
     ) => this.#recorder[type](service, `TopologyAwareHints${state}`, `${what}, addressType: ${addressType}`);
+
     if (!wantsHints(service)) {
       if (had) recordEvent('warning', 'Disabled', 'Topology Aware Hints has been disabled');
       return groups;
     }
+
     const zones = new Map<Endpoint, string>();
     for (const addressType of types.length === 0 ? (['IPv4'] as const) : types) {
       const endpoints = groups.filter((group) => group.addressType === addressType).flatMap((group) => group.endpoints);
@@ -53,6 +55,7 @@ export class ZoneHints {
       if (!had && !this.#hinted.has(key)) recordEvent('normal', 'Enabled', 'Topology Aware Hints has been enabled', addressType);
       this.#hinted.add(key);
     }
+
     const hinted = ({ hints: _near, ...endpoint }: Endpoint, zone: string | undefined): Endpoint =>
       zone === undefined ? endpoint : { ...endpoint, hints: { forZones: [{ name: zone }] } };
     return groups.map((group) => ({ ...group, endpoints: group.endpoints.map((one) => hinted(one, zones.get(one))) }));

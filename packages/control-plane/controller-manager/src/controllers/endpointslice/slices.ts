@@ -39,6 +39,7 @@ export function planSlices(
     const some = groups.filter((group) => group.addressType === addressType);
     return some.length > 0 ? some : [{ addressType, ports: [], endpoints: [] }];
   });
+
   const plan = {
     create: [] as EndpointSlice[],
     update: [] as Persisted<EndpointSlice>[],
@@ -53,6 +54,7 @@ export function planSlices(
     const annotations = withTriggerTime(slice.metadata.annotations, triggerTime);
     plan.update.push({ ...slice, metadata: { ...slice.metadata, labels, annotations }, ports, endpoints });
   };
+
   const unplaced: EndpointGroup[] = [];
   for (const group of wanted) {
     const reusable = [...unused].filter((slice) => fits(slice, group));
@@ -68,6 +70,7 @@ export function planSlices(
       if (!isCurrent) update(slice, { ports: group.ports, endpoints });
     }
   }
+
   const names = new Set(existing.map(({ metadata }) => metadata.name));
   for (const group of unplaced) {
     // Reuse a slice that would be deleted instead of creating one. Proxies see a single atomic update, and it needs no quota.
@@ -82,6 +85,7 @@ export function planSlices(
       plan.create.push(newSlice(service, name, group, triggerTime));
     }
   }
+
   plan.delete.push(...unused, ...live.filter((slice) => !isOwned(slice)));
   return plan;
 }

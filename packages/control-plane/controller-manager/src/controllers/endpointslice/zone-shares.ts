@@ -48,6 +48,7 @@ export function allocateZones(endpoints: readonly Endpoint[], shares: ZoneShares
     return { refusal: 'Insufficient Node information: allocatable CPU or zone not specified on one or more nodes' };
   }
   if (shares.size > ready.length) return { refusal: `Insufficient number of endpoints ${counts}` };
+
   const desired = new Map<string, number>();
   let least = 0;
   for (const [zone, share] of shares) {
@@ -60,6 +61,7 @@ export function allocateZones(endpoints: readonly Endpoint[], shares: ZoneShares
     return { refusal: `${why} ${counts}` };
   }
   if (ready.some(({ zone = '' }) => zone === '')) return { refusal: 'One or more endpoints do not have a zone specified' };
+
   const zones = new Map(ready.map((endpoint) => [endpoint, endpoint.zone ?? '']));
   const { giving, receiving } = planZoneMoves(desired, [...zones.values()]);
   for (const [endpoint, zone] of zones) {

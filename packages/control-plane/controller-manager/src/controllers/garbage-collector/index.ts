@@ -21,12 +21,14 @@ export const garbageCollector: Controller = {
     const resources = new GarbageResources(clock);
     const deleted = new OwnerSet((uid) => resources.dependentsOf(uid).length > 0);
     const cleanups = new CrdCleanups(informers.informer(resourceTypes.customResourceDefinitions));
+
     const keyOf = ({ resource, object }: ObjectWithResource) => resources.keyOf(idOf(resource, object));
     const dependentsOf = ({ metadata }: Persisted) => resources.dependentsOf(metadata.uid).map(keyOf);
     // Look up owners by UID alone: a reference with the wrong kind, name or namespace blocks a
     // foreground deletion too.
     const waitingOwnersOf = ({ metadata }: Persisted) =>
       (metadata.ownerReferences ?? []).flatMap(({ uid }) => resources.deletingInForeground(uid).map(keyOf));
+
     const collect = (resource: ServedResource, gone: AbortSignal, stopped: AbortSignal) => {
       if (!isCollectable(resource)) {
         if (!resource.verbs.includes('get')) return;
@@ -34,8 +36,10 @@ export const garbageCollector: Controller = {
         gone.addEventListener('abort', () => resources.remove(resource), { once: true });
         return;
       }
+
       const informer = informers.metadataInformer(resource);
       for (const key of resources.add(resource, informer)) queue.add(key);
+
       const itself = (object: Persisted) => {
         const owned = (object.metadata.ownerReferences?.length ?? 0) > 0;
         return owned || isDeletingInForeground(object) || isOrphaning(object) ? [keyOf({ resource, object })] : [];
@@ -53,6 +57,7 @@ export const garbageCollector: Controller = {
             : [...itself(object), ...waitingOwnersOf(before)],
         delete: onDelete,
       });
+
       const remove = () => {
         const cached = stopped.aborted ? [] : informer.list();
         // Arrange to requeue the dependents and waiting owners of these objects if the kind is served again,
@@ -67,6 +72,7 @@ export const garbageCollector: Controller = {
       };
       gone.addEventListener('abort', remove, { once: true });
     };
+
     const deps = {
       client,
       resources,

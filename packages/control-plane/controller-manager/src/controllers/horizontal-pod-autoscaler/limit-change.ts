@@ -90,6 +90,7 @@ function withinLimits(
     behavior === undefined
       ? 0
       : Math.min(current, rateLimit(behavior.scaleDown ?? defaultScaleDown, -1, current, changes, nowMs));
+
   if (wanted > Math.min(maxReplicas, upRate) && (wanted > current || behavior === undefined)) {
     return maxReplicas > upRate
       ? { replicas: upRate, reason: 'ScaleUpLimit', message: tooFast('increasing') }
@@ -99,6 +100,7 @@ function withinLimits(
           message: 'the desired replica count is more than the maximum replica count',
         };
   }
+
   if (wanted < Math.max(minReplicas, downRate)) {
     return minReplicas < downRate
       ? { replicas: downRate, reason: 'ScaleDownLimit', message: tooFast('decreasing') }
@@ -108,6 +110,7 @@ function withinLimits(
           message: 'the desired replica count is less than the minimum replica count',
         };
   }
+
   return { replicas: wanted, reason: 'DesiredWithinRange', message: 'the desired count is within the acceptable range' };
 }
 

@@ -77,11 +77,13 @@ export async function propose(spec: V2MetricSpec, scaled: ScaleTarget, signal: A
       throw new MetricError(reason, message, `failed to get ${what} metric value: ${within}${message}`, error);
     }
   };
+
   if (resource !== undefined) {
     const { name, target } = resource;
     const find = () => ofResource(name, undefined, target, scaled, signal);
     return attempt('FailedGetResourceMetric', `${name} resource`, find, { resource: { name, current: {} } });
   }
+
   if (containerResource !== undefined) {
     const { name, container, target } = containerResource;
     const find = () => ofResource(name, container, target, scaled, signal);
@@ -89,12 +91,14 @@ export async function propose(spec: V2MetricSpec, scaled: ScaleTarget, signal: A
       containerResource: { name, container, current: {} },
     });
   }
+
   if (pods !== undefined) {
     const { metric, target } = pods;
     return attempt('FailedGetPodsMetric', 'pods', () => ofPods(metric, target, scaled, signal), {
       pods: { metric, current: {} },
     });
   }
+
   if (object !== undefined) {
     const { metric, describedObject, target } = object;
     const find = async () => {
@@ -113,6 +117,7 @@ export async function propose(spec: V2MetricSpec, scaled: ScaleTarget, signal: A
     const within = target.type === 'AverageValue' ? `failed to get ${metric.name} object metric: ` : '';
     return attempt('FailedGetObjectMetric', 'object', find, { object: { metric, describedObject, current: {} } }, within);
   }
+
   if (external !== undefined) {
     const { metric, target } = external;
     const selector = metric.selector === undefined ? 'nil' : labelSelectorGoText(metric.selector);
@@ -129,6 +134,7 @@ export async function propose(spec: V2MetricSpec, scaled: ScaleTarget, signal: A
         : `failed to get ${metric.name} external metric: `;
     return attempt('FailedGetExternalMetric', `${metric.name} external`, find, { external: { metric, current: {} } }, within);
   }
+
   const message = `unknown metric source type "${type}"`;
   throw new MetricError('InvalidMetricSourceType', message, message);
 }
@@ -154,6 +160,7 @@ async function findOfResource(
   const samples = await metrics.ofResource(resource, container, namespace, selector, signal).catch((error: unknown) => {
     throw new Error(`unable to get metrics for resource ${resource}: ${errorMessage(error)}`, { cause: error });
   });
+
   const name = `${resource} ${container === undefined ? '' : 'container '}resource`;
   if (target.averageValue !== undefined) return ofAverage(samples, name, target.averageValue, resource, scaled);
   const { averageUtilization } = target;
@@ -162,6 +169,7 @@ async function findOfResource(
       'invalid resource metric source: neither an average utilization target nor an average value (usage) target was set',
     );
   }
+
   const { readings, measured } = requireReadings(samples, resource, scaled);
   const requests = requestsOf(pods, resource, container);
   const utilizationOf = (values: PodValues) => {
@@ -175,6 +183,7 @@ async function findOfResource(
     ratioOf: (values: PodValues) => utilizationOf(values) / averageUtilization,
     busyUsage: (pod: string) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, averageUtilization)) / 100),
   };
+
   return {
     replicas: replicasFor(specReplicas, load, scaled.tolerance),
     name: `${name} utilization (percentage of request)`,

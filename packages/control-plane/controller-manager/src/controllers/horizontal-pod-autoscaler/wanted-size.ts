@@ -50,6 +50,7 @@ async function askMetrics(sync: Sync, scale: Scale, memory: Memory): Promise<rea
     sync.warn('FailedComputeMetricsReplicas', event.message);
     return [];
   }
+
   const { spec } = sync.autoscaler;
   const { metrics, served, settings, clock } = sync.deps;
   const target: ScaleTarget = {
@@ -64,6 +65,7 @@ async function askMetrics(sync: Sync, scale: Scale, memory: Memory): Promise<rea
     tolerance: toleranceOf(spec.behavior, settings.tolerance),
     nowMs: clock.wallMs(),
   };
+
   const answers: Answer[] = [];
   for (const metric of spec.metrics ?? []) {
     try {
@@ -74,6 +76,7 @@ async function askMetrics(sync: Sync, scale: Scale, memory: Memory): Promise<rea
       answers.push(error);
     }
   }
+
   sync.report({ currentMetrics: answers.map((answer) => (answer instanceof MetricError ? { type: '' } : answer.status)) });
   return answers;
 }

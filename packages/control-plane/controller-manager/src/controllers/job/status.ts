@@ -33,6 +33,7 @@ export function countPods(
     job.status ?? {},
     new Set(tracked.map(({ metadata }) => metadata.uid)),
   );
+
   const succeeded = [...(before.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(before.uncountedTerminatedPods?.failed ?? [])];
   const release: Persisted<Pod>[] = [];
@@ -46,6 +47,7 @@ export function countPods(
       full = true;
       continue;
     }
+
     release.push(pod);
     if (pod.status?.phase === 'Succeeded' && !failed.includes(uid)) {
       if (!isIndexed(job) && !succeeded.includes(uid)) succeeded.push(uid);
@@ -54,6 +56,7 @@ export function countPods(
       if (valid && matchFailurePolicy(job.spec.podFailurePolicy, pod).counts) failed.push(uid);
     }
   }
+
   const removedPods = new Set(removed);
   const staying = active.filter((pod) => !removedPods.has(pod));
   const status = {

@@ -19,6 +19,7 @@ export const localVolumeProvisioner: Controller = {
     const volumes = informers.informer(resourceTypes.persistentVolumes);
     const classes = informers.informer(resourceTypes.storageClasses);
     const namespaces = informers.informer(resourceTypes.namespaces);
+
     const deps: ProvisionerDeps = {
       claims,
       volumes,
@@ -29,6 +30,7 @@ export const localVolumeProvisioner: Controller = {
       askKubelet: (node, method, volume, signal) =>
         client.request<{ readonly path: string }>({ method, path: `/api/v1/nodes/${node}/proxy/localVolumes/${volume}`, signal }),
     };
+
     return combineRunnables(
       newController(`${name}-claims`, { workers: 4 })
         .for(claims, matching(needsProvisioning))

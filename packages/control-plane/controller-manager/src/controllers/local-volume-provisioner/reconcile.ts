@@ -53,12 +53,14 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   if (claim === undefined || storageClass === undefined || !needsProvisioning(claim)) return done;
   // The claim's annotation is outdated if the class was recreated with another provisioner.
   if (storageClass.provisioner !== localProvisioner) return done;
+
   const failed = (why: string) =>
     recorder.warning(
       claim,
       'ProvisioningFailed',
       `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${why}`,
     );
+
   const nodeName = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
   if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return done;
   const unsupported = unsupportedSettings(claim, storageClass);
@@ -70,15 +72,18 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
     failed(refusal ?? '');
     return { requeueAfterMs: refusalResyncMs };
   }
+
   const node = nodes.get(nodeName);
   if (node === undefined) {
     failed(`the selected node "${nodeName}" no longer exists`);
     await reschedule(claim, deps, signal);
     return done;
   }
+
   const name = volumeName(claim);
   if (volumes.get(name) !== undefined) return done;
   for (const problem of unsupported) recorder.warning(claim, 'ProvisioningSettingIgnored', `a setting is ignored: ${problem}`);
+
   let path: string | undefined;
   try {
     path = (await askKubelet(nodeName, 'PUT', name, signal)).path;

@@ -29,17 +29,20 @@ export const nodeIpamController: Controller = {
   start({ client, informers, clock, settings, recorder, newController }) {
     const clusterCidrs = settings.clusterCidrs.filter((cidr, _, all) => cidr === ofFamily(all, familyOf(cidr)));
     if (!settings.allocateNodeCidrs || clusterCidrs.length === 0) return () => Promise.resolve();
+
     const nodes = informers.informer(resourceTypes.nodes);
     const given = new Map<string, readonly string[]>();
     const hasCidr = (node: Persisted<Node>) => unserved(node, clusterCidrs).length === 0;
     const release = (node: Persisted<Node>) => given.delete(node.metadata.name);
     nodes.addHandler({ updated: (_before, node) => hasCidr(node) && release(node), deleted: release });
+
     const released = new Map<string, string>();
     nodes.addHandler({
       deleted(node) {
         for (const podCidr of podCidrsOf(node)) released.set(podCidr, node.metadata.name);
       },
     });
+
     const deps = {
       nodes,
       nodeClient: client.resource(resourceTypes.nodes),
@@ -51,6 +54,7 @@ export const nodeIpamController: Controller = {
       released,
       serviceCidrs: settings.serviceCidrs ?? [],
     };
+
     // Workers cannot allocate the same CIDR, because each reserves its choice before its first await.
     return newController('node-ipam-controller', { workers: 30 })
       .for(
@@ -73,6 +77,7 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
   if (missing.length === 0) return done;
   const ageMs = deps.clock.wallMs() - Date.parse(node.metadata.creationTimestamp);
   if (addressesOf(node).length === 0 && ageMs < addressWaitMs) return { requeueAfterMs: addressWaitMs - ageMs };
+
   const others = deps.nodes.list().filter((one) => one !== node);
   const reserved = [...deps.given].filter(([owner]) => owner !== name).flatMap(([, cidrs]) => cidrs);
   const allocate = (cluster: string) =>
@@ -87,12 +92,14 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
       // rejoins.
       released: [...deps.released].filter(([, owner]) => owner !== name).map(([cidr]) => cidr),
     });
+
   const added = missing.flatMap((cluster) => allocate(cluster) ?? []);
   if (added.length < missing.length) {
     deps.recorder.warning(node, 'CIDRNotAvailable', `Node ${name} status is now: CIDRNotAvailable`);
     throw new Error(`no pod CIDR left for node ${name}; enlarge --cluster-cidr, or raise --node-cidr-mask-size`);
   }
   deps.given.set(name, added);
+
   const podCIDRs = [...podCidrsOf(node), ...added];
   const { uid, resourceVersion } = node.metadata;
   const patch = { metadata: { uid, resourceVersion }, spec: { podCIDR: podCIDRs[0], podCIDRs } };

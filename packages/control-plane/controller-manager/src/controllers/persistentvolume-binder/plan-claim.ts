@@ -71,10 +71,12 @@ function findOne(claim: Persisted<PersistentVolumeClaim>, { volumes, classes, po
   const storageClass = classes.find(({ metadata }) => metadata.name === className);
   const chosen = claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== undefined;
   const delayed = storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
+
   // With WaitForFirstConsumer, bind only pre-bound volumes: any other may be unreachable from the
   // selected node.
   const volume = findVolume(claim, volumes, delayed);
   if (volume !== undefined) return { do: 'bind', volume };
+
   if (delayed && !chosen) {
     const waiting = pods.filter(({ spec }) => !spec.nodeName).map(({ metadata }) => metadata.name);
     if (waiting.length === 0) {
@@ -83,12 +85,14 @@ function findOne(claim: Persisted<PersistentVolumeClaim>, { volumes, classes, po
     const noun = waiting.length === 1 ? 'pod' : 'pods';
     return wait('WaitForPodScheduled', `waiting for ${noun} ${waiting.join(',')} to be scheduled`, 'Normal');
   }
+
   if (className === '') {
     const hasClass = claim.spec.storageClassName !== undefined || claim.metadata.annotations?.[classAnnotation] !== undefined;
     const storageClassName = hasClass ? undefined : defaultOf(classes);
     if (storageClassName !== undefined) return { do: 'classify', storageClassName };
     return wait('FailedBinding', 'no persistent volumes available for this claim and no storage class is set', 'Normal');
   }
+
   if (storageClass === undefined) {
     return wait('ProvisioningFailed', `storageclass.storage.k8s.io ${JSON.stringify(className)} not found`, 'Warning');
   }

@@ -229,21 +229,25 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
   const { claims, volumes, recorder } = deps;
   const volume = volumes.get(key);
   if (volume === undefined) return done;
+
   if (hasObsoleteFinalizer(volume)) {
     const finalizers = volume.metadata.finalizers?.filter((one) => one !== inTreeFinalizer) ?? [];
     await volumes.resource.update({ ...volume, metadata: { ...volume.metadata, finalizers } }, { signal });
     return done; // the update requeues the volume
   }
+
   // Without a name the claim cannot be looked up. It may exist, so the volume must not be released.
   if (volume.spec?.claimRef?.uid && !volume.spec.claimRef.name) return done;
   const claim = await claimOf(volume, deps, signal);
   const isUncached = claim !== undefined && claims.get(keyOf(claim))?.metadata.uid !== claim.metadata.uid;
   const result = isUncached ? { requeueAfterMs: uncachedClaimMs } : done;
+
   const plan = planVolume(volume, claim, deps.mayRecycle(volume));
   if (plan === undefined) {
     if (claim !== undefined) reportModeMismatch(volume, claim, recorder);
     return result;
   }
+
   const free = plan.unbind === undefined ? volume : await volumes.resource.update(unbindVolume(volume, plan.unbind), { signal });
   await writePhase(volumes, free, plan, signal);
   const { phase, message } = plan;

@@ -101,6 +101,7 @@ export async function createClaims(
   const pod = podNameOf(set, ordinal);
   const reportBlockedPod = (why: string) =>
     recorder.warning(set, 'FailedCreate', `Create Pod ${pod} in StatefulSet ${set.metadata.name} failed error: ${why}`);
+
   await tryEach(claimsAt(set, ordinal), signal, async ({ claim }) => {
     const { name = '' } = claim.metadata;
     const existing = claims.get(joinKey(set.metadata.namespace, name));
@@ -110,10 +111,12 @@ export async function createClaims(
       throw new Error(why);
     }
     if (existing !== undefined) return;
+
     const what = `Create Claim ${name} `;
     const goesWithSet = set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === 'Delete';
     const ownerReferences = [...(claim.metadata.ownerReferences ?? []), controllerReference(set, resourceTypes.statefulSets)];
     const owners = goesWithSet && controllerOf(claim) === undefined ? { ownerReferences } : {};
+
     try {
       const created = await claimClient.create({ ...claim, metadata: { ...claim.metadata, ...owners } }, { signal });
       recordWrite(written, keyOf(set), created.metadata.resourceVersion);

@@ -110,6 +110,7 @@ async function applyPlan(
   const errors: unknown[] = [];
   const attempt = (work: Promise<unknown>) => work.catch((error: unknown) => void errors.push(error));
   const isReplica = (pod: Pod) => isOrdinalInRange(set, ordinalOf(set, pod) ?? -1);
+
   const restored = new Set<Pod>();
   const unchecked = [...pods];
   await slowStart(pods.length, async () => {
@@ -119,6 +120,7 @@ async function applyPlan(
     }
     await attempt(restore(set, pod, claims, podClient, signal).then(() => void restored.add(pod)));
   });
+
   const errorsBefore = errors.length;
   let isRejected = false;
   const createPod = async (pod: Pod) => {
@@ -130,6 +132,7 @@ async function applyPlan(
     // Apply the retention policy to the claims even though their pod was rejected.
     await attempt(ownClaims(set, pod, claims, signal));
   };
+
   // Create claims batch by batch with their pods, so that a rejected pod also stops volume provisioning for later batches.
   for (const planned of batchesOf(set, plan.create)) {
     const creations = planned.map(async ({ ordinal, revision }) => {
@@ -140,6 +143,7 @@ async function applyPlan(
     await Promise.all(creations);
     if (isRejected) break;
   }
+
   const lacksPods = errors.length > errorsBefore;
   // A scale-down waits until the pod's claims have the owners that the retention policy requires. A rolling update also waits
   // while pods cannot be created, since the replacement would probably fail too.

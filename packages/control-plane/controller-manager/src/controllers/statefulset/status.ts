@@ -23,11 +23,13 @@ export function observeSet(
   const running = pods.filter(({ status }) => status?.phase === 'Running');
   const waits = running.map((pod) => msUntilAvailable(pod, minReadySeconds, nowMs)).filter((wait) => wait !== undefined);
   const pending = waits.filter((wait) => wait > 0);
+
   const staying = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
   const ofRevision = (name: string) => staying.filter((pod) => revisionOf(pod) === name).length;
   const updated = ofRevision(revisions.update);
   const complete =
     updateStrategy?.type !== 'OnDelete' && updated === replicas && waits.length === replicas && pods.length === replicas;
+
   const status = {
     observedGeneration: metadata.generation ?? 0,
     replicas: pods.length,
