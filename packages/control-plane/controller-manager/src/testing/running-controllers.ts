@@ -32,6 +32,7 @@ export async function startControllers(
   const cluster = realTime ? await FakeCluster.start() : FakeCluster.onVirtualTime();
   const client = cluster.client();
   const stop = new AbortController();
+  cluster.storage.admitsPods = true;
   prepare?.(cluster);
   const context = testContext(client, settings);
   const running = runControllers(controllers, context, stop.signal);

@@ -1,4 +1,5 @@
 import type { Container, Node, NodeSpec, NodeStatus, ObjectMeta, Persisted, Pod, PodSpec, PodStatus } from '@flotilla/api';
+import { admittedPodSpec } from '@flotilla/client/testing';
 
 /** Metadata overrides; the other fields get defaults. */
 type Meta = Partial<ObjectMeta>;
@@ -38,7 +39,7 @@ export function makePod(name: string, shape: PodShape = {}): Persisted<Pod> {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: metadata(name, { namespace, labels, ...meta }),
-    spec: { containers: [container], ...spec },
+    spec: admittedPodSpec({ containers: [container], ...spec }),
     status: { phase: 'Pending', ...status },
   };
 }

@@ -9,6 +9,7 @@ import {
   equalJson,
   type KubernetesObject,
   type Persisted,
+  type Pod,
   prepareForCreate,
   prepareForStatusUpdate,
   prepareForUpdate,
@@ -16,6 +17,7 @@ import {
   timeText,
 } from '@flotilla/api';
 import { type Clock, type Random, randomInt, randomSuffix } from '@flotilla/base';
+import { admittedPodSpec } from './admitted-pod.js';
 import { testClock } from './test-clock.js';
 
 export interface FakeEvent {
@@ -40,6 +42,8 @@ export class FakeStorage {
   /** The last revision whose events have been compacted. */
   compacted = 0;
   revision = 1;
+  /** Gives each pod that is created or put its token volume and default tolerations. */
+  admitsPods = false;
   readonly #clock: Clock;
   readonly #random: Random;
 
@@ -94,7 +98,12 @@ export class FakeStorage {
     const old = this.find(definition, namespace, name);
     const { uid = this.#newUid(), creationTimestamp = timeText(this.#clock.wallMs()) } = old?.metadata ?? {};
     const metadata = { uid, creationTimestamp, ...object.metadata };
-    const draft = { ...object, apiVersion: apiVersionOf(definition), kind: definition.kind, metadata };
+    const draft = {
+      ...this.#admitted(definition, object),
+      apiVersion: apiVersionOf(definition),
+      kind: definition.kind,
+      metadata,
+    };
     const type = old === undefined ? 'ADDED' : 'MODIFIED';
     // The cast is safe, because the caller passed an object of type T.
     return this.#write(definition, keyFor(definition, namespace, name), type, draft) as unknown as Persisted<T>;
@@ -102,7 +111,7 @@ export class FakeStorage {
 
   create(definition: Definition, namespace: string, body: unknown): Persisted {
     // The cast is safe, because decoding fills in `metadata`.
-    const draft = decodeObject(definition, body, { fieldValidation: 'Strict' }).object as AnyDraft;
+    const draft = decodeObject(definition, this.#admitted(definition, body), { fieldValidation: 'Strict' }).object as AnyDraft;
     const meta = draft.metadata;
     const name = (meta.name ?? '') === '' ? `${meta.generateName}${randomSuffix(this.#random, 5)}` : (meta.name ?? '');
     meta.name = name;
@@ -150,6 +159,12 @@ export class FakeStorage {
     if (finalizers.length === 0) return this.#remove(definition, key, old);
     const deletionTimestamp = old.metadata.deletionTimestamp ?? timeText(this.#clock.wallMs());
     return this.#write(definition, key, 'MODIFIED', { ...old, metadata: { ...old.metadata, finalizers, deletionTimestamp } });
+  }
+
+  #admitted<T>(definition: Definition, object: T): T {
+    if (!this.admitsPods || definition.kind !== 'Pod') return object;
+    // The cast is safe, because tests send well-formed objects.
+    return { ...object, spec: admittedPodSpec((object as Pod).spec) };
   }
 
   #write(definition: Definition, key: string, type: 'ADDED' | 'MODIFIED', draft: object): Persisted {

@@ -30,7 +30,6 @@ interface Workload {
 
 const labels = { app: 'web' };
 const container = { name: 'c', image: 'i' };
-const token = { name: 'token', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } };
 const toleration = (tolerationSeconds: number, key = unreachableTaint) => ({
   key,
   operator: 'Exists',
@@ -38,7 +37,7 @@ const toleration = (tolerationSeconds: number, key = unreachableTaint) => ({
   tolerationSeconds,
 });
 const mounting = (source: object, ...readOnly: boolean[]) => ({
-  volumes: [token, { name: 'v', ...source }],
+  volumes: [{ name: 'v', ...source }],
   containers: [{ ...container, volumeMounts: readOnly.map((readOnly, at) => ({ name: 'v', mountPath: `/${at}`, readOnly })) }],
 });
 
@@ -57,15 +56,7 @@ async function setUp(t: TestContext, { deployment, template, admitted }: Workloa
   const create = storage.create.bind(storage);
   t.mock.method(storage, 'create', (kind: typeof kinds.pods, namespace: string, object: Pod) => {
     if (kind.kind !== 'Pod') return create(kind, namespace, object);
-    const tolerations = [toleration(300), ...(object.spec.tolerations ?? [])];
-    const spec = {
-      serviceAccountName: 'default',
-      volumes: [token],
-      ...object.spec,
-      tolerations,
-      nodeName: placements.shift() ?? 'c',
-      ...admitted,
-    };
+    const spec = { ...object.spec, nodeName: placements.shift() ?? 'c', ...admitted };
     return create(kind, namespace, { ...object, spec });
   });
 
