@@ -7,7 +7,8 @@ import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../testing/running-controllers.js';
 import { pvProtectionController } from './pv-protection/index.js';
 import { pvcProtectionController } from './pvc-protection/index.js';
-import { isCounted, resourceQuotaController } from './resource-quota/index.js';
+import { isCounted } from './resource-quota/counted-resources.js';
+import { resourceQuotaController } from './resource-quota/index.js';
 import { vacProtectionController } from './vac-protection/index.js';
 
 const namespace = 'default';
