@@ -181,10 +181,12 @@ async function writePhase(
   await writeStatus(volumes.resource, volume, { ...status, phase, ...(message !== undefined && { message }) }, signal);
 }
 
-/** Returns the claim in the volume's `claimRef` if its UID matches. A cache miss is confirmed with the API server. */
-async function claimOf(volume: Volume, { claims }: BinderDeps, signal: AbortSignal): Promise<Claim | undefined> {
-  const { name, namespace, uid } = volume.spec?.claimRef ?? {};
-  if (!name || !namespace || !uid) return undefined;
+/** Returns the named claim if its UID matches. A cache miss is confirmed with the API server. */
+async function findClaim(
+  { name, namespace, uid }: Readonly<Record<'name' | 'namespace' | 'uid', string>>,
+  { claims }: BinderDeps,
+  signal: AbortSignal,
+): Promise<Claim | undefined> {
   const cached = claims.get(joinKey(namespace, name));
   if (cached?.metadata.uid === uid) return cached;
   try {
@@ -236,9 +238,10 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
     return done; // the update requeues the volume
   }
 
-  // Without a name the claim cannot be looked up. It may exist, so the volume must not be released.
-  if (volume.spec?.claimRef?.uid && !volume.spec.claimRef.name) return done;
-  const claim = await claimOf(volume, deps, signal);
+  // Without its name and namespace the claim cannot be looked up. It may exist, so the volume must not be released.
+  const { name = '', namespace = '', uid } = volume.spec?.claimRef ?? {};
+  if (uid && (name === '' || namespace === '')) return done;
+  const claim = uid ? await findClaim({ name, namespace, uid }, deps, signal) : undefined;
   const isUncached = claim !== undefined && claims.get(keyOf(claim))?.metadata.uid !== claim.metadata.uid;
   const result = isUncached ? { requeueAfterMs: uncachedClaimMs } : done;
 
