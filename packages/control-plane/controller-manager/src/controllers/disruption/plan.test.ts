@@ -128,3 +128,23 @@ describe('the status of a PodDisruptionBudget', () => {
     assert.deepEqual(failed, { ...status, disruptionsAllowed: 0, conditions });
   });
 });
+
+test("a budget keeps another controller's condition unchanged, and updates the generation of its own", () => {
+  const foreign = {
+    type: 'Audited',
+    status: 'True',
+    reason: 'Checked',
+    message: '',
+    observedGeneration: 1,
+    lastTransitionTime: now,
+  };
+  const own = { ...foreign, type: 'DisruptionAllowed', reason: 'SufficientPods' };
+  const { status } = planBudget(
+    budget({}, { conditions: [foreign, own] }),
+    [pod('a')],
+    { expectedPods: 1, desiredHealthy: 0 },
+    nowMs,
+    now,
+  );
+  assert.deepEqual(status.conditions, [foreign, { ...own, observedGeneration: 3 }]);
+});

@@ -115,3 +115,12 @@ test("every node's grace period restarts when a full disruption ends", async (t)
   await cluster.sleep(700);
   assert.deepEqual(taints('b'), ['unreachable:NoSchedule']);
 });
+
+test('evictions stop when the only Ready node is excluded from disruption checks', async (t) => {
+  const { client, report, tainted } = await start(t, ['a', 'b']);
+  await report('a', 'False');
+  await eventually('it evicts', () => tainted('NoExecute').length === 1);
+  const labels = { 'node.kubernetes.io/exclude-disruption': '' };
+  await client.resource(kinds.nodes).patch('b', { metadata: { labels } }, { type: 'merge' });
+  await eventually('it stops', () => tainted('NoExecute').length === 0);
+});

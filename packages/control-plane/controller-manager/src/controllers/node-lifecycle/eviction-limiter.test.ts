@@ -80,3 +80,33 @@ for (const unhealthy of [5, 6]) {
     assert.equal(limiter.acquire(nodes[0]!), 10_000);
   });
 }
+
+test("a change of other nodes neither ends nor restarts a zone's interval", () => {
+  const clock = new ManualClock();
+  let nodes = zone('a', 60, 2);
+  const limiter = new EvictionLimiter(() => nodes, defaultNodeEviction, clock, silentLogger);
+  limiter.acquire(nodes[0]!);
+  clock.advance(4_000);
+  nodes = zone('a', 60, 40);
+  limiter.invalidate();
+  assert.equal(limiter.acquire(nodes[1]!), 96_000);
+});
+
+test('only the end of a full disruption counts as a recovery', () => {
+  let nodes: Node[] = [];
+  let recoveries = 0;
+  const limiter = new EvictionLimiter(
+    () => nodes,
+    defaultNodeEviction,
+    new ManualClock(),
+    silentLogger,
+    () => recoveries++,
+  );
+  const counts = [1, 2, 2, 1, 0].map((unhealthy) => {
+    nodes = zone('a', 2, unhealthy);
+    limiter.invalidate();
+    limiter.isFullDisruption();
+    return recoveries;
+  });
+  assert.deepEqual(counts, [0, 0, 0, 1, 1]);
+});

@@ -224,3 +224,41 @@ test('when three nodes of five fail, not even the first to be noticed is lost', 
   site.report('bc', 'ade');
   assert.equal(await statesAt(site, 39, 90), 'Ready NotReady');
 });
+
+test('a status update is a heartbeat too', async (t) => {
+  const site = setUp(t);
+  site.report('bc', 'a');
+  site.lead();
+  await site.runUntil(5);
+  site.report('a', '');
+  assert.equal(await statesAt(site, 24, 26), 'Ready Ready,Lost');
+});
+
+test('a node that registers again is not lost for its earlier silence', async (t) => {
+  const site = setUp(t);
+  site.report('bc', 'a');
+  site.lead();
+  await site.runUntil(5);
+  const { storage } = site.cluster;
+  storage.put(kinds.nodes, storage.delete(kinds.nodes, '', 'a', {}));
+  assert.equal(await statesAt(site, 24, 28), 'Ready Ready,Lost');
+});
+
+test("a heartbeat ends a loss without waiting for the node's next check", async (t) => {
+  const site = setUp(t);
+  site.report('bc', 'a');
+  site.lead();
+  assert.equal(await statesAt(site, 21), 'Ready,Lost');
+  await site.cluster.sleep(500);
+  site.renew('a');
+  await site.cluster.sleep(100);
+  assert.equal(site.state(), 'Ready');
+});
+
+test("no node is lost while the cluster's choice of timing is unknown", async (t) => {
+  const site = setUp(t);
+  site.cluster.storage.delete(kinds.namespaces, '', 'kube-system', {});
+  site.report('bc', 'a');
+  site.lead();
+  assert.equal(await statesAt(site, 22), 'Ready');
+});

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Node, Taint } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import { Heartbeats } from './heartbeats.js';
-import { planLabels, planTaints, unknownConditions } from './plan.js';
+import { isEvicting, planLabels, planTaints, unknownConditions } from './plan.js';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
 
@@ -108,4 +108,52 @@ test('marking a node Unknown keeps the order of its conditions', () => {
     unknownConditions({ ...node('True'), status }, nowMs)?.map(({ type }) => type),
     types,
   );
+});
+
+const builtIn = (name: string, effect: Taint['effect']): Taint => ({ key: `node.kubernetes.io/${name}`, effect });
+const taintNames = (taints?: readonly Taint[]) => taints?.map(({ key, effect }) => `${key.split('/').at(-1)}:${effect}`);
+
+test("a healthy node loses the taints of its conditions, but not a user's taints with the same keys", () => {
+  const users = [
+    builtIn('not-ready', 'PreferNoSchedule'),
+    builtIn('disk-pressure', 'NoExecute'),
+    builtIn('unschedulable', 'NoExecute'),
+  ];
+  const outdated = ['not-ready', 'disk-pressure', 'unschedulable'].map((name) => builtIn(name, 'NoSchedule'));
+  assert.deepEqual(planTaints(node('True', { taints: [...outdated, ...users] }), true, nowMs), users);
+});
+
+test('a node without a Ready condition loses its NoExecute taint while evictions are suspended', () => {
+  assert.deepEqual(taintNames(planTaints(node(undefined, { taints: unreachable }), false, nowMs)), ['not-ready:NoSchedule']);
+});
+
+test('a lost node gets one NoSchedule taint, whether it is still Ready or already Unknown', () => {
+  for (const ready of ['True', 'Unknown'])
+    assert.deepEqual(taintNames(planTaints(node(ready, { pressure: 'Lost' }), false, nowMs)), ['unreachable:NoSchedule']);
+});
+
+test("a user's NoExecute taint does not let a node bypass the eviction rate", () => {
+  const taints = [builtIn('out-of-service', 'NoExecute'), builtIn('unreachable', 'NoSchedule')];
+  assert.equal(isEvicting(node('Unknown', { taints })), false);
+  assert.equal(isEvicting(node('Unknown', { taints: [...taints, builtIn('unreachable', 'NoExecute')] })), true);
+});
+
+test('an Unknown condition stays as it is, and the others say whether the kubelet ever posted them', () => {
+  const conditions = unknownConditions(node('Unknown', { pressure: 'DiskPressure' }), nowMs);
+  assert.deepEqual(
+    conditions?.slice(0, 3).map(({ reason, message }) => [reason, message]),
+    [
+      [undefined, undefined],
+      ['NodeStatusUnknown', 'Kubelet stopped posting node status.'],
+      ['NodeStatusNeverUpdated', 'Kubelet never posted node status.'],
+    ],
+  );
+});
+
+test('a beta label without its stable label needs no write', () => {
+  assert.equal(planLabels({ ...node('True'), metadata: { labels: { 'beta.kubernetes.io/os': 'linux' } } }), undefined);
+});
+
+test('a node that is declared lost has no grace period', () => {
+  assert.equal(new Heartbeats(new ManualClock(), () => true).silentMs('n'), Number.POSITIVE_INFINITY);
 });

@@ -183,6 +183,13 @@ for (const [what, asked, volumes, expected, others] of [
     'ProvisioningFailed',
     { classes: [storageClass('ebs', 'Immediate', 'kubernetes.io/aws-ebs')] },
   ],
+  [
+    'gets the newer of two default classes',
+    claim(),
+    [],
+    'classify young',
+    { classes: [usual, { ...usual, metadata: { ...usual.metadata, name: 'young', creationTimestamp: '2026-02-01T00:00:00Z' } }] },
+  ],
   ['is lost if its volume is deleted', claim({ volumeName: 'b' }, done), [], 'ClaimLost'],
   [
     'is misbound if its volume refers to another claim',
@@ -207,6 +214,12 @@ test('the event on a WaitForFirstConsumer claim lists all pods that are waiting 
     pods: [pod, { ...pod, metadata: meta('q') }],
   });
   assert.equal(plan.do === 'wait' && plan.claimEvent.message, 'waiting for pods p,q to be scheduled');
+});
+
+test('the event on a lost claim says whether its volume or only its volumeName is missing', () => {
+  const messageOf = (spec: object) => planClaim(claim(spec, done), { volumes: [], classes, pods: [] }).claimEvent.message;
+  assert.match(messageOf({}), /lost reference to PersistentVolume/);
+  assert.match(messageOf({ volumeName: 'b' }), /lost its PersistentVolume/);
 });
 
 const deleted = { claimRef: held('c'), persistentVolumeReclaimPolicy: 'Delete' } as const;

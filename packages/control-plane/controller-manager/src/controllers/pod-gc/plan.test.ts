@@ -87,3 +87,18 @@ test('Jobs and custom resources keep their terminated pods below the threshold',
   const pods = [...failedPodsOf('batch/v1', 'Job', 'job', 30), ...failedPodsOf('example.com/v1', 'ReplicaSet', 'custom', 30)];
   assert.deepEqual(collected(pods, 100), []);
 });
+
+test('pods that are being deleted anyway do not push an older pod over the threshold', () => {
+  const pods = [
+    pod('kept-1', undefined, { phase: 'Failed' }),
+    pod('leaving-2', 'a', { phase: 'Failed', deleting: true }),
+    pod('orphan-3', 'gone', { phase: 'Failed' }),
+  ];
+  assert.deepEqual(planPodGc({ pods, nodes: new Map([node('a', 'True')]), terminatedMax: 1 }).terminated, []);
+});
+
+test('the oldest terminated pod is deleted first, whatever its name and phase', () => {
+  assert.deepEqual(collected([pod('a-2', undefined, { phase: 'Failed' }), pod('z-1', undefined, { phase: 'Succeeded' })], 1), [
+    'z-1',
+  ]);
+});

@@ -8,7 +8,7 @@ import { pvcProtectionController } from './index.js';
 
 const namespace = 'default';
 const deletionTimestamp = '2026-01-01T00:00:00Z';
-const mountsData = { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] };
+const mountsData = { volumes: ['logs', 'data'].map((name) => ({ name, persistentVolumeClaim: { claimName: name } })) };
 
 let running: RunningControllers;
 beforeEach(async () => {

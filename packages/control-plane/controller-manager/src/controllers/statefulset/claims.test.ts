@@ -22,6 +22,11 @@ const set = owner('StatefulSet', 'web');
 const kept = owner('Pod', 'web-0');
 const gone = owner('Pod', 'web-1');
 const others = owner('Backup', 'b');
+const lookalikes = [
+  owner('Deployment', 'web', 'other-kind', false),
+  owner('StatefulSet', 'db', 'other-name', false),
+  { ...owner('StatefulSet', 'web', 'other-group', false), apiVersion: 'example.com/v1' },
+];
 
 for (const [what, policy, ordinal, before, after] of [
   ['Retain adds no owner', ['Retain', 'Retain'], 0, [], undefined],
@@ -51,6 +56,15 @@ for (const [what, policy, ordinal, before, after] of [
     ['Retain', 'Retain'],
     0,
     [owner('StatefulSet', 'web', 'older')],
+    undefined,
+  ],
+  ['owners that only resemble the StatefulSet stay beside it', ['Retain', 'Delete'], 0, lookalikes, [...lookalikes, set]],
+  ['another controller counts among plain owners', ['Retain', 'Delete'], 0, [...lookalikes, others], undefined],
+  [
+    'a reference to an earlier pod is kept beside a current one',
+    ['Retain', 'Retain'],
+    0,
+    [set, owner('Pod', 'web-0', 'older', false)],
     undefined,
   ],
 ] as const) {

@@ -105,3 +105,14 @@ test('a pod that is already terminating gets DisruptionTarget, and is counted on
   assert.match(JSON.stringify(list(kinds.pods)), /DeletionByTaintManager/);
   assert.ok((await scrape()).includes('taint_eviction_controller_pod_deletions_total 1'));
 });
+
+test('a pod that is bound to an already tainted node is evicted', async (t) => {
+  const { create, list } = await scenario(t, taintEvictionController);
+  await create(kinds.nodes, 'a', { spec: { taints: [{ key: 'broken', effect: 'NoExecute' }] } });
+  await create(kinds.pods, 'unscheduled', { spec: podSpec });
+  await create(kinds.pods, 'bound', { spec: { ...podSpec, nodeName: 'a' } });
+  assert.deepEqual(
+    list(kinds.pods).map(({ metadata }) => metadata.name),
+    ['unscheduled'],
+  );
+});
