@@ -27,7 +27,7 @@ export interface DisruptionDeps {
 
 /** Whether the budget selects the pod. An absent selector matches no pods; an empty one matches all in the namespace. */
 export function selects({ spec }: PodDisruptionBudget, pod: Pod): boolean {
-  return spec.selector !== undefined && matchesLabelSelector(spec.selector, pod.metadata.labels ?? {});
+  return matchesLabelSelector(spec.selector, pod.metadata.labels ?? {});
 }
 
 /**

@@ -23,7 +23,6 @@ export function planCollection(
   states: readonly { readonly owner: OwnerReference; readonly state: OwnerState }[],
   hasDependents: boolean,
 ): CollectionAction {
-  if (states.length === 0) return { do: 'keep' };
   const gone = states.filter(({ state }) => state !== 'present');
   if (gone.length === 0) return { do: 'keep' };
   // A deleted owner's reference is removed even while another owner cannot be looked up. Kubernetes waits for that.

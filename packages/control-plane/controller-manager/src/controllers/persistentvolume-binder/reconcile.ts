@@ -134,7 +134,7 @@ async function bind(claim: Claim, volume: Volume, { claims, volumes, assumed }: 
 
   let bound = claim;
   const { annotations = {} } = claim.metadata;
-  if (claim.spec.volumeName !== volume.metadata.name || annotations[bindCompleted] === undefined) {
+  if (annotations[bindCompleted] === undefined) {
     const byUs = (claim.spec.volumeName ?? '') === '' ? { [boundByController]: 'yes' } : {};
     const metadata = { ...claim.metadata, annotations: { ...annotations, ...byUs, [bindCompleted]: 'yes' } };
     const spec = { ...claim.spec, volumeName: volume.metadata.name };
