@@ -1,17 +1,27 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Persisted, PersistentVolume, PersistentVolumeClaim, PersistentVolumeStatus } from '@flotilla/api';
 import { findVolume, isReachableFrom, mismatchOf } from './match-volume.js';
 import { localProvisioner, volumeAnnotations } from './volume-claims.js';
 
-const accessModes = ['ReadWriteOnce', 'ReadOnlyMany'];
+const accessModes = ['ReadWriteOnce', 'ReadOnlyMany'] as const;
+const stored = { uid: 'current', resourceVersion: '1', creationTimestamp: '2026-01-01T00:00:00Z' };
 const claimRef = { namespace: 'shop', name: 'data' };
 const local = { annotations: { [volumeAnnotations.provisionedBy]: localProvisioner } };
-const claim = (spec: object = {}) => ({
-  metadata: { ...claimRef, uid: 'current' },
+const claim = (spec: object = {}): Persisted<PersistentVolumeClaim> => ({
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  metadata: { ...claimRef, ...stored },
   spec: { accessModes, resources: { requests: { storage: '1Gi' } }, ...spec },
 });
-const volume = (spec: object = {}, metadata: object = {}, phase = 'Available') => ({
-  metadata: { name: 'disk', ...metadata },
+const volume = (
+  spec: object = {},
+  metadata: object = {},
+  phase: PersistentVolumeStatus['phase'] = 'Available',
+): Persisted<PersistentVolume> => ({
+  apiVersion: 'v1',
+  kind: 'PersistentVolume',
+  metadata: { ...stored, name: 'disk', ...metadata },
   spec: { accessModes, capacity: { storage: '1024Mi' }, ...spec },
   status: { phase },
 });
@@ -68,7 +78,9 @@ test('a claim that waits for the scheduler gets only a reserved volume', () => {
 test('a volume is reachable from the nodes that match any of its terms, and from all nodes if it has none', () => {
   const nodeSelectorTerms = ['a', 'b'].map((zone) => ({ matchExpressions: [{ key: 'zone', operator: 'In', values: [zone] }] }));
   const zonesOf = (spec: object) =>
-    ['a', 'b', 'c'].filter((zone) => isReachableFrom(volume(spec), { metadata: { labels: { zone } } }));
+    ['a', 'b', 'c'].filter((zone) =>
+      isReachableFrom(volume(spec), { apiVersion: 'v1', kind: 'Node', metadata: { labels: { zone } }, spec: {} }),
+    );
   assert.deepEqual(zonesOf({ nodeAffinity: { required: { nodeSelectorTerms } } }), ['a', 'b']);
   assert.deepEqual(zonesOf({}), ['a', 'b', 'c']);
 });

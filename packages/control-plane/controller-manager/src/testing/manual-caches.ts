@@ -1,61 +1,93 @@
 import type { TestContext } from 'node:test';
 import { type Definition, definitions, type KubernetesObject, type Persisted } from '@flotilla/api';
 import { defined } from '@flotilla/base';
-import { byNamespace, byOwnerUid, namespaceIndex, ObjectStore, ownerUidIndex } from '@flotilla/client';
+import {
+  type ApiClient,
+  byNamespace,
+  byOwnerUid,
+  type Informer,
+  namespaceIndex,
+  ObjectStore,
+  ownerUidIndex,
+} from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
-import type { ReconcileResult } from '@flotilla/controller-kit';
+import type { EventRecorder, ReconcileResult } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../controller.js';
 import { testContext } from './context.js';
 import { createdAt } from './objects.js';
 
 const statusCodes = { Forbidden: 403, NotFound: 404, Conflict: 409 };
 
-/** Shortcuts for a test that stores objects in any state, and checks which requests follow. */
-function clusterTools(cluster: FakeCluster) {
-  const { storage } = cluster;
-  const requests = () => cluster.requests.filter((line) => !line.includes('/events')).map(shorten);
+/** Stands in for an informer. A test sets its contents and its state. */
+type ManualCache<T extends KubernetesObject> = Informer<T> & Pick<ObjectStore<T>, 'set' | 'delete'>;
+
+export interface ManualCaches {
+  readonly cluster: FakeCluster;
+  readonly client: ApiClient;
+  readonly recorder: EventRecorder;
+  /** The type and reason of each recorded event, such as `Warning FailedCreate`. */
+  readonly events: readonly string[];
+  readonly signal: AbortSignal;
+  abort(): void;
+  cache<T extends KubernetesObject>(kind: Definition<T>): ManualCache<T>;
+  /** Writes to the server and the cache. */
+  put(...objects: readonly Persisted[]): void;
+  /** Writes only to the server. */
+  store(object: Persisted): Persisted;
+  /** Writes only to the cache. */
+  see(object: Persisted): void;
+  /** The server's object of this one's kind and name. */
+  stored<T extends Persisted>(object: T): T | undefined;
+  /** The requests so far, such as `PUT pods/web`. */
+  requests(): readonly string[];
+  writes(): readonly string[];
+  /** Rejects the requests that start with this text. */
+  reject(start: string, reason?: keyof typeof statusCodes): void;
+}
+
+/** A fake API server with caches that no watch updates, for calling a reconcile function once. */
+export function manualCaches(t: TestContext): ManualCaches {
+  const cluster = FakeCluster.onVirtualTime(1, Date.parse(createdAt));
+  t.after(() => cluster.stop());
+  const client = cluster.client();
+  const stop = new AbortController();
+
+  const caches = new Map<string, unknown>();
+  const cache = <T extends KubernetesObject>(type: Definition<T>) => {
+    if (!caches.has(type.kind))
+      caches.set(type.kind, Object.assign(cacheOf(), { resource: client.resource(type), hasSynced: true }));
+    return caches.get(type.kind) as ManualCache<T>; // The cast is safe, because a reconcile function only reads an informer.
+  };
+  const see = (object: Persisted) => void cache(definitionOf(object)).set(object);
+  const store = (object: Persisted) => cluster.storage.put(definitionOf(object), object);
+
+  const events: string[] = [];
+  const record = (type: string) => (_object: unknown, reason: string) => void events.push(`${type} ${reason}`);
+  const recorder: Pick<EventRecorder, 'normal' | 'warning'> = { normal: record('Normal'), warning: record('Warning') };
+
   return {
-    store: (object: Persisted) => storage.put(definitionOf(object), object),
-    /** The stored object of this one's kind and name. */
-    stored: (object: Persisted) => storage.find(definitionOf(object), object.metadata.namespace ?? '', object.metadata.name),
-    requests,
-    writes: () => requests().filter((line) => !/^(GET|WATCH)/.test(line)),
-    /** Rejects the requests that start with this text, such as `PUT pods/web`. */
-    reject(start: string, reason: keyof typeof statusCodes = 'Forbidden') {
+    cluster,
+    client,
+    recorder: recorder as EventRecorder,
+    events,
+    signal: stop.signal,
+    abort: () => stop.abort(),
+    cache,
+    put(...objects) {
+      for (const object of objects) see(store(object));
+    },
+    store,
+    see,
+    stored: <T extends Persisted>(object: T) =>
+      cluster.storage.find(definitionOf(object), object.metadata.namespace ?? '', object.metadata.name) as T | undefined,
+    requests: () => cluster.requests.map(shorten),
+    writes: () => cluster.requests.filter((line) => !line.startsWith('GET')).map(shorten),
+    reject(start, reason = 'Forbidden') {
       cluster.fault = (line) => (shorten(line).startsWith(start) ? { code: statusCodes[reason], reason } : undefined);
     },
   };
 }
 
-/**
- * A fake API server with caches that no watch updates, for calling a reconcile function once.
- * `put` writes to both, `store` only to the server, and `see` only to the cache.
- */
-export function manualCaches(t: TestContext) {
-  const cluster = FakeCluster.onVirtualTime(1, Date.parse(createdAt));
-  t.after(() => cluster.stop());
-  const client = cluster.client();
-  const tools = clusterTools(cluster);
-
-  const caches = new Map<Definition, ObjectStore<KubernetesObject>>();
-  const cache = (kind: Definition) => {
-    const found = caches.get(kind) ?? Object.assign(cacheOf(), { resource: client.resource(kind), hasSynced: true });
-    caches.set(kind, found);
-    return found;
-  };
-  const see = (object: Persisted) => void cache(definitionOf(object)).set(object);
-  const put = (...objects: readonly Persisted[]) => {
-    for (const object of objects) see(tools.store(object));
-  };
-
-  const events: string[] = [];
-  const record = (type: string) => (_object: unknown, reason: string) => void events.push(`${type} ${reason}`);
-  const recorder = { normal: record('Normal'), warning: record('Warning') };
-  const stop = new AbortController();
-  return { ...tools, cluster, client, cache, see, put, events, recorder, signal: stop.signal, abort: () => stop.abort() };
-}
-
-type ManualCaches = ReturnType<typeof manualCaches>;
 type Reconcile = (key: string, signal: AbortSignal) => Promise<ReconcileResult>;
 
 /** A controller's context in which the manual caches replace the informers. */
@@ -75,8 +107,8 @@ export function reconcilerOf(
   return (key) => defined(completed[0], 'the controller has a reconcile function')(key, caches.signal);
 }
 
-export function cacheOf(...objects: readonly Persisted[]): ObjectStore<KubernetesObject> {
-  const cache = new ObjectStore<KubernetesObject>();
+export function cacheOf<T extends KubernetesObject>(...objects: readonly Persisted<T>[]): ObjectStore<T> {
+  const cache = new ObjectStore<T>();
   cache.addIndex(namespaceIndex, byNamespace);
   cache.addIndex(ownerUidIndex, byOwnerUid);
   for (const object of objects) cache.set(object);

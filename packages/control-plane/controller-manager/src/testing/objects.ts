@@ -20,7 +20,7 @@ export const terminating = { deletionTimestamp: createdAt, finalizers: ['example
 export function makeObject<T extends KubernetesObject>(
   kind: Definition<T>,
   name: string,
-  fields: Partial<T> = {},
+  fields: object = {},
   metadata: ObjectMeta = {},
 ): Persisted<T> {
   const identity = { name, uid: name, ...(kind.namespaced && { namespace: 'default' }) };

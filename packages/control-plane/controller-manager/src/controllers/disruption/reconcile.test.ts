@@ -23,10 +23,9 @@ function setUp(t: TestContext, spec: object = { selector: { matchLabels: labels 
   const deps = { ...api, budgets: api.cache(kinds.podDisruptionBudgets), pods: api.cache(kinds.pods) };
   return {
     ...api,
-    deps,
-    budget: () => api.stored(budget),
-    run: (expectedScale = async () => ({ replicas: 2, unmanaged: [] })) =>
-      reconcile('default/web', { ...deps, expectedScale }, api.signal),
+    budget: () => api.stored(budget)!,
+    run: (expectedScale = async () => ({ replicas: 2, unmanaged: [] }), name = 'web') =>
+      reconcile(`default/${name}`, { ...deps, expectedScale }, api.signal),
   };
 }
 
@@ -38,7 +37,7 @@ for (const [title, spec, healthy, events] of [
   test(title, async (t) => {
     const api = setUp(t, spec);
     assert.deepEqual(await api.run(), {});
-    assert.deepEqual([api.budget().status.currentHealthy ?? 0, api.events], [healthy, events]);
+    assert.deepEqual([api.budget().status?.currentHealthy ?? 0, api.events], [healthy, events]);
   });
 }
 
@@ -51,8 +50,7 @@ test('a status that is up to date is not written again', async (t) => {
 });
 
 test('a deleted budget needs no retry', async (t) => {
-  const { deps, signal } = setUp(t);
-  assert.deepEqual(await reconcile('default/deleted', deps, signal), {});
+  assert.deepEqual(await setUp(t).run(undefined, 'deleted'), {});
 });
 
 test('a budget is checked again when a granted eviction expires', async (t) => {
@@ -65,7 +63,7 @@ test('a budget whose scale is unknown allows no disruption', async (t) => {
     run(() => Promise.reject(new Error('no scale'))),
     /no scale/,
   );
-  assert.deepEqual([budget().status.disruptionsAllowed ?? 0, events], [0, ['Warning CalculateExpectedPodCountFailed']]);
+  assert.deepEqual([budget().status?.disruptionsAllowed ?? 0, events], [0, ['Warning CalculateExpectedPodCountFailed']]);
 });
 
 test('a conflict with a concurrent eviction does not mark the budget as failed', async (t) => {

@@ -15,7 +15,7 @@ for (const [title, metadata, reason, expected] of [
       { type: 'Terminating', status: 'True', reason },
     ];
     const crd = makeObject(kinds.customResourceDefinitions, 'widgets.example.com', { status: { conditions } }, metadata);
-    const cleanups = new CrdCleanups({ addHandler: ({ added }) => added(crd) });
+    const cleanups = new CrdCleanups({ addHandler: ({ added }: { added(object: object): void }) => added(crd) } as never);
     const widgets = { ...kinds.configMaps, group: 'example.com', plural: 'widgets' };
     const cached = [makeObject(widgets, 'plain'), makeObject(widgets, 'held', {}, terminating)];
     assert.deepEqual(namesOf(cleanups.takeDeleted(widgets, cached)), expected);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { kinds, type ObjectMeta, type OwnerReference, type Persisted } from '@flotilla/api';
+import { type Definition, kinds, type ObjectMeta, type OwnerReference, type Persisted } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { manualCaches } from '../../testing/manual-caches.js';
 import { createdAt, makeObject, terminating } from '../../testing/objects.js';
@@ -25,14 +25,15 @@ const child = object('child', [reference('owner')]);
 function setUp(t: TestContext, ...objects: Persisted[]) {
   const api = manualCaches(t);
   const resources = new GarbageResources(api.client.clock);
-  for (const kind of [kinds.configMaps, kinds.nodes]) resources.add(kind, api.cache(kind));
+  for (const kind of [kinds.configMaps, kinds.nodes] as Definition[]) resources.add(kind, api.cache(kind));
   api.put(...objects);
 
   const queued: unknown[] = [];
-  const queue = { add: (key: string) => queued.push(resources.parseKey(key)?.name) };
-  const memory = { absent: new OwnerSet(), deleted: new OwnerSet(), places: new Map(), strays: new Set() };
+  const queue = { add: (key: string) => queued.push(resources.parseKey(key)?.name) } as never;
+  const memory = { absent: new OwnerSet(), deleted: new OwnerSet(), places: new Map(), strays: new Set<string>() };
   const deps = { ...api, ...memory, resources, queue, log: silentLogger };
-  const run = (one: Persisted, kind = kinds.configMaps) => reconcile(resources.keyOf(idOf(kind, one)), deps, api.signal);
+  const run = (one: Persisted, kind: Definition = kinds.configMaps) =>
+    reconcile(resources.keyOf(idOf(kind, one)), deps, api.signal);
   return { ...deps, queued, run };
 }
 
@@ -88,7 +89,7 @@ test('an owner of an unknown kind keeps a dependent whose other owner is gone, u
   const shared = object('child', [unknown, reference('gone')]);
   const { run, stored, resources } = setUp(t, shared);
   await run(shared);
-  assert.deepEqual(stored(shared).metadata.ownerReferences, [unknown]);
+  assert.deepEqual(stored(shared)!.metadata.ownerReferences, [unknown]);
   assert.equal([...resources.addUnwatched(kinds.secrets)].length, 1);
 });
 
@@ -112,7 +113,7 @@ for (const [what, subject, isDue] of [
 ] as const) {
   test(`while a cache has not synced, ${what}`, async (t) => {
     const { run, cache, deleted, stored } = setUp(t, subject);
-    cache(kinds.nodes).hasSynced = false;
+    Object.assign(cache(kinds.nodes), { hasSynced: false });
     deleted.add(idOf(kinds.configMaps, object('owner')));
     const { requeueAfterMs } = await run(subject);
     assert.deepEqual([stored(subject) === undefined, requeueAfterMs === undefined], [isDue, isDue]);
@@ -144,7 +145,7 @@ test('a foreground deletion does not wait for a dependent that blocks only its o
   ];
   const { run, stored, queued } = setUp(t, owner, ...dependents);
   await run(owner);
-  assert.deepEqual([stored(owner).metadata.finalizers, queued], [['example.com/hold'], ['child']]);
+  assert.deepEqual([stored(owner)!.metadata.finalizers, queued], [['example.com/hold'], ['child']]);
 });
 
 for (const [title, metadata, blocks] of [
@@ -155,7 +156,7 @@ for (const [title, metadata, blocks] of [
     const owner = object('owner', [blocking('child')], inForeground);
     const { run, stored } = setUp(t, owner, object('child', [reference('other'), blocking('owner')], metadata));
     await run(owner);
-    assert.equal(stored(owner).metadata.ownerReferences[0].blockOwnerDeletion, blocks);
+    assert.equal(stored(owner)!.metadata.ownerReferences?.[0]?.blockOwnerDeletion, blocks);
   });
 }
 

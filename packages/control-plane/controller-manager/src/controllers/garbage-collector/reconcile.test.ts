@@ -60,3 +60,9 @@ test('a deleted owner is remembered while it is needed, however many others are 
   const remembered = ['0', '1'].filter((uid) => owners.has({ apiVersion: 'v1', kind: 'pod', name: 'a', uid }, 'default'));
   assert.deepEqual(remembered, ['0']);
 });
+
+test('a few absent owners are all remembered, so that none is read again', () => {
+  const owners = new OwnerSet();
+  for (const uid of ['0', '1']) owners.add({ resource: kinds.pods, namespace: 'default', name: 'a', uid });
+  assert.ok(owners.has({ apiVersion: 'v1', kind: 'Pod', name: 'a', uid: '0' }, 'default'));
+});

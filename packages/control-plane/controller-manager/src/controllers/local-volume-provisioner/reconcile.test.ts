@@ -74,7 +74,7 @@ for (const [reclaimPolicy, finalizers] of [
   test(`a volume with the policy ${reclaimPolicy} is created ${finalizers ? 'with' : 'without'} the finalizer for its data`, async (t) => {
     const api = setUp(t, claim(), storageClass({ reclaimPolicy }));
     await api.provision();
-    assert.deepEqual([api.kubelet.calls, api.stored(volume()).metadata.finalizers], [['PUT b'], finalizers]);
+    assert.deepEqual([api.kubelet.calls, api.stored(volume())!.metadata.finalizers], [['PUT b'], finalizers]);
   });
 }
 
@@ -107,7 +107,7 @@ for (const [setting, ...objects] of [
     const warning = t.mock.method(api.recorder, 'warning');
     await api.provision();
     assert.deepEqual([api.kubelet.calls, api.writes()], [[], []]);
-    assert.match(warning.mock.calls[0].arguments[2], new RegExp(setting.replace(/Ref$/, '')));
+    assert.match(warning.mock.calls[0]!.arguments[2], new RegExp(setting.replace(/Ref$/, '')));
   });
 }
 
@@ -121,7 +121,7 @@ test('a claim keeps its node once its directory exists, although its volume is r
   const api = setUp(t, claim());
   api.reject('POST');
   await assert.rejects(api.provision(), { reason: 'Forbidden' });
-  assert.equal(api.stored(claim()).metadata.annotations[selectedNode], 'b');
+  assert.equal(api.stored(claim())!.metadata.annotations?.[selectedNode], 'b');
 });
 
 for (const [what, calls, ...objects] of [
@@ -134,7 +134,7 @@ for (const [what, calls, ...objects] of [
   test(`a released volume ${what} is deleted`, async (t) => {
     const api = setUp(t, ...objects);
     await api.sync();
-    const { deletionTimestamp, finalizers } = api.stored(volume()).metadata;
+    const { deletionTimestamp, finalizers } = api.stored(volume())!.metadata;
     assert.deepEqual([api.kubelet.calls, deletionTimestamp, finalizers], [calls, createdAt, [protection]]);
   });
 }
@@ -175,3 +175,9 @@ for (const isStopping of [false, true]) {
     assert.deepEqual([api.writes(), api.events], [[], isStopping ? [] : ['Warning VolumeFailedDelete']]);
   });
 }
+
+test('a bound volume of an earlier release gets the finalizer for its data', async (t) => {
+  const api = setUp(t, volume('Bound', {}, { finalizers: [protection] }));
+  await api.sync();
+  assert.deepEqual(api.stored(volume())!.metadata.finalizers, [protection, dataFinalizer]);
+});

@@ -240,7 +240,7 @@ test('a node that registers again is not lost for its earlier silence', async (t
   site.lead();
   await site.runUntil(5);
   const { storage } = site.cluster;
-  storage.put(kinds.nodes, storage.delete(kinds.nodes, '', 'a', {}));
+  storage.put(kinds.nodes, storage.delete(kinds.nodes, '', 'a', {}) as Node);
   assert.equal(await statesAt(site, 24, 28), 'Ready Ready,Lost');
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { kinds, microTimeText } from '@flotilla/api';
+import { kinds, microTimeText, type Persisted } from '@flotilla/api';
 import { avoidanceReport, isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { byNodeName, nodeNameIndex } from '@flotilla/client';
@@ -33,7 +33,7 @@ const witness = (name: string, ...more: object[]) => node(name, ready, avoidance
 const witnesses = [witness('b'), witness('c')];
 
 /** Node `a` has been silent for some seconds, while its peers have renewed their Leases. */
-function setUp(t: TestContext, seconds: number, subject = node('a', ready), peers = [node('b', ready)]) {
+function setUp(t: TestContext, seconds: number, subject = node('a', ready), peers: readonly Persisted[] = [node('b', ready)]) {
   const api = manualCaches(t);
   const [nodes, pods] = [api.cache(kinds.nodes), api.cache(kinds.pods)];
   pods.addIndex(nodeNameIndex, byNodeName);
@@ -56,7 +56,7 @@ function setUp(t: TestContext, seconds: number, subject = node('a', ready), peer
   const lostNodes = new LostNodes({ ...clients, nodes, renewals, eviction, isEnabled: () => earlyHandling.isEnabled });
   const limiter = new EvictionLimiter(() => nodes.list(), eviction, clock, silentLogger);
   const deps = { ...api, ...clients, ...times, nodes, pods, clock, heartbeats, renewals, lostNodes, limiter, log: silentLogger };
-  return { ...deps, earlyHandling, node: () => api.stored(subject), run: (name = 'a') => reconcile(name, deps, api.signal) };
+  return { ...deps, earlyHandling, node: () => api.stored(subject)!, run: (name = 'a') => reconcile(name, deps, api.signal) };
 }
 
 test('a healthy node and a deleted one need no request', async (t) => {
@@ -117,12 +117,12 @@ test("only the Ready condition of an Unknown node's ready pods changes", async (
   const api = setUp(t, 50, node('a', notReady));
   const web = makePod('web', {}, {}, { conditions: [{ type: 'PodScheduled', status: 'True' }, ready] });
   api.put(web, makePod('starting', {}, {}, { conditions: [notReady] }), makePod('elsewhere', { nodeName: 'b' }));
-  api.see(makePod('deleted'));
+  for (const name of ['deleted-1', 'deleted-2']) api.see(makePod(name));
   await api.run();
   api.see(api.node());
   await api.run();
   assert.deepEqual(
-    api.stored(web).status.conditions.map(({ type, status }) => `${type}=${status}`),
+    api.stored(web)!.status?.conditions?.map(({ type, status }) => `${type}=${status}`),
     ['PodScheduled=True', 'Ready=False'],
   );
   assert.deepEqual(api.events, ['Warning NodeNotReady']);
@@ -133,7 +133,7 @@ test("a healthy node does not use up its zone's turn to evict", async (t) => {
   await api.run('b');
   await api.run('a');
   assert.deepEqual(
-    api.node().spec.taints.map(({ effect }) => effect),
+    api.node().spec?.taints?.map(({ effect }) => effect),
     ['NoSchedule', 'NoExecute'],
   );
 });
@@ -167,7 +167,7 @@ test('a node that is excluded from disruption checks can be lost as the only nod
 
 test('a node is not lost if its heartbeat arrives while the witnesses are read', async (t) => {
   const { run, cluster, renewals, writes } = setUp(t, 20, undefined, witnesses);
-  cluster.fault = (line) => (line.includes('/nodes/b') ? renewals.see(lease('a', 20_000)) : undefined);
+  cluster.fault = (line) => (line.includes('/nodes/b') ? void renewals.see(lease('a', 20_000)) : undefined);
   await run();
   assert.deepEqual(writes(), []);
 });

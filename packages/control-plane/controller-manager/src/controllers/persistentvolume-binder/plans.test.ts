@@ -217,7 +217,10 @@ test('the event on a WaitForFirstConsumer claim lists all pods that are waiting 
 });
 
 test('the event on a lost claim says whether its volume or only its volumeName is missing', () => {
-  const messageOf = (spec: object) => planClaim(claim(spec, done), { volumes: [], classes, pods: [] }).claimEvent.message;
+  const messageOf = (spec: object) => {
+    const plan = planClaim(claim(spec, done), { volumes: [], classes, pods: [] });
+    return plan.do === 'lose' ? plan.claimEvent.message : '';
+  };
   assert.match(messageOf({}), /lost reference to PersistentVolume/);
   assert.match(messageOf({ volumeName: 'b' }), /lost its PersistentVolume/);
 });

@@ -5,7 +5,7 @@ import { volumeAnnotations } from '@flotilla/controller-kit';
 import { byClaim, claimIndex } from '../../shared/pods/claim-index.js';
 import { manualCaches } from '../../testing/manual-caches.js';
 import { makeObject, makePod } from '../../testing/objects.js';
-import { reconcileClaim, reconcileVolume, requestProvisioning } from './reconcile.js';
+import { type BinderDeps, reconcileClaim, reconcileVolume, requestProvisioning } from './reconcile.js';
 
 const { bindCompleted, boundByController, provisioner, provisionedBy } = volumeAnnotations;
 const accessModes = ['ReadWriteOnce'];
@@ -34,23 +34,23 @@ function setUp(t: TestContext, ...objects: Persisted[]) {
   api.put(...objects);
 
   const provisioning: string[] = [];
-  const deps = {
+  const deps: BinderDeps = {
     claims: api.cache(kinds.persistentVolumeClaims),
     volumes: api.cache(kinds.persistentVolumes),
     classes: api.cache(kinds.storageClasses),
     pods: api.cache(kinds.pods),
     recorder: api.recorder,
     assumed: new WeakMap(),
-    defaultings: { inc() {} },
-    defaultingErrors: { inc() {} },
-    mayRecycle: ({ spec }) => spec.nfs !== undefined,
+    defaultings: { inc() {} } as never,
+    defaultingErrors: { inc() {} } as never,
+    mayRecycle: ({ spec }) => spec?.nfs !== undefined,
     enqueueProvisioning: (key: string) => provisioning.push(key),
   };
   return {
     ...api,
     provisioning,
-    claim: () => api.stored(claim()),
-    volume: () => api.stored(volume()),
+    claim: () => api.stored(claim())!,
+    volume: () => api.stored(volume())!,
     syncClaim: () => reconcileClaim('default/data', deps, api.signal),
     syncVolume: () => reconcileVolume('disk', deps, api.signal),
     annotate: () => requestProvisioning('default/data', deps, api.signal),
@@ -84,8 +84,8 @@ for (const [what, objects, chosen] of [
     const api = setUp(t, ...objects);
     await api.syncClaim();
     assert.deepEqual(api.claim().status, { phase: 'Bound', accessModes, capacity: { storage: '2Gi' } });
-    assert.deepEqual([api.claim().spec.volumeName, api.claim().metadata.annotations[bindCompleted]], ['disk', 'yes']);
-    assert.deepEqual([api.volume().spec.claimRef.uid, api.volume().status.phase], ['data', 'Bound']);
+    assert.deepEqual([api.claim().spec?.volumeName, api.claim().metadata.annotations?.[bindCompleted]], ['disk', 'yes']);
+    assert.deepEqual([api.volume().spec?.claimRef?.uid, api.volume().status?.phase], ['data', 'Bound']);
     const marked = [api.claim(), api.volume()].filter(({ metadata }) => metadata.annotations?.[boundByController]);
     assert.deepEqual(
       marked.map(({ metadata }) => metadata.name),
@@ -98,7 +98,7 @@ test('a claim without a class gets the default class', async (t) => {
   const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
   const api = setUp(t, claim(), fast, makeObject(kinds.storageClasses, 'usual', { provisioner: 'p' }, { annotations }));
   await api.syncClaim();
-  assert.equal(api.claim().spec.storageClassName, 'usual');
+  assert.equal(api.claim().spec?.storageClassName, 'usual');
 });
 
 const late = { ...fast, volumeBindingMode: 'WaitForFirstConsumer' };
@@ -113,14 +113,17 @@ for (const [what, objects, phase, events] of [
     ['Normal WaitForFirstConsumer'],
   ],
   ['has just lost its volume', [boundClaim], 'Lost', ['Warning ClaimLost']],
-  ['lost its volume earlier', [{ ...boundClaim, status: { phase: 'Lost' } }], 'Lost', []],
+  ['lost its volume earlier', [claim({ volumeName: 'disk' }, completed, { phase: 'Lost' })], 'Lost', []],
 ] as const) {
   test(`a claim that ${what} is ${phase}`, async (t) => {
     const api = setUp(t, ...objects);
     const { requeueAfterMs } = await api.syncClaim();
     assert.deepEqual([api.claim().status, api.events], [{ phase }, events]);
     assert.equal(requeueAfterMs !== undefined, phase === 'Pending');
-    assert.equal(api.provisioning.length > 0, objects.includes(fast));
+    assert.equal(
+      api.provisioning.length > 0,
+      objects.some((one) => one === fast),
+    );
   });
 }
 
@@ -129,7 +132,7 @@ test('a claim gets both provisioner annotations, in one write', async (t) => {
   await api.annotate();
   api.see(api.claim());
   await api.annotate();
-  assert.equal(api.claim().metadata.annotations['volume.beta.kubernetes.io/storage-provisioner'], fast.provisioner);
+  assert.equal(api.claim().metadata.annotations?.['volume.beta.kubernetes.io/storage-provisioner'], fast.provisioner);
   assert.equal(api.writes().length, 1);
 });
 
@@ -164,7 +167,7 @@ for (const [what, objects, phase, reference, events = []] of [
   ],
   [
     'that nothing can recycle',
-    [boundVolume({ persistentVolumeReclaimPolicy: 'Recycle' })],
+    [boundVolume({ persistentVolumeReclaimPolicy: 'Recycle' }, provisioned)],
     'Failed',
     claimRef,
     ['Warning VolumeFailedRecycle'],
@@ -175,8 +178,8 @@ for (const [what, objects, phase, reference, events = []] of [
     const api = setUp(t, ...objects);
     assert.deepEqual(await api.syncVolume(), {});
     const { spec, status } = api.volume();
-    assert.deepEqual([status.phase, spec.claimRef, api.events], [phase, reference, events]);
-    assert.equal(status.message !== undefined, events.length > 0);
+    assert.deepEqual([status?.phase, spec?.claimRef, api.events], [phase, reference, events]);
+    assert.equal(status?.message !== undefined, events.length > 0);
   });
 }
 
@@ -189,7 +192,7 @@ test('a volume stays bound while the cache still has an earlier claim of the sam
 test('a volume that is reserved by name becomes available without a read of the claim', async (t) => {
   const api = setUp(t, volume({ claimRef: reservation }, {}, 'Released'));
   await api.syncVolume();
-  assert.deepEqual([api.volume().status.phase, api.requests()], ['Available', ['PUT persistentvolumes/disk/status']]);
+  assert.deepEqual([api.volume().status?.phase, api.requests()], ['Available', ['PUT persistentvolumes/disk/status']]);
 });
 
 test('the removal of an obsolete finalizer keeps the protection of a bound volume', async (t) => {
@@ -199,12 +202,12 @@ test('the removal of an obsolete finalizer keeps the protection of a bound volum
   assert.deepEqual(api.volume().metadata.finalizers, ['kubernetes.io/pv-protection']);
 });
 
-for (const field of ['name', 'namespace']) {
+for (const field of ['name', 'namespace'] as const) {
   test(`a volume in use is not released because its claimRef lacks the ${field}`, async (t) => {
     const api = setUp(t, boundClaim, boundVolume({ ...deletes, claimRef: { ...claimRef, [field]: '' } }, provisioned));
     await api.syncVolume();
-    assert.equal(api.volume().status.phase, 'Bound');
+    assert.equal(api.volume().status?.phase, 'Bound');
     await api.syncClaim();
-    assert.equal(api.volume().spec.claimRef[field], claimRef[field]);
+    assert.equal(api.volume().spec?.claimRef?.[field], claimRef[field]);
   });
 }

@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { kinds, type Persisted } from '@flotilla/api';
+import { kinds, type Persisted, type PodStatus } from '@flotilla/api';
 import { controllerReference, volumeAnnotations } from '@flotilla/controller-kit';
 import { byClaim, claimIndex } from '../../shared/pods/claim-index.js';
 import { manualCaches, reconcilerOf } from '../../testing/manual-caches.js';
 import { makeObject, makePod, terminating } from '../../testing/objects.js';
 import { isRecyclable, startRecycler } from './recycler.js';
 
+type Phase = Required<PodStatus>['phase'];
+
 const reservation = { namespace: 'default', name: 'data' };
 const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'disk', operator: 'Exists' }] }] } };
 const claim = (uid: string) => makeObject(kinds.persistentVolumeClaims, 'data', { spec: {} }, { uid });
-const user = (phase: string, nodeName = 'a') =>
+const user = (phase: Phase, nodeName = 'a') =>
   makePod(
     phase.toLowerCase(),
     { nodeName, volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] },
@@ -28,7 +30,7 @@ function volume(changes: object = {}, metadata: object = {}, phase = 'Released')
   return makeObject(kinds.persistentVolumes, 'share', { spec, status: { phase } }, metadata);
 }
 
-function recycler(phase: string, metadata: object = {}) {
+function recycler(phase: Phase, metadata: object = {}) {
   const ownerReferences = [controllerReference(volume(), kinds.persistentVolumes)];
   return makePod(
     'recycler-for-share',
@@ -48,7 +50,7 @@ function setUp(t: TestContext, ...objects: Persisted[]) {
     recorder: api.recorder,
     mayRecycle: isRecyclable,
   };
-  const reconcile = reconcilerOf(api, (context) => startRecycler('recycler', context, deps));
+  const reconcile = reconcilerOf(api, (context) => startRecycler('recycler', context, deps as never));
   return { ...api, run: () => reconcile('share') };
 }
 
@@ -96,7 +98,7 @@ test('a volume is not erased if its change to Retain is not cached yet', async (
 test("the recycler of a hostPath volume mounts the volume's path", async (t) => {
   const { run, stored } = setUp(t, volume({ nfs: undefined, hostPath: { path: '/srv/share' }, nodeAffinity }));
   await run();
-  assert.equal(stored(recycler('Pending')).spec.volumes[0].hostPath.path, '/srv/share');
+  assert.equal(stored(recycler('Pending'))?.spec.volumes?.[0]?.hostPath?.path, '/srv/share');
 });
 
 test("another pod with the recycler's name neither frees the volume nor is deleted", async (t) => {
@@ -116,7 +118,7 @@ for (const [title, annotations, claimRef] of [
   test(title, async (t) => {
     const { run, stored } = setUp(t, volume({}, { annotations }), recycler('Succeeded'));
     await run();
-    assert.deepEqual(stored(volume()).spec.claimRef, claimRef);
+    assert.deepEqual(stored(volume())!.spec?.claimRef, claimRef);
   });
 }
 

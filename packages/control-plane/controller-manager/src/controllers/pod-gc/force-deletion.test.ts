@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { kinds, type Persisted } from '@flotilla/api';
+import { silentLogger } from '@flotilla/base';
 import { outOfServiceTaint, unreachableTaint } from '../../shared/taints.js';
 import { contextOf, manualCaches } from '../../testing/manual-caches.js';
 import { makeObject, makePod, namesOf, terminating } from '../../testing/objects.js';
@@ -18,7 +19,9 @@ function start(t: TestContext, ...objects: Persisted[]) {
   const api = manualCaches(t);
   api.put(...objects);
   const warnings: unknown[] = [];
-  const running = podGcController.start({ ...contextOf(api), log: { warn: (fields) => warnings.push(fields) } })(api.signal);
+  const running = podGcController.start({ ...contextOf(api), log: { ...silentLogger, warn: (fields) => warnings.push(fields) } })(
+    api.signal,
+  );
   t.after(() => {
     api.abort();
     return running;
@@ -49,8 +52,8 @@ test('the pods of a deleted node fail after 40 s, and a pod that has succeeded k
   assert.deepEqual(writes(), []);
   await cluster.sleep(2_000);
   assert.deepEqual(writes(), ['PATCH pods/web/status', 'DELETE pods/web', 'DELETE pods/job']);
-  const { phase, conditions } = stored(pods[0]).status;
-  assert.deepEqual([phase, conditions.find(({ type }) => type === 'DisruptionTarget')?.reason], ['Failed', 'DeletionByPodGC']);
+  const { phase, conditions } = stored(pods[0]!)!.status!;
+  assert.deepEqual([phase, conditions?.find(({ type }) => type === 'DisruptionTarget')?.reason], ['Failed', 'DeletionByPodGC']);
 });
 
 test('a node that is deleted a second time gets another 40 s', async (t) => {

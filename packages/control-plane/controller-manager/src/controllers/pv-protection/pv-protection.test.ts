@@ -20,7 +20,7 @@ for (const [title, phase, metadata, before, after] of [
     const volume = makeObject(kinds.persistentVolumes, 'disk', { status: { phase } }, { ...metadata, finalizers: before });
     api.put(volume);
     await reconcilerOf(api, pvProtectionController.start)('disk');
-    assert.deepEqual(api.stored(volume).metadata.finalizers, after);
+    assert.deepEqual(api.stored(volume)!.metadata.finalizers, after);
   });
 }
 

@@ -27,7 +27,7 @@ for (const [title, subject, finalizers] of [
 ] as const) {
   test(title, async (t) => {
     const { run, stored } = setUp(t, subject, makePod('other'));
-    assert.deepEqual([await run(), stored(subject).metadata.finalizers], [{}, finalizers]);
+    assert.deepEqual([await run(), stored(subject)!.metadata.finalizers], [{}, finalizers]);
   });
 }
 

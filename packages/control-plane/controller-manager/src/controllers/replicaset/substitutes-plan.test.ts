@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { avoidanceCondition, kinds } from '@flotilla/api';
+import {
+  avoidanceCondition,
+  type Container,
+  kinds,
+  type Node,
+  type OwnerReference,
+  type Persisted,
+  type Pod,
+  type ResourceQuota,
+} from '@flotilla/api';
 import { controllerReference } from '@flotilla/controller-kit';
 import { unreachableTaint } from '../../shared/taints.js';
 import { cacheOf } from '../../testing/manual-caches.js';
@@ -18,14 +27,28 @@ const reference = controllerReference(deployment, kinds.deployments);
 const substitute = makePod('substitute', { nodeName: 'b' });
 const quota = (name: string) => makeObject(kinds.resourceQuotas, name, { spec: { hard: { [name]: '9' } } });
 
+interface Situation {
+  readonly pod?: Persisted<Pod>;
+  readonly substitutes?: readonly Persisted<Pod>[];
+  readonly nodes?: readonly Persisted<Node>[];
+  readonly ownerReferences?: readonly OwnerReference[];
+  readonly quotas?: readonly Persisted<ResourceQuota>[];
+}
+
 /** Plans for one replica on the node `a`, which by default is lost. */
-function plan({ pod = makePod('web'), substitutes = [], nodes = [lost, node('b')], ownerReferences = [reference], quotas = [] }) {
+function plan({
+  pod = makePod('web'),
+  substitutes = [],
+  nodes = [lost, node('b')],
+  ownerReferences = [reference],
+  quotas = [],
+}: Situation) {
   const owner = makeObject(kinds.replicaSets, 'web-1', { spec: { template: { spec: { containers: [] } } } }, { ownerReferences });
   const caches = { nodes: cacheOf(...nodes), deployments: cacheOf(deployment), quotas: cacheOf(...quotas) };
   return planSubstitutes(owner, [{ original: pod, substitutes }], caches, Date.parse(createdAt));
 }
 
-function withHostPath(initContainers: object[]) {
+function withHostPath(initContainers: Container[]) {
   const volumes = [
     { name: 'host', hostPath: { path: '/etc' } },
     { name: 'scratch', emptyDir: {} },
@@ -47,7 +70,7 @@ for (const [what, changes] of Object.entries({
     pod: withHostPath([{ name: 'init', volumeMounts: [{ name: 'host', mountPath: '/host' }] }]),
   },
   'it has a device through an extended resource': {
-    pod: makePod('web', {}, {}, { extendedResourceClaimStatus: { resourceClaimName: 'gpu' } }),
+    pod: makePod('web', {}, {}, { extendedResourceClaimStatus: { resourceClaimName: 'gpu', requestMappings: [] } }),
   },
   'its node is not cached': { nodes: [node('b')] },
   'its node is unreachable, but not lost': { nodes: [node('a', [], unreachableTaint), node('b')] },

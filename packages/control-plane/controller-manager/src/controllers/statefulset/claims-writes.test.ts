@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { kinds, type Persisted } from '@flotilla/api';
 import { controllerReference } from '@flotilla/controller-kit';
-import { manualCaches } from '../../testing/manual-caches.js';
+import { type ManualCaches, manualCaches } from '../../testing/manual-caches.js';
 import { makeObject, makePod, terminating } from '../../testing/objects.js';
 import { claimsCaughtUp, createClaims, hasStaleClaim, ownClaims } from './claims.js';
 
@@ -42,7 +42,7 @@ for (const [title, set, owners] of [
   test(title, async (t) => {
     const api = setUp(t);
     await createClaims(set, 0, api, api.signal);
-    assert.deepEqual(api.stored(claim()).metadata.ownerReferences, owners);
+    assert.deepEqual(api.stored(claim())!.metadata.ownerReferences, owners);
   });
 }
 
@@ -60,10 +60,10 @@ test('a set waits until the cache has its latest write, even if the response to 
 });
 
 for (const [what, prepare, warns] of [
-  ['a terminating claim', ({ put }) => put(claim(terminating)), true],
-  ['a rejected claim', ({ reject }) => reject('POST'), true],
-  ['an uncached claim', ({ store }) => store(claim()), false],
-  ['a shutdown', ({ abort }) => abort(), false],
+  ['a terminating claim', ({ put }: ManualCaches) => put(claim(terminating)), true],
+  ['a rejected claim', ({ reject }: ManualCaches) => reject('POST'), true],
+  ['an uncached claim', ({ store }: ManualCaches) => store(claim()), false],
+  ['a shutdown', ({ abort }: ManualCaches) => abort(), false],
 ] as const) {
   test(`${what} stops the creation of a pod ${warns ? 'with' : 'without'} a warning`, async (t) => {
     const api = setUp(t);
