@@ -29,14 +29,14 @@ function claim(changes: object = {}, metadata: object = {}) {
     ...changes,
   };
   const annotations = { [provisioner]: localProvisioner, [selectedNode]: 'b' };
-  return makeObject(kinds.persistentVolumeClaims, 'data', { spec }, { annotations, ...metadata });
+  return makeObject(kinds.persistentVolumeClaims, 'data', { spec }, { uid: 'claim-uid', annotations, ...metadata });
 }
 
 function volume(phase = 'Released', changes: object = {}, metadata: object = {}) {
-  const claimRef = { namespace: 'default', name: 'data', uid: 'data' };
+  const claimRef = { namespace: 'default', name: 'data', uid: 'claim-uid' };
   const spec = { claimRef, persistentVolumeReclaimPolicy: 'Delete', ...onHost('host-b'), ...changes };
   const own = { annotations: { [provisionedBy]: localProvisioner }, finalizers: [protection, dataFinalizer] };
-  return makeObject(kinds.persistentVolumes, 'pvc-data', { spec, status: { phase } }, { ...own, ...metadata });
+  return makeObject(kinds.persistentVolumes, 'pvc-claim-uid', { spec, status: { phase } }, { ...own, ...metadata });
 }
 
 function setUp(t: TestContext, ...objects: Persisted[]) {
@@ -63,7 +63,7 @@ function setUp(t: TestContext, ...objects: Persisted[]) {
     ...api,
     kubelet,
     provision: () => provision('default/data', deps, api.signal),
-    sync: () => syncVolume('pvc-data', deps, api.signal),
+    sync: () => syncVolume('pvc-claim-uid', deps, api.signal),
   };
 }
 
@@ -149,7 +149,7 @@ for (const [what, ...objects] of [
   ['is retained', volume('Released', retained, { finalizers: [] })],
   ['another provisioner must delete', volume('Released', {}, ofDriver)],
   ['another provisioner retains', volume('Released', retained, ofDriver)],
-  ['its claim still names', volume(), claim({ volumeName: 'pvc-data' })],
+  ['its claim still names', volume(), claim({ volumeName: 'pvc-claim-uid' })],
   ['its claim may still bind', volume(), claim()],
 ] as const) {
   test(`a volume that ${what} keeps its data and its finalizers`, async (t) => {

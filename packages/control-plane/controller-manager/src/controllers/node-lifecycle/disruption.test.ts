@@ -124,3 +124,13 @@ test('evictions stop when the only Ready node is excluded from disruption checks
   await client.resource(kinds.nodes).patch('b', { metadata: { labels } }, { type: 'merge' });
   await eventually('it stops', () => tainted('NoExecute').length === 0);
 });
+
+test('the only node of a cluster does not get NoExecute even for a moment', async (t) => {
+  const { cluster, report, taints } = await start(t, ['a']);
+  await cluster.sleep(100);
+  const seen = new Set<string>();
+  cluster.storage.listen(() => seen.add(taints('a').join()));
+  await report('a', 'False');
+  await cluster.sleep(100);
+  assert.deepEqual([...seen], ['', 'not-ready:NoSchedule']);
+});

@@ -10,14 +10,14 @@ import { type BinderDeps, reconcileClaim, reconcileVolume, requestProvisioning }
 const { bindCompleted, boundByController, provisioner, provisionedBy } = volumeAnnotations;
 const accessModes = ['ReadWriteOnce'];
 const reservation = { namespace: 'default', name: 'data' };
-const claimRef = { ...reservation, uid: 'data' };
+const claimRef = { ...reservation, uid: 'claim-uid' };
 const byController = { annotations: { [boundByController]: 'yes' } };
 const completed = { annotations: { [bindCompleted]: 'yes' } };
 const fast = makeObject(kinds.storageClasses, 'fast', { provisioner: 'example.com/fast' });
 
 function claim(changes: object = {}, metadata: object = {}, status: object = { phase: 'Pending' }) {
   const spec = { accessModes, resources: { requests: { storage: '1Gi' } }, ...changes };
-  return makeObject(kinds.persistentVolumeClaims, 'data', { spec, status }, metadata);
+  return makeObject(kinds.persistentVolumeClaims, 'data', { spec, status }, { uid: claimRef.uid, ...metadata });
 }
 
 function volume(changes: object = {}, metadata: object = {}, phase = 'Available') {
@@ -85,7 +85,7 @@ for (const [what, objects, chosen] of [
     await api.syncClaim();
     assert.deepEqual(api.claim().status, { phase: 'Bound', accessModes, capacity: { storage: '2Gi' } });
     assert.deepEqual([api.claim().spec?.volumeName, api.claim().metadata.annotations?.[bindCompleted]], ['disk', 'yes']);
-    assert.deepEqual([api.volume().spec?.claimRef?.uid, api.volume().status?.phase], ['data', 'Bound']);
+    assert.deepEqual([api.volume().spec?.claimRef?.uid, api.volume().status?.phase], [claimRef.uid, 'Bound']);
     const marked = [api.claim(), api.volume()].filter(({ metadata }) => metadata.annotations?.[boundByController]);
     assert.deepEqual(
       marked.map(({ metadata }) => metadata.name),

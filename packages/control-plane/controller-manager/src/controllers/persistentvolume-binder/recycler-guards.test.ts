@@ -24,7 +24,7 @@ function volume(changes: object = {}, metadata: object = {}, phase = 'Released')
   const spec = {
     nfs: { server: 'files.test', path: '/share' },
     persistentVolumeReclaimPolicy: 'Recycle',
-    claimRef: { ...reservation, uid: 'data' },
+    claimRef: { ...reservation, uid: 'claim-uid' },
     ...changes,
   };
   return makeObject(kinds.persistentVolumes, 'share', { spec, status: { phase } }, metadata);
@@ -35,7 +35,7 @@ function recycler(phase: Phase, metadata: object = {}) {
   return makePod(
     'recycler-for-share',
     {},
-    { ownerReferences, annotations: { 'flotilla.local/recycled-claim': 'data' }, ...metadata },
+    { ownerReferences, annotations: { 'flotilla.local/recycled-claim': 'claim-uid' }, ...metadata },
     { phase },
   );
 }
@@ -60,7 +60,7 @@ for (const [what, ...objects] of [
   ['is retained', volume({ persistentVolumeReclaimPolicy: 'Retain' })],
   ['is terminating', volume({}, terminating)],
   ['a user has reserved for a new claim', volume({ claimRef: reservation })],
-  ['a user has given to an existing claim', volume(), claim('data')],
+  ['a user has given to an existing claim', volume(), claim('claim-uid')],
   ['a pod still uses', volume(), user('Succeeded'), user('Running')],
   ['is a local volume', volume({ nfs: undefined, local: { path: '/disk' }, nodeAffinity })],
   ['already has a running recycler', volume(), recycler('Running')],

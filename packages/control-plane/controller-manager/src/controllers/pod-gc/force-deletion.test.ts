@@ -63,6 +63,8 @@ test('a node that is deleted a second time gets another 40 s', async (t) => {
   cache(kinds.nodes).delete('a');
   await cluster.sleep(49_000);
   assert.deepEqual(writes(), []);
+  await cluster.sleep(2_000);
+  assert.deepEqual(writes(), ['PATCH pods/web/status', 'DELETE pods/web']);
 });
 
 test("a node that is only missing from the cache keeps its pods while another node's are deleted", async (t) => {

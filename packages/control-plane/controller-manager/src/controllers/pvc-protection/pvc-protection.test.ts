@@ -91,3 +91,14 @@ test('removes the finalizer from other claims while the update of one claim is r
   await probe();
   assert.ok(exists('stuck'));
 });
+
+test('releases all claims of a pod when it is deleted after them', async () => {
+  putPod('web', { ...mountsData, nodeName: 'a' });
+  await probe();
+  for (const name of ['logs', 'data']) putDeletedClaim(name);
+  await running.cluster.sleep(1_000);
+  assert.deepEqual(['logs', 'data'].map(exists), [true, true]);
+  running.cluster.storage.delete(kinds.pods, namespace, 'web', {});
+  await running.cluster.sleep(1_000);
+  assert.deepEqual(['logs', 'data'].map(exists), [false, false]);
+});

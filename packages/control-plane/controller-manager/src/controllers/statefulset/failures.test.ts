@@ -191,7 +191,10 @@ test('the current revision is recorded although the template changes during the 
 test('the last of two claim templates with the same name is used', async (t) => {
   const { create, claims, pods } = await start(t);
   await create({ volumeClaimTemplates: [claim('data'), { ...claim('data'), metadata: { name: 'data', labels: { last: '' } } }] });
-  assert.equal(pods()[0]?.spec.volumes?.filter(({ name }) => name === 'data').length, 1);
+  assert.deepEqual(
+    pods()[0]?.spec.volumes?.map(({ name }) => name),
+    ['data', 'kube-api-access-t0k3n'],
+  );
   assert.deepEqual(claims()[0]?.metadata.labels, { app: 'db', last: '' });
 });
 
