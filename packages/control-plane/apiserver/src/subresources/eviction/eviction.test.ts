@@ -30,8 +30,8 @@ describe('pods/eviction and disruption budgets', () => {
     await client.patch(kinds.pods, name, { status: { phase: 'Running', conditions } }, { subresource: 'status' });
   }
 
-  async function budget(app: string, status: Loose): Promise<void> {
-    const spec = { minAvailable: 1, selector: { matchLabels: { app } } };
+  async function budget(app: string, status: Loose, more: object = {}): Promise<void> {
+    const spec = { minAvailable: 1, selector: { matchLabels: { app } }, ...more };
     await client.create(kinds.podDisruptionBudgets, { metadata: { name: app }, spec });
     await client.patch(kinds.podDisruptionBudgets, app, { status }, { subresource: 'status' });
   }
@@ -180,5 +180,130 @@ describe('pods/eviction and disruption budgets', () => {
     assert.equal((await client.get(kinds.pods, 'options')).metadata.deletionTimestamp, undefined);
     await evictWith({ orphanDependents: true });
     assert.deepEqual((await client.get(kinds.pods, 'options')).metadata.finalizers, ['orphan']);
+  });
+
+  const setStatus = (name: string, status: object) => client.patch(kinds.pods, name, { status }, { subresource: 'status' });
+  const budgetStatus = async (name: string) => (await client.get(kinds.podDisruptionBudgets, name)).status;
+  const earlier = '2020-01-01T00:00:00Z';
+  const condition = (type: string, status: string, reason = 'Other', message = '') => ({
+    type,
+    status,
+    reason,
+    message,
+    lastTransitionTime: earlier,
+  });
+
+  /** Creates a ready pod with a budget of the same name, which by default allows no disruption. */
+  async function protectedPod(name: string, status: object = {}, spec: object = {}): Promise<void> {
+    await running(name, name);
+    await budget(name, { observedGeneration: 1, currentHealthy: 2, desiredHealthy: 2, ...status }, spec);
+  }
+
+  test('an exhausted budget does not hold a finished or terminating pod', async () => {
+    await protectedPod('leaving');
+    await client.delete(kinds.pods, 'leaving');
+    await running('finished', 'leaving');
+    await setStatus('finished', { phase: 'Succeeded' });
+    for (const name of ['leaving', 'finished']) assert.equal((await evict(name)).status, 'Success');
+  });
+
+  test('an unready pod is exempt only if its application is healthy without it, or the budget says AlwaysAllow', async () => {
+    const evictUnready = async (name: string, status: object, spec?: object) => {
+      await protectedPod(name, status, spec);
+      await setStatus(name, { conditions: [{ type: 'Ready', status: 'False' }] });
+      return evict(name);
+    };
+    await evictUnready('healthy', {});
+    await evictUnready('always', { currentHealthy: 1 }, { unhealthyPodEvictionPolicy: 'AlwaysAllow' });
+    await assert.rejects(evictUnready('degraded', { currentHealthy: 1 }), { code: 429 });
+    await assert.rejects(evictUnready('uncounted', { currentHealthy: 0, desiredHealthy: 0 }), { code: 429 });
+  });
+
+  test('a ready pod that changes during its eviction consumes only one disruption', async () => {
+    const conditions = [condition('DisruptionAllowed', 'True')];
+    await protectedPod('chatty', { disruptionsAllowed: 2, conditions });
+    interfere = () => setStatus('chatty', { message: 'changed' });
+    await evict('chatty');
+    const status = await budgetStatus('chatty');
+    assert.deepEqual([status.disruptionsAllowed, status.conditions], [1, conditions]);
+  });
+
+  test('a pod that changes between getting its condition and its deletion consumes only one disruption', async () => {
+    await protectedPod('late', { disruptionsAllowed: 2 });
+    const changeOnceMarked = async (): Promise<void> => {
+      const { status } = await client.get(kinds.pods, 'late');
+      if (status.conditions.some(({ type }: Loose) => type === 'DisruptionTarget'))
+        await setStatus('late', { message: 'changed' });
+      else interfere = changeOnceMarked;
+    };
+    interfere = changeOnceMarked;
+    await evict('late');
+    assert.equal((await budgetStatus('late')).disruptionsAllowed, 1);
+  });
+
+  test('an eviction replaces only its own conditions, whose transition times change only with their status', async () => {
+    const other = condition('Ready', 'True');
+    const summary = ({ conditions }: Loose) =>
+      conditions.map(({ type, status, lastTransitionTime }: Loose) => [type, status, lastTransitionTime === earlier]);
+    for (const [name, allowed, targeted, isKept] of [
+      ['flips', 'True', 'False', false],
+      ['stays', 'False', 'True', true],
+    ] as const) {
+      await protectedPod(name, { disruptionsAllowed: 1, conditions: [other, condition('DisruptionAllowed', allowed)] });
+      await setStatus(name, { conditions: [other, condition('DisruptionTarget', targeted)] });
+      await evict(name);
+
+      const ofBudget = await budgetStatus(name);
+      const { status: ofPod } = await client.get(kinds.pods, name);
+      assert.deepEqual(summary(ofBudget), [
+        ['Ready', 'True', true],
+        ['DisruptionAllowed', 'False', isKept],
+      ]);
+      assert.deepEqual(summary(ofPod), [
+        ['Ready', 'True', true],
+        ['DisruptionTarget', 'True', isKept],
+      ]);
+      assert.equal(ofBudget.conditions[1].observedGeneration, 1);
+    }
+  });
+
+  test('a rejected eviction says why the budget allows none', async () => {
+    await protectedPod('held');
+    const causeWith = async (currentHealthy: number, status: string, reason: string, message: string) => {
+      const conditions = [
+        condition('Audited', 'False', 'Other', 'unrelated'),
+        condition('DisruptionAllowed', status, reason, message),
+      ];
+      await client.patch(
+        kinds.podDisruptionBudgets,
+        'held',
+        { status: { currentHealthy, conditions } },
+        { subresource: 'status' },
+      );
+      return evict('held').catch(({ details }: StatusError) => details?.causes?.[0]?.message);
+    };
+    assert.match(await causeWith(2, 'False', 'SyncFailed', ''), /needs 2 healthy pods and has 2 currently$/);
+    assert.match(await causeWith(3, 'False', 'Paused', 'maintenance'), /currently \(Paused\): maintenance$/);
+    assert.match(await causeWith(3, 'True', 'SufficientPods', 'outdated'), /does not allow evicting pods currently$/);
+  });
+
+  test('rejects evictions once more than 2,000 await the disruption controller', async () => {
+    const disruptedPods = Object.fromEntries(Array.from({ length: 2_000 }, (_, index) => [`p${index}`, earlier]));
+    await protectedPod('crowd', { disruptionsAllowed: 5, disruptedPods });
+    await running('one-more', 'crowd');
+    await evict('crowd');
+    assert.match(await failure(evict('one-more')), /^403 .*too many evictions not confirmed/);
+  });
+
+  test('accepts the policy/v1beta1 Eviction of older clients', async () => {
+    await running('beta', 'beta');
+    const body = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'beta' } };
+    assert.equal((await client.create(kinds.pods, body, { name: 'beta', subresource: 'eviction' })).status, 'Success');
+  });
+
+  test('reports a failure of the store without trying again', async () => {
+    await running('unlucky', 'unlucky');
+    interfere = () => Promise.reject(new Error('disk failure'));
+    await assert.rejects(evict('unlucky'), /disk failure/);
   });
 });
