@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
+import { lenientValidatingPolicies } from '../../legacy-behaviors.js';
 import { anonymousUser } from '../../requests/user-info.js';
+import { admit, permitting, readsOf, systemNamespace, userNamed } from '../../testing/admission.js';
 import type { Loose } from '../../testing/registries.js';
 import { paramAccess } from './param-access.js';
 
@@ -24,4 +26,50 @@ test("changing a binding's spec needs access to its params, unless the cluster i
   await assert.rejects(update({ matchResources: {} }), /spec.paramRef: Forbidden/);
   await update({ matchResources: {} }, legacy);
   await assert.rejects(update({ policyName: 'q' }, legacy), /spec.paramRef: Forbidden/);
+});
+
+describe('access to params', () => {
+  const policy = (kind?: string) => ({ metadata: { name: 'policy' }, spec: { paramKind: kind && { apiVersion: 'v1', kind } } });
+  const bindingOf = (policyName: string, paramRef?: object) => ({
+    definition: kinds.validatingAdmissionPolicyBindings,
+    object: { spec: { policyName, paramRef } },
+  });
+
+  function write(request: object, permission = '', system = systemNamespace()) {
+    const reads = readsOf({ namespaces: [system], validatingadmissionpolicies: [policy('Secret')] });
+    return admit(paramAccess(permitting(permission)), { definition: kinds.validatingAdmissionPolicies, ...request }, reads);
+  }
+
+  test("is needed for all objects of a policy's new paramKind", async () => {
+    const update = { old: policy('ConfigMap'), object: policy('Secret') };
+    await write(update, 'get secrets * in *');
+    await write({ ...update, user: userNamed('admin', 'system:masters') });
+    await assert.rejects(write(update, 'get configmaps * in *'), /spec.paramKind: Forbidden/);
+  });
+
+  test('is not needed to keep or remove them', async () => {
+    const old = policy('Secret');
+    for (const object of [old, policy(), undefined]) await write({ old, object });
+    await write(bindingOf('policy'));
+  });
+
+  test('means `get` for a name, and `list` for a selector', async () => {
+    const selecting = bindingOf('policy', { namespace: 'team', selector: {} });
+    await write(bindingOf('policy', { namespace: 'team', name: 'key' }), 'get secrets key in team');
+    await write(selecting, 'list secrets in team');
+    await assert.rejects(write(selecting, 'get secrets in team'), /"list" permission on the object/);
+  });
+
+  test('must cover every resource while the policy does not exist', async () => {
+    const early = bindingOf('future', { name: 'key' });
+    await write(early, 'get * key');
+    await assert.rejects(write(early, 'get secrets key'), /while the policy future does not exist/);
+  });
+
+  test('is waived in an upgraded cluster only for validating policies, with a warning', async () => {
+    const system = systemNamespace(lenientValidatingPolicies);
+    const object = policy('Secret');
+    assert.match((await write({ object }, '', system)).warnings.join(), /must have "get" permission/);
+    await assert.rejects(write({ object, definition: kinds.mutatingAdmissionPolicies }, '', system), /Forbidden/);
+  });
 });

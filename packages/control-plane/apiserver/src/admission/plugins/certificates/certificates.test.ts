@@ -154,6 +154,11 @@ test('rejects a kube-apiserver-client CSR for the group system:masters', async (
   assert.equal((await create('dev', '/O=devs/CN=zoe')).code, 201);
 });
 
+test('accepts the group system:masters in a CSR for another signer', async () => {
+  const body = signingRequest('foreign', 'example.org/one', '/O=system:masters/CN=zoe');
+  assert.equal((await server.call(signers, { method: 'POST', body })).code, 201);
+});
+
 /** User, signer, subresource, new status, and the expected code and message. */
 const table: readonly (readonly [string, string, 'approval' | 'status', object, number, string?])[] = [
   ['approver-of-one', 'example.org/one', 'approval', { conditions: [approved] }, 200],

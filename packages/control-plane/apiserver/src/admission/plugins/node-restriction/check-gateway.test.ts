@@ -36,3 +36,15 @@ test('a gateway can write only the Services and EndpointSlices of Gateways', asy
   await assert.rejects(gateway.patch(kinds.services, name, { spec: { externalIPs: ['192.0.2.1'] } }), /cannot add/);
   await gateway.delete(kinds.services, name);
 });
+
+test('a gateway can keep the external IPs that an administrator has set, but cannot add to them', async () => {
+  const metadata = { name: 'gateway-shop-0a1b2c', labels: { 'flotilla.local/gateway-uid': 'x' } };
+  await admin.create(kinds.services, { metadata, spec: { ports: [{ port: 80 }], externalIPs: ['192.0.2.1'] } });
+  const patch = (spec: object) => gateway.patch(kinds.services, metadata.name, { spec });
+  await patch({ ports: [{ port: 443 }] });
+  await assert.rejects(patch({ externalIPs: ['192.0.2.1', '192.0.2.2'] }), /cannot add/);
+});
+
+test('a gateway can write the Lease for its leader election', async () => {
+  await gateway.create(kinds.leases, { metadata: { name: 'gateway' }, spec: {} });
+});

@@ -5,6 +5,7 @@ import type { Attributes } from '../../../auth/authorizers/authorizer.js';
 import { noRules } from '../../../auth/authorizers/authorizer.js';
 import { LiveCatalogue } from '../../../catalogue/catalogue.js';
 import { servedDefinitions } from '../../../crd/served-definitions.js';
+import { admit, permitting } from '../../../testing/admission.js';
 import { type Loose, pod } from '../../../testing/registries.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { ownerReferencesPermissionEnforcement } from './index.js';
@@ -88,4 +89,20 @@ test('a user who may update all finalizers may set blockOwnerDeletion for an unk
   const unknown = [{ ...blocking, kind: 'NotServedYet' }];
   assert.match(await outcome(unknown, undefined, []), /cannot find RESTMapping/);
   assert.equal(await outcome(unknown, undefined, ['update */finalizers *']), await outcome([], undefined, []));
+});
+
+test('only an owner that newly blocks deletion needs the permission to update its finalizers', async () => {
+  const second = { ...blocking, name: 'second', uid: 'u2' };
+  assert.equal(
+    await outcome([blocking, second], [blocking], ['delete pods p', 'update replicasets/finalizers second']),
+    'allowed',
+  );
+});
+
+test("owner references are checked in every write but a deletion and a pod's status, which cannot change them", async () => {
+  const plugin = ownerReferencesPermissionEnforcement(permitting());
+  const update = { subresource: 'status', old: pod('p', { metadata: { ownerReferences: [owner] } }), object: pod('p') };
+  await admit(plugin, update);
+  await admit(plugin, { old: update.old });
+  await assert.rejects(admit(plugin, { ...update, definition: kinds.deployments }), /cannot set an ownerRef/);
 });

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Definition, type Draft, definitionOf, type KubernetesObject, StatusError } from '@flotilla/api';
+import { type Definition, type Draft, definitionOf, type KubernetesObject, kinds, StatusError } from '@flotilla/api';
+import { admit } from '../../../testing/admission.js';
+import { pod } from '../../../testing/registries.js';
 import type { AdmissionRequest } from '../../admission.js';
 import { privilegedContainers } from './index.js';
 
@@ -49,3 +51,24 @@ for (const [group, plural, object, refused] of rows) {
     );
   });
 }
+
+test('an update cannot add a privileged container', async () => {
+  const debugged = pod('p', { spec: { ephemeralContainers: [privileged] } });
+  const web = { metadata: { name: 'web' }, spec: { template } };
+  await assert.rejects(
+    admit(privilegedContainers(), { subresource: 'ephemeralcontainers', old: pod('p'), object: debugged }),
+    /Pod "p" is invalid/,
+  );
+  await assert.rejects(
+    admit(privilegedContainers(), { definition: kinds.deployments, old: {}, object: web }),
+    /Deployment.apps "web" is invalid/,
+  );
+});
+
+test('a privileged pod or workload that already exists can report its status', async () => {
+  for (const [definition, object] of [
+    [kinds.pods, { spec }],
+    [kinds.deployments, { spec: { template } }],
+  ])
+    await admit(privilegedContainers(), { definition, subresource: 'status', old: object, object });
+});

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { admit, permitting } from '../../../testing/admission.js';
+import { certificateSigning } from './signing.js';
+
+test('issuing a certificate needs `sign` on its signer', async () => {
+  const old = { spec: { signerName: 'example.com/mesh' }, status: { conditions: [{ type: 'Approved', status: 'True' }] } };
+  const object = { ...old, status: { ...old.status, certificate: 'issued' } };
+  const request = { definition: kinds.certificateSigningRequests, subresource: 'status', old, object };
+  await admit(certificateSigning(permitting('sign signers example.com/mesh')), request);
+  await assert.rejects(
+    admit(certificateSigning(permitting('approve signers example.com/mesh')), request),
+    /not permitted to sign/,
+  );
+});
