@@ -120,6 +120,7 @@ function contextOf(options: RegistryOptions): RegistryContext {
   const windowSizes = options.watchCacheSizes ?? { byDefault: watchWindowEventsMax, byResource: new Map() };
   const caches = new Caches({ store, recent, keys, prefix, windowSizes, clock, random, log });
   const readers = new CachedReaders(keys, caches);
+
   catalogue.onChange((gone) => {
     for (const definition of gone) {
       const successor = catalogue.ofResource({ group: definition.group, resource: definition.plural });
@@ -129,6 +130,7 @@ function contextOf(options: RegistryOptions): RegistryContext {
       else if (successor.terminating !== true || definition.terminating === true) caches.drop(definition);
     }
   });
+
   const find = (group: string, plural: string, version = ''): Definition => {
     const found = catalogue.find(group, version, plural) ?? catalogue.ofResource({ group, resource: plural });
     if (found === undefined) throw new TypeError(`no definition of ${plural} in group "${group}"`);
@@ -160,6 +162,7 @@ function contextOf(options: RegistryOptions): RegistryContext {
     },
     catalogue: options.catalogue,
   };
+
   // The cast is safe, because the cache of this resource holds only ServiceCIDRs.
   const serviceCidrs = async () => [...(await reads.cached(resourceTypes.serviceCidrs)).list(undefined)] as ServiceCIDR[];
   const isReserved = async (address: string) => {
@@ -167,6 +170,7 @@ function contextOf(options: RegistryOptions): RegistryContext {
     return found !== undefined && !isOfAllocator(found);
   };
   const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, serviceCidrs, isReserved, ...services })]]);
+
   const admission = new AdmissionChain(options.plugins, reads, clock, options.admissionMetrics);
   return {
     catalogue,

@@ -104,6 +104,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   // separately. Their sum is the number of seats. Without it, 0 means no limit.
   const limit = (max: number) => (options.flowControl === undefined && max > 0 ? max : Number.POSITIVE_INFINITY);
   const inFlight = new InFlight(limit(options.readsInFlightMax), limit(options.writesInFlightMax));
+
   if (options.flowControl !== undefined) flowControlMetrics(metrics, options.flowControl);
   const recorded = requestMetrics(metrics, inFlight);
   const watches = new WatchStreams(clock, random, recorded);
@@ -114,6 +115,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     wasRequested: recorded.wasRequested,
     extensions: () => aggregation.versions,
   });
+
   const servedReviews = reviews.filter((review) => options.runtimeConfig.serves(review));
   const asked = reviewKinds(servedReviews);
   const checks = healthChecks(options, startup);
@@ -133,6 +135,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     catchUp: (signal) => options.catchUp(signal),
     notFound: (exchange) => respondNotFound(exchange, discovery),
   });
+
   const pipeline = {
     authenticators: authenticatorsOf(options),
     authorizer,
@@ -148,6 +151,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     aggregation,
     serveResource: (exchange: Exchange) => router.route(exchange),
   };
+
   const { address, port, tls, frontProxy, listen = startHttpServer, zPages = new Map() } = options;
   const http: HttpServer = await listen({
     address,
@@ -170,6 +174,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
       app.register(resourceRoutes, { discovery });
     },
   });
+
   return {
     address: http.address,
     port: http.port,

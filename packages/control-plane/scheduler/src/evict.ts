@@ -34,6 +34,7 @@ export function apiEvict({ pods, events, clock, log, signal, retry, cancelBindin
       recordEvent();
       return true;
     }
+
     const message = `${preemptor.spec.schedulerName}: preempting to accommodate a higher priority pod`;
     const condition = disruptionTarget(victim, 'PreemptionByScheduler', message, clock.wallMs());
     try {
@@ -51,12 +52,14 @@ export function apiEvict({ pods, events, clock, log, signal, retry, cancelBindin
       return false;
     }
   };
+
   const evictAll = async (victims: readonly Persisted<Pod>[], preemptor: Persisted<Pod>, nodeName: string) => {
     // Evict one victim first, so that a general refusal disrupts no other pod.
     const batches = [victims.slice(0, 1)];
     for (let start = 1; start < victims.length; start += evictionsInFlightMax) {
       batches.push(victims.slice(start, start + evictionsInFlightMax));
     }
+
     for (const batch of batches) {
       const evicted = await Promise.all(batch.map((victim) => evict(victim, preemptor, nodeName)));
       // Stop at the first failed eviction. The preemptor fits only if all victims are gone, so evicting the
@@ -64,6 +67,7 @@ export function apiEvict({ pods, events, clock, log, signal, retry, cancelBindin
       if (evicted.includes(false)) return;
     }
   };
+
   return (victims, preemptor, nodeName) => {
     const evictions = evictAll(victims, preemptor, nodeName);
     hold?.(preemptor.metadata.uid, evictions);

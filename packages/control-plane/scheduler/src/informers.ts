@@ -54,6 +54,7 @@ export function addEventHandlers(
     },
     deleted,
   });
+
   nodes.addHandler({
     added: (node) => scheduler.nodeAppeared(node),
     updated(before, after) {
@@ -62,6 +63,7 @@ export function addEventHandlers(
     },
     deleted: (node) => scheduler.nodeVanished(node),
   });
+
   namespaces.addHandler({
     added: () => scheduler.namespacesChanged(),
     updated(before, after) {

@@ -50,6 +50,7 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
     });
     inFlight.set(uid, ended);
   };
+
   const send = async ({ metadata: { name, namespace = '', uid, resourceVersion } }: Persisted<Pod>, patch: object) => {
     for (let retries = 0; ; retries++) {
       // The UID keeps the patch from reaching a new pod with the same name. The resourceVersion keeps
@@ -66,6 +67,7 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
       }
     }
   };
+
   const write = async (pod: Persisted<Pod>, patch: object) => {
     try {
       await send(pod, patch);
@@ -74,6 +76,7 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
       log.warn({ err: error, pod: pod.metadata.name }, 'failed to update the pod status');
     }
   };
+
   return {
     scheduled(pod, nodeName) {
       const note = `Successfully assigned ${pod.metadata.namespace}/${pod.metadata.name} to ${nodeName}`;

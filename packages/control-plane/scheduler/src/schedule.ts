@@ -30,6 +30,7 @@ export async function schedule(
   signal: AbortSignal,
 ): Promise<void> {
   await enforceRanges(config.problems ?? [], client, signal);
+
   const factory = new InformerFactory(client, { initialResourceVersion: '' });
   const informers = openInformers(factory);
   const events = new PodEvents({ events: client.resource(resourceTypes.eventsV1), host: hostName, clock, random, log });
@@ -44,10 +45,12 @@ export async function schedule(
       events.tell(pod, { type: 'Normal', reason: 'BindingConditionsPending', action: 'Scheduling', note });
     },
   });
+
   const retry = (uid: string) => scheduler.queue.retry(uid);
   const hold = (uid: string, evictions: Promise<unknown>): void => void scheduler.queue.holdUntil(uid, evictions);
   const cancelBinding = (uid: string): Promise<boolean> => scheduler.cancelBinding(uid);
   const evict = apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal, retry, cancelBinding, hold });
+
   const scheduler: Scheduler = new Scheduler({
     config,
     profiles: profilesOf(config, {
@@ -69,6 +72,7 @@ export async function schedule(
     yieldTurn,
     tracer,
   });
+
   metrics.watch(scheduler.queue);
   addEventHandlers(
     informers,

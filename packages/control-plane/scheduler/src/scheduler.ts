@@ -286,6 +286,7 @@ export class Scheduler {
     const found = finder.find(state, info, this.cache, verdict);
     this.#deps.reporter.searched((this.#deps.clock.monotonicMs() - attempt.startMs) / 1_000);
     if ('error' in found) return this.#preempt(item, state, found, attempt);
+
     const nodeName = found.name;
     this.cache.assume(info, nodeName);
     // Clear the nomination: the pod is now assumed, and would otherwise count on two nodes.
@@ -297,6 +298,7 @@ export class Scheduler {
       const error = new FitError(fitMessage(1, rejections), new Set([rejection.plugin]));
       return this.#preempt(item, state, { rejections, error }, attempt);
     }
+
     const waits = state.read(slowPreBindKey) === true;
     const cancel = waits ? new AbortController() : undefined;
     const bindings = waits ? this.#waiting : this.#bindings;
@@ -327,6 +329,7 @@ export class Scheduler {
       await framework.permit(state, info, nodeName);
       const bind = () => framework.bind(state, info, nodeName, signal, cancelled);
       await (tracer === undefined || span === undefined ? bind() : tracer.run(span, bind));
+
       this.queue.done(item);
       reporter.scheduled(info.pod, nodeName);
       const nowMs = clock.monotonicMs();

@@ -40,12 +40,14 @@ export async function explain(client: ApiClient, pod: Persisted<Pod>): Promise<E
   const informers = openInformers(factory);
   const storage = apiStorage(client, factory, () => {});
   const watching = factory.run(stop.signal);
+
   try {
     const timeout = AbortSignal.timeout(10_000);
     await factory.synced(timeout);
     const devices = new ClusterDevices({ client, factory, signal: stop.signal, isReadOnly: true, onChange() {} });
     // A user who may not list all claims gets the reason that the pod waits for that list.
     if (needsDevices(pod, devices) !== false) await devices.untilListed(timeout);
+
     const refuse = () => Promise.reject(new Error('explain does not bind pods'));
     const deps = {
       writeBinding: refuse,
@@ -56,12 +58,14 @@ export async function explain(client: ApiClient, pod: Persisted<Pod>): Promise<E
       defaultSelector: defaultSelector(informers),
       namespaceLabels: (name: string) => informers.namespaces.get(name)?.metadata.labels,
     };
+
     const cache = new Cache();
     for (const node of informers.nodes.list()) cache.setNode(node);
     for (const other of informers.pods.list()) {
       const isElsewhere = other.metadata.uid !== pod.metadata.uid && (other.spec.nodeName ?? '') !== '';
       if (isElsewhere && !podIsTerminal(other)) cache.setPod(other);
     }
+
     const framework = new Framework(defaultProfile(deps, { fits: () => false }));
     try {
       return judge(framework, withoutNode(pod), cache);

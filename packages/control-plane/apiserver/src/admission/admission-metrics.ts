@@ -84,6 +84,7 @@ export function admissionMetrics({ registry }: Metrics): AdmissionMetrics {
   const step = 'Seconds that a request spent in the mutating or the validating phase of admission.';
   histogram('step', step, secondsBuckets, steps);
   histogram('webhook', 'Seconds that an admission webhook took to respond.', webhookSecondsBuckets, webhooks);
+
   const counter = (name: string, help: string, labelNames: readonly string[]) =>
     new Counter({ name: `apiserver_admission_webhook_${name}`, help, labelNames: [...labelNames], registers: [registry] });
   const requests = counter('request_total', 'Calls to each admission webhook.', [
@@ -104,6 +105,7 @@ export function admissionMetrics({ registry }: Metrics): AdmissionMetrics {
     'name',
     'type',
   ]);
+
   return {
     failedCheck: policyMetrics(registry),
     podSecurity: podSecurityMetrics(registry),

@@ -168,6 +168,7 @@ export class Aggregation {
     this.#known.set(name, service);
     if (!equalJson(priority, this.priorityOf(gv))) this.#changed();
     if (before !== undefined && this.#hasSyncedLocals && isManaged(service)) void this.#registerLocals();
+
     if (service.spec.service === undefined) {
       this.#drop(name);
       this.#report(service, localAvailability);
@@ -183,6 +184,7 @@ export class Aggregation {
       const extension = { service, client, available, documents, failures: 0, cancel: undefined, isOutdated: false, stop };
       this.#extensions.set(name, extension);
       this.#changed();
+
       if (this.#options.signal.aborted) return;
       followEndpoints(servicePortOf(service), { ...this.#options, signal: stop.signal }, () => this.#recheck(name, extension));
       this.#check(name, extension);
@@ -236,6 +238,7 @@ export class Aggregation {
     extension.cancel?.();
     extension.cancel = undefined;
     extension.isOutdated = false;
+
     checkAvailability(extension.service, extension.client, registry, random, extension.documents)
       .then(({ condition, documents }) => {
         if (this.#extensions.get(name) !== extension || signal.aborted) return;
@@ -245,6 +248,7 @@ export class Aggregation {
         if (hasNewDocuments) extension.documents = documents;
         extension.available = available;
         extension.failures = available ? 0 : extension.failures + 1;
+
         // Close idle connections after a failed check, because they may lead to a host that is down.
         if (!available) extension.client.closeIdleConnections();
         if (changed) this.#changed();

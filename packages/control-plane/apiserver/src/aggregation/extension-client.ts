@@ -105,6 +105,7 @@ export class ExtensionClient {
       ...condition,
     };
     const url = `https://${joinHostPort(endpoint.address, endpoint.port)}${path}`;
+
     let answer: IncomingMessage | UpgradeResponse;
     try {
       answer = await this.send(endpoint, { method: 'GET', path, headers, signal, timeoutMs });
@@ -115,6 +116,7 @@ export class ExtensionClient {
       answer.socket.destroy();
       throw new BadStatusError(url, 101);
     }
+
     const { statusCode = 0 } = answer;
     const text = await readText(answer);
     if (statusCode === 304 && known !== undefined) return undefined;

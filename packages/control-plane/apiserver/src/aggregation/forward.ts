@@ -23,6 +23,7 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
   headers['x-forwarded-proto'] = 'https';
   headers['x-forwarded-host'] = joinHostPort(endpoint.address, endpoint.port);
   headers['x-forwarded-uri'] = path.split('?')[0] ?? '';
+
   // Only discovery requests get a timeout. Clients wait for the discovery of every group, so one hanging
   // extension API server would stall them.
   const timeoutMs = /^\/apis\/[^/]+\/[^/]+\/?$/.test(exchange.info.path) ? extensionTimeoutMs : undefined;
@@ -43,6 +44,7 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
     if (signal.aborted) throw signal.reason;
     return respondText(exchange, 503, `error trying to reach service: ${errorMessage(error)}\n`);
   }
+
   if (isUpgraded(answer)) return join(exchange, answer);
   if (answer.headers.location !== undefined && Math.floor((answer.statusCode ?? 0) / 100) === 3) {
     answer.destroy(); // Reject redirects, because the client would follow them with its credentials.
@@ -52,6 +54,7 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
     answer.destroy();
     return respondText(exchange, 503, `invalid upgrade response: status code ${answer.statusCode}\n`);
   }
+
   await forwardResponse(exchange, {
     statusCode: answer.statusCode,
     headers: withoutCors(withoutIdentity(answer.headers)),

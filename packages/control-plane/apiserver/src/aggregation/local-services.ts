@@ -49,6 +49,7 @@ export async function reconcileLocalServices(
       // Ignore these errors, which mean that another API server made the same write concurrently.
       if (!hasReason(error, 'AlreadyExists', 'NotFound', 'Conflict')) errors.push(error);
     });
+
   const wanted = localVersions(catalogue);
   const missing = [...wanted].filter(([name]) => !known.has(name)).map(([, gv]) => localService(gv, isCustom(catalogue, gv)));
   await Promise.all(
@@ -56,6 +57,7 @@ export async function reconcileLocalServices(
       attempt(registry.create(apiServiceDefinition, { user: apiServerUser, signal, body, options: writeOptions })),
     ),
   );
+
   const managed = [...known.values()].filter((service) =>
     isFirst ? isManaged(service) : service.metadata.labels?.[managedLabel] === 'true',
   );
@@ -65,6 +67,7 @@ export async function reconcileLocalServices(
     const request = { user: apiServerUser, signal, name: nameOf(gv), options: writeOptions };
     await attempt(registry.update(apiServiceDefinition, { ...request, body: { ...service, spec: localSpec(gv) } }));
   }
+
   const obsolete = managed.filter(({ metadata, spec }) => spec.service === undefined && !wanted.has(metadata.name ?? ''));
   if (obsolete.length > 0) await deps.catchUp(signal);
   const served = obsolete.length > 0 ? localVersions(catalogue) : wanted;
@@ -75,6 +78,7 @@ export async function reconcileLocalServices(
     const request = { user: apiServerUser, signal, name, options: { dryRun: false, preconditions } };
     await attempt(registry.delete(apiServiceDefinition, request));
   }
+
   if (errors.length > 0) throw errors[0];
 }
 

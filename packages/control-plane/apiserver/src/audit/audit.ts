@@ -39,6 +39,7 @@ export function openAudit(
     log.warn({}, 'No audit policy file provided, no events will be recorded');
     return undefined;
   }
+
   const policy = readAuditPolicy(auditPolicyFile, (message) => log.warn({}, message));
   const counted = auditMetrics(metrics);
   const tools: AuditTools = {
@@ -52,6 +53,7 @@ export function openAudit(
       log.error({ err: error, plugin, count }, 'error in audit plugin');
     },
   };
+
   const sinks = [
     ...(auditLogPath === undefined
       ? []

@@ -24,6 +24,7 @@ export function openLogBackend(path: string, flags: AuditFlags, { clock, lost, k
       close: () => undefined,
     };
   }
+
   const retention = (defaults: { readonly days: number; readonly files: number }) => ({
     backupsMax: flags.auditLogMaxbackup ?? defaults.files,
     ageMaxMs: (flags.auditLogMaxage ?? defaults.days) * dayMs,
@@ -39,6 +40,7 @@ export function openLogBackend(path: string, flags: AuditFlags, { clock, lost, k
     },
     (error, lines) => lost('log', lines, error),
   );
+
   // In `blocking` mode a failed write does not affect the request, so lines are coalesced into one write per
   // event loop turn. The other modes flush immediately.
   const atOnce = flags.auditLogMode !== 'blocking';

@@ -20,9 +20,11 @@ export async function compactPeriodically(
   let version = 0;
   /** The store's revision at each of the most recent compaction intervals, oldest first. */
   const revisions: number[] = [];
+
   while (!signal.aborted) {
     await sleepUnlessAborted(clock, intervalMs, signal);
     if (signal.aborted) return;
+
     try {
       const round = await claim(store, version, revisions.at(-1) ?? 0).catch(async (error: unknown) => {
         if (!isStoreError(error, 'no-space')) throw error;
@@ -30,6 +32,7 @@ export async function compactPeriodically(
         const { revision } = await store.range({ key: compactKey, countOnly: true });
         return { won: true, version, revision };
       });
+
       version = round.version;
       revisions.push(round.revision);
       const oldest = revisions.length > roundsKept ? revisions.shift() : undefined;

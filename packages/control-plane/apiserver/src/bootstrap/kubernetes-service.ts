@@ -46,6 +46,7 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
   let isFailing = false;
   let cancelExpiry: Cancel | undefined;
   const missedRenewal = () => clock.monotonicMs() - renewedMs > 2 * apiServerLeaseRenewMs;
+
   while (!signal.aborted) {
     // Schedule the next lease renewal from the start of this sync, so that a slow sync is not mistaken for a store outage.
     let nextMs = clock.monotonicMs() + apiServerLeaseRenewMs;
@@ -55,6 +56,7 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
       renewedMs = clock.monotonicMs();
       cancelExpiry?.();
       cancelExpiry = clock.after(apiServerLeaseTtlSeconds * 1_000, () => options.onLeaseLost?.());
+
       const living = await leases.list();
       // Keep the existing endpoints for a while after a store outage. When quorum returns, all leases expire
       // together, and the other API servers need time to renew theirs.
@@ -70,6 +72,7 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
     }
     await wakeup.pause(clock, Math.max(apiServerLeaseRetryMs, nextMs - clock.monotonicMs()), signal);
   }
+
   cancelExpiry?.();
   await watching;
 }
@@ -119,6 +122,7 @@ async function reconcile(options: KubernetesServiceOptions, addresses: readonly 
       ports: [{ name: 'https', protocol: 'TCP', port: 443, targetPort: port }],
     },
   });
+
   if (addresses.length === 0) return;
   await ensure(options, kinds.endpoints, {
     apiVersion: 'v1',

@@ -73,6 +73,7 @@ export function healthProbe(address: string, port: number): ComponentProbe {
         const why = timeout.aborted ? 'context deadline exceeded' : networkErrorText(error, host);
         resolve({ healthy: false, message: `Get ${JSON.stringify(url)}: ${why}`, absent: true });
       };
+
       const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.any([signal, timeout]) };
       const request = get(url, options, (response) => {
         const chunks: Buffer[] = [];
@@ -83,6 +84,7 @@ export function healthProbe(address: string, port: number): ComponentProbe {
           if (code >= 200 && code < 400) resolve({ healthy: true, message: text });
           else resolve({ healthy: false, message: `HTTP probe failed with statuscode: ${code}` });
         };
+
         response.on('data', (chunk: Buffer) => {
           chunks.push(chunk);
           bytes += chunk.length;

@@ -132,6 +132,7 @@ class Run {
     const { rule, usesOldSelf } = compiled;
     const hasOld = old !== undefined && old !== null;
     if (usesOldSelf && !hasOld && rule.optionalOldSelf !== true) return;
+
     const { type = '' } = node.schema;
     const fail = (detail: string) => this.errors.push(invalid(path === '' ? '<nil>' : path, type, detail));
     // An unchanged value is tolerated too, so that an object from before the opt-in can still be updated.
@@ -143,6 +144,7 @@ class Run {
     });
     if (tolerated !== undefined && this.#warns)
       this.forgiven.push(invalid(path || '<nil>', type, `rule ${ruleText(rule)}: ${tolerated}`));
+
     if ('value' in result && result.value === true) return;
     if ('overBudget' in result) {
       fail('validation failed due to running out of cost budget, no further validation rules will be run');
@@ -152,6 +154,7 @@ class Run {
       fail(failureText(result.failure, rule));
       return;
     }
+
     const detail = this.#message(compiled, node.type, value, old) ?? messageOf(rule);
     // Ratcheting: tolerate a failing non-transition rule if the value is unchanged.
     const found = !usesOldSelf && unchanged() ? this.forgiven : this.errors;

@@ -46,6 +46,7 @@ export function conversionMetrics({ registry }: Metrics): CountConversion {
     buckets: conversionSeconds,
     registers,
   });
+
   return ({ name, from, to, seconds, failure }) => {
     const result = { result: failure === undefined ? 'success' : 'failure', failure_type: failure ?? '' };
     requests.inc(result);

@@ -14,6 +14,7 @@ export function acceptNames(crd: CustomResourceDefinition, others: readonly Cust
   const taken = namesTaken(crd, others);
   const wanted = crd.spec.names;
   const accepted: Partial<CustomResourceDefinitionNames> = crd.status?.acceptedNames ?? {};
+
   const conflicts: Condition[] = [];
   const accept = (reason: string, problems: readonly string[]) => {
     if (problems.length > 0) conflicts.push({ type: 'NamesAccepted', status: 'False', reason, message: aggregate(problems) });
@@ -24,6 +25,7 @@ export function acceptNames(crd: CustomResourceDefinition, others: readonly Cust
     const problems = want !== accepted[name] && among.has(want) ? [inUse(want)] : [];
     return accept(reason, problems) ? want : (accepted[name] ?? '');
   };
+
   const fresh = (wanted.shortNames ?? []).filter((name) => accepted.shortNames?.includes(name) !== true);
   const plural = one('plural', 'PluralConflict', taken.resources);
   const singular = one('singular', 'SingularConflict', taken.resources);
@@ -31,6 +33,7 @@ export function acceptNames(crd: CustomResourceDefinition, others: readonly Cust
   const shortNames = accept('ShortNamesConflict', shortProblems) ? wanted.shortNames : accepted.shortNames;
   const kind = one('kind', 'KindConflict', taken.kinds);
   const listKind = one('listKind', 'ListKindConflict', taken.kinds);
+
   return {
     acceptedNames: {
       plural,

@@ -53,11 +53,13 @@ export function webhookConversion(
     const byOriginal = new Map(others.map((object, i) => [object, converted[i]]));
     return objects.map((object) => shape(to).fromStorage(byOriginal.get(object) ?? object));
   };
+
   // Applies the defaults of the version that an object is stored in, before the object is sent to the webhook.
   const defaulted = (object: KubernetesObject) => {
     const stored = crd.spec.versions.find(({ name }) => name !== version && object.apiVersion === `${group}/${name}`);
     return stored === undefined ? object : shape(stored.name).fromStorage(object);
   };
+
   return {
     remote: true,
     isOnlyStoredVersion: [storage, ...(crd.status?.storedVersions ?? [])].every((name) => name === version),
@@ -68,6 +70,7 @@ export function webhookConversion(
       const partial = { apiVersion: from, kind, metadata, ...fields } as KubernetesObject; // only metadata may have been added
       // Webhooks do not expect an object without content.
       if (Object.keys({ ...metadata, ...fields }).length === 0) return { ...partial, apiVersion };
+
       const [result] = await callWebhook(crd, [partial], apiVersion, tools);
       const converted = { ...defined(result, 'conversion returns one object per input') };
       const target = crd.spec.versions.find(({ name }) => name === version);
@@ -126,6 +129,7 @@ async function review(
   const what = `conversion webhook for ${kindText(crd, objects)}`;
   const known = conversionReviewVersions.find((candidate) => knownReviews.includes(candidate));
   if (known === undefined) throw new StatusError(500, '', 'no supported conversion review versions');
+
   const kinds = { kind: 'ConversionReview', apiVersion: `apiextensions.k8s.io/${known}` };
   const uid = randomUuid(random);
   // Kubernetes sends an empty response, which a webhook may fill in without creating it.
@@ -137,6 +141,7 @@ async function review(
       if (signal.aborted) throw error;
       throw new ConversionError('conversion_webhook_call_failure', `${what} failed: ${errorMessage(error)}`);
     });
+
   const answers = answersOf(kinds, uid, answer, what);
   if (answers.length !== objects.length) {
     const message = `${what} returned ${answers.length} objects, expected ${objects.length}`;

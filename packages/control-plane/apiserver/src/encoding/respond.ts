@@ -240,6 +240,7 @@ export async function sendBytes(
   if (exchange.audit?.wantsResponse === true && contentType.startsWith(jsonType)) {
     exchange.audit.responseText(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8'));
   }
+
   response.setHeader('content-type', contentType);
   response.setHeader('cache-control', caching);
   let body = bytes;
@@ -251,6 +252,7 @@ export async function sendBytes(
   response.setHeader('content-length', body.length);
   response.writeHead(code);
   exchange.sentBytes = bytes.length;
+
   while (exchange.method !== 'HEAD' && body.length > responseSliceBytes) {
     exchange.throwIfClientGone(); // a closed response would never drain
     if (!response.write(body.subarray(0, responseSliceBytes))) await waitForDrain(response, exchange.clock);
@@ -272,6 +274,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
   // Buffer the response instead of streaming it if the audit log needs the whole body.
   const all = inOrder(exchange, [first.value, second.value], pieces);
   if (exchange.audit?.wantsResponse === true) return sendBytes(exchange, code, contentType, await buffer(all));
+
   const { response } = exchange;
   setWarnings(exchange);
   response.setHeader('content-type', contentType);
@@ -280,6 +283,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
     response.writeHead(code).end();
     return;
   }
+
   exchange.throwIfClientGone(); // check first, because a closed response would never emit `drain`
   if (acceptsGzip(exchange)) {
     response.setHeader('content-encoding', 'gzip');
@@ -287,6 +291,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
     response.writeHead(code);
     return sendGzipped(exchange, all);
   }
+
   response.writeHead(code);
   let held: Uint8Array | undefined;
   for await (const piece of all) {

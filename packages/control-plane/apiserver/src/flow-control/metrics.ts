@@ -39,6 +39,7 @@ export function flowControlMetrics(metrics: Metrics, control: FlowControl): void
       }
     },
   });
+
   const ofFlows = (name: string, help: string, read: (flows: Flows) => number) =>
     new Gauge({
       name,
@@ -54,6 +55,7 @@ export function flowControlMetrics(metrics: Metrics, control: FlowControl): void
   ofFlows('apiserver_flowcontrol_current_executing_requests', 'Requests that hold seats.', (flows) => flows.executing.size);
   ofFlows('apiserver_flowcontrol_current_inqueue_seats', 'Seats that queued requests need.', (flows) => seatsOf(flows.queued));
   ofFlows('apiserver_flowcontrol_current_executing_seats', 'Seats of executing requests.', (flows) => seatsOf(flows.executing));
+
   new Gauge({
     name: 'apiserver_current_inqueue_requests',
     help: 'Queued requests, read-only or mutating.',
@@ -66,6 +68,7 @@ export function flowControlMetrics(metrics: Metrics, control: FlowControl): void
       this.set({ request_kind: 'readOnly' }, queued.length - writes);
     },
   });
+
   levelMetrics(metrics, control);
   timeMetrics(metrics, control);
 }

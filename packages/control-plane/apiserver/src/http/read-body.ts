@@ -17,6 +17,7 @@ export async function readBody(exchange: Exchange): Promise<Buffer> {
   }
   exchange.throwIfClientGone(); // check first, because an already closed request emits no more stream events
   signal.throwIfAborted();
+
   const chunks: Buffer[] = [];
   let length = 0;
   await new Promise<void>((resolve, reject) => {
@@ -27,6 +28,7 @@ export async function readBody(exchange: Exchange): Promise<Buffer> {
     };
     const onAbort = () => stop(signal.reason);
     signal.addEventListener('abort', onAbort);
+
     request.on('data', (chunk: Buffer) => {
       length += chunk.length;
       if (length > bodyBytesMax) stop(tooLarge());
@@ -36,6 +38,7 @@ export async function readBody(exchange: Exchange): Promise<Buffer> {
       signal.removeEventListener('abort', onAbort);
       resolve();
     });
+
     const onEnd = () => {
       if (!request.complete) reject(statusErrors.badRequest('unexpected EOF'));
     };

@@ -56,10 +56,12 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
     maxHeaderListPairs: headerFieldsMax,
     maxSessionMemory: sessionMemoryMebibytes,
   });
+
   server.on('session', (session) => {
     sessions.add(session);
     session.once('close', () => sessions.delete(session));
     session.setLocalWindowSize(streamWindowBytes * maxStreams);
+
     let open = 0;
     session.on('stream', (stream) => {
       open += 1;
@@ -75,6 +77,7 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
       else session.close();
     });
   });
+
   server.on('request', (request: MultiplexedRequest, response: MultiplexedResponse) => {
     const { stream } = request;
     stream.once('finish', () => discardBody(request));
@@ -86,6 +89,7 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
     if (goawayChance > 0 && random.next() < goawayChance) stream.session?.close();
     answer(request, response as unknown as Response); // safe cast: the response is a Writable at runtime
   });
+
   return {
     take(socket) {
       server.once('session', (session) => sockets.set(session, socket));

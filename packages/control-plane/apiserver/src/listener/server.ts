@@ -99,6 +99,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   // headers would run as the impersonator. `maxHeaderSize` still limits them.
   app.server.maxHeadersCount = 0;
   configureApp(app, options);
+
   const answer = (request: Request, response: Response) => {
     // Reject methods that Node.js does not know here, because fastify would run no hooks for them. HTTP/2
     // allows any token as a method.
@@ -142,6 +143,7 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
       server.setSecureContext(secureContext(options));
   };
   for (const material of [options.tls, ...options.moreAuthorities]) material.onChange(renew);
+
   server.on('connection', (socket: Socket) => {
     socket.setNoDelay(true);
     socket.setKeepAlive(true, tcpKeepAliveMs);
@@ -149,6 +151,7 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
   divertHttp2(server, (socket) => http2.take(socket));
   bufferTlsInput(server);
   const destroySockets = trackSockets(server);
+
   const upgraded = new Set<Duplex>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     const response = upgradeResponse(request);
@@ -158,11 +161,13 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
     upgrades.set(request, { request, socket, head, detach: () => response.detachSocket(request.socket) });
     app.routing(request, response);
   });
+
   try {
     await app.listen({ host: options.address, port: options.port, backlog: listenBacklog });
   } catch (error) {
     throw listenError(error, options.address, options.port);
   }
+
   const bound = server.address() as AddressInfo; // safe cast: a TCP server's address is an AddressInfo
   return {
     address: bound.address,

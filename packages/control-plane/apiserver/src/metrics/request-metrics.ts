@@ -84,6 +84,7 @@ export function requestMetrics(metrics: Metrics, inFlight: { readonly reads: num
     }
     return found;
   };
+
   const terminations = new Counter({
     name: 'apiserver_request_terminations_total',
     help: 'Requests that were rejected at capacity or ended at their deadline.',
@@ -92,6 +93,7 @@ export function requestMetrics(metrics: Metrics, inFlight: { readonly reads: num
   });
   registerRequests(metrics, series, inFlight);
   registerSenders(metrics, { users, attempts, verdicts });
+
   return {
     started(info) {
       if (!isLongRunning(info)) return;

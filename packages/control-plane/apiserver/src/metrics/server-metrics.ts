@@ -97,6 +97,7 @@ function watchCacheMetrics({ registry }: Metrics, { definitions, cacheCounts }: 
     }
     return found.values();
   };
+
   const read = (name: string, help: string, of: (counts: CacheCounts) => number) =>
     new Counter({
       name,
@@ -128,6 +129,7 @@ function watchCacheMetrics({ registry }: Metrics, { definitions, cacheCounts }: 
     'Watches that were ended because their client read too slowly.',
     ({ terminated }) => terminated,
   );
+
   new Counter({
     name: 'apiserver_storage_consistency_checks_total',
     help: 'Comparisons of a watch cache with the store, by their result.',

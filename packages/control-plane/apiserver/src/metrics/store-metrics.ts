@@ -31,6 +31,7 @@ export function measuredStore(store: KeyValueStore, { registry }: Metrics, clock
     labelNames,
     registers,
   });
+
   const measure = async <T>(operation: string, call: Promise<T>): Promise<T> => {
     const startMs = clock.monotonicMs();
     const labels = { operation };
@@ -44,6 +45,7 @@ export function measuredStore(store: KeyValueStore, { registry }: Metrics, clock
       duration.observe(labels, (clock.monotonicMs() - startMs) / 1_000);
     }
   };
+
   return {
     range: (request, signal) => measure('range', store.range(request, signal)),
     put: (request, signal) => measure('put', store.put(request, signal)),

@@ -53,11 +53,13 @@ export async function createObject(
     const why = 'create not allowed while custom resource definition is terminating';
     throw statusErrors.forbidden(resourceOf(definition), draft.metadata?.name ?? '', why);
   }
+
   await checkPortableCreate(context, definition, request, draft);
   dropDuplicateOwners(draft, request.notes, 'request');
   applyDefaults(definition, draft);
   if (owned !== undefined) setOwners(draft, owned.managedFields);
   else await trackCreatedFields(context, definition, draft, options.fieldManager);
+
   const admitted = admissionRequest(
     definition,
     { ...request, subresource: undefined, name: draft.metadata?.name },
@@ -72,6 +74,7 @@ export async function createObject(
   await mutateObject(context, definition, draft, admitted);
   // A PUT or apply was authorized for the name in its path, which no webhook may change.
   if (request.name !== undefined) matchBodyToUrl(draft, definition, request);
+
   applyDefaults(definition, draft);
   if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
   const uid = request.notes?.uidFor?.(draft) ?? randomUuid(context.random);
@@ -109,12 +112,14 @@ async function insert(
   const hook = context.hooks.get(definition.storagePath);
   const once = !generated && hook === undefined;
   let namesLeft = generateNameAttemptsMax;
+
   for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
     const draft = once ? prepared : copyForAttempt(prepared);
     const meta = draft.metadata ?? {};
     if (generated) meta.name = generateName(base, context.random);
     prepareForCreate(definition, draft);
     const name = meta.name ?? '';
+
     // Choose a Service's cluster IP and node ports before validation, which checks them too. Nothing is
     // reserved until the write.
     const companion = (await hook?.create(draft)) ?? noExtraTxnOps;
@@ -128,6 +133,7 @@ async function insert(
       isRetry: attempt > 1,
       isNamedInUrl: request.name !== undefined,
     });
+
     const object = draft as KubernetesObject; // The cast is safe, because checkCreate has validated the draft.
     const result = await put(context, definition, request, object, companion);
     if (result === 'companion') continue;

@@ -192,6 +192,7 @@ async function pageFromStore(
       const named = page.objects.filter((object) => selection.matches(object));
       return { objects: named, revision: revision === present ? page.revision : revision, more: false };
     }
+
     for (let start = startKey, pageLimit = nextPageLimit(); ; ) {
       // With a selector the number of matches is unknown, so read full pages.
       const wanted = limit === 0 || selection.filtered ? pageLimit : limit - objects.length;
@@ -199,6 +200,7 @@ async function pageFromStore(
       if (revision === present) revision = page.revision;
       caches.sample(definition, page.objects);
       await selection.prepare?.(page.objects);
+
       for (const [i, object] of page.objects.entries()) {
         if (!selection.matches(object)) continue;
         objects.push(caches.shared(definition, object));
@@ -206,6 +208,7 @@ async function pageFromStore(
         const more = page.next !== undefined || i + 1 < page.objects.length;
         return { objects, revision, more, ...(selection.filtered ? {} : { remaining: page.count - page.taken }) };
       }
+
       if (page.next === undefined) return { objects, revision, more: false };
       start = page.next;
       pageLimit = page.nextLimit;

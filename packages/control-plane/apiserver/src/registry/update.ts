@@ -38,6 +38,7 @@ export async function updateObject(
   const sent = decodeBody(definition, request.body, request);
   matchBodyToUrl(sent, definition, request);
   dropDuplicateOwners(sent, request.notes, 'request');
+
   const update = async () => {
     const written = await writeLoop(context, definition, request, options.dryRun, (old) => {
       const draft = cloneJson(sent) as Draft<KubernetesObject>; // The cast is safe, because cloning preserves the type.
@@ -51,6 +52,7 @@ export async function updateObject(
     const creates = definition.allowCreateOnUpdate && subresource === undefined && isMissing(error, definition, request.name);
     if (!creates) throw error;
   }
+
   // The object does not exist. If the request has a UID, it refers to a deleted object, so fail instead of recreating it.
   checkUid(context, definition, request, sent, '');
   await request.mayCreate?.();
@@ -82,12 +84,14 @@ export async function updateStep(
   checkUid(context, definition, request, draft, old.metadata.uid ?? '');
   // The watch cache is behind the client. Fail before webhooks are called with the stale object.
   if (Number(draft.metadata?.resourceVersion) > Number(old.metadata.resourceVersion)) checkVersion(definition, draft, old);
+
   applyDefaults(definition, draft);
   if (owners !== 'decided') {
     const manager = request.options.fieldManager;
     await trackChangedFields(context, definition, owners.subresource, { draft, old, manager });
     owners.adjust?.(draft);
   }
+
   const admitted = admissionRequest(definition, request, {
     operation: 'UPDATE',
     object: draft,
@@ -96,17 +100,20 @@ export async function updateStep(
     options: writeOptionsObject('UpdateOptions', request.options),
   });
   if (request.admitted !== true) await mutateObject(context, definition, draft, admitted);
+
   checkVersion(definition, draft, old);
   applyDefaults(definition, draft);
   if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
   strategy.prepare(definition, draft, old, timeText(context.clock.wallMs()));
   const companion =
     request.subresource === undefined ? await context.hooks.get(definition.storagePath)?.update(draft, old) : undefined;
+
   strategy.check(definition, draft, old);
   if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft, old);
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
   if (request.subresource === 'status') for (const text of definition.statusWarnings?.(draft) ?? []) request.notes?.warn(text);
   if (request.admitted !== true) await context.admission.validate(admitted);
+
   const object = draft as KubernetesObject; // The cast is safe, because the draft was validated above.
   if (isReadyForRemoval(object)) return { remove: object, companion: deletionTxnOps(context, definition, old) };
   const needsOwners = owners === 'decided';

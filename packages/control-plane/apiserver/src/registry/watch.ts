@@ -70,12 +70,14 @@ async function watchWith(
   const revision = resourceVersion === '' ? 0 : parseRevision(resourceVersion);
   const fromRevision = revision > 0 && sendInitialEvents !== true;
   const freshness = startFreshness(resourceVersion, revision);
+
   if (!caches.isCached(definition)) {
     if (fromRevision) return caches.watchStore({ ...options, initial: [], after: revision });
     const page = await pageAtLatestRevision(context, definition, options.selection, freshness, 0);
     const initial = sendInitialEvents === false ? [] : page.objects;
     return caches.watchStore({ ...options, initial, after: page.revision });
   }
+
   const cache = caches.of(definition);
   if (fromRevision) return cache.watchAfter(revision, options);
   const snapshot = await freshSnapshot(context, definition, freshness, signal);

@@ -56,6 +56,7 @@ export async function writeLoop(
   let current = dryRun ? undefined : fromCache(context, definition, key);
   let certain = current === undefined;
   current ??= await objects.get(key);
+
   for (let stalls = 0; stalls < updateAttemptsMax; ) {
     if (current === undefined) {
       if (certain) throw statusErrors.notFound(resourceOf(definition), target.name);
@@ -63,6 +64,7 @@ export async function writeLoop(
       certain = true;
       continue;
     }
+
     await turnIfLarge(context, Math.max(current.bytes.length, target.bodyBytes ?? 0));
     const result = await tryOnce(context, definition, current, attempt, { dryRun, certain, target });
     if ('decided' in result) {

@@ -72,6 +72,7 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
   const budget = new IterationBudget();
   const sessions = new OpenSessions(options);
   app.server.on('connection', () => budget.accepted());
+
   app.addHook('onRequest', async ({ exchange }) => {
     try {
       startDeadline(exchange, options.requestTimeoutMs);
@@ -80,10 +81,12 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
       if (error instanceof StatusError) options.audit?.begin(exchange)?.refused(error);
       throw error;
     }
+
     await identify(exchange, options);
     if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
     if (isLongRunning(exchange.info)) sessions.add(exchange);
+
     // The limit on requests started per event loop iteration does not apply to health probes, or to the
     // in-process transport, which may run on virtual time.
     const isPaced = app.server.listening && !alwaysAllowed.test(exchange.info.path);
@@ -95,11 +98,13 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
       throw error;
     }
   });
+
   app.setErrorHandler((error, { exchange }, reply) => {
     reply.hijack();
     fail(exchange, error, log);
     complete(exchange, options);
   });
+
   app.decorate('handler', <Params>(serve: (exchange: Exchange, params: Params) => Promise<void>) => {
     return ({ exchange, params }: FastifyRequest, reply: FastifyReply) => {
       reply.hijack(); // watches, proxies and upgrades stream, so every handler writes to the raw response

@@ -29,6 +29,7 @@ export async function runVerb(
   const { info } = exchange;
   // Negotiate first, so that a request that gets 406 has no side effects.
   negotiateResource(exchange.header('accept'), definition, info.subresource);
+
   const mayCreate = () => authorizeCreate(exchange, authorizer);
   const namespace = definition.namespaced && info.namespace !== '' ? info.namespace : undefined;
   const target: Target = { user: exchange.user, signal: exchange.signal, notes: exchange, mayCreate, namespace };

@@ -19,6 +19,7 @@ export async function findInconsistency(
   // Copied before the first await, because events change the snapshot.
   const cached = new Map(Array.from(objects.withPrefix(prefix), ({ key, modRevision }) => [key, modRevision]));
   const range = { rangeEnd: prefixEnd(keyBytes(prefix)), limit: keysPerPage, keysOnly: true };
+
   let isCompacted = false;
   const read = async (request: RangeRequest) => {
     try {
@@ -32,6 +33,7 @@ export async function findInconsistency(
   // The cache skips a value that is not an object.
   const isObject = async (key: string) =>
     (await read({ key: keyBytes(key) })).kvs.some((kv) => kv.modRevision <= revision && readObject(key, kv) !== undefined);
+
   for (let start = prefix, more = true; more; ) {
     const page = await read({ ...range, key: keyBytes(start) });
     for (const kv of page.kvs) {
@@ -43,6 +45,7 @@ export async function findInconsistency(
     }
     more = page.more && page.kvs.length > 0;
   }
+
   const [deleted] = cached.keys();
   return isCompacted ? undefined : deleted;
 }

@@ -29,6 +29,7 @@ export async function replayEvents(
   stream.created.catch(() => undefined); // Ignored here, because iterating the stream throws the same error.
   const onAbort = () => stream.cancel();
   signal.addEventListener('abort', onAbort, { once: true });
+
   const events: CacheEvent[] = [];
   // Request a progress notification, which ends the loop below if there are no more events. Errors are
   // ignored here, because a broken stream also fails that loop.

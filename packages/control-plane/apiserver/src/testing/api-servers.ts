@@ -122,6 +122,7 @@ export class TestServer {
     const tools = { clock: systemClock, random: seededRandom(3), log: silentLogger };
     const gates = more.filter((flag) => flag.startsWith(gatesFlag)).map((flag) => flag.slice(gatesFlag.length));
     const tracer = await tracerOf(flags, tools);
+
     const webhooks = new WebhookClient(tools.clock, tools.random);
     stop.signal.addEventListener('abort', () => void webhooks.close());
     const metrics = createMetrics();
@@ -144,12 +145,14 @@ export class TestServer {
       catchUp: (signal) => customResources.catchUp(signal),
     });
     registries.readAggregated = (path) => aggregation.read(path);
+
     const kubelets = new KubeletClient({ cert: undefined, key: undefined, ca: testCaFile }, silentLogger);
     const authentication = readAuthentication(flags, { ...tools, metrics });
     stop.signal.addEventListener('abort', () => authentication.close());
     const tls = tlsOfServer(flags);
     stop.signal.addEventListener('abort', () => tls.close());
     const flowControl = openFlowControl(flags, registry, catalogue, systemClock);
+
     const server = await startApiServer({
       address,
       port: 0,
@@ -184,6 +187,7 @@ export class TestServer {
       zPages: zPages('apiserver', tools),
       ...tools,
     });
+
     await ensureDefaults(registry, stop.signal);
     const background = { registry, ...tools, signal: stop.signal };
     await keepAuthenticationInfo({ ...background, authentication, tls });
@@ -195,6 +199,7 @@ export class TestServer {
     ]);
     await aggregation.load();
     await keepPolicyStatuses({ registry, catalogue, ...tools, signal: stop.signal });
+
     complete();
     server.markReady();
     stop.signal.addEventListener('abort', () => void tracer?.close());

@@ -52,6 +52,7 @@ export function httpsCall(url: string, options: HttpsRequest): Promise<Reply> {
       ? {}
       : { 'content-length': String(Buffer.byteLength(payload)) }),
   };
+
   return new Promise((resolve, reject) => {
     const request = httpsRequest(
       url,

@@ -16,6 +16,7 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
   const published = [signing.jwk];
   let requests = 0;
   const distributed = new Map<string | undefined, string>();
+
   const server = createServer({ cert, key }, (request, response) => {
     requests += 1;
     const jwt = distributed.get(request.headers.authorization);
@@ -33,6 +34,7 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
   });
   await new Promise<void>((resolve) => server.listen(0, host, resolve));
   const url: string = `https://${host}:${(server.address() as AddressInfo).port}`; // The cast is safe for a TCP server.
+
   return {
     url,
     /** The JWTs that `/claims` serves, by Authorization header. */

@@ -59,10 +59,12 @@ export class WatchStreams {
     const encode = watchEncoder(exchange, definition, rendering, this.#metrics.watching(exchange.info));
     const isBinary = rendering.format === 'protobuf';
     const timeoutMs = this.#timeoutMs(exchange);
+
     const answer = await start();
     this.#open.add(answer);
     const cancelTimeout = closeAfter(answer, timeoutMs, this.#clock);
     if (this.#closing) answer.close();
+
     let sink: Sink | undefined;
     try {
       setWarnings(exchange);
@@ -70,6 +72,7 @@ export class WatchStreams {
         exchange.upgrade === undefined
           ? responseSink(exchange.response, this.#clock, isBinary)
           : await this.#accept(exchange, answer, isBinary);
+
       // Initial events cost as much as a list, so flow control must limit them too.
       exchange.started({ keepsSeats: answer.hasInitialEvents === true });
       for await (const batch of answer) {
@@ -180,6 +183,7 @@ function webSocketSink(
         connection.uncork();
         return undefined;
       }
+
       return new Promise((resolve, reject) => {
         const cancelStall = clock.after(readerStallMs, () => socket.terminate());
         events.forEach(({ bytes }, i) => {

@@ -43,6 +43,7 @@ export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): Remo
   if (cluster === undefined) throw new ConfigError(`${path}: invalid configuration: the current context names no cluster`);
   if (!/^https?:/.test(cluster.requiredText('server')) || !URL.canParse(cluster.requiredText('server')))
     throw new ConfigError(`${path}: server must be an https:// or http:// URL`);
+
   const folder = dirname(path);
   const members = {
     ca: pemOf(cluster, 'certificate-authority', folder),
@@ -55,6 +56,7 @@ export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): Remo
   let authorization = user === undefined ? undefined : authorizationOf(user, folder);
   // As in client-go, other credentials take precedence over a plugin.
   const exec = authorization === undefined && members.cert === undefined ? user?.node('exec') : undefined;
+
   return {
     ...proxyAndPlugin(path, cluster, exec, members.ca),
     url: cluster.requiredText('server'),

@@ -86,6 +86,7 @@ export class WebhookClient {
     const shown = target.service === undefined ? url.href : url.href.replace(url.host, `${url.hostname}:${url.port || 443}`);
     let dialled = url.host;
     const aborted = AbortSignal.any([signal, timeout.signal]);
+
     const attempt = async () => {
       const address = target.service === undefined ? undefined : await this.#resolve(target.service, reads);
       dialled = address ?? dialled;
@@ -104,12 +105,14 @@ export class WebhookClient {
         body: jsonText(body),
         signal: aborted,
       });
+
       const code = answer.statusCode;
       const text = await textOf(answer.body, answerBytesMax);
       if (code < 200 || code > (isLenient ? 299 : 206))
         throw new HttpStatusError(failureMessage(text) ?? statusText(code, text), code, answer.headers);
       return parsed(text, String(answer.headers['content-type']));
     };
+
     try {
       return await retry(attempt, retryAfterMs, this.#clock, aborted);
     } catch (error) {

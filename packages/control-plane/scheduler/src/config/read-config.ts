@@ -64,6 +64,7 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   if (file === undefined) return defaultConfig;
   const { parseConfig } = await import('@flotilla/yaml'); // loaded lazily: most schedulers have no config file
   const fail = (problem: string) => new ConfigError(`--config ${file}: ${problem}`);
+
   let given: GivenConfig | null;
   let extenders: readonly ExtenderConfig[];
   try {
@@ -77,6 +78,7 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   if (given.apiVersion !== apiVersion || given.kind !== configKind) {
     throw fail(`want a ${configKind} of ${apiVersion}, not ${given.kind} of ${given.apiVersion ?? 'nothing'}`);
   }
+
   const listed: readonly GivenProfile[] = given.profiles?.length ? withoutNulls(given.profiles) : [{}];
   const sharedPercentage = given.percentageOfNodesToScore ?? 0;
   const profiles = listed.map((profile): ProfileConfig => {
@@ -92,6 +94,7 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   const names = profiles.map(({ schedulerName }) => schedulerName);
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw fail(`two profiles have the schedulerName ${JSON.stringify(twice)}`);
+
   const timing = timingOf(given);
   const problems = [...rangeProblems(given)];
   if (timing.maxBackoffMs < timing.initialBackoffMs) problems.push('podMaxBackoffSeconds is less than podInitialBackoffSeconds');

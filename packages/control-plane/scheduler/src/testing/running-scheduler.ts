@@ -28,6 +28,7 @@ export function startScheduler(t: TestContext, cluster: FakeCluster, config: Sch
     storage.update(kinds.nodes, '', name, { ...node, status: { allocatable: { cpu: '4', memory: '8Gi', pods: '10' } } }, true);
   };
   for (const name of ['a', 'b', 'c']) addNode(name);
+
   const client = cluster.client();
   const { clock, random, log } = client;
   const metrics = createMetrics();
@@ -39,6 +40,7 @@ export function startScheduler(t: TestContext, cluster: FakeCluster, config: Sch
     await running;
     await cluster.stop();
   });
+
   const pod = (name: string) => storage.get(kinds.pods, 'default', name) as Persisted<Pod>;
   cluster.proxied = (line, body) => {
     if (!/^POST .*\/binding/.test(line)) return undefined;
@@ -49,6 +51,7 @@ export function startScheduler(t: TestContext, cluster: FakeCluster, config: Sch
     const pending = pod(name);
     return storage.update(kinds.pods, 'default', name, { ...pending, spec: { ...pending.spec, nodeName: target.name } }, false);
   };
+
   return {
     cluster,
     pod,

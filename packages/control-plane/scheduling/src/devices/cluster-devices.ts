@@ -197,6 +197,7 @@ export class ClusterDevices {
     const claims = factory.informer(resourceTypes.resourceClaims, noting('claims'));
     const classes = factory.informer(resourceTypes.deviceClasses, noting('classes'));
     const slices = factory.informer(resourceTypes.resourceSlices, noting('slices'));
+
     const onClaim = (before: Claim | undefined, claim: Claim, allocation: AllocationResult | undefined) => {
       this.#usage.set(claim.metadata.uid, allocation);
       const hasFreedDevices = before?.status?.allocation !== undefined && !equalJson(before.status.allocation, allocation);
@@ -210,13 +211,16 @@ export class ClusterDevices {
         this.#changed(); // The last state of a deleted claim may already lack the allocation that the cache had.
       },
     });
+
     const onClass = () => this.#changed();
     classes.addHandler({ added: onClass, updated: onClass, deleted: onClass });
+
     const onSlice = () => {
       this.#inventory = undefined;
       this.#changed();
     };
     slices.addHandler({ added: onSlice, updated: onSlice, deleted: onSlice });
+
     this.#informers = { claims, classes, slices };
     return this.#informers;
   }

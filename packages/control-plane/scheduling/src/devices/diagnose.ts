@@ -102,6 +102,7 @@ function constraintProblem(
       }),
     );
     if (!isPossible(relaxed)) continue;
+
     const bound = requests.flat().filter(({ constraints }) => constraints.includes(constraint));
     const details = bound.map(({ name, count, candidates, constraints }) => {
       const values = candidates.map(

@@ -19,6 +19,7 @@ export function apiStorage(client: ApiClient, factory: InformerFactory, onChange
   const capacities = factory.informer(resourceTypes.csiStorageCapacities);
   const attachments = factory.informer(resourceTypes.volumeAttachments);
   attachments.addIndex(nodeIndex, ({ spec }) => [spec.nodeName]);
+
   const waiting = new Set<() => void>();
   const changed = () => {
     for (const wake of waiting) wake();
@@ -28,6 +29,7 @@ export function apiStorage(client: ApiClient, factory: InformerFactory, onChange
   for (const informer of [claims, volumes, classes, csiNodes, drivers, capacities])
     informer.addHandler({ added: changed, updated: changed, deleted: changed });
   attachments.addHandler({ deleted: changed });
+
   return {
     claim: (namespace, name) => claims.get(joinKey(namespace, name)),
     volume: (name) => volumes.get(name),

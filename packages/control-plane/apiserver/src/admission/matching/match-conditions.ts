@@ -32,6 +32,7 @@ export async function conditionsHold(
     const isHidden = name === 'namespaceObject' && value !== null;
     return isHidden && !memo.tolerates('in Kubernetes, namespaceObject is null in matchConditions') ? null : value;
   };
+
   try {
     for (const condition of conditions) {
       const outcome = await evaluate(condition, visible, budget, memo);
@@ -45,6 +46,7 @@ export async function conditionsHold(
     errors.splice(0, errors.length, error.message);
     errorType = 'out_of_budget';
   }
+
   if (errors.length === 0) return { matches: true };
   if (failurePolicy === 'Ignore') return { matches: false };
   return { error: aggregate(errors), errorType };

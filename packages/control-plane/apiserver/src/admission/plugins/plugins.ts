@@ -167,6 +167,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   const { enableAdmissionPlugins: enabled, disableAdmissionPlugins: disabled } = options;
   const all = allPlugins(options);
   const names = new Set([...all.map(({ name }) => name), ...inactivePluginNames, ...unsupportedPluginNames]);
+
   const both = enabled.filter((name) => disabled.includes(name));
   if (both.length > 0) {
     throw new RangeError(`[${both.join(' ')}] in enable-admission-plugins and disable-admission-plugins overlapped`);
@@ -182,6 +183,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     throw new RangeError(
       `admission plugin ${unavailable} is not implemented; remove it, and use an admission policy or webhook instead`,
     );
+
   const chosen = all.filter(({ name }) => enabled.includes(name) || (defaultPluginNames.has(name) && !disabled.includes(name)));
   // Kubernetes handles CSRs in its registry rather than in plugins, so no flag disables these.
   const certificates = [certificateSignedRequest(), issuedCertificate(), certificateConditionTimes(options.clock)];
@@ -189,6 +191,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   const isQuota = ({ name }: AdmissionPlugin) => name === 'ResourceQuota';
   const devices = [deviceSelectors(), deviceAdminAccess(), claimStatusAccess(options.authorizer)];
   const privileged = options.allowPrivileged ? [] : [privilegedContainers()];
+
   return [
     ...certificates,
     deviceTaintTimes(options.clock),

@@ -87,6 +87,7 @@ export async function callWebhook(
     const seconds = (clock.monotonicMs() - startMs) / 1_000;
     metrics?.webhook({ name: webhook.name, phase, operation: request.operation, seconds, code, refusal });
   };
+
   try {
     const verdict = await call(hook, request, shown, reads, tools, mutating);
     for (const warning of verdict.warnings) request.notes?.warn(warning);
@@ -95,6 +96,7 @@ export async function callWebhook(
       if (qualifiedNameProblems(name).length === 0) request.notes?.annotate(name, value);
       else tools.log.warn({ webhook: webhook.name, key }, 'dropping an audit annotation whose key is not a qualified name');
     }
+
     if (verdict.allowed) {
       count(200, undefined);
       return verdict;
@@ -126,11 +128,13 @@ async function call(
   if (request.dryRun && sideEffects !== 'None' && sideEffects !== 'NoneOnDryRun') {
     throw statusErrors.badRequest(`admission webhook ${JSON.stringify(name)} does not support dry run`);
   }
+
   const review = await createReview(request, shown, admissionReviewVersions);
   if (review === undefined) {
     const why = 'webhook does not accept known AdmissionReview versions (v1, v1beta1)';
     throw new CallError(`could not create admission objects: ${why}`);
   }
+
   const timeoutMs = timeoutSeconds === undefined ? webhookTimeoutByDefaultMs : timeoutSeconds * 1_000;
   let answer: unknown;
   try {
@@ -146,6 +150,7 @@ async function call(
     if (request.signal.aborted) throw request.signal.reason;
     throw new CallError(`failed to call webhook: ${errorMessage(error)}`, { cause: error });
   }
+
   try {
     const response = readAdmissionResponse(review, answer, mutating);
     // A malformed denial still denies: as a failed call, `failurePolicy: Ignore` would admit the request.

@@ -40,6 +40,7 @@ async function runHook(
   const { webhook, configuration } = hook;
   const shown = await matchHook(hook, request, reads, tools);
   if (shown === undefined || !history.isDue(hook.id, pass)) return;
+
   const place = `round_${pass.number}_index_${index}`;
   const { notes } = request;
   const source = { configuration, webhook: webhook.name };
@@ -57,6 +58,7 @@ async function runHook(
   } finally {
     notes?.annotate(`mutation.webhook.admission.k8s.io/${place}`, JSON.stringify({ ...source, mutated }));
   }
+
   if (mutated) history.changed(pass);
   history.invoked(hook.id, webhook.reinvocationPolicy);
 }

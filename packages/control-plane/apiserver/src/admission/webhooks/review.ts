@@ -61,6 +61,7 @@ export function readAdmissionResponse(review: Review, answer: unknown, mutating:
   const { apiVersion, kind, response: sent } = isRecord(answer) ? answer : {};
   if (!isRecord(sent)) throw new TypeError('webhook response was absent');
   const response = withoutNulls(sent);
+
   const exact = review.apiVersion.endsWith('/v1');
   if (exact && response['uid'] !== review.request.uid) {
     throw new TypeError(
@@ -72,6 +73,7 @@ export function readAdmissionResponse(review: Review, answer: unknown, mutating:
       `expected webhook response of ${gvkText(review.apiVersion, review.kind)}, got ${gvkText(apiVersion, kind)}`,
     );
   }
+
   const { allowed = false, status, warnings, auditAnnotations } = response;
   if (typeof allowed !== 'boolean') throw new TypeError('response.allowed must be a boolean');
   const patch = readPatch(response, mutating, exact);

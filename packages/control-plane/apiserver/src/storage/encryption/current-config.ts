@@ -29,12 +29,14 @@ export function currentEncryptionConfig(path: string, reloads: boolean, tools: E
   };
   const file = reloadingConfig([path], parse, log);
   if (!reloads || signal === undefined) file.close();
+
   const info = new Gauge({
     name: 'apiserver_encryption_config_controller_last_config_info',
     help: 'The hash of the encryption configuration that is in use.',
     labelNames: ['hash'],
     registers: metrics === undefined ? [] : [metrics.registry],
   });
+
   let current = file.current();
   let polling = new AbortController();
   const use = (next: typeof current) => {
@@ -45,6 +47,7 @@ export function currentEncryptionConfig(path: string, reloads: boolean, tools: E
     polling = new AbortController();
     if (signal?.aborted === false) for (const plugin of next.config.kmsPlugins) plugin.poll(log, polling.signal);
   };
+
   const useWhenReady = async (next: typeof current): Promise<void> => {
     try {
       await Promise.all(next.config.kmsPlugins.map((plugin) => plugin.ready()));
@@ -55,6 +58,7 @@ export function currentEncryptionConfig(path: string, reloads: boolean, tools: E
       clock.after(kmsRetryMs, () => void useWhenReady(next));
     }
   };
+
   use(current);
   file.onChange((next) => void useWhenReady(next));
   signal?.addEventListener('abort', () => {

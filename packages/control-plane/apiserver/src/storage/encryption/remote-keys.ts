@@ -14,6 +14,7 @@ export function withRemoteKeys(store: KeyValueStore, transformerOf: TransformerO
     );
     return answer;
   };
+
   return {
     async range(request, signal) {
       const answer = await store.range(request, signal);

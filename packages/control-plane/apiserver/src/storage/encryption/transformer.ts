@@ -62,12 +62,14 @@ export function transformerOf(providers: readonly Provider[]): Transformer {
   const readers = providers.flatMap(({ prefix, keys }) =>
     keys.map((cipher) => ({ cipher, prefix: Buffer.from(`${prefix}${cipher.name}:`) })),
   );
+
   return {
     toStorage(value, key) {
       const [first] = writer?.keys ?? [];
       if (writer === undefined || first === undefined) return value;
       return Buffer.concat([Buffer.from(`${writer.prefix}${first.name}:`), first.seal(value, key)]);
     },
+
     fromStorage(stored, key) {
       const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
       if (identity !== undefined && !isEncrypted(stored)) return { value: stored, stale: identity !== writer };
@@ -87,9 +89,11 @@ export function transformerOf(providers: readonly Provider[]): Transformer {
         new Error('no matching prefix found; add the provider and key that wrote the value to --encryption-provider-config')
       );
     },
+
     async ready() {
       await writer?.keys[0]?.ready?.();
     },
+
     async fetchKey(stored) {
       const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
       for (const { cipher, prefix } of readers) {

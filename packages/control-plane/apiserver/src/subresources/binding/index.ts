@@ -77,10 +77,12 @@ function bound(pod: Pod, { target, metadata }: Draft<Binding>, now: string, conf
       `Precondition failed: ResourceVersion in precondition: ${wantedVersion}, ResourceVersion in object meta: ${resourceVersion}`,
     );
   }
+
   if (pod.metadata.deletionTimestamp !== undefined) throw conflict(`pod ${name} is being deleted, cannot be assigned to a host`);
   const { nodeName = '' } = pod.spec;
   if (nodeName !== '') throw conflict(`pod ${name} is already assigned to node "${nodeName}"`);
   if ((pod.spec.schedulingGates ?? []).length > 0) throw conflict(`pod ${name} has non-empty .spec.schedulingGates`);
+
   const draft: Mutable<Pod> = cloneJson(pod);
   draft.spec.nodeName = target?.name ?? '';
   // The cast is safe, because decoding checked the types.
@@ -89,6 +91,7 @@ function bound(pod: Pod, { target, metadata }: Draft<Binding>, now: string, conf
   // The cast is safe, because decoding checked the types.
   const labels = metadata?.labels as Record<string, string> | undefined;
   if (labels !== undefined) draft.metadata.labels = { ...draft.metadata.labels, ...labels };
+
   delete draft.status?.nominatedNodeName;
   const conditions = (draft.status?.conditions ?? []).filter((condition) => condition.type !== 'PodScheduled');
   conditions.push({ type: 'PodScheduled', status: 'True', lastTransitionTime: now });

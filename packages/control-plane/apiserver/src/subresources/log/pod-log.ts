@@ -19,6 +19,7 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
     const { info, response } = exchange;
     if (info.verb !== 'get') throw statusErrors.methodNotAllowed();
     if (booleanParameter(exchange.query, 'ended') === true) return endedLogs(exchange, registry, kubelets);
+
     const parameters = logParameters(exchange);
     const context = { user: exchange.user, signal: exchange.signal };
     const pods = kinds.pods as unknown as Definition; // widens the Pod definition to the generic type
@@ -30,12 +31,14 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
       response.writeHead(204).end();
       return;
     }
+
     const path = [info.namespace, info.name, container].map(encodeURIComponent).join('/');
     const base = await kubeletUrl(registry, kubelets, node, context);
     const query = parameters.size === 0 ? '' : `?${parameters}`;
     const skipsVerification = booleanParameter(exchange.query, 'insecureSkipTLSVerifyBackend') === true;
     const kubelet = skipsVerification ? kubelets.withoutVerification() : kubelets.of(node);
     const log = await open(exchange, kubelet, `${base}/containerLogs/${path}${query}`);
+
     if (exchange.upgrade !== undefined) return webSockets.send(exchange, log);
     response.setHeader('content-type', 'text/plain');
     response.setHeader('cache-control', 'no-cache, private');

@@ -146,6 +146,7 @@ async function serviceUrl(
     if (!(await keepsLegacy(registry, nonportableInput))) throw statusErrors.serviceUnavailable(problem);
     exchange.warn(`${problem}: ${legacyWarning(nonportableInput)}`);
   }
+
   const found = ofPrimaryFamily(
     (await readyEndpoints(registry, namespace, target.name, port.name ?? '')) ?? [],
     answer.object as Service,
@@ -157,6 +158,7 @@ async function serviceUrl(
   if (isLenient) exchange.warn(legacyWarning(proxyToAnyEndpoint));
   const allowed = isLenient ? found : ofPods;
   if (allowed.length === 0) throw unavailable;
+
   const endpoint = pick(random, allowed);
   return urlOf(target, endpoint.address, endpoint.port);
 }

@@ -45,6 +45,7 @@ export async function createFixture(ask: Ask, identities: readonly Identity[]): 
     const { code, text } = await ask(path, { method: 'POST', body });
     assert.ok(code === 201 || code === 409, `POST ${path}: ${text}`);
   };
+
   for (const resource of sampleResources) {
     if (resource.group === customGroup) {
       await create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definitionOf(resource));
@@ -56,6 +57,7 @@ export async function createFixture(ask: Ask, identities: readonly Identity[]): 
       }
     }
   }
+
   const rbac = '/apis/rbac.authorization.k8s.io/v1';
   for (const { user, rule, namespace } of identities) {
     const metadata = { name: user };
@@ -64,6 +66,7 @@ export async function createFixture(ask: Ask, identities: readonly Identity[]): 
     const subjects = [{ kind: 'User', name: user }];
     await create(`${rbac}/${bindings}`, { metadata, subjects, roleRef: { kind: 'ClusterRole', name: user } });
   }
+
   for (const { user, rule } of identities) {
     const resourceAttributes = { verb: rule.verbs[0], resource: 'secrets', namespace: 'one', name: 'one' };
     const review = { method: 'POST', body: { spec: { user, resourceAttributes } } };

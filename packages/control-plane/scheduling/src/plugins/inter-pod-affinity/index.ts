@@ -49,6 +49,7 @@ export function interPodAffinity(namespaceLabels: NamespaceLabels, weights = def
           return isObstacle(podInfo(event.pod), pod, matches);
       }
     },
+
     preFilter(state, pod, snapshot) {
       const counts = filterCounts.of(kindOf(pod), snapshot, () => beginFilterCounts(pod, matches));
       const selective = pod.requiredAffinity.length + pod.requiredAntiAffinity.length > 0;
@@ -64,6 +65,7 @@ export function interPodAffinity(namespaceLabels: NamespaceLabels, weights = def
       if (pod.requiredAntiAffinity.some(near)) return antiAffinityRejection;
       return counts.existingAntiAffinity.anyAt(node) ? existingRejection : undefined;
     },
+
     preScore(state, pod, _nodes, snapshot) {
       const scores = scoreCounts.of(kindOf(pod), snapshot, () => beginScoreCounts(pod, matches, weights));
       state.write(scoring, scores);

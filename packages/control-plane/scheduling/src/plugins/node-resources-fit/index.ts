@@ -34,6 +34,7 @@ export function nodeResourcesFit(
     const own = checked(requests, ignored);
     return delegated.length === 0 ? own : new Map([...own].filter(([name]) => !delegated.includes(name)));
   };
+
   return {
     name: 'NodeResourcesFit',
     shape: ({ requests, nonZeroRequests }) => [[...requests], [...nonZeroRequests], ofClasses(requests)],
@@ -41,6 +42,7 @@ export function nodeResourcesFit(
       if (event.type === 'podDeleted') return true;
       if (event.type === 'podUpdated') return shrinks(event);
       if (event.type === 'devicesChanged') return event.claim === undefined && ofClasses(requests).length > 0;
+
       const node = nodeOf(event);
       if (node === undefined) return false;
       const allocatable = parseResources(node.status?.allocatable);
@@ -50,6 +52,7 @@ export function nodeResourcesFit(
         ofClasses(requests).length > 0;
       return mayFit && shortages(checkedOn(allocatable, requests), allocatable, new Map(), 0).length === 0;
     },
+
     filter(_state, pod, node) {
       const requests = checkedOn(node.allocatable, pod.requests);
       const reasons = shortages(requests, node.allocatable, node.requested, node.podCount);

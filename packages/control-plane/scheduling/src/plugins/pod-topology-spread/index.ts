@@ -49,6 +49,7 @@ export function podTopologySpread(defaultSelector: DefaultSelector, defaults = s
           return true; // any node change may add or remove a topology domain
       }
     },
+
     preFilter(state, { pod }, snapshot) {
       const plan = planSpread(pod, 'DoNotSchedule', defaultSelector, defaults);
       if (plan === undefined) return 'skip';
@@ -56,6 +57,7 @@ export function podTopologySpread(defaultSelector: DefaultSelector, defaults = s
       return undefined;
     },
     filter: (state, _pod, node) => rejectHardSpread(state.read(hard) ?? [], node),
+
     preScore(state, { pod }, nodes, snapshot) {
       const plan = planSpread(pod, 'ScheduleAnyway', defaultSelector, defaults);
       if (plan === undefined) return false;

@@ -42,6 +42,7 @@ export function chooseVolumes(
   const taken = new Set(assumed.map(({ volume }) => volume?.metadata.name));
   const volumes = storage.volumes();
   const reachable = volumes.filter((volume) => volume.spec?.claimRef === undefined && isReachableFrom(volume, node));
+
   for (const claim of [...claims].sort((a, b) => compareQuantities(sizeOf(a), sizeOf(b)))) {
     // If another pod that uses this claim is being bound, reuse the volume or node that was chosen for it.
     const shared = assumed.find((choice) => choice.claim.metadata.uid === claim.metadata.uid);
@@ -51,6 +52,7 @@ export function chooseVolumes(
       choices.push({ claim, volume: undefined });
       continue;
     }
+
     // A claim with a pre-bound volume can get no other, because the volume binder prefers that one.
     const preBound = shared?.volume ?? findVolume(claim, volumes, true);
     if (preBound !== undefined && !isReachableFrom(preBound, node)) return 'none';

@@ -29,6 +29,7 @@ export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
   return {
     name: 'VolumeBinding',
     wakes: (event) => event.type === 'storageChanged' || event.type === 'nodeAdded' || event.type === 'nodeUpdated',
+
     preFilter(state, { pod }) {
       const names = claimNamesOf(pod);
       if (names.length === 0) return 'skip';
@@ -38,6 +39,7 @@ export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
       state.write(choicesKey, new Map());
       return undefined;
     },
+
     filter(state, _pod, { name, node }) {
       const claims = state.read(claimsKey);
       if (claims === undefined || node === undefined) return undefined;
@@ -51,6 +53,7 @@ export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
       }
       return reasons.length === 0 ? undefined : { reasons, unresolvable: true };
     },
+
     reserve(state, { uid }, nodeName) {
       const chosen = state.read(choicesKey)?.get(nodeName);
       if (chosen === undefined) return undefined;
@@ -62,6 +65,7 @@ export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
       return undefined;
     },
     unreserve: (_state, { uid }) => void assumed.delete(uid),
+
     async preBind(state, _pod, nodeName, signal) {
       const chosen = state.read(choicesKey)?.get(nodeName);
       if (chosen === undefined) return;

@@ -33,6 +33,7 @@ function isReady(storage: Storage, { claim: { metadata }, volume: chosen }: Volu
   if (claim === undefined || claim.metadata.uid !== metadata.uid) {
     throw new Error(`persistentvolumeclaim "${metadata.name}" not found`);
   }
+
   if (isBound(claim)) {
     const volume = storage.volume(claim.spec.volumeName ?? '');
     if (volume === undefined && chosen?.metadata.name === claim.spec.volumeName) {
@@ -42,6 +43,7 @@ function isReady(storage: Storage, { claim: { metadata }, volume: chosen }: Volu
     if (isReachableFrom(volume, node)) return true;
     throw new Error(`pv "${volume.metadata.name}" node affinity doesn't match node "${node.metadata.name}"`);
   }
+
   // Detect a provisioning request or volume reservation that was undone. The scheduler wrote it with a
   // resourceVersion precondition, so a newer version without it cannot be a stale cache entry.
   if (chosen === undefined) {
@@ -51,6 +53,7 @@ function isReady(storage: Storage, { claim: { metadata }, volume: chosen }: Volu
     }
     return false;
   }
+
   const { name, resourceVersion } = chosen.metadata;
   const volume = storage.volume(name);
   if (volume === undefined) throw new Error(`persistentvolume "${name}" not found`);

@@ -27,6 +27,7 @@ export function volumeRestrictions(storage: Pick<Storage, 'claim'>): Plugin {
       const disks = inlineDisksOf(pod);
       state.write(disksKey, disks);
       if (alone.length === 0) return disks.length === 0 ? 'skip' : undefined;
+
       const uses = (other: typeof pod) =>
         (other.metadata.namespace ?? '') === namespace && claimNamesOf(other).some((name) => alone.includes(name));
       const users = cached.of(JSON.stringify([uid, namespace, alone]), snapshot, () => {
@@ -42,6 +43,7 @@ export function volumeRestrictions(storage: Pick<Storage, 'claim'>): Plugin {
       state.write(inUseKey, !users.isEmpty);
       return undefined;
     },
+
     filter(state, _pod, node) {
       if (hasDiskConflict(state.read(disksKey) ?? [], node)) return diskInUse;
       return state.read(inUseKey) === true ? inUse : undefined;
