@@ -4,7 +4,7 @@ import { kinds } from '@flotilla/api';
 import { readsOf, requestOf } from '../../testing/admission.js';
 import { type MatchRule, matchRules } from './rules.js';
 
-const anything = { operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*'] };
+const anything: MatchRule = { operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*'] };
 const unrelated = { ...anything, resources: ['secrets'] };
 
 function matches(rule: MatchRule, request: object = {}): boolean {
@@ -36,7 +36,7 @@ test('a resource pattern covers subresources only if it has a slash', () => {
 });
 
 test("a rule's scope separates namespaced resources from the others, among which are Namespaces", () => {
-  const covered = (scope: string) =>
+  const covered = (scope: NonNullable<MatchRule['scope']>) =>
     [kinds.pods, kinds.namespaces].filter((definition) => matches({ scope }, { definition })).map(({ kind }) => kind);
   assert.deepEqual(covered('Namespaced'), ['Pod']);
   assert.deepEqual(covered('Cluster'), ['Namespace']);

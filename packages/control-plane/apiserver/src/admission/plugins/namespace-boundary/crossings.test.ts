@@ -13,6 +13,7 @@ const cluster = readsOf({
   namespaces: [systemNamespace(), team, operators],
   nodes: [{ metadata: { name: 'n' }, spec: {}, status: { addresses: [{ type: 'InternalIP', address: nodeIp }] } }],
 });
+const gateways = { group: 'gateway.networking.k8s.io', plural: 'gateways', storagePath: 'gateways', namespaced: true };
 const refusal = /only a user with access to all namespaces/;
 const critical = pod('p', { spec: { priorityClassName: 'system-node-critical' } });
 
@@ -81,8 +82,29 @@ test("a status may change if it keeps its addresses, or is not a pod's or a Serv
     old: service({}),
     object: service({}, { loadBalancer: { ingress: [{ ip: nodeIp }] } }),
   };
-  await write({ ...balanced, definition: kinds.ingresses });
+  await write({ ...balanced, definition: gateways });
   await assert.rejects(write({ ...balanced, definition: kinds.services }), refusal);
+});
+
+test('a connection through the proxy of a Service is not checked as a Service', async () => {
+  const kind = { group: '', version: 'v1', kind: 'ServiceProxyOptions' };
+  await write({ definition: kinds.services, operation: 'CONNECT', subresource: 'proxy', kind, object: { path: '/' } });
+});
+
+test('where privileged pods are allowed, only a user who may run pods is exempt', async () => {
+  for (const request of [
+    { definition: kinds.services, object: service({ externalIPs: [nodeIp] }) },
+    { subresource: 'status', old: pod('p'), object: { ...pod('p'), status: { podIP: nodeIp } } },
+    {
+      definition: kinds.namespaces,
+      namespace: '',
+      old: operators,
+      object: { metadata: { name: 'operators', labels: { a: 'b' } } },
+    },
+  ]) {
+    await write({ namespace: 'operators', ...request }, 'create jobs in operators');
+    await assert.rejects(write({ namespace: 'operators', ...request }, 'create jobs in team'), refusal);
+  }
 });
 
 test('an operator stays confined while kube-system, which has the legacy switch, is missing', async () => {

@@ -91,6 +91,12 @@ describe('a kubelet that writes a pod', () => {
     await assert.rejects(write({ subresource: 'status', object: podOn('n1'), old: podOn('n2') }), /can only update pod status/);
   });
 
+  test('may evict it only if the URL names a pod on its node', async () => {
+    const evict = (name: string) => write({ subresource: 'eviction', name, object: { metadata: { name: 'on-n1' } } });
+    await evict('on-n1');
+    await assert.rejects(evict('on-n2'), /can only evict pods/);
+  });
+
   test('may not change its spec', async () => {
     const update = { object: podOn('n1'), old: podOn('n1') };
     await assert.rejects(write(update), /unexpected operation "UPDATE"/);

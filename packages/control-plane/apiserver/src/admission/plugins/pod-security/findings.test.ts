@@ -53,6 +53,11 @@ test('a pod that complies leaves only the enforced level in the audit log', asyn
   }
 });
 
+test('a namespace without restrictions is audited as privileged:latest, whichever version it names', async () => {
+  const { audit } = await review({ object: onHost() }, { enforce: 'privileged', 'enforce-version': 'v1.30' });
+  assert.deepEqual(audit, { 'enforce-policy': 'privileged:latest' });
+});
+
 test('stricter audit and warn levels report a pod that the enforce level admits', async () => {
   const { warnings, audit } = await review(
     { object: pod('p') },

@@ -52,6 +52,10 @@ for (const [group, plural, object, refused] of rows) {
   });
 }
 
+test('admits a pod without privileged containers', async () => {
+  await admit(privilegedContainers(), { object: pod('p') });
+});
+
 test('an update cannot add a privileged container', async () => {
   const debugged = pod('p', { spec: { ephemeralContainers: [privileged] } });
   const web = { metadata: { name: 'web' }, spec: { template } };

@@ -5,7 +5,7 @@ import { admit, readsOf } from '../../../testing/admission.js';
 import { type Loose, pod } from '../../../testing/registries.js';
 import { serviceAccount } from './index.js';
 
-const account = (name: string, annotations = {}) => ({ metadata: { namespace: 'team', name, annotations } });
+const account = (name: string, annotations = {}): Loose => ({ metadata: { namespace: 'team', name, annotations } });
 const strict = {
   ...account('strict', { 'kubernetes.io/enforce-mountable-secrets': 'true' }),
   secrets: [{ name: 'listed' }],
