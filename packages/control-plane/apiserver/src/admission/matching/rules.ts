@@ -20,7 +20,7 @@ export function matchRules(
   const { definition } = request;
   if (rules.some((rule) => matches(rule, request, definition))) return definition;
   if (matchPolicy !== 'Equivalent') return undefined;
-  const equivalents = definitions.filter((other) => other !== definition && other.storagePath === definition.storagePath);
+  const equivalents = definitions.filter((other) => other.storagePath === definition.storagePath);
   for (const rule of rules) {
     // Also consider CRD versions that are no longer served, so that a rule for such a version still matches
     // the custom resource.

@@ -29,8 +29,8 @@ import { changesApiService, crossingOf } from './crossings.js';
 export function namespaceBoundary(authorizer: Authorizer, podSecurity?: PodSecurityConfig): AdmissionPlugin {
   return {
     name: 'NamespaceBoundary',
-    handles: ({ operation, definition, kind, namespace, user }) =>
-      operation !== 'CONNECT' &&
+    handles: ({ definition, kind, namespace, user }) =>
+      // Skips the requests whose body is not the object itself, such as a Scale or a connection's options.
       kind === undefined &&
       // The users of kube-system can become administrators, and NodeRestriction limits nodes.
       namespace !== 'kube-system' &&

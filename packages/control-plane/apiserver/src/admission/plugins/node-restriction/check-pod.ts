@@ -89,8 +89,7 @@ function checkStatus(request: AdmissionRequest, node: string): void {
 }
 
 async function checkEviction(request: AdmissionRequest, node: string, reads: AdmissionReads): Promise<void> {
-  const name = request.name || (request.object?.metadata?.name ?? '');
-  if (name === '') throw admissionDenied(request, 'could not determine pod from request data');
+  const { name } = request;
   const found = (await reads.cached(pods)).get(request.namespace, name) ?? (await reads.live(pods, request.namespace, name));
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'pods' }, name);
   if (nodeOf(found) !== node) throw admissionDenied(request, `node ${node} can only evict pods with spec.nodeName set to itself`);
