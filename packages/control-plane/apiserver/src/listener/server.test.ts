@@ -26,6 +26,7 @@ async function connection(t: TestContext) {
     log: silentLogger,
     configure(app) {
       listener = app.server;
+      app.get('/stream', (_request, reply) => void reply.hijack());
     },
   });
   assert.ok(listener !== undefined);
@@ -35,7 +36,7 @@ async function connection(t: TestContext) {
     return server.close();
   });
   const [[accepted]] = await Promise.all([once(listener, 'connection'), once(client, 'connect')]);
-  return { server, clock, client, accepted: accepted as Socket };
+  return { server, listener, clock, client, accepted: accepted as Socket };
 }
 
 test('shutdown does not wait for a TLS handshake beyond the drain period', async (t) => {
@@ -45,6 +46,17 @@ test('shutdown does not wait for a TLS handshake beyond the drain period', async
   await clock.advance(shutdownDrainMs);
   assert.ok(accepted.destroyed);
   await closed;
+});
+
+test('shutdown closes an upgraded connection after the drain period, although nothing reads it', async (t) => {
+  const { server, listener, clock, client } = await connection(t);
+  const secure = connectTls({ socket: client, rejectUnauthorized: false }).on('error', () => {});
+  secure.write('GET /stream HTTP/1.1\r\nHost: api\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
+  const [, upgraded] = await once(listener, 'upgrade');
+
+  const closed = server.close();
+  assert.ok(!upgraded.destroyed);
+  await Promise.all([once(upgraded, 'close'), clock.advance(shutdownDrainMs), closed]);
 });
 
 test('a rejected client reads its response, and is disconnected if it stays', async (t) => {

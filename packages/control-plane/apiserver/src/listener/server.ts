@@ -152,12 +152,9 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
   bufferTlsInput(server);
   const destroySockets = trackSockets(server);
 
-  const upgraded = new Set<Duplex>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     const response = upgradeResponse(request);
     if (response === undefined) return;
-    upgraded.add(socket);
-    socket.once('close', () => upgraded.delete(socket));
     upgrades.set(request, { request, socket, head, detach: () => response.detachSocket(request.socket) });
     app.routing(request, response);
   });
@@ -177,7 +174,6 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
       const cancel = options.clock.after(shutdownDrainMs, () => {
         server.closeAllConnections();
         http2.destroy();
-        for (const socket of upgraded) socket.destroy();
         destroySockets();
       });
       http2.close();

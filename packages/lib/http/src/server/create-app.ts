@@ -91,20 +91,16 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
   };
   server.on('request', route);
   const destroySockets = trackSockets(server);
-  const upgraded = new Set<Duplex>();
   if (options.upgrades === true)
     server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
       const response = upgradeResponse(request);
       if (response === undefined) return;
-      upgraded.add(socket);
-      socket.once('close', () => upgraded.delete(socket));
       upgrades.set(request, { request, socket, head });
       route(request, response);
     });
   app.addHook('onClose', (_app, done) => {
     server.close(() => done());
     server.closeAllConnections();
-    for (const socket of upgraded) socket.destroy();
     destroySockets();
   });
   return app;
