@@ -5,6 +5,7 @@ import type { UserInfo } from '../requests/user-info.js';
 import { encodedOnce } from '../storage/encoded-once.js';
 import { type ExtraTxnOps, noExtraTxnOps } from '../storage/object-store.js';
 import { type Storable, type StoredObject, storable } from '../storage/stored-object.js';
+import type { View } from '../storage/view.js';
 import type { EncodedObject } from '../storage/watch-event.js';
 import { turnIfLarge } from './large-writes.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
@@ -93,53 +94,107 @@ interface Undecided {
   readonly decided: () => WriteOutcome;
 }
 
+type TryResult = WriteOutcome | Undecided | { readonly conflict: StoredObject | undefined };
+
+interface TryOptions {
+  readonly dryRun: boolean;
+  /** Whether the object was read from the store, not from the cache. */
+  readonly certain: boolean;
+  readonly target: WriteTarget;
+}
+
+/** What a step is applied to. */
+interface Basis {
+  readonly definition: Definition;
+  readonly view: View;
+  readonly current: StoredObject;
+  /** `current` in the definition's version. */
+  readonly shown: EncodedObject;
+}
+
 async function tryOnce(
-  { objects, caches, writers }: RegistryContext,
+  context: RegistryContext,
   definition: Definition,
   current: StoredObject,
   attempt: (current: KubernetesObject) => Promise<Step>,
-  { dryRun, certain, target }: { readonly dryRun: boolean; readonly certain: boolean; readonly target: WriteTarget },
-): Promise<WriteOutcome | Undecided | { readonly conflict: StoredObject | undefined }> {
-  const { signal, user } = target;
-  const view = caches.view(definition);
+  options: TryOptions,
+): Promise<TryResult> {
+  const view = context.caches.view(definition);
   if (view.prepare !== undefined) await view.prepare([current]);
   const shown = view.of(current);
+
   let step: Step;
   try {
     step = await attempt(shown.object);
   } catch (error) {
-    if (certain || !(error instanceof StatusError)) throw error;
+    if (options.certain || !(error instanceof StatusError)) throw error;
     return {
       decided() {
         throw error;
       },
     };
   }
-  // Rewrite an unchanged object if it is encrypted with an old key.
-  if ('keep' in step && certain && !dryRun && objects.isStale(current)) step = { write: shown.object };
-  if ('keep' in step && !dryRun && isOutdated(definition, current, shown)) step = { write: shown.object };
-  const kept = () => outcome(shown, false);
-  if ('keep' in step) return certain ? kept() : { decided: kept };
-  if ('remove' in step) {
-    if (dryRun) return outcome(encodedOnce(step.remove), true);
-    signal?.throwIfAborted();
-    const result = await objects.delete(current, step.companion ?? noExtraTxnOps);
-    if ('conflict' in result) return { conflict: result.conflict.current };
-    const { written } = result;
-    const unchanged = step.remove === shown.object;
-    if (unchanged && view.prepare !== undefined) await view.prepare([written]);
-    return outcome(unchanged ? view.of(written) : encodedOnce(withVersion(step.remove, written.modRevision)), true);
-  }
+
+  const basis = { definition, view, current, shown };
+  if ('remove' in step) return remove(context, basis, step, options);
+  if ('write' in step) return replace(context, basis, step, options);
+  if (needsRewrite(context, basis, options)) return replace(context, basis, { write: shown.object }, options);
+  return keep(shown, options.certain);
+}
+
+/** Whether an unchanged object is written anyway, to bring its stored form up to date. */
+function needsRewrite(
+  { objects }: RegistryContext,
+  { definition, current, shown }: Basis,
+  { dryRun, certain }: TryOptions,
+): boolean {
+  if (dryRun) return false;
+  const hasOldEncryptionKey = certain && objects.isStale(current);
+  return hasOldEncryptionKey || isOutdated(definition, current, shown);
+}
+
+function keep(shown: EncodedObject, certain: boolean): TryResult {
+  const kept = outcome(shown, false);
+  return certain ? kept : { decided: () => kept };
+}
+
+async function remove(
+  { objects }: RegistryContext,
+  { view, current, shown }: Basis,
+  step: Extract<Step, { remove: unknown }>,
+  { dryRun, target }: TryOptions,
+): Promise<TryResult> {
+  if (dryRun) return outcome(encodedOnce(step.remove), true);
+
+  target.signal?.throwIfAborted();
+  const result = await objects.delete(current, step.companion ?? noExtraTxnOps);
+  if ('conflict' in result) return { conflict: result.conflict.current };
+
+  const { written } = result;
+  if (step.remove !== shown.object) return outcome(encodedOnce(withVersion(step.remove, written.modRevision)), true);
+  if (view.prepare !== undefined) await view.prepare([written]);
+  return outcome(view.of(written), true);
+}
+
+async function replace(
+  { objects, writers }: RegistryContext,
+  { definition, view, current, shown }: Basis,
+  step: Extract<Step, { write: unknown }>,
+  { dryRun, certain, target: { signal, user } }: TryOptions,
+): Promise<TryResult> {
   if (dryRun) return outcome(encodedOnce(withVersion(step.write, current.modRevision)), false);
+
   const content = storable(await toStorage(definition, step.write));
   const unchanged = step.companion === undefined && current.holds(content.bytes) && !objects.isStale(current);
-  if (unchanged) return certain ? kept() : { decided: kept };
+  if (unchanged) return keep(shown, certain);
+
   const { companion = noExtraTxnOps, needsOwners = false } = step;
   signal?.throwIfAborted();
   if (user !== undefined) writers?.add(user.username, content.bytes.length - current.bytes.length);
   const write = (value: Storable) => objects.replace(current.key, value, current.modRevision, companion);
   const result = await (needsOwners ? write(content) : writeWithinLimit(content, write));
   if ('conflict' in result) return { conflict: result.conflict.current };
+
   if (view.prepare !== undefined) await view.prepare([result.written]);
   return outcome(view.of(result.written), false);
 }
