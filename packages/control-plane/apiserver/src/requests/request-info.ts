@@ -102,24 +102,14 @@ const shapes: ReadonlyMap<string, readonly (PathShape | undefined)[]> = new Map(
  */
 export function parseRequestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
   const segments = path.split('/');
-  const start = segments.findIndex((segment) => segment !== '');
   const end = segments.findLastIndex((segment) => segment !== '') + 1;
-  const apiPrefix = segments[start] ?? '';
-  const versionAt = start + (apiPrefix === 'api' ? 1 : 2);
-  if ((apiPrefix !== 'api' && apiPrefix !== 'apis') || end <= versionAt + 1) return nonResourceRequest(method, path);
+  const root = parseApiRoot(segments, end);
+  if (root === undefined) return nonResourceRequest(method, path);
 
-  let at = versionAt + 1;
-  const first = segments[at] ?? '';
-  const prefix = shapes.has(first) && first !== '' && end > at + 1 ? first : '';
-  if (prefix !== '') at += 1;
-  const namespace = segments[at] === 'namespaces' ? (segments[at + 1] ?? '') : '';
-  const isBelowNamespace = segments[at] === 'namespaces' && end > at + 2 && !namespaceSubresources.has(segments[at + 2] ?? '');
-  if (isBelowNamespace) at += 2;
-  const target = segments.slice(at, Math.min(end, at + 3));
+  const { prefix, namespace, isBelowNamespace, resourceAt } = parseScope(segments, root.next, end);
+  const target = segments.slice(resourceAt, Math.min(end, resourceAt + 3));
   const [resource = '', name = '', subresource = ''] = target;
-  const apiGroup = apiPrefix === 'apis' ? (segments[start + 1] ?? '') : '';
-  const apiVersion = segments[versionAt] ?? '';
-  const isWellFormed = start === 1 && apiVersion !== '' && (apiPrefix === 'api' || apiGroup !== '') && !target.includes('');
+  const isWellFormed = root.isWellFormed && !target.includes('');
 
   const verb = prefix === '' ? verbOf(method, name, query) : prefix;
   const isListing = prefix === '' && (verb === 'list' || verb === 'watch');
@@ -128,18 +118,62 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
     isResourceRequest: true,
     path,
     verb,
-    apiPrefix,
-    apiGroup,
-    apiVersion,
+    apiPrefix: root.apiPrefix,
+    apiGroup: root.apiGroup,
+    apiVersion: root.apiVersion,
     namespace,
     resource,
     subresource: prefix === 'proxy' ? '' : subresource,
     name: isListing ? selectedName(fieldSelector) : name,
     fieldSelector,
-    subpath: segments.slice(at + 3).join('/'),
-    shape: isWellFormed ? shapes.get(prefix)?.[Math.min(end - at - 1, 3)] : undefined,
+    subpath: segments.slice(resourceAt + 3).join('/'),
+    shape: isWellFormed ? shapes.get(prefix)?.[Math.min(end - resourceAt - 1, 3)] : undefined,
     isBelowNamespace,
   };
+}
+
+interface ApiRoot extends Pick<RequestInfo, 'apiPrefix' | 'apiGroup' | 'apiVersion'> {
+  readonly isWellFormed: boolean;
+  /** The index of the segment after the version. */
+  readonly next: number;
+}
+
+/**
+ * Parses `/api/VERSION` or `/apis/GROUP/VERSION`.
+ * @param end the index after the last segment that is not empty
+ * @returns undefined if the path starts otherwise, or ends there
+ */
+function parseApiRoot(segments: readonly string[], end: number): ApiRoot | undefined {
+  const start = segments.findIndex((segment) => segment !== '');
+  const apiPrefix = segments[start];
+  if (apiPrefix !== 'api' && apiPrefix !== 'apis') return undefined;
+
+  const isCore = apiPrefix === 'api';
+  const versionAt = start + (isCore ? 1 : 2);
+  if (end <= versionAt + 1) return undefined;
+
+  const apiGroup = isCore ? '' : (segments[start + 1] ?? '');
+  const apiVersion = segments[versionAt] ?? '';
+  const isWellFormed = start === 1 && apiVersion !== '' && (isCore || apiGroup !== '');
+  return { apiPrefix, apiGroup, apiVersion, isWellFormed, next: versionAt + 1 };
+}
+
+interface PathScope extends Pick<RequestInfo, 'namespace' | 'isBelowNamespace'> {
+  /** `watch`, `proxy` or empty. */
+  readonly prefix: string;
+  /** The index of the resource's segment. */
+  readonly resourceAt: number;
+}
+
+/** Parses what may come between the version and the resource: a verb prefix, and then `namespaces/NAME`. */
+function parseScope(segments: readonly string[], start: number, end: number): PathScope {
+  const first = segments[start] ?? '';
+  const prefix = shapes.has(first) && end > start + 1 ? first : '';
+  const at = prefix === '' ? start : start + 1;
+  if (segments[at] !== 'namespaces') return { prefix, namespace: '', isBelowNamespace: false, resourceAt: at };
+
+  const isBelowNamespace = end > at + 2 && !namespaceSubresources.has(segments[at + 2] ?? '');
+  return { prefix, namespace: segments[at + 1] ?? '', isBelowNamespace, resourceAt: isBelowNamespace ? at + 2 : at };
 }
 
 function nonResourceRequest(method: string, path: string): RequestInfo {
