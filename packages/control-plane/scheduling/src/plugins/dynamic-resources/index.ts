@@ -1,12 +1,22 @@
-import { equalJson, isReservedFor, type ResourceClaim, resourceClaimNamesOf } from '@flotilla/api';
+import {
+  type AllocationResult,
+  equalJson,
+  isReservedFor,
+  type Persisted,
+  type Pod,
+  type ResourceClaim,
+  resourceClaimNamesOf,
+} from '@flotilla/api';
+import type { PodInfo } from '../../cache/pod-info.js';
 import { bindingOf } from '../../devices/binding-conditions.js';
 import { type Claim, hasFinalizer } from '../../devices/claim-writer.js';
 import type { AssumedAllocation, ClusterDevices } from '../../devices/cluster-devices.js';
+import type { ClusterEvent } from '../../framework/cluster-event.js';
 import { stateKey } from '../../framework/cycle-state.js';
 import { normalizeToMax } from '../../framework/normalize.js';
 import { type Plugin, slowPreBindKey } from '../../framework/plugin.js';
 import { subrequestsMax } from '../../limits.js';
-import { Attempt, defaultDeviceLimits } from './attempt.js';
+import { Attempt, type DeviceLimits, defaultDeviceLimits } from './attempt.js';
 import { claimProblem, needsDevices, readClaims } from './pod-claims.js';
 
 const attemptKey = stateKey<Attempt>('DynamicResources/attempt');
@@ -29,13 +39,8 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
       const claims = readClaims(pod, devices);
       return typeof claims === 'string' ? claims : undefined;
     },
-    wakes(event, { pod, uid }) {
-      if (event.type === 'nodeAdded' || event.type === 'nodeUpdated') return true;
-      if (event.type !== 'devicesChanged') return false;
-      const { name, namespace, ownerReferences = [] } = event.claim?.metadata ?? {};
-      if (name === undefined || ownerReferences.some((owner) => owner.uid === uid)) return true;
-      return namespace === pod.metadata.namespace && resourceClaimNamesOf(pod).includes(name);
-    },
+    wakes: mayHelp,
+
     preFilter(state, { pod }, snapshot) {
       if (needsDevices(pod, devices) === false) return 'skip';
       // Preemption repeats the filters many times within a cycle. It frees no devices, so the results and the budget carry over.
@@ -43,17 +48,11 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
         state.write(attemptKey, latest);
         return undefined;
       }
+
       latest = undefined;
-      const claims = readClaims(pod, devices);
-      const deviceState = devices?.state;
-      if (typeof claims === 'string' || devices === undefined || deviceState === undefined)
-        return { rejection: rejection(String(claims)) };
-      const problem =
-        [pod, ...claims].some((object) => devices.isBusy(object)) || devices.extendedClaimsOf(pod).length > 0
-          ? 'a resourceclaim of the pod is being allocated or released'
-          : claims.map((claim) => claimProblem(pod, claim, devices)).find((text) => text !== undefined);
-      if (problem !== undefined) return { rejection: rejection(problem) };
-      latest = new Attempt(pod, claims, devices, deviceState, limits);
+      const attempt = beginAttempt(pod, devices, limits);
+      if (typeof attempt === 'string') return { rejection: rejection(attempt) };
+      latest = attempt;
       state.write(attemptKey, latest);
       return undefined;
     },
@@ -61,26 +60,18 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
       const result = node && state.read(attemptKey)?.on(node);
       return typeof result === 'string' ? rejection(result) : undefined;
     },
-    postFilter(state, { pod, uid }) {
-      const leftovers = devices?.isBusy(pod) === false ? devices.extendedClaimsOf(pod) : [];
-      // A claim's devices are chosen again if they hold the pod back and no other pod uses them.
-      const releasable = [...(state.read(attemptKey)?.hindrances ?? [])].filter(
-        (claim) =>
-          isReservedFor(claim, pod) ||
-          (hasFinalizer(claim) && !claim.status?.reservedFor?.some((consumer) => consumer.uid !== uid)),
-      );
-      for (const claim of leftovers) devices?.release(pod, claim, /* isDisposable */ true);
-      for (const claim of releasable) devices?.release(pod, claim, /* isDisposable */ false);
-      return leftovers.length + releasable.length === 0
-        ? undefined
-        : { message: 'releasing a ResourceClaim to allocate it again' };
+    postFilter(state, { pod }) {
+      const hasReleased = releaseClaims(pod, state.read(attemptKey), devices);
+      return hasReleased ? { message: 'releasing a ResourceClaim to allocate it again' } : undefined;
     },
+
     preScore: (state) => state.read(attemptKey) !== undefined,
     score(state, _pod, { name }) {
       const allocations = [...(state.read(attemptKey)?.foundOn(name)?.allocations ?? [])];
       return allocations.reduce((sum, [claim, { devices: allocated }]) => sum + preferenceOf(claim, allocated?.results ?? []), 0);
     },
     normalizeScores: (_state, scores) => normalizeToMax(scores, false),
+
     reserve(state, { pod }, nodeName) {
       const attempt = state.read(attemptKey);
       const found = attempt?.foundOn(nodeName);
@@ -88,8 +79,7 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
       const { allocations } = found;
       state.write(assumedKey, new Map([...allocations].map(([claim, result]) => [claim, devices.assume(pod, claim, result)])));
       const all = [...allocations.values(), ...attempt.claims.map(({ status }) => status?.allocation)];
-      if (all.some((allocation) => allocation?.devices?.results?.some(({ bindingConditions }) => bindingConditions?.length)))
-        state.write(slowPreBindKey, true);
+      if (all.some(hasBindingConditions)) state.write(slowPreBindKey, true);
       return undefined;
     },
     // A claim that was written stays reserved, for the pod's next attempt.
@@ -97,29 +87,90 @@ export function dynamicResources(devices: ClusterDevices | undefined, limits = d
       for (const assumed of state.read(assumedKey)?.values() ?? []) assumed.cancel();
       state.read(assumedKey)?.clear();
     },
+
     async preBind(state, { pod }, nodeName, signal) {
       const attempt = state.read(attemptKey);
       const assumed = state.read(assumedKey);
       if (devices === undefined || attempt === undefined || assumed === undefined) return;
-      const commit = (claim: ResourceClaim) => {
-        const own = assumed.get(claim);
-        assumed.delete(claim);
-        return own?.commit(signal);
-      };
-      const written: Claim[] = [];
-      for (const claim of attempt.claims) written.push(await (commit(claim) ?? devices.writer.reserve(claim, pod, signal)));
-      const extended = attempt.foundOn(nodeName)?.extended;
-      const created = extended && (await commit(extended.claim));
-      if (created !== undefined) {
-        written.push(created);
-        const status = { resourceClaimName: created.metadata.name, requestMappings: extended?.requestMappings };
-        await devices.writer.setExtendedClaim(pod, status, signal);
-      } else if (pod.status?.extendedResourceClaimStatus !== undefined) await devices.writer.setExtendedClaim(pod, null, signal);
+
+      const written = await writeClaims(pod, devices, attempt, assumed, nodeName, signal);
       const pending = written.filter((claim) => bindingOf(claim, devices.nowMs, limits.bindingTimeoutMs).kind !== 'ready');
       if (pending.length > 0) devices.notifyBindingWait(pod, nodeName);
       await untilAttached(devices, pending, limits.bindingTimeoutMs, signal);
     },
   };
+}
+
+/** Whether an event can make room for a pod that this plugin has rejected. */
+function mayHelp(event: ClusterEvent, { pod, uid }: PodInfo): boolean {
+  if (event.type === 'nodeAdded' || event.type === 'nodeUpdated') return true;
+  if (event.type !== 'devicesChanged') return false;
+  const { name, namespace, ownerReferences = [] } = event.claim?.metadata ?? {};
+  if (name === undefined || ownerReferences.some((owner) => owner.uid === uid)) return true;
+  return namespace === pod.metadata.namespace && resourceClaimNamesOf(pod).includes(name);
+}
+
+/** @returns the attempt, or the reason why the pod can get its devices on no node */
+function beginAttempt(pod: Persisted<Pod>, devices: ClusterDevices | undefined, limits: DeviceLimits): Attempt | string {
+  const claims = readClaims(pod, devices);
+  const deviceState = devices?.state;
+  if (typeof claims === 'string' || devices === undefined || deviceState === undefined) return String(claims);
+
+  const isBusy = [pod, ...claims].some((object) => devices.isBusy(object));
+  if (isBusy || devices.extendedClaimsOf(pod).length > 0) return 'a resourceclaim of the pod is being allocated or released';
+
+  const problem = claims.map((claim) => claimProblem(pod, claim, devices)).find((text) => text !== undefined);
+  return problem ?? new Attempt(pod, claims, devices, deviceState, limits);
+}
+
+/**
+ * Releases the claims that an earlier attempt has left, and those that hold the pod back.
+ * @returns whether there were any
+ */
+function releaseClaims(pod: Persisted<Pod>, attempt: Attempt | undefined, devices: ClusterDevices | undefined): boolean {
+  const leftovers = devices?.isBusy(pod) === false ? devices.extendedClaimsOf(pod) : [];
+  const releasable = [...(attempt?.hindrances ?? [])].filter((claim) => isReleasable(claim, pod));
+  for (const claim of leftovers) devices?.release(pod, claim, /* isDisposable */ true);
+  for (const claim of releasable) devices?.release(pod, claim, /* isDisposable */ false);
+  return leftovers.length + releasable.length > 0;
+}
+
+/** A pod can give up its own reservation. A claim's devices are chosen again only if no other pod uses them. */
+function isReleasable(claim: Claim, pod: Persisted<Pod>): boolean {
+  const hasOtherConsumers = claim.status?.reservedFor?.some(({ uid }) => uid !== pod.metadata.uid);
+  return isReservedFor(claim, pod) || (hasFinalizer(claim) && !hasOtherConsumers);
+}
+
+function hasBindingConditions(allocation: AllocationResult | undefined): boolean {
+  return (allocation?.devices?.results ?? []).some(({ bindingConditions }) => bindingConditions?.length);
+}
+
+/** Commits the assumed allocations, reserves the other claims, and names the claim for extended resources in the pod's status. */
+async function writeClaims(
+  pod: Persisted<Pod>,
+  devices: ClusterDevices,
+  attempt: Attempt,
+  assumed: Map<ResourceClaim, AssumedAllocation>,
+  nodeName: string,
+  signal: AbortSignal,
+): Promise<readonly Claim[]> {
+  const commit = (claim: ResourceClaim) => {
+    const own = assumed.get(claim);
+    assumed.delete(claim);
+    return own?.commit(signal);
+  };
+
+  const written: Claim[] = [];
+  for (const claim of attempt.claims) written.push(await (commit(claim) ?? devices.writer.reserve(claim, pod, signal)));
+
+  const extended = attempt.foundOn(nodeName)?.extended;
+  const created = extended && (await commit(extended.claim));
+  if (created !== undefined) {
+    written.push(created);
+    const status = { resourceClaimName: created.metadata.name, requestMappings: extended?.requestMappings };
+    await devices.writer.setExtendedClaim(pod, status, signal);
+  } else if (pod.status?.extendedResourceClaimStatus !== undefined) await devices.writer.setExtendedClaim(pod, null, signal);
+  return written;
 }
 
 /** Rates how early the allocated subrequests come in their `firstAvailable` lists. */
