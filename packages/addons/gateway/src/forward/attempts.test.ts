@@ -19,8 +19,8 @@ function startRace(pinned?: Endpoint) {
     return { connected: once(socket, 'connect'), discard: () => void sockets.delete(host) };
   };
   const reachability = { isUnreachable: ({ host }: Endpoint) => unreachable.has(host) };
-  const winner = new Attempts(endpoints, { open, pinned }, { clock, reachability }).next();
-  return { clock, sockets, unreachable, winner };
+  const attempts = new Attempts(endpoints, { open, pinned }, { clock, reachability });
+  return { clock, sockets, unreachable, attempts, winner: attempts.next() };
 }
 
 for (const fastest of ['a1', 'b1']) {
@@ -57,4 +57,45 @@ test("a session's pod is raced only once it is unreachable", () => {
   unreachable.add('a1');
   clock.advance(raceDelayMs);
   assert.deepEqual([...sockets.keys()], ['a1', 'b1']);
+});
+
+test("a session's pod that refuses the connection is not waited for", async () => {
+  const { sockets } = startRace(endpoints[0]);
+  sockets.get('a1')?.emit('error', new Error('refused'));
+  await setImmediate();
+  assert.deepEqual([...sockets.keys()], ['a2']);
+});
+
+for (const [title, lost, expected] of [
+  ['each connection of a race goes to another node', [], ['a1', 'b1', 'c1']],
+  ['a reachable pod on the same node comes before unreachable ones', ['b1', 'c1'], ['a1', 'd1', 'a2']],
+  ['unreachable pods are tried when no other is left', ['a2', 'b1', 'c1', 'd1'], ['a1', 'a2', 'b1']],
+] as const) {
+  test(title, () => {
+    const { clock, sockets, unreachable } = startRace();
+    for (const host of lost) unreachable.add(host);
+    clock.advance(2 * raceDelayMs);
+    assert.deepEqual([...sockets.keys()], expected);
+  });
+}
+
+test('the error of a discarded connection opens no other', async () => {
+  const { clock, sockets, winner } = startRace();
+  clock.advance(raceDelayMs);
+  const loser = sockets.get('a1');
+  sockets.get('b1')?.emit('connect');
+  await winner;
+  loser?.emit('error', new Error('closed'));
+  await setImmediate();
+  assert.deepEqual([[...sockets.keys()], clock.pending], [['b1'], 0]);
+});
+
+test('the loser of a race is still available for a retry', async () => {
+  const { clock, sockets, unreachable, attempts, winner } = startRace();
+  for (const host of ['a2', 'c1', 'd1']) unreachable.add(host);
+  clock.advance(raceDelayMs);
+  sockets.get('b1')?.emit('connect');
+  await winner;
+  void attempts.next();
+  assert.deepEqual([...sockets.keys()], ['b1', 'a1']);
 });

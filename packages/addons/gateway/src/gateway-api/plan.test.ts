@@ -6,6 +6,8 @@ import { compilePathPattern, compilePattern, compileSearch } from '../routing/pa
 import { MatchableRequest } from '../routing/request-match.js';
 import { RoutingTable } from '../routing/table.js';
 import { gatewayConditions } from './gateway-conditions.js';
+import { mostSpecific } from './hostnames.js';
+import { listenerSetConditions } from './listener-sets.js';
 import type { GatewayObjects, Plan } from './plan.js';
 import { planGateways } from './plan-gateways.js';
 import { routeConditions } from './route-conditions.js';
@@ -240,6 +242,15 @@ const attachments: readonly (readonly [string, Partial<Listener>, Persisted<HTTP
   ],
   ['with a matching sectionName and port', {}, route([], [to('a')], { sectionName: 'http', port: 80 }), 'Accepted'],
   ['with a port that matches no listener', {}, route([], [to('a')], { sectionName: 'http', port: 81 }), 'NoMatchingParent'],
+  ['with a sectionName that matches no listener', {}, route([], [to('a')], { sectionName: 'other' }), 'NoMatchingParent'],
+  [
+    'of a kind that the listener excludes',
+    { allowedRoutes: { kinds: [{ kind: 'GRPCRoute' }] } },
+    route([], [to('a')]),
+    'NotAllowedByListeners',
+  ],
+  ["with the listener's own hostname", { hostname: 'a.b.c' }, route(['a.b.c'], [to('a')]), 'Accepted'],
+  ["with a sibling of the listener's hostname", { hostname: 'a.b.c' }, route(['x.b.c'], [to('a')]), 'NoMatchingListenerHostname'],
   ['without a matching hostname', { hostname: '*.b.c' }, route(['b.c', '*.d'], [to('a')]), 'NoMatchingListenerHostname'],
   ['with one matching hostname', { hostname: 'a.b.c' }, route(['x.y', '*.c'], [to('a')]), 'Accepted'],
   [
@@ -339,6 +350,50 @@ test('a ListenerSet loses conflicts with the Gateway and older sets, and has its
     's: ResolvedRefs/RefNotPermitted, Programmed/Invalid',
   ]);
   assert.deepEqual([serviceFor(planned, 'GET a.test/'), serviceFor(planned, 'GET b.test/')], ['set', 'gateway']);
+});
+
+/** It conflicts with every HTTP listener of its port. */
+const unusable = http({ name: 'unusable', protocol: 'TCP' });
+const usable = http({ name: 'usable', hostname: 'a.test' });
+const allowedListeners = { namespaces: { from: 'All' } };
+for (const [title, ofGateway, ofSets, expected] of [
+  [
+    "cannot take the hostname of a Gateway's conflicting listeners",
+    [usable, { ...usable, name: 'twin' }],
+    [[usable]],
+    conflicted('usable', 'HostnameConflict'),
+  ],
+  ["may use the port of an older set's refused listener", [http()], [[unusable], [usable]], 'usable: '],
+  ['may use the port of its own refused listener', [http()], [[unusable, usable]], 'usable: '],
+  ['cannot use a hostname twice', [http()], [[{ ...usable, name: 'first' }, usable]], conflicted('usable', 'HostnameConflict')],
+] as const)
+  test(`a ListenerSet ${title}`, () => {
+    const listenerSets = ofSets.map((own, index) => listenerSet(`team-${index}`, ...own));
+    const planned = plan(webWith({ allowedListeners, listeners: ofGateway }), [], { listenerSets });
+    assert.equal(failingConditions(planned).at(-1), expected);
+  });
+
+for (const [title, spec, own, problem, expected] of [
+  ['valid listeners', {}, [usable], undefined, /^true Accepted .*,true Programmed/],
+  ['a Gateway without an address', {}, [usable], 'no address', /^true Accepted .*,false Pending no address$/],
+  ['one invalid listener of two', {}, [unusable, usable], undefined, /^true ListenersNotValid not accepted: unusable,true/],
+  ['only invalid listeners', {}, [unusable], undefined, /^false ListenersNotValid .*,false ListenersNotValid/],
+  ['no listeners', {}, [], undefined, /^false ListenersNotValid there are no listeners,false/],
+  ['a rejected Gateway', { infrastructure: { parametersRef: {} } }, [usable], undefined, /^false ParentNotAccepted .*,false/],
+] as const)
+  test(`computes the conditions of a ListenerSet with ${title}`, () => {
+    const [planned] = plan(webWith({ allowedListeners, ...spec }), [], { listenerSets: [listenerSet('n', ...own)] }).gateways;
+    const conditions = listenerSetConditions(planned!.listenerSets[0]!, problem);
+    assert.match(conditions.map(({ isTrue, reason, message }) => `${isTrue} ${reason} ${message}`).join(), expected);
+  });
+
+test('a server name selects the most specific hostname of its port', () => {
+  const byHostname = new Map(['', '*.c', '*.b.c', 'a.b.c'].map((name) => [name, name]));
+  assert.deepEqual(
+    ['a.b.c', 'x.y.b.c', 'b.c', 'd'].map((host) => mostSpecific(byHostname, host)),
+    ['a.b.c', '*.b.c', '*.c', ''],
+  );
+  assert.equal(mostSpecific(undefined, 'a.b.c'), undefined);
 });
 
 /** The Gateway as it is after a status update that recorded `Distinct` at generation 1. */

@@ -64,3 +64,43 @@ for (const owned of [host, '*.shop.test']) {
     assert.match(world.notices(solver).join(), /are refused/);
   });
 }
+
+/** The namespace that responds to a challenge, after the second one has added a solver. */
+async function solving(world: World, solverHost = host): Promise<string | undefined> {
+  await world.ingress(second, 'solver', solverHost, token);
+  return world.serving(host, token);
+}
+
+test('allow-challenges on an Ingress without a host gives no host away', async () => {
+  const world = new World();
+  await world.ingress(first, 'site', host, '/shop', { tls: [host] });
+  await world.ingress(first, 'rest', '', '/shop', { solvers: '*' });
+  assert.equal(await solving(world), undefined);
+});
+
+for (const [title, hostname, protocol, from, expected] of [
+  ['keeps the challenges from a namespace that it does not admit', host, 'HTTP', 'Same', undefined],
+  ['without a certificate shares the challenges', host, 'HTTP', 'All', second],
+  ['with a wildcard certificate keeps the challenges of every name below it', '*.shop.test', 'HTTPS', 'All', undefined],
+  ['without a hostname leaves the challenges of a free host to others', '', 'HTTPS', 'Same', second],
+] as const) {
+  test(`a listener ${title}`, async () => {
+    const world = new World();
+    await world.gateway(first, hostname, [protocol], from);
+    assert.equal(await solving(world), expected);
+  });
+}
+
+test("a solver without a host gets no challenges of the names in another namespace's certificate", async () => {
+  const world = new World();
+  await world.ingress(first, 'site', 'b.shop.test', '/', { tls: ['*.shop.test'] });
+  assert.equal(await solving(world, ''), undefined);
+});
+
+test("an owner may solve its challenges through another namespace's Gateway", async () => {
+  const world = Object.assign(new World(), { needsConsent: true });
+  await world.ingress(first, 'site', host, '/shop', { tls: [host] });
+  await world.gateway('infra', '', ['HTTP'], 'All');
+  await world.route(first, host, { path: { type: 'Exact', value: token } }, 'infra');
+  assert.equal(world.serving(host, token), first);
+});

@@ -60,3 +60,23 @@ test('passthrough without a single host or the root path is reported', async () 
     assert.match(world.configuration.ingress('shop/site')?.compiled?.problems.join() ?? '', /ssl-passthrough needs/);
   }
 });
+
+test("the owner's other Ingresses are warned only if they lose requests to another backend", async () => {
+  const world = newWorld();
+  const backend = { service: { name: 'other', port: { number: 80 } } };
+  const put = (name: string, spec: object) => world.put('Ingress', first, name, { ingressClassName: 'ours', ...spec });
+  await world.ingress(first, 'site', host, '/', { annotations });
+  const same = await world.ingress(first, 'same', host, '/same');
+  const rest = await put('rest', { rules: [{ host }], defaultBackend: backend });
+  const api = await put('api', { rules: [{ host, http: { paths: [{ path: '/api', pathType: 'Prefix', backend }] } }] });
+  assert.deepEqual([world.notices(same), world.notices(rest)], [[], []]);
+  assert.match(world.notices(api).join(), /gets no HTTPS requests/);
+});
+
+test("a guest's passthrough beside the owner's is reported as not its own to set", async () => {
+  const world = newWorld();
+  await world.ingress(first, 'site', host, '/', { annotations, guests: '*' });
+  const guest = await world.ingress(second, 'site', host, '/', { annotations });
+  assert.equal(receiver(world), first);
+  assert.match(world.notices(guest).join(), /only its owner/);
+});
