@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
-import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
+import { FakeCluster, testRandom } from '@flotilla/client/testing';
 import { eventually } from '@flotilla/testing';
 import { leaseLock, runElected } from './index.js';
 
-async function setUp(t: TestContext) {
-  const cluster = await FakeCluster.start();
+function setUp(t: TestContext) {
+  const cluster = FakeCluster.onVirtualTime();
   t.after(() => cluster.stop());
   const leases = cluster.client().resource(kinds.leases);
   const options = {
     leases,
     leaseName: 'kube-scheduler',
     hostName: 'cp-1',
-    clock: testClock,
+    clock: cluster.clock,
     random: testRandom,
     log: silentLogger,
   };
@@ -22,7 +22,7 @@ async function setUp(t: TestContext) {
 }
 
 test('the leader holds the Lease in kube-system with the identity <hostname>_<uuid>, and releases it when it stops', async (t) => {
-  const { leases, options } = await setUp(t);
+  const { leases, options } = setUp(t);
   const holder = async () => (await leases.get('kube-scheduler', { namespace: 'kube-system' })).spec?.holderIdentity ?? '';
   const stop = new AbortController();
   let during = '';
@@ -36,7 +36,7 @@ test('the leader holds the Lease in kube-system with the identity <hostname>_<uu
 });
 
 test('with leader election disabled, leads immediately without API requests', async (t) => {
-  const { cluster, options } = await setUp(t);
+  const { cluster, options } = setUp(t);
   let led = false;
   const lead = async () => {
     led = true;
@@ -47,7 +47,7 @@ test('with leader election disabled, leads immediately without API requests', as
 });
 
 test('reads the Lease while lists fail', async (t) => {
-  const { leases } = await setUp(t);
+  const { leases } = setUp(t);
   t.mock.method(leases, 'list', () => Promise.reject(new Error('the watch cache lags')));
   const lock = leaseLock(leases, 'kube-system', 'example');
   assert.equal(await lock.get(t.signal), undefined);
@@ -56,7 +56,7 @@ test('reads the Lease while lists fail', async (t) => {
 });
 
 test('records events on the Lease when it starts and stops leading', async (t) => {
-  const { options } = await setUp(t);
+  const { options } = setUp(t);
   const events: string[] = [];
   const normal = (object: { kind: string }, reason: string, message: string) => {
     events.push(`${object.kind} ${reason} ${message}`);
@@ -66,7 +66,7 @@ test('records events on the Lease when it starts and stops leading', async (t) =
 });
 
 test('rejects a retry period of zero', async (t) => {
-  const { options } = await setUp(t);
+  const { options } = setUp(t);
   await assert.rejects(
     runElected({ ...options, enabled: true, retryPeriodMs: 0 }, async () => {}, t.signal),
     RangeError,
@@ -74,7 +74,7 @@ test('rejects a retry period of zero', async (t) => {
 });
 
 test('the Lease is long with one API server, and short once a second one has started', async (t) => {
-  const { leases, options } = await setUp(t);
+  const { leases, options } = setUp(t);
   const namespace = 'kube-system';
   const labels = { 'apiserver.kubernetes.io/identity': 'kube-apiserver' };
   const lead = async () => {
@@ -93,4 +93,17 @@ test('the Lease is long with one API server, and short once a second one has sta
     }
   };
   await runElected({ ...options, enabled: true, identityLeases: leases }, lead, t.signal);
+});
+
+test('a Lease that cannot be read does not count as missing', async (t) => {
+  const { cluster, leases } = setUp(t);
+  cluster.fault = () => ({ code: 403, reason: 'Forbidden' });
+  await assert.rejects(leaseLock(leases, 'kube-system', 'example').get(t.signal));
+});
+
+test("a process with a Lease of its own does not watch the API servers' Leases", async (t) => {
+  const { cluster, leases, options } = setUp(t);
+  const own = { ...options, enabled: true, identityLeases: leases, resourceName: 'second-scheduler' };
+  await runElected(own, () => cluster.sleep(3_000), t.signal);
+  assert.doesNotMatch(cluster.requests.join(), /labelSelector/);
 });

@@ -38,7 +38,7 @@ class FakeLease {
       create: async (spec, signal) => {
         reach();
         if (this.current !== undefined) throw statusErrors.alreadyExists({ group: '', resource: 'leases' }, 'test');
-        return answer(this.#write(spec), signal);
+        return answer(this.write(spec), signal);
       },
       update: async (last, spec, signal) => {
         reach();
@@ -46,7 +46,7 @@ class FakeLease {
         if (last.metadata.resourceVersion !== this.current?.metadata.resourceVersion) {
           throw statusErrors.conflict({ group: '', resource: 'leases' }, 'test');
         }
-        return answer(this.#write(spec, last.metadata.annotations), signal);
+        return answer(this.write(spec, last.metadata.annotations), signal);
       },
       observe: async (listener, signal) => {
         if (!this.watched) return;
@@ -56,7 +56,7 @@ class FakeLease {
     };
   }
 
-  #write(spec: Spec, annotations: Readonly<Record<string, string>> = {}): Persisted<Lease> {
+  write(spec: Spec, annotations: Readonly<Record<string, string>> = {}): Persisted<Lease> {
     const metadata = { name: 'test', uid: 'u', resourceVersion: String(++this.#version), creationTimestamp: '', annotations };
     const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec };
     this.current = lease;
@@ -106,9 +106,8 @@ class Candidate {
   }
 }
 
-const settled = async () => {
-  for (let i = 0; i < 20; i++) await new Promise((resolve) => setImmediate(resolve));
-};
+/** One turn of the event loop is enough, because the fake Lease does no I/O. */
+const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 async function pass(clock: ManualClock, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 250) {
@@ -386,4 +385,162 @@ test("a candidate does not shorten a Lease that has only an earlier holder's ann
   const c = new Candidate('c', lease, clock);
   await pass(clock, 30_000);
   assert.deepEqual([b.leading, c.leading], [true, false]);
+});
+
+/** A candidate `a` just after its first attempt, with a record of its requests and of its warnings and errors. */
+async function startCandidate(existing?: Spec, options: Partial<LeaderElectorOptions> = {}) {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  if (existing !== undefined) lease.write(existing);
+  const requests: string[] = [];
+  const problems: unknown[] = [];
+  const report = (_fields: unknown, message?: string) => void problems.push(message);
+
+  const inner = lease.lockFor('a');
+  const lock: LeaseLock = {
+    ...inner,
+    get(signal) {
+      requests.push('get');
+      return inner.get(signal);
+    },
+    update(last, spec, signal) {
+      requests.push('update');
+      return inner.update(last, spec, signal);
+    },
+  };
+  const a = new Candidate('a', lease, clock, lock, { log: { ...silentLogger, warn: report, error: report }, ...options });
+  await settled();
+  requests.length = 0;
+  return { clock, lease, lock, a, requests, problems };
+}
+
+const heldByOther = { holderIdentity: 'other', leaseDurationSeconds: 15 };
+
+test('rejects durations with which a leader could outlast its Lease, or could not retry', () => {
+  for (const options of [
+    { leaseDurationMs: 10_000 },
+    { renewDeadlineMs: 16_000 },
+    { renewDeadlineMs: 2_400 },
+    { retryPeriodMs: 0 },
+  ])
+    assert.throws(() => new Candidate('a', new FakeLease(), new ManualClock(), undefined, options), RangeError);
+});
+
+for (const [title, spec, waitMs] of [
+  ["its holder's duration", { ...heldByOther, leaseDurationSeconds: 40 }, 40_000],
+  ["the candidate's duration if it states none", { holderIdentity: 'other' }, 15_000],
+] as const) {
+  test(`a Lease expires after ${title}`, async () => {
+    const { clock, a } = await startCandidate(spec);
+    await pass(clock, waitMs - 250);
+    assert.equal(a.leading, false);
+    await pass(clock, 250);
+    assert.equal(a.leading, true);
+  });
+}
+
+test('a standby that is stopped never leads', async () => {
+  const { a, clock } = await startCandidate(heldByOther, { onLeading: () => assert.fail('it leads') });
+  a.stop.abort();
+  await settled();
+  assert.deepEqual([a.ended, clock.pending], ['clean', 0]);
+});
+
+test('a candidate that is stopped while it acquires the Lease releases it', async () => {
+  const { lease, lock, a } = await startCandidate(heldByOther);
+  const { update } = lock;
+  lock.update = (...args) => update(...args).finally(() => a.stop.abort());
+  lease.write({});
+  await settled();
+  assert.deepEqual([a.ended, lease.current?.spec?.holderIdentity], ['clean', '']);
+});
+
+test('a standby sends no requests while its watch reports renewals', async () => {
+  const { clock, lease, requests } = await startCandidate(heldByOther);
+  for (let second = 0; second < 20; second++) {
+    lease.write({ ...heldByOther, renewTime: String(second) });
+    await pass(clock, 1_000);
+  }
+  assert.deepEqual(requests, []);
+});
+
+test('a standby shortens a Lease as soon as it becomes long', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  new Candidate('a', lease, clock, undefined, { isAlone: () => true });
+  await settled();
+  new Candidate('b', lease, clock);
+  await pass(clock, 2_000);
+  assert.equal(lease.current?.spec?.leaseDurationSeconds, 15);
+});
+
+for (const [title, error, warnings] of [
+  ['lacks permission warns', statusErrors.unauthorized('no'), 2],
+  ['meets an outage stays quiet', new Error('unreachable'), 0],
+] as const) {
+  test(`a candidate that ${title}, and retries once per period`, async () => {
+    const { clock, lease, requests, problems } = await startCandidate({ ...heldByOther, leaseDurationSeconds: 1 });
+    lease.fault = () => Promise.reject(error);
+    await pass(clock, 4_000);
+    assert.deepEqual([requests, problems.length], [['get', 'update', 'get', 'update'], warnings]);
+  });
+}
+
+test('a renewal takes one request, and keeps the time and count of the takeover', async () => {
+  const { clock, lease, requests } = await startCandidate({ acquireTime: 'earlier', leaseTransitions: 4 });
+  const takenAt = lease.current?.spec?.renewTime;
+  await pass(clock, 4_000);
+  const { acquireTime, leaseTransitions } = lease.current?.spec ?? {};
+  assert.deepEqual([requests, acquireTime, leaseTransitions], [['update', 'update'], takenAt, 5]);
+});
+
+test('a leader whose Lease another process has taken stops at its next renewal', async () => {
+  const { clock, lease, a } = await startCandidate();
+  const taken = lease.write(heldByOther);
+  await pass(clock, 2_000);
+  assert.match(String(a.ended), /no longer held/);
+  assert.equal(lease.current, taken);
+});
+
+test('a leader creates its Lease again if it is deleted', async () => {
+  const { clock, lease, a } = await startCandidate();
+  lease.current = undefined;
+  await pass(clock, 2_000);
+  assert.ok(a.leading);
+  assert.notEqual(lease.current, undefined);
+});
+
+for (const fate of ['taken', 'deleted']) {
+  test(`a leader that stops does not write a Lease that was ${fate}`, async () => {
+    const { lease, a, requests, problems } = await startCandidate();
+    lease.current = fate === 'taken' ? lease.write(heldByOther) : undefined;
+    a.stop.abort();
+    await settled();
+    assert.deepEqual([a.ended, requests, problems], ['clean', ['get'], []]);
+  });
+}
+
+test('a leader that stops during a renewal releases the Lease without renewing it again', async () => {
+  const { clock, lease, a, requests } = await startCandidate();
+  lease.unanswered.add('a');
+  await pass(clock, 2_000);
+  lease.unanswered.clear();
+  a.stop.abort();
+  await settled();
+  assert.deepEqual([requests, lease.current?.spec?.holderIdentity], [['update', 'get', 'update'], '']);
+});
+
+test('an edit of its metadata does not make a long Lease short', async () => {
+  const { clock, lease } = await loneLeader();
+  lease.write({ ...lease.current?.spec }, { ...lease.current?.metadata.annotations, note: 'edited' });
+  await pass(clock, 10_000);
+  assert.equal(lease.current?.spec?.leaseDurationSeconds, 75);
+});
+
+test('the successor of a crashed leader holds a long Lease, although it has shortened the old one', async () => {
+  const { clock, lease } = await loneLeader();
+  lease.cut.add('a');
+  new Candidate('b', lease, clock, undefined, { isAlone: () => true });
+  await pass(clock, 20_000);
+  assert.deepEqual([lease.current?.spec?.holderIdentity, lease.current?.spec?.leaseDurationSeconds], ['b', 75]);
 });
