@@ -65,6 +65,7 @@ export function servedMetrics({ registry }: Metrics, server: string): (listener:
   // As in CoreDNS, malformed queries are counted under the zone "dropped".
   const zones = { '.': new Zone(), dropped: new Zone() };
   const labelled = Object.entries(zones).map(([zone, counts]) => [{ server, zone, view: '' }, counts] as const);
+
   const counter = (name: string, help: string, labelNames: string[], read: (zone: Zone) => Iterable<readonly [Labels, number]>) =>
     new Counter({
       name,
@@ -78,6 +79,7 @@ export function servedMetrics({ registry }: Metrics, server: string): (listener:
     });
   counter('coredns_dns_requests_total', 'DNS queries received.', ['proto', 'family', 'type'], (zone) => zone.requestCounts());
   counter('coredns_dns_responses_total', 'DNS responses sent, by rcode.', ['rcode', 'plugin'], (zone) => zone.responseCounts());
+
   readHistogram(
     {
       name: 'coredns_dns_request_duration_seconds',
@@ -96,5 +98,6 @@ export function servedMetrics({ registry }: Metrics, server: string): (listener:
     },
     () => labelled.flatMap(([where, { bytes }]) => Object.entries(bytes).map(([proto, sizes]) => [{ ...where, proto }, sizes])),
   );
+
   return (listener, served) => (served.question === undefined ? zones.dropped : zones['.']).add(listener, served);
 }

@@ -16,6 +16,7 @@ export function upstreamMetrics(
 ): NonNullable<ForwarderOptions['onAnswer']> {
   const registers = [registry];
   const here = { server, zones: '.', view: '' };
+
   new Counter({
     name: 'coredns_cache_requests_total',
     help: 'Lookups in the cache.',
@@ -45,6 +46,7 @@ export function upstreamMetrics(
       for (const type of cacheKinds) this.set({ ...here, type }, cache.size(type));
     },
   });
+
   const requests = new Counter({
     name: 'coredns_forward_requests_total',
     help: 'Queries forwarded to each upstream server.',
@@ -58,6 +60,7 @@ export function upstreamMetrics(
     buckets: [...durationBuckets],
     registers,
   });
+
   return (to, code, seconds) => {
     requests.inc({ to });
     if (code !== undefined) durations.observe({ proxy_name: 'forward', to, rcode: rcodeText(code) }, seconds);

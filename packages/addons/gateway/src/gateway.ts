@@ -71,6 +71,7 @@ export class Gateway {
     let cors: readonly HeaderStep[] | undefined;
     let release: (() => void) | undefined;
     let failure: string | undefined;
+
     try {
       const lookup = clients.resolve(request);
       if (lookup !== undefined) await lookup;
@@ -98,6 +99,7 @@ export class Gateway {
     } catch (error) {
       failure = this.#fail(exchange, error, cors);
     }
+
     if (release !== undefined && response.statusCode === 101 && !request.socket.destroyed) request.socket.once('close', release);
     else release?.();
     this.#deps.counted(found?.rule.owner, response.statusCode);

@@ -113,6 +113,7 @@ export class Router {
       if (typeof backend === 'string') throw new LocalReply(500, backend);
       return { ...backend, host: origin.host, path: url };
     }
+
     const path = pathOf(url);
     const asked = new MatchableRequest(
       found.host,
@@ -120,12 +121,14 @@ export class Router {
       { method: auth.method, url, headers: request.headers },
       decodePath(path),
     );
+
     // The namespace's own route comes first, or another could replace the service by adding a longer path.
     const { id } = found.entry;
     const rule = [this.#rules.matchIn(found.rule.owner.namespace, id, asked), this.#rules.match(id, asked)].find(mayAuthenticate);
     const destination = rule?.action.choose();
     if (rule === undefined || destination === undefined)
       throw new LocalReply(500, 'the path of auth-url needs its own Ingress on this host, without auth-url');
+
     const { backend, change } = this.forwardTargetOf(destination, 500, path, request);
     return {
       rule,

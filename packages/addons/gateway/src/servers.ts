@@ -57,6 +57,7 @@ export async function startServer(gateway: Pick<Gateway, 'accept' | 'serve'>, op
   // This server owns the port, because it enforces its timeouts only while it listens.
   const server = http1Server((exchange) => gateway.serve(exchange, entry));
   const http1Listeners = server.listeners('connection');
+
   const stalled = new StalledReaders(clock);
   const startHttp1 = async (socket: Socket) => {
     if (!(await escapeFirstTarget(socket))) return;
@@ -68,6 +69,7 @@ export async function startServer(gateway: Pick<Gateway, 'accept' | 'serve'>, op
     const close = () => socket.destroy();
     void startHttp1(socket.on('error', close)).catch(close).finally(clock.after(idleTimeoutMs, close));
   };
+
   const handshakes = new Handshakes({
     certificateFor: (name) => (name === '' ? undefined : options.certificateFor(name)) ?? fallback?.current(),
     secured: (socket) => startHttp(socket, socket.alpnProtocol === 'h2'),
@@ -86,6 +88,7 @@ export async function startServer(gateway: Pick<Gateway, 'accept' | 'serve'>, op
     socket.allowHalfOpen = false; // or a client that leaves during the handshake would hold the connection until it times out
     handshakes.start(socket, name, options.clientAuthFor?.(name));
   };
+
   const sockets = new Set<Socket>();
   server.removeAllListeners('connection').on('connection', (socket) => {
     const close = () => socket.destroy();
@@ -94,6 +97,7 @@ export async function startServer(gateway: Pick<Gateway, 'accept' | 'serve'>, op
   });
   const sessions = new Set<Http2Session>();
   http2.on('session', (session) => sessions.add(session.once('close', () => sessions.delete(session))));
+
   await listen(server, port, address);
   return async () => {
     for (const session of sessions) session.close();

@@ -35,6 +35,7 @@ export const daemon = defineDaemon<Options>({
       onAttempt: restClientMetrics(metrics),
     });
     const signal = afterLeavingService(client, { service: 'metrics-server', addresses: [options.bindAddress] }, stopping);
+
     const factory = new InformerFactory(client);
     const nodes = factory.informer(resourceTypes.nodes);
     const pods = factory.informer(resourceTypes.pods);
@@ -46,6 +47,7 @@ export const daemon = defineDaemon<Options>({
       nodes: () => nodes.list(),
       pods: () => pods.list(),
     });
+
     const close = await serveMetrics({
       address: options.bindAddress,
       port: options.securePort,
@@ -64,6 +66,7 @@ export const daemon = defineDaemon<Options>({
       },
       log,
     });
+
     factory.synced(signal).then(
       () => scraper.start(),
       () => {}, // stopped before the caches synced

@@ -38,6 +38,7 @@ export async function serveMetrics(options: ServerOptions): Promise<() => Promis
   const server = createServer({ ...tls.current(), requestCert: true, rejectUnauthorized: false });
   explainPlainHttp(server);
   followTls(server, tls);
+
   const app = createApp(server, {
     ignoreTrailingSlash: true,
     onRequest({ routeOptions, method, socket }) {
@@ -58,6 +59,7 @@ export async function serveMetrics(options: ServerOptions): Promise<() => Promis
   app.setNotFoundHandler(() => {
     throw statusErrors.notFoundPath();
   });
+
   const health = () => (stopping.aborted ? 'shutting down' : 'ok');
   const statuses = {
     '/livez': () => 'ok',
@@ -66,6 +68,7 @@ export async function serveMetrics(options: ServerOptions): Promise<() => Promis
   };
   for (const [path, statusOf] of Object.entries(statuses))
     app.all(path, (_request, reply) => reply.code(statusOf() === 'ok' ? 200 : 503).send({ status: statusOf() }));
+
   app.get('/apis/metrics.k8s.io', async () => apiGroup);
   app.get(`/apis/${apiVersion}`, async () => apiResources);
   for (const scope of ['', '/namespaces/:namespace'])
@@ -73,6 +76,7 @@ export async function serveMetrics(options: ServerOptions): Promise<() => Promis
       app.get<{ Params: Selection; Querystring: MetricsQuery }>(`/apis/${apiVersion}${scope}/${plural}/:name?`, async (request) =>
         readMetrics(source, plural, request.params, request.query),
       );
+
   await app.ready();
   await listen(server, port, address);
   return () => {

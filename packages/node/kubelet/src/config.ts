@@ -100,6 +100,7 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   if (flags.podNetwork !== 'loopback' && flags.podNetwork !== 'host-routes') {
     throw new ConfigError(`--pod-network: want loopback or host-routes, not "${flags.podNetwork}"`);
   }
+
   const rootDir = realPath(flags.rootDir);
   const { nodeIp, nodeIps } = readNodeIps(flags.nodeIp ?? defaultAddress());
   tlsPolicy(settings);
@@ -107,10 +108,12 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   checkCgroupSettings(settings);
   if (settings.enableSystemLogQuery && !settings.enableSystemLogHandler)
     throw new ConfigError('--config: enableSystemLogQuery needs enableSystemLogHandler');
+
   const nodeLabels = Object.fromEntries(flags.nodeLabels.map(parseLabel));
   const problems = configurationProblems({ fields, flags, settings, nodeLabels, hasCgroupV2: hasCgroupV2() });
   if (problems.length > 0 && given.tolerate === undefined) throw new ConfigError(`invalid configuration: ${problems.join('; ')}`);
   for (const problem of problems) given.tolerate?.(problem);
+
   return {
     kubeconfig: requiredFlag('kubeconfig', flags.kubeconfig),
     nodeName: (flags.hostnameOverride ?? hostname()).toLowerCase(),

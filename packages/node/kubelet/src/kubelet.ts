@@ -204,16 +204,19 @@ export class Kubelet {
       csi,
       readiness: () => this.#readiness,
     });
+
     try {
       const informers = this.#factory.run(signal);
       this.#monitor.start(signal);
       const { probeResultsDir } = this.#config;
       if (probeResultsDir !== undefined) watchProbeResults(probeResultsDir, () => void this.#agent.report(), log, signal);
       hostShutdown.addEventListener('abort', () => void this.#shutdown.shutDown(), { once: true });
+
       await Promise.all([csi.volumes.recover(), this.#devices.start()]);
       void this.#eviction.tryCheck(); // detect resource pressure before admitting pods
       await this.#sources.followManifests();
       this.#resumePods().catch((err: unknown) => signal.aborted || log.error({ err }, 'failed to resume pods without the API'));
+
       await this.#agent.start(signal, (node) => this.#seeNode(node));
       if (this.#nodes.isRestored) await this.#nodes.listed(signal);
       void csi.start();

@@ -93,6 +93,7 @@ export const daemon = defineDaemon<KubeletFlags>({
         'loopback, or host-routes to make the pod CIDR local to this host (needs CAP_NET_ADMIN)',
         'loopback',
       );
+
     integerFlag(command, 'port', 'HTTPS port to listen on', 10_250, { min: 0, max: 65_535 });
     integerFlag(
       command,
@@ -117,12 +118,14 @@ export const daemon = defineDaemon<KubeletFlags>({
       "report the usage of this node's containers and kubelet, instead of the machine's",
       false,
     );
+
     listFlag(command, 'private-host-paths', 'directories that volumes find under host/ in --root-dir instead of on the machine');
     listFlag(command, 'shared-host-paths', 'exceptions to --private-host-paths, besides $HOME, /run/user and /run/media');
     listFlag(command, 'node-labels', 'labels that the Node is created with, as key=value');
     listFlag(command, 'cluster-dns', 'IP addresses of the cluster DNS, written to the resolv.conf of pods');
     listFlag(command, 'register-with-taints', 'taints that the Node is created with, as key=value:Effect');
     durationFlag(command, 'node-status-update-frequency', "how often the node's status is computed", '10s');
+
     addFieldFlags(command);
     command
       .command('stop-pods')
@@ -139,6 +142,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     process.umask(0o022); // Containers must be able to read the kubelet's files, whichever user they run as.
     void feedWatchdog(clock, log, signal);
     registerBuildInfo(metrics);
+
     const members = await readFields(flags, log);
     const config = readConfig(flags, {
       members,
@@ -151,6 +155,7 @@ export const daemon = defineDaemon<KubeletFlags>({
         log.warn({ fields }, 'these KubeletConfiguration fields are ignored: the kubelet does not implement them'),
     });
     warnIgnored(log, checkGatesOfFile(config.settings.featureGates));
+
     const [{ ApiClient }, { CertificateManager }, { loadNodeKubeconfig }, { Kubelet }, { openRuntime }, { openNodeCredentials }] =
       await Promise.all([
         import('@flotilla/client'),
@@ -160,6 +165,7 @@ export const daemon = defineDaemon<KubeletFlags>({
         import('./open-runtime.js'),
         import('./credentials/node-credentials.js'),
       ]);
+
     const tracer = await tracerOf(config, { clock, random, log });
     const credentials = await openNodeCredentials(config, clock, log);
     const certificates = new CertificateManager({
@@ -175,6 +181,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     const runtime = await openRuntime(config, { clock, log, tracer, credentials });
     await certificates.prepare();
     if (signal.aborted) return runtime.close();
+
     const connection = await loadNodeKubeconfig(config, flags.master);
     const client = new ApiClient({
       connection,
@@ -186,6 +193,7 @@ export const daemon = defineDaemon<KubeletFlags>({
       checkpoints: checkpointOptions(flags),
       moreHeaders: tracer && ((method) => (method === 'GET' ? tracer.headersOfRead() : tracer.headers())),
     });
+
     log.info({ node: config.nodeName, address: config.nodeIp, port: config.port }, 'kubelet starting');
     const shutdown = new AbortController();
     process.once('SIGPWR', () => shutdown.abort());

@@ -33,6 +33,7 @@ export async function openRuntime(
   const { rootDir, imageCatalog, imageDir, imageProxy, registries, criSocket, settings } = config;
   const housekeeping = housekeepingOf(settings);
   const { bytesMax: logBytesMax, filesMax: logFilesMax } = housekeeping.logs;
+
   try {
     markNewNode(rootDir);
     const runtime = await selectRuntime(config, clock, log);
@@ -45,6 +46,7 @@ export async function openRuntime(
       const headers = tracer && (() => tracer.headers());
       return await openCri(criSocket, { ...node, housekeeping, clock, log, headers });
     }
+
     const dir = runtimeDir(rootDir, runtime);
     mkdirSync(dir, { recursive: true, mode: 0o750 });
     const options = { dir, logBytesMax, logFilesMax, clock, log };
@@ -68,6 +70,7 @@ export async function openRuntime(
         },
       });
     }
+
     const { ProcessRuntime, builtInCatalog } = await import('@flotilla/runtimes/process');
     // Also search packages/kubelet/images, where users of earlier releases may have added their own images.
     const formerCatalog = join(builtInCatalog, '../../../kubelet/images');

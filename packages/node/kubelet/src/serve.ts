@@ -38,6 +38,7 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
   const { client, clock, log, metrics } = deps;
   const pods = () => deps.workers.list().map((pod) => deps.statuses.withNewestStatus(pod));
   if (!settings.enableServer) return { port, close: async () => {} };
+
   const { startServer } = await import('./server/server.js');
   return startServer({
     address,

@@ -73,6 +73,7 @@ export class Proxier {
     const addresses = nodePortAddresses(node, nodePortRanges, hostAddresses()).filter(
       (address) => this.#deps.loopbackNodePorts !== false || !isLoopback(address),
     );
+
     // Only nftables mode can serve non-local load balancer IPs, and only it needs a check for occupied ports.
     // Userspace mode binds each address, which detects conflicts.
     const usesDnat = dataPlane.name === 'nftables';
@@ -89,18 +90,22 @@ export class Proxier {
       opensBothFamilies: services.some(allowsOneWholeFamily) && this.#deps.opensBothFamilies?.() === true,
       gatewayIpv6: gatewayIpv6 && { nodePort: gatewayIpv6(addresses), loadBalancer: gatewayIpv6(loadBalancerIps(node)) },
     });
+
     const conflicts = usesDnat ? await occupiedPorts(rules) : [];
     const skipped = new Set(conflicts.map(({ rule }) => rule));
     const failures = [...conflicts, ...(await dataPlane.apply(rules.filter((rule) => !skipped.has(rule))))];
     if (usesDnat) this.#deps.onTranslating?.(rules, unreachable);
+
     this.stats.rules = rules.length;
     const dropping = rules.filter(({ targets, refusal }) => targets.length === 0 && refusal === 'drop');
     const ports = (isInternal: boolean) =>
       new Set(dropping.filter(({ kind }) => (kind === 'clusterIP') === isInternal).map(({ service }) => service)).size;
     this.stats.withoutLocalEndpoints = { internal: ports(true), external: ports(false) };
     this.stats.failed = failures.length;
+
     const unbound = await healthPorts.sync(planServiceHealth(services, slices, nodeName), addresses);
     const isComplete = unbound.length + failures.length === 0;
+
     const byName = new Map(isComplete ? [] : services.map((service) => [serviceName(service), service]));
     const warning = (name: string, reason: string, message: string): readonly Warning[] => {
       const object = byName.get(name);

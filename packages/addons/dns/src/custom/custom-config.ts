@@ -29,6 +29,7 @@ export function readCustomConfig(
   const reports: KeyReport[] = [];
   const overrides: ServerBlock[] = [];
   const failedZones = new Map<Name, ServerBlock>();
+
   for (const [key, text] of Object.entries(data).sort(([a], [b]) => compareText(a, b))) {
     const read = readSnippet(key, text, clusterDomain);
     const kept = read.error === undefined ? undefined : previous?.snippets.get(key);
@@ -54,6 +55,7 @@ export function readCustomConfig(
       ignored,
     });
   }
+
   const root: ServerBlock = {
     zones: [rootName],
     rewrites: overrides.flatMap(({ rewrites }) => rewrites),

@@ -32,6 +32,7 @@ export function readHosts(directive: Directive, blockZones: readonly Name[], ign
   let ttlSeconds = defaultTtlSeconds;
   let fallthrough: readonly Name[] = [];
   let hasReverse = true;
+
   for (const option of optionsOf(directive)) {
     const { name: keyword, args } = option;
     if (keyword === 'fallthrough') fallthrough = args.length === 0 ? [rootName] : args.map((text) => readZone(text, option));
@@ -51,6 +52,7 @@ export function readHosts(directive: Directive, blockZones: readonly Name[], ign
       }
     }
   }
+
   if (addresses.size === 0)
     throw new SnippetError(directive, 'hosts has no entries, and files are not read; list them in its block');
   if (file !== undefined) ignore({ ...directive, name: file }, 'only the entries in the block are served');

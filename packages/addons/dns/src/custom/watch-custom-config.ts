@@ -17,6 +17,7 @@ export function watchCustomConfig(client: ApiClient, resolver: CustomResolver, c
   const { clock, random, log } = client;
   const events = new EventRecorder({ events: client.resource(resourceTypes.events), component: 'dns', clock, random, log });
   let config: CustomConfig | undefined;
+
   const apply = (configMap: Persisted<ConfigMap>) => {
     const binary = Object.entries(configMap.binaryData ?? {}).map(([key, base64]) => [
       key,
@@ -28,6 +29,7 @@ export function watchCustomConfig(client: ApiClient, resolver: CustomResolver, c
     for (const { key, error } of config.reports) if (error !== undefined) log.warn({ key, error }, 'rejected a DNS snippet');
     report(events, { ...configMap, apiVersion: 'v1', kind: 'ConfigMap' }, config);
   };
+
   const informer = new Informer(client.resource(resourceTypes.configMaps), {
     namespace,
     fieldSelector: `metadata.name=${configMapName}`,

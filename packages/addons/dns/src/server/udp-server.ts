@@ -32,6 +32,7 @@ export async function serveUdp(
   const open = (at: string) => serveSocket({ address: at, port, reuseAddr: isWildcard }, responder, log, isAllowed);
   const server = await open(address);
   if (!isWildcard) return server;
+
   const specific = new Map<string, DnsServer>();
   const follow = async () => {
     const wanted = listAddresses().filter((ip) => isIPv6(address) || !isIPv6(ip));
@@ -42,12 +43,14 @@ export async function serveUdp(
     }
     for (const ip of wanted) if (!specific.has(ip)) specific.set(ip, await open(ip));
   };
+
   const report = (err: unknown) => log.debug({ err }, "failed to bind one of the host's addresses; retrying");
   let following = follow().catch(report);
   await following;
   const timer = setInterval(() => {
     following = following.then(follow).catch(report);
   }, addressPollMs);
+
   return {
     async close() {
       clearInterval(timer);
@@ -71,6 +74,7 @@ async function serveSocket(
     // Destinations are always IPs, so skip the lookup that Node.js does for every send.
     lookup: (host, _options, found) => found(null, host, family),
   });
+
   socket.on('message', (bytes, client) => {
     // Source port 0 means that no reply is expected (RFC 768), and `send` would throw.
     if (client.port === 0) return;
@@ -79,6 +83,7 @@ async function serveSocket(
     if (response instanceof Promise) void response.then((later) => open && socket.send(later, client.port, client.address));
     else if (response !== undefined) socket.send(response, client.port, client.address);
   });
+
   let open = true;
   try {
     const listening = once(socket, 'listening'); // Subscribe first, because `bind` may emit the event synchronously.
@@ -90,6 +95,7 @@ async function serveSocket(
   }
   // A send error usually means that the client is gone.
   socket.on('error', (error) => log.debug({ err: error }, 'UDP socket error'));
+
   return {
     close: () => {
       open = false;

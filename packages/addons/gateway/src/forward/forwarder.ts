@@ -38,6 +38,7 @@ export class Forwarder {
       options: { bodyBytesMax, isHttp2 = backend.isHttp2, connectTimeoutMs: timeoutMs = connectTimeoutMs } = {},
     } = exchange;
     if (bodyBytesMax !== undefined && Number(request.headers['content-length']) > bodyBytesMax) throw bodyTooLarge(bodyBytesMax);
+
     const transport = isHttp2 && isUpgrade !== true ? this.#http2 : this.#http1;
     let failure: ForwardError | undefined;
     let sends = 0;
@@ -56,6 +57,7 @@ export class Forwarder {
       isCancelled: () => isClientGone(request),
       onConnectError,
     });
+
     const maySendAgain = () => !response.headersSent && isRepeatable(request) && sends + 1 < sendsMax;
     for (let next = await attempts.next(); next !== undefined; next = await attempts.next()) {
       const { endpoint, connection } = next;

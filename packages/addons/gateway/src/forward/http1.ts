@@ -56,6 +56,7 @@ function dispatch({ client, heads }: PodConnection, relay: Relay): Promise<void>
   const headers = requestHeaders(request, change) as string[];
   const upgrade = isUpgrade === true ? (request.headers.upgrade ?? null) : null;
   const options = { method: request.method ?? 'GET', path, headers, body, upgrade, ...(body !== null && keepConnection) };
+
   return new Promise((resolve, reject) => {
     client.dispatch(options, {
       onRequestStart: (controller) =>

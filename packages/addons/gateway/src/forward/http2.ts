@@ -80,6 +80,7 @@ async function dispatch({ session, track }: Connection, relay: Relay): Promise<v
   const { request, change, url = request.url } = relay.exchange;
   const { host, ...headers } = headerObject(requestHeaders(request, change));
   const endStream = !hasBody(request);
+
   // Unlike `close`, a signal resets the stream without first ending the request body normally.
   const cancel = new AbortController();
   const stream = session.request(
@@ -88,6 +89,7 @@ async function dispatch({ session, track }: Connection, relay: Relay): Promise<v
     { endStream, signal: cancel.signal },
   );
   track(stream);
+
   try {
     const trailers = await new Promise<IncomingHttpHeaders>((resolve, reject) => {
       let hasHeaders = false;

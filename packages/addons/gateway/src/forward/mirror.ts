@@ -65,6 +65,7 @@ export class Mirrors {
       open: (endpoint) => this.#connections.take({ endpoint, tls }, connectTimeoutMs, /* mayReuse */ true),
       isCancelled: () => this.#isClosed,
     });
+
     let connection: PodConnection | undefined;
     try {
       // The cast is safe, because undici also accepts arrays as header values.
@@ -73,6 +74,7 @@ export class Mirrors {
       const next = await attempts.next();
       this.#connecting--;
       if (next === undefined || this.#isClosed) return next?.connection.discard();
+
       connection = next.connection;
       this.#inFlight.add(connection);
       const monitor = this.#dialer.reachability.monitorOf(next.endpoint);

@@ -57,6 +57,7 @@ export class PodConnections {
     const { endpoint, tls } = target;
     let dialed: DialedSocket = this.#dialer.dial(endpoint, { timeoutMs });
     let isSocketTaken = false;
+
     const startTls = tls && buildConnector({ ...tls.options, timeout: timeoutMs });
     // Unless it is overridden for each connection, undici takes the server name from the Host header.
     const servername = tls?.options.servername;
@@ -86,6 +87,7 @@ export class PodConnections {
       headersTimeout: 0, // `Relay` enforces the timeouts
       bodyTimeout: 0,
     });
+
     const unwatch = this.#dialer.reachability.monitorOf(endpoint)?.watch(() => this.#dropIfIdle(connection));
     const discard = () => {
       unwatch?.();
@@ -101,6 +103,7 @@ export class PodConnections {
       isReused: false,
       isIdle: false,
     };
+
     client.on('disconnect', () => {
       connection.isReused = false; // undici opens a new socket for a pending request, so it is no longer reused.
       this.#dropIfIdle(connection);

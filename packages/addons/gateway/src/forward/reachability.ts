@@ -68,6 +68,7 @@ export class Reachability {
     const { clock, log, probe, isReady, isUnready, isLastEndpoint } = this.#deps;
     const ports = this.#monitors.get(host) ?? new Map<number, PodMonitor>();
     const fields = { endpoint: authorityOf({ host, port }), node };
+
     const monitor: PodMonitor = new PodMonitor(port, {
       clock,
       isReady: () => isReady(host),
@@ -94,6 +95,7 @@ export class Reachability {
         if (ports.size === 0) this.#monitors.delete(host);
       },
     });
+
     this.#monitors.set(host, ports.set(port, monitor));
     return monitor;
   }

@@ -19,6 +19,7 @@ export function corsOf(filter: CorsFilter): Cors {
     exposeHeaders = [],
     maxAge = 5,
   } = filter;
+
   const allowed = allowOrigins
     .filter((text) => text !== '*')
     .map((text) => {
@@ -28,6 +29,7 @@ export function corsOf(filter: CorsFilter): Cors {
     });
   const isOneOf = (asked: Origin) =>
     allowed.some(({ scheme, host, port }) => scheme === asked.scheme && port === asked.port && covers(host, asked.host));
+
   return {
     isOrigin: (text) => {
       const asked = parseOrigin(text);

@@ -53,10 +53,12 @@ export function validateListener(
   const conflict = conflictOf(listener, rivals);
   const certificate = terminatesTls(listener) ? certificateOf(parent, listener, deps) : undefined;
   const clientValidation = listener.protocol === 'HTTPS' ? refs.clientValidation(gateway, listener.port) : undefined;
+
   const accepted = conflict.isTrue
     ? falseCondition('Accepted', conflict.reason, conflict.message)
     : acceptedOf(listener, entries, clientValidation);
   const resolved = certificate?.problem ?? clientValidation?.problem ?? kindProblem ?? trueCondition('ResolvedRefs');
+
   const holdsPorts = rejectionOf(gateway) === undefined && !conflict.isTrue;
   const isProgrammed = holdsPorts && accepted.isTrue && certificate?.problem === undefined && kinds.length > 0;
   const programmed = isProgrammed
@@ -66,6 +68,7 @@ export function validateListener(
         conflict.isTrue ? conflict.reason : 'Invalid',
         'the listener is invalid; see its other conditions',
       );
+
   return {
     listener,
     parent,

@@ -58,6 +58,7 @@ export function desiredService({ gateway, placement, entries }: PlannedGateway, 
   const loadBalancerIP = gateway.spec.addresses?.find(({ value = '' }) => value !== '')?.value;
   const { loadBalancerIP: _, ...spec } = current?.spec ?? {};
   const { [sharedLabel]: _shared, ...currentLabels } = current?.metadata.labels ?? {};
+
   return {
     ...current,
     apiVersion: 'v1',

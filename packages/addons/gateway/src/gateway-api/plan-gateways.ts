@@ -16,6 +16,7 @@ export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
       .filter((gatewayClass) => classCondition(gatewayClass).isTrue)
       .map((gatewayClass) => [gatewayClass.metadata.name, gatewayClass]),
   );
+
   const malformed = new Map<Persisted, string>();
   for (const grant of objects.grants) if (!isWellFormed(grant)) malformed.set(grant, 'from and to must be lists of objects');
   // Record a malformed object and continue, because the installed CRD may lack the official schema and accept anything.
@@ -27,6 +28,7 @@ export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
       malformed.set(object, errorMessage(error));
     }
   };
+
   for (const policy of objects.policies.toSorted(byAge)) attempt(policy, [], () => planner.policies.add(policy));
   for (const gateway of objects.gateways.toSorted(byClaimToSharedAddress)) {
     const gatewayClass = accepted.get(gateway.spec?.gatewayClassName ?? '');
@@ -35,6 +37,7 @@ export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
   for (const set of objects.listenerSets.toSorted(byAge)) attempt(set, [set.spec?.listeners], () => planner.addListenerSet(set));
   for (const { kind, route } of objects.routes.toSorted((a, b) => byAge(a.route, b.route)))
     attempt(route, [route.spec?.parentRefs, route.spec?.hostnames], () => planner.addRoute(kind, route));
+
   const { rules, gateways, routes, ports, policies } = planner;
   const certificates = gateways.flatMap(certificatesOf);
   return { rules, certificates, classes, gateways, routes, policies: policies.planned, ports, malformed };

@@ -86,6 +86,7 @@ export class Planner {
         attached: attach(kind, route, parentRef, found.parent.listeners, this.#deps.labelsOf),
       };
     });
+
     // Several parentRefs may select the same listener.
     const served = new Set<ValidatedListener>();
     const parents = references.map(({ parent: { attachedRoutes }, planned, parentRef, compiled, attached }) => {
@@ -101,6 +102,7 @@ export class Planner {
       const doubts = [...compiled.doubts, ...attachments.flatMap((attachment) => this.#addStream(compiled, attachment))];
       return { parentRef, attached, compiled: { ...compiled, doubts } };
     });
+
     this.routes.push({ kind, route, parents });
   }
 

@@ -29,6 +29,7 @@ export function routeRules(
   const served = attachments.flatMap(({ listener: { hostname, entries, isProgrammed }, hosts }) =>
     isProgrammed ? entries.map(({ id }) => ({ server: id, hostname, hosts })) : [],
   );
+
   for (const { server, hostname, hosts } of served) {
     const narrower = allListeners.filter(
       (other) => other.hostname !== hostname && covers(hostname, other.hostname) && other.entries.some(({ id }) => id === server),
@@ -40,6 +41,7 @@ export function routeRules(
       sites.set(JSON.stringify(site), site);
     }
   }
+
   return [...sites.values()].flatMap(({ server, host, others }) => {
     const isForHost = others.length > 0 && { isForHost: (asked: string) => !others.some((other) => covers(other, asked)) };
     return parts.map(

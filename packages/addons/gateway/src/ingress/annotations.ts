@@ -44,6 +44,7 @@ export function readAnnotations({ metadata }: Ingress, compileSearch: CompilePat
   const reader = new AnnotationReader(annotations, compileSearch);
   const canary = readCanary(reader);
   if (canary !== undefined) reader.ignoreRest('has no effect on a canary, which uses the annotations of its main Ingress');
+
   const rewriteTarget = reader.take('rewrite-target', parseRewriteTarget);
   const protocol = reader.take('backend-protocol', (text) => oneOf('HTTP', 'HTTPS', 'GRPC', 'GRPCS')(text.toUpperCase()));
   const settings = {
@@ -71,6 +72,7 @@ export function readAnnotations({ metadata }: Ingress, compileSearch: CompilePat
     },
     access: readAccess(reader, namespace, uid),
   };
+
   if (settings.sslPassthrough && settings.access.limits !== undefined)
     reader.ignored.push('rate limits do not apply to connections with ssl-passthrough');
   reader.rejectRest();

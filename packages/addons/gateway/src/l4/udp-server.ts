@@ -27,11 +27,13 @@ export async function startUdpServer(
     socket.close();
     throw listenError(error, address, port, 'udp');
   });
+
   const roundRobin = new RoundRobin();
   const endpointsOf = (destination: Destination | undefined): readonly Endpoint[] => {
     const backend = destination && resolveBackend(destination, deps.backends);
     return backend === undefined || 'reason' in backend ? [] : backend.endpoints;
   };
+
   const { reachability } = deps.dialer;
   // A datagram needs no response, so without one, probes of the pod's kernel show whether it arrives.
   const kernelOf = (endpoint: Endpoint): Endpoint => ({ ...endpoint, port: closedPort });
@@ -53,6 +55,7 @@ export async function startUdpServer(
     reachability.monitorOf(kernelOf(target))?.expectResponse();
     return target.host === current?.host && target.port === current.port ? current : target;
   };
+
   const onReply = (target: Endpoint): void => reachability.monitorOf(kernelOf(target))?.receivedDatagram();
   const close = relayDatagrams(socket, targetFor, deps, onReply);
   return async () => close();

@@ -165,6 +165,7 @@ export class Ownership {
     const { needsConsent } = this;
     const notice = (uid: string, kind: HostNotice['kind'], message: string | undefined) =>
       message ? [{ uid, kind, message }] : [];
+
     const ofClaims = claims.flatMap((claim) => {
       const consent = consentProblem(claim, this.#consenting);
       const conflict = claim.use === 'elsewhere' ? undefined : (this.#conflictOf(claim) ?? this.#clientAuthConflictOf(claim));
@@ -175,6 +176,7 @@ export class Ownership {
         ...notice(claim.uid, 'shared', otherUsers(claim, this.#consenting, needsConsent)),
       ];
     });
+
     const ofChallenges = solvers.flatMap((rule) => {
       if (!this.isEnforced()) return [];
       const problem = challengeProblem(rule, this.#owners);
@@ -182,6 +184,7 @@ export class Ownership {
       return notice(rule.owner.uid, 'tolerated', challengeProblem(rule, this.#consenting));
     });
     if (this.#deps.needsConsent()) return [...ofClaims, ...ofChallenges];
+
     let all: readonly Rule[] | undefined;
     const allRules = () => (all ??= [...this.#sources.values()].flatMap((source) => source.rules.filter(isShared)));
     const distinct = new Map(rules.filter(isShared).map((rule) => [`${rule.owner.uid} ${rule.host}`, rule]));

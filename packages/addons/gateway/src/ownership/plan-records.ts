@@ -23,6 +23,7 @@ export function planRecords(facts: RecordFacts): Record<string, string | null> {
   const { records, claims, holderOf, namespaceExists, nowMs, hasExpired = (expiryMs) => expiryMs <= nowMs } = facts;
   const changes = new Map<string, string | null>();
   const used = new Set(claims.flatMap(({ host, namespace, source }) => [`${host} ${namespace}`, `${host} ${source?.namespace}`]));
+
   const bytes = new Map<string, number>();
   /** @returns whether the record is within the limits */
   const count = (host: string, namespace: string) => {
@@ -32,6 +33,7 @@ export function planRecords(facts: RecordFacts): Record<string, string | null> {
     bytes.set(namespace, own).set('', all);
     return true;
   };
+
   for (const [host, { namespace, unusedSinceMs }] of records) {
     count(host, namespace);
     const set = (value: string | null) => changes.set(hostnameKey(host), value);
@@ -41,6 +43,7 @@ export function planRecords(facts: RecordFacts): Record<string, string | null> {
     else if (unusedSinceMs === undefined) set(hostnameValue({ namespace, unusedSinceMs: nowMs }));
     else if (hasExpired(unusedSinceMs + hostnameHoldMs)) set(null);
   }
+
   const fresh = [...new Set(claims.map(({ host }) => host))].filter((host) => isRecordable(host) && !records.has(host));
   const skipped: string[] = [];
   // Wildcards come last: the record of one would take the names below it that got none.

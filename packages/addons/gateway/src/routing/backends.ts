@@ -70,6 +70,7 @@ export class Backends {
     const id = protocol === 'TCP' ? wanted : `${wanted}/${protocol}`;
     const known = this.#found.get(key)?.get(id);
     if (known !== undefined) return known;
+
     const service = this.#services.get(key);
     if (service === undefined) return `service "${key}" not found`;
     const { spec } = service;
@@ -78,12 +79,14 @@ export class Backends {
       spec.ports?.filter((servicePort) => (typeof wanted === 'string' ? servicePort.name : servicePort.port) === wanted) ?? [];
     const port = matching.find((servicePort) => (servicePort.protocol ?? 'TCP') === protocol) ?? matching[0];
     const number = port?.port ?? wanted;
+
     // An ExternalName is not cached, because it may depend on another Service.
     if (spec.type === 'ExternalName' && typeof number === 'number') {
       const external = this.#findHost(`service "${key}"`, namespace, spec.externalName ?? '', number, aliases + 1);
       return withTargetPortNote(external, key, port);
     }
     if (port === undefined) return missingPort(key, service, wanted);
+
     const portName = port.name ?? '';
     // The secondary family's slices list the same pods again, which may listen only in the primary family.
     const secondary = Object.keys(spec.selector ?? {}).length > 0 ? spec.ipFamilies?.[1] : undefined;
@@ -93,6 +96,7 @@ export class Backends {
     const named = slices
       .filter(({ addressType }) => addressType === 'FQDN')
       .flatMap((slice) => this.#endpointsOf(slice, portName));
+
     const found = {
       endpoints: all.filter((result) => typeof result !== 'string'),
       hosts: named.flatMap((result) =>

@@ -31,6 +31,7 @@ http {
   ${blocks.join('\n')}
 }`;
   writeFileSync(join(dir, 'nginx.conf'), config);
+
   const child = spawn('nginx', ['-p', dir, '-c', 'nginx.conf', '-e', 'stderr', '-g', 'error_log stderr crit;'], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
@@ -40,5 +41,6 @@ http {
     await exited;
     rmSync(dir, { recursive: true });
   });
+
   await eventually('nginx listens', () => gateway.get('nobody', '/', { port: nginxPorts.http }).then(Boolean, () => false));
 }

@@ -146,6 +146,7 @@ export class World {
         policies: [],
         grants: [],
       }) as unknown as GatewayObjects;
+
     const { hostnames, records: ages } = this;
     this.#ownership = new Ownership({
       ages,
@@ -153,6 +154,7 @@ export class World {
       isEnforced: () => this.isEnforced,
       needsConsent: () => this.needsConsent,
     });
+
     let taken = new Map<string, Persisted<Ingress>>();
     const take = () => {
       const before = taken;
@@ -160,6 +162,7 @@ export class World {
       const keys = [...before.keys(), ...taken.keys()].filter((key) => before.get(key) !== taken.get(key));
       return new Map(keys.map((key) => [key, taken.get(key)]));
     };
+
     return new Configuration({
       ingresses: { take },
       classes: { list: () => classes as unknown as IngressClass[] },

@@ -36,6 +36,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
   let sourceError: unknown;
   let readBytes = 0;
   let neededBytes = 0;
+
   async function* padded(): AsyncIterable<Buffer> {
     try {
       for await (const chunk of archive) {
@@ -48,6 +49,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
     }
     yield tarPadding(readBytes); // Add the final block padding, which some image builders omit.
   }
+
   async function* explained<T>(items: AsyncIterable<T>): AsyncIterable<T> {
     try {
       yield* items;
@@ -56,6 +58,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
       throw sourceError ?? damaged(/end of data/.test(errorMessage(error)) ? 'unexpected EOF' : 'invalid tar header');
     }
   }
+
   // Errors are ignored here, because iterating over the parser throws them too.
   const fed = pipeline(padded(), parser as unknown as NodeJS.WritableStream).catch(() => {});
   for await (const source of explained(parser)) {
@@ -65,6 +68,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
     yield read;
     source.resume();
   }
+
   await fed;
   if (sourceError !== undefined) throw sourceError;
   if (readBytes < neededBytes) throw damaged('unexpected EOF');

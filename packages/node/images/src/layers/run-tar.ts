@@ -30,6 +30,7 @@ export async function runTar(
     '--warning=no-unknown-keyword',
     '--warning=no-timestamp',
   ];
+
   // The umask sets the mode of directories that the archive does not list.
   const child = requireStdio(
     spawn('/bin/sh', ['-c', 'umask 022 && exec tar "$@"', 'tar', ...args], {
@@ -37,6 +38,7 @@ export async function runTar(
       env: { ...process.env, LC_ALL: 'C', TAR_OPTIONS: '' },
     }),
   );
+
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     if (said.length < stderrCharsMax) said += text;
@@ -52,6 +54,7 @@ export async function runTar(
       return { error };
     },
   );
+
   const [failure, exitCode] = await Promise.all([fed, ended]);
   // When tar fails, it stops reading. Report its message instead of the resulting pipe error.
   const isUnread = unreadCodes.has((failure?.error as NodeJS.ErrnoException | undefined)?.code ?? '');

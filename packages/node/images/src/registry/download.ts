@@ -48,6 +48,7 @@ export async function* download(what: string, context: DownloadContext, accept?:
       signal?.throwIfAborted();
       failure = error instanceof ImageError ? error : networkFailure(`failed to copy ${what}`, error);
     }
+
     failures++;
     if (!(failure instanceof ImageError && failure.isTransient) || failures >= attemptsMax) throw failure;
     const requestedMs = failure instanceof ServerBusyError ? failure.retryAfterMs(clock.wallMs()) : 0;

@@ -46,6 +46,7 @@ async function fetchToken(
 ): Promise<string> {
   const fail = (why: string) => new ImageError('PermissionDenied', `${tokenFailure}: ${why}`);
   if (!URL.canParse(realm)) throw fail('no realm specified for token auth challenge');
+
   const url = new URL(realm);
   const scope = asked ?? ownScope;
   const isExchange = credentials.identityToken !== undefined;
@@ -53,6 +54,7 @@ async function fetchToken(
     if (service !== undefined) url.searchParams.set('service', service);
     for (const item of scope.split(' ')) url.searchParams.append('scope', item);
   }
+
   const authorization = basicAuthorization(credentials);
   const form = {
     grant_type: 'refresh_token',
@@ -69,12 +71,14 @@ async function fetchToken(
         signal,
       }
     : { method: 'GET', authorization: (to) => (isSameServer(url, to) ? authorization : undefined), signal };
+
   const response = await send(url, request, transport);
   if (response.statusCode !== 200) {
     await response.body.dump();
     const why = `unexpected status from ${request.method} request to ${url}: ${response.statusCode}`;
     throw ServerBusyError.matches(response) ? new ServerBusyError(`${tokenFailure}: ${why}`, response) : fail(why);
   }
+
   const body = (await readBounded(response.body, responseBytesMax, 'the response')
     .then((bytes) => JSON.parse(new TextDecoder().decode(bytes)))
     .catch((error: unknown) => {

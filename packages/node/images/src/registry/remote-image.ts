@@ -68,6 +68,7 @@ export async function resolveImage(reference: Reference, options: ResolveOptions
       log.info({ url: endpoint.url, error: errorMessage(error) }, 'failed to resolve the image at this registry endpoint');
     }
   }
+
   signal?.throwIfAborted();
   throw explain(reference, failure);
 }
@@ -104,6 +105,7 @@ async function* fromAnyEndpoint(
 ): AsyncIterable<Buffer> {
   let offset = 0;
   let failure: unknown;
+
   async function* completes(client: RegistryClient): AsyncGenerator<Buffer, boolean> {
     try {
       for await (const chunk of download(what, { ...context, client, offset })) {
@@ -117,6 +119,7 @@ async function* fromAnyEndpoint(
       return false;
     }
   }
+
   if (yield* completes(context.client)) return;
   let index = 0;
   for await (const attempt of attemptsAt(reference, context)) {

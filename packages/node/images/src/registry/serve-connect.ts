@@ -19,12 +19,14 @@ export async function serveConnect(socketPath: string): Promise<() => Promise<vo
     socket.once('close', () => open.delete(socket));
     return socket;
   };
+
   const server = createServer((_, response) => response.writeHead(405, { allow: 'CONNECT' }).end());
   server.on('connection', track);
   server.on('connect', (request: IncomingMessage, client: Duplex, head: Buffer) => {
     const { hostname, port } = splitTarget(request.url ?? '');
     if (hostname === '' || !(port > 0)) return answer(client, '400 Bad Request', 'CONNECT needs host:port');
     client.on('error', () => client.destroy());
+
     const dialing = new AbortController();
     const target = { host: hostname, port };
     const timer = setTimeout(() => dialing.abort(connectTimeoutError(target)), connectTimeoutMs);
@@ -40,6 +42,7 @@ export async function serveConnect(socketPath: string): Promise<() => Promise<vo
       )
       .finally(() => clearTimeout(timer));
   });
+
   await rm(socketPath, { force: true });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
@@ -48,6 +51,7 @@ export async function serveConnect(socketPath: string): Promise<() => Promise<vo
       resolve();
     });
   });
+
   return () =>
     new Promise((resolve) => {
       server.close(() => resolve());

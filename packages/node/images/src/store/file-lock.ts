@@ -31,6 +31,7 @@ export async function lockFile(
     'echo && exec cat',
   ];
   const holder = requireStdio(spawn('flock', args, { stdio: 'pipe' }));
+
   const failed = (why: string) => new ImageError('FailedPrecondition', `lock ${path}: ${why}`);
   let said = '';
   holder.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -42,6 +43,7 @@ export async function lockFile(
     holder.once('close', resolve);
   });
   const locked = new Promise<'locked'>((resolve) => holder.stdout.once('data', () => resolve('locked')));
+
   const onAbort = () => {
     holder.kill();
     holder.stdin.end();
@@ -55,6 +57,7 @@ export async function lockFile(
   } finally {
     signal?.removeEventListener('abort', onAbort);
   }
+
   return async () => {
     holder.stdin.end();
     await closed;

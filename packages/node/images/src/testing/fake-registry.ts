@@ -43,6 +43,7 @@ export async function startFakeRegistry(
     [`blobs/${digestOf(config)}`, config],
     [`blobs/${digestOf(layer)}`, layer],
   ]);
+
   const requests: string[] = [];
   const server = createServer((request, response) => {
     requests.push(`${request.method} ${request.url}`);
@@ -52,6 +53,7 @@ export async function startFakeRegistry(
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+
   const registry: FakeRegistry = {
     url: `http://${host}`,
     host,

@@ -31,6 +31,7 @@ export async function startRegistry(): Promise<TestRegistry> {
     http: { addr: host, secret: 'for-tests' },
   };
   await writeFile(join(dir, 'config.yml'), JSON.stringify(config)); // JSON is valid YAML, so no YAML serializer is needed.
+
   const server = spawn('docker-registry', ['serve', join(dir, 'config.yml')], { stdio: ['ignore', 'ignore', 'pipe'] });
   let said = '';
   server.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -43,11 +44,13 @@ export async function startRegistry(): Promise<TestRegistry> {
     });
     server.once('close', () => resolve());
   });
+
   const stop = async () => {
     server.kill('SIGKILL');
     await ended;
     await rm(dir, { recursive: true, force: true });
   };
+
   const url = `http://${host}`;
   const deadlineMs = performance.now() + startMsMax;
   while (!(await answers(url))) {

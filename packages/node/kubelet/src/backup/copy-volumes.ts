@@ -46,22 +46,26 @@ async function sendStaged(deps: VolumeBackupDeps, stream: CopyStream): Promise<s
   const send = async ({ stages, isHindered, signal }: Staging) => {
     // A reflink first writes the file's dirty pages. The second flush takes those that the first gave time for.
     for (const { copy } of [...stages, ...stages]) if (copy.hasReflinks) await copy.flush();
+
     let capturing = Promise.resolve([] as Awaited<ReturnType<typeof captureAll>>);
     canFallBack = false;
     await stream.whileQuiesced(async () => {
       capturing = captureAll(deps, stages);
       await Promise.allSettled([capturing]);
     });
+
     canFallBack = true;
     const trees = [];
     for (const { volume, copy, capture } of await capturing) trees.push({ volume, capture, tree: await copy.assemble(capture) });
     signal.throwIfAborted();
+
     canFallBack = false;
     if (isHindered)
       noteLongPause(deps, stream, 'for a whole local copy, because the file system is not ext4, XFS, btrfs or F2FS');
     for (const { volume, capture, tree } of trees)
       await whileRoomLasts(stream, signal, () => stream.send(volume, packVolume(tree, { mayChange: false }), capture));
   };
+
   try {
     await withPrecopies(deps, stream, send);
     return undefined;

@@ -94,6 +94,7 @@ async function runFind(directory: string, wanted: Wanted, signal: AbortSignal) {
   const tooLong = ['-path', `${'?'.repeat(Buffer.byteLength(directory) + pathBytesMax)}*`, '-prune'];
   const command = ['find', '-H', directory, '-xdev', ...tooLong, '-o', '-printf', recordFormat];
   const find = startProgram(command, signal, { harmless: skippedEntry });
+
   const files = new Map<string, FileVersion & { readonly links: number }>();
   const entries = new Map<string, Entry>();
   let unfinished = '';
@@ -121,6 +122,7 @@ async function runFind(directory: string, wanted: Wanted, signal: AbortSignal) {
       file.paths.push(path);
     }
   }
+
   const failure = (await find.failure) ?? formatError;
   return { files: [...files.values()].filter(({ paths, links }) => paths.length === links), entries, failure };
 }

@@ -47,6 +47,7 @@ export function withPrecopies<T>(deps: VolumeBackupDeps, stream: CopyStream, wor
     const aborter = new AbortController();
     const signal = AbortSignal.any([stream.signal, aborter.signal]);
     const stages: Stage[] = [];
+
     const watch = async () => {
       for (let seen = ''; !signal.aborted; await sleepUnlessAborted(clock, roomPollMs, signal)) {
         await requireRoom(directory, thresholds, noSpace, runningMarginShare);
@@ -56,6 +57,7 @@ export function withPrecopies<T>(deps: VolumeBackupDeps, stream: CopyStream, wor
       }
     };
     const watching = watch().catch((error: unknown) => aborter.abort(new Error(errorMessage(error))));
+
     try {
       for (const [index, volume] of hold.volumes.entries()) {
         const copy = await StagedVolume.create(requireDirectory(deps, volume), join(directory, `${index}`), {

@@ -74,6 +74,7 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
     '.',
   ];
   const tar = run('tar', args, { consume: (line) => addMember(index, line) });
+
   // tar does not name the files that it excludes.
   let hasLostEntries = false;
   const consume = (line: string) => {
@@ -86,6 +87,7 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
   createInterface(find.stdout).on('line', (path) => {
     if (path.startsWith('./')) excluded.add(`${path}: the path is longer than ${pathBytesMax} bytes, so it is left out`);
   });
+
   const ended = Promise.all([tar.exit, find.exit]).then(([{ code, stderr }, found]): TarResult => {
     const isClean = code === 0 || (code === filesChangedExitCode && mayChange);
     const isUsable = isClean || code === filesChangedExitCode || stderr.hasReachedEnd;
@@ -101,6 +103,7 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
       isPartial: !isClean || excluded.list().length > 0,
     };
   });
+
   const kill = () => {
     tar.kill();
     find.kill();

@@ -40,6 +40,7 @@ export async function requestCertificate(client: ApiClient, order: CertificateOr
     uid: uidOf(order.current),
     hosts,
   });
+
   const requests = client.resource(resourceTypes.certificateSigningRequests);
   const usages = ['digital signature', `${role} auth`] as const;
   const spec = { request: Buffer.from(request).toString('base64'), signerName: signers[role], usages };
@@ -48,6 +49,7 @@ export async function requestCertificate(client: ApiClient, order: CertificateOr
     { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata, spec },
     { signal },
   );
+
   const { name } = created.metadata;
   client.log.info({ role }, `waiting for a certificate; if its request stays pending, run "kubectl certificate approve ${name}"`);
   for (let polls = 1; ; polls++) {

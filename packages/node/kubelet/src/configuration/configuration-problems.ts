@@ -47,6 +47,7 @@ function ofLimits({ settings, fields }: Configuration): Findings {
     name.length <= 253 &&
     /^([a-z0-9]([-\w]*[a-z0-9])?[./])*([a-z0-9][-\w]*)?[a-z0-9*]$/.test(name) &&
     /^(net\.|fs\.mqueue\.|kernel\.(shm|msg|sem$|domainname$))/.test(name.replaceAll('/', '.'));
+
   return [
     [
       settings.imageGCLowThresholdPercent >= settings.imageGCHighThresholdPercent,

@@ -51,6 +51,7 @@ function readProvider(value: unknown, binDir: string): ProviderConfig {
   } = isRecord(value) ? value : {};
   if (typeof name !== 'string' || !/^[^./ ][^/ ]*$/.test(name))
     throw new Error('each provider needs the file name of its program as "name"');
+
   const invalid = (why: string) => new Error(`provider "${name}": ${why}`);
   const [other] = Object.keys(others);
   if (other !== undefined) throw invalid(`field "${other}" is not supported; remove it`);
@@ -62,6 +63,7 @@ function readProvider(value: unknown, binDir: string): ProviderConfig {
   const variables = Array.isArray(env) ? env.map((one) => [one?.name, one?.value]) : undefined;
   if (!variables?.every(isStrings)) throw invalid('env must be a list of name and value');
   if (tokenAttributes && !apiVersion.endsWith('/v1')) throw invalid('tokenAttributes needs credentialprovider.kubelet.k8s.io/v1');
+
   return {
     program: resolve(binDir, name),
     apiVersion,

@@ -19,9 +19,11 @@ export async function deviceConfig(
     key.startsWith('cdi.k8s.io/') ? names.split(',') : [],
   );
   const allNames = [...cdiNames, ...annotated];
+
   const nodes = firstByPath(allocations.flatMap(({ devices }) => devices));
   if (!runtime.ownRoot && (allNames.length > 0 || nodes.some(({ hostPath, containerPath }) => hostPath !== containerPath)))
     throw new Error('cannot add a device to a plain process; use the built-in runtime or containerd');
+
   // A plugin names the paths that it sees through its hostPath volumes.
   const locate = async <T extends { readonly hostPath: string }>(entry: T) => ({
     ...entry,
@@ -33,6 +35,7 @@ export async function deviceConfig(
     const edits = await readCdiEdits(allNames, [...new Set([await hostPaths.locate('/run/cdi'), '/run/cdi', '/etc/cdi'])]);
     return Promise.all(edits.map((edit) => withLocatedFiles(edit, hostPaths)));
   };
+
   return {
     envs: Object.entries(merged('envs')).map(([name, value]) => ({ name, value })),
     mounts: await Promise.all(firstByPath(allocations.flatMap(({ mounts }) => mounts)).map(locate)),

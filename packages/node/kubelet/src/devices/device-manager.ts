@@ -69,6 +69,7 @@ export class DeviceManager {
       help: 'Registrations of device plugins.',
       ...perResource,
     });
+
     this.#options = options;
     this.#hostPaths = new HostPaths(config.rootDir, config.hostPaths);
     this.#state = new DeviceState(config.rootDir, log);
@@ -77,14 +78,17 @@ export class DeviceManager {
       for (const pod of this.#usersOf(resource)) workers().wake(podUid(pod));
     };
     this.#plugins = new DevicePlugins({ state: this.#state, clock, log, onChange });
+
     const checkpoint = new ClaimCheckpoint(config.rootDir, log);
     const onHealthChange = (driver: string) => {
       for (const uid of this.claims.holders(driver)) workers().wake(uid);
     };
     this.#draDrivers = new DraDrivers({ client: options.client, nodeName: config.nodeName, checkpoint, onHealthChange });
     this.claims = new ClaimManager(options.client, checkpoint, options.claimDrivers ?? this.#draDrivers);
+
     const shared = { state: this.#state, plugins: this.#plugins, activePods: () => workers().active() };
     this.#allocator = new DeviceAllocator({ ...shared, runtime, startTimer: (name) => durations.labels(name).startTimer() });
+
     const pluginsDir = join(config.rootDir, 'device-plugins');
     const registration = new GrpcServer({ onlyPath: register.path }).on(register, async ({ resource, endpoint, version }) => {
       await this.connect(resource, join(pluginsDir, join('/', endpoint)), [version]).catch((error: unknown) => {

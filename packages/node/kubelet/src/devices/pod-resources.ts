@@ -24,6 +24,7 @@ export function podResourcesServer({ state, plugins, claims, metrics, activePods
     labelNames: ['server_api_version'],
     registers: [metrics.registry],
   });
+
   const entries = (resource: string, ids: readonly string[]) =>
     ids.map((id) => ({ resource, ids: [id], topology: plugins.get(resource)?.devices.get(id)?.topology }));
   const describe = (pod: Pod) => ({
@@ -43,6 +44,7 @@ export function podResourcesServer({ state, plugins, claims, metrics, activePods
     requests.labels(version).inc();
     return { pods: activePods().map(describe) };
   };
+
   return new GrpcServer()
     .on(podResourcesLister.list, () => list('v1'))
     .on(podResourcesLister.listAlpha, () => list('v1alpha1'))

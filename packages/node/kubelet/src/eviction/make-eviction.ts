@@ -52,11 +52,13 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
   const logs = new PodLogs(rootDir, settings.podLogsDir);
   const logsDirOf = (pod: Pod) => logs.dirOf(pod);
   const foldersOf = (pod: Pod) => [...ephemeralPaths.map((name) => join(podDirOf(pod), name)), logsDirOf(pod)];
+
   const recordNodeEvent = (reason: string, message: string) => {
     const node = deps.node();
     if (node !== undefined) recorder.warning(node, reason, message);
   };
   const allocatable = new AllocatableEnforcer({ settings, rootDir, runtime, recordNodeEvent });
+
   const evictions = new Counter({
     name: 'kubelet_evictions',
     help: 'Evicted pods, by the signal or storage limit that caused it',
@@ -65,6 +67,7 @@ export function createEvictionManager({ config, runtime, clock, log, recorder, e
   });
   // A series must exist before its first eviction, or `rate()` misses that one.
   for (const signal of [...Object.keys(signals), ...storageSignals]) evictions.inc({ eviction_signal: signal }, 0);
+
   let directories: readonly (string | undefined)[] | undefined;
   const { volumeUsage } = deps;
   const manager: EvictionManager = new EvictionManager({

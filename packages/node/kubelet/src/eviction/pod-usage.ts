@@ -31,6 +31,7 @@ export async function measurePodUsage(
   const containers = await runtime.listContainers();
   // The containers' working sets include page cache, and lack the tmpfs files of containers that have exited.
   const podMemory = resource === 'memory' ? await runtime.memoryBytesByPod?.() : undefined;
+
   const uses = new Map<string, PodUsage>();
   for (const pod of pods) {
     const uid = pod.metadata.uid ?? '';

@@ -23,15 +23,18 @@ export function peerBlobs(client: ApiClient, blobs: BlobStore, random: Random, s
       body.on('error', () => {}).destroy(); // Destroying an unread body emits an error.
     }
   };
+
   return async (image, peers) => {
     const missing = new Map<string, number>();
     for (const [digest, size] of Object.entries(image.blobs))
       if ((await blobs.sizeOf(digest)) !== size) missing.set(digest, size);
     if (missing.size === 0) return;
+
     // The node's certificate is all that a peer gets: it could replay a token.
     const { ca, cert, key } = client.transport.connection;
     const connection = { servers: ['https:'], ...(ca && { ca }), ...(cert && key && { cert, key }) };
     const http = new HttpClient(dialOptionsOf(connection), { headersTimeout: silenceMs, bodyTimeout: silenceMs });
+
     let failure = '';
     try {
       for (const peer of shuffled(peers, random).slice(0, peersMax)) {

@@ -88,6 +88,7 @@ export class PullVerifier {
       await this.#prune(present, pulled.image);
       return pulled;
     }
+
     const { name } = parseReference(reference);
     const trustsPreloaded = ['NeverVerify', 'NeverVerifyPreloadedImages'].includes(
       settings.imagePullCredentialsVerificationPolicy,

@@ -58,6 +58,7 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
   try {
     let position = file === undefined || options.tailLines === undefined ? 0 : await tailOffset(file, options.tailLines);
     let rest: Buffer = Buffer.alloc(0);
+
     while (!signal.aborted) {
       changes?.arm();
       const running = options.follow && (await source.isRunning());

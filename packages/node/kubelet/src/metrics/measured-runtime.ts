@@ -36,6 +36,7 @@ const secondsBuckets = Array.from({ length: 14 }, (_, i) => Number((0.005 * 2.5 
 /** Wraps a runtime to record the count, errors and duration of its operations. */
 export function measuredRuntime(runtime: ContainerRuntime, metrics: Metrics, clock: Clock): ContainerRuntime {
   runtime.onTiming?.(runtimeTimings(metrics, clock));
+
   const { registry } = metrics;
   const registers = [registry];
   const labelNames = ['operation_type'];
@@ -57,6 +58,7 @@ export function measuredRuntime(runtime: ContainerRuntime, metrics: Metrics, clo
   readHistogram({ name: `${name}_duration_seconds`, help, buckets: secondsBuckets, registry }, () =>
     [...seconds].map(([operation_type, buckets]) => [{ operation_type }, buckets] as const),
   );
+
   const measure = async (operation_type: string, run: () => Promise<unknown>): Promise<unknown> => {
     total.inc({ operation_type });
     const beginMs = clock.monotonicMs();
@@ -71,6 +73,7 @@ export function measuredRuntime(runtime: ContainerRuntime, metrics: Metrics, clo
       buckets.observe((clock.monotonicMs() - beginMs) / 1_000);
     }
   };
+
   return new Proxy(runtime, {
     get(target, member) {
       const value: unknown = Reflect.get(target, member, target);

@@ -40,6 +40,7 @@ export function podDns(
       `the kubelet has no --cluster-dns, so the pod uses the node's DNS servers instead of "${dnsPolicy}"`,
       'MissingClusterDNS',
     );
+
   const options = new Map(
     [...base.options, ...(dnsConfig?.options ?? []).map(optionText)].map((text) => [text.split(':')[0], text]),
   );
@@ -48,6 +49,7 @@ export function podDns(
   const servers = allServers.slice(0, serversMax);
   const searches = allSearches.slice(0, searchesMax).filter(({ length }) => length <= domainLengthMax);
   while (searches.join(' ').length > searchLineLengthMax) searches.pop();
+
   if (servers.length < allServers.length)
     warn?.(
       `Nameserver limits were exceeded, some nameservers have been omitted, the applied nameserver line is: ${servers.join(' ')}`,

@@ -142,6 +142,7 @@ export class NodeAgent {
         : (informer.get(facts.name) ?? this.#node);
       this.#node = seen;
       this.#isDeleted = false;
+
       const status = await this.#currentStatus(seen.status);
       const key = statusKey(status);
       // The node controller sets Unknown after missed heartbeats, so compare with the status in the

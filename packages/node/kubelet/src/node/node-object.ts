@@ -122,6 +122,7 @@ export function nodeStatus(
   };
   // Keep extended resources: an administrator or a device manager sets their capacity.
   const extended = Object.fromEntries(Object.entries(old?.capacity ?? {}).filter(([name]) => isExtendedResource(name)));
+
   return {
     capacity: { ...extended, ...resources },
     allocatable: {
@@ -246,6 +247,7 @@ function conditions(
       ? { type: 'Ready', status: 'True', reason: 'KubeletReady', message: 'kubelet is posting ready status' }
       : { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message: readiness.message },
   ];
+
   return verdicts.map((verdict) => {
     const before = old?.conditions?.find(({ type }) => type === verdict.type);
     const since = before?.status === verdict.status ? before.lastTransitionTime : undefined;

@@ -33,6 +33,7 @@ export function podField(pod: Pod, fieldPath: string, addresses: Addresses): str
   const { metadata, spec } = pod;
   const keyed = /^metadata\.(labels|annotations)\['([^']+)'\]$/.exec(fieldPath);
   if (keyed !== null) return ownProperty(metadata[keyed[1] === 'labels' ? 'labels' : 'annotations'], keyed[2] ?? '') ?? '';
+
   switch (fieldPath) {
     case 'metadata.name':
       return metadata.name ?? '';

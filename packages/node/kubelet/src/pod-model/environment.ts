@@ -108,11 +108,13 @@ async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise
     if (value === undefined) throw new ContainerConfigError(`unsupported fieldPath: ${source.fieldRef.fieldPath}`);
     return value;
   }
+
   if (source.resourceFieldRef !== undefined) {
     const value = containerResource(pod, source.resourceFieldRef, container.name, input.nodeAllocatable);
     if (value === undefined) throw new ContainerConfigError(`unsupported resource: ${source.resourceFieldRef.resource}`);
     return value;
   }
+
   if (source.configMapKeyRef !== undefined) {
     const { name = '', key, optional } = source.configMapKeyRef;
     const map = await input.config.configMap(namespace, name);
@@ -122,6 +124,7 @@ async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise
       map === undefined ? `configmap "${name}" not found` : `couldn't find key ${key} in ConfigMap ${namespace}/${name}`,
     );
   }
+
   if (source.secretKeyRef !== undefined) {
     const { name = '', key, optional } = source.secretKeyRef;
     const secret = await input.config.secret(namespace, name);
@@ -132,6 +135,7 @@ async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise
     );
     return value === undefined ? undefined : decode(value);
   }
+
   return source.fileKeyRef === undefined ? '' : fileValue(input, source.fileKeyRef);
 }
 

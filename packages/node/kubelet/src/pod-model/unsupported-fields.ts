@@ -84,6 +84,7 @@ export function ignoredFields({ spec }: Pod, container: Container, features: Nod
   const { cpu, memory, ...otherLimits } = { ...spec.resources?.limits, ...container.resources?.limits };
   const hasHugePages = Object.entries(otherLimits).some(([name, amount]) => name.startsWith('hugepages-') && amount !== '0');
   const { ports = [], volumeMounts = [] } = container;
+
   const isolation = {
     ...security,
     allowPrivilegeEscalation: security.allowPrivilegeEscalation === false,
@@ -94,6 +95,7 @@ export function ignoredFields({ spec }: Pod, container: Container, features: Nod
       ({ readOnly, mountPath }) => readOnly === true && mountPath !== serviceAccountPath,
     ),
   };
+
   return [
     ...warn(false, { windowsOptions }, 'this is a Linux node'),
     ...warn(false, { 'limits.hugepages': hasHugePages }, 'the pages are reserved, but their use is limited only in an emptyDir'),

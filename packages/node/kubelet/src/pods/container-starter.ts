@@ -151,6 +151,7 @@ export class ContainerStarter {
     if (problem !== undefined) throw new Error(problem);
     const warn = (message: string) => this.#options.events.record(pod, 'Warning', 'FieldNotApplied', message, container.name);
     for (const message of ignoredFields(pod, container, features)) warn(message);
+
     const readEnv = () =>
       containerEnv({
         pod,
@@ -171,11 +172,13 @@ export class ContainerStarter {
     const own = await recall(pod, `env/${container.name}/${sandbox.ip}`, readEnv);
     const fromPlugins = await this.#options.devices?.prepare(pod, container);
     const envs = [...(fromPlugins?.envs ?? []), ...own];
+
     const security = containerSecurity(pod, container, this.#options.seccompDefault);
     const groups = [...security.supplementalGroups, ...(this.#options.volumeGroups?.(pod) ?? [])];
     const targetId = await this.#targetOf(pod, container);
     const values = new Map(envs.map(({ name, value }) => [name, value]));
     const lookup = (name: string) => values.get(name);
+
     return {
       name: container.name,
       attempt,

@@ -102,6 +102,7 @@ export function createPodStarter({
     nodeAllocatable,
     forgetTokens: (pod) => tokens.forget(pod),
   });
+
   const records = new PullRecords(config.imageDir);
   const images = new ImagePuller({
     runtime,
@@ -127,6 +128,7 @@ export function createPodStarter({
       ];
     },
   });
+
   const containers = new ContainerStarter({
     runtime,
     images,
@@ -150,6 +152,7 @@ export function createPodStarter({
     volumeGroups: (pod) => volumes.groupsOf(pod),
     logPath: (pod, container, attempt) => logs.fileOf(pod, container, attempt),
   });
+
   const backoff = new RestartBackoff(clock, {
     ...crashLoopBackoff,
     maxMs: settings.crashLoopBackOff.maxContainerRestartPeriod,
@@ -174,6 +177,7 @@ export function createPodStarter({
       return name === '' ? '' : inputs.duringOutage(pod, 'runtime-handler', read);
     },
   });
+
   const configWatches = settings.configMapAndSecretChangeDetectionStrategy === 'Get' ? undefined : source;
   return { volumes, backoff, starter, configWatches };
 }

@@ -45,6 +45,7 @@ export class PodReporter {
     const { statuses, probes, clock, runtime, hostIp, runtimePod, volumes, starter, times, withTerminationMessages } = this.#deps;
     const subject = this.#subject;
     if (subject.isGone()) return;
+
     const sequence = ++this.#lastStarted;
     const uid = podUid(subject.pod());
     // Read the worker's state before querying the runtime, so that a terminal phase is never reported with
@@ -56,12 +57,14 @@ export class PodReporter {
     const found = await withTerminationMessages(subject.pod(), run?.visible(seen) ?? seen, volumes.podDir(subject.pod()));
     if (subject.isGone() || sequence < this.#lastReported) return;
     this.#lastReported = sequence;
+
     const terminated = hasTerminated(state);
     const isEnding = terminated || state.kind === 'terminating';
     const newest = statuses.withNewestStatus(subject.pod());
     const pod = (isEnding ? run?.resizer.allocated(newest) : run?.asLastSynced(newest)) ?? newest;
     if (!terminated) probes.sync(pod, found);
     if (state.kind === 'terminating') probes.stopLivenessOf(uid);
+
     const status = podStatus({
       pod,
       runtime: withHistory(pod, found, terminated ? {} : run?.restarts),
@@ -82,6 +85,7 @@ export class PodReporter {
       resourcesOf: (id, container) => run?.resizer.actuatedOf(id, container).container ?? container.resources ?? {},
     });
     statuses.set(subject.pod(), this.#deps.devices?.withHealth(newest, status) ?? status);
+
     if (this.#pendingSinceMs === undefined || status.phase !== 'Running') return;
     times.started((clock.monotonicMs() - this.#pendingSinceMs) / 1_000);
     this.#pendingSinceMs = undefined;

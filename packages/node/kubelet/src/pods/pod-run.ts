@@ -231,6 +231,7 @@ export class PodRun {
     const { clock, events, limit, starter } = this.#deps;
     await this.#reportExits(next, runtime);
     if (this.#isInterrupted) return {};
+
     const cancel = new AbortController();
     let cancelTimer = clock.after(slowStartMs, () => onSlowStart());
     const onSlowStart = () => {
@@ -240,6 +241,7 @@ export class PodRun {
       if (activeMsLeft(this.#owner.pod(), reporter.startTimeMs, clock.wallMs()) <= 0) this.#owner.finish(deadlineExceeded);
       else reporter.reportInBackground();
     };
+
     const failures = await this.#during({ kind: 'starting', starts: next.start, cancel }, async () => {
       if (next.createSandbox && runtime.sandbox !== undefined) {
         events.record(pod, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
@@ -250,6 +252,7 @@ export class PodRun {
       }
       return starter.start(pod, next, runtime, { signal: cancel.signal, limit });
     }).finally(() => cancelTimer());
+
     const waiting = failures.flatMap(({ container, reason, message }) =>
       container === undefined ? [] : [[container, { reason, message }] as const],
     );

@@ -68,6 +68,7 @@ export class PodStarter {
   async start(pod: Pod, next: Plan, runtime: RuntimePod, context: StartContext): Promise<StartFailure[]> {
     const withoutDevices = next.createSandbox ? await this.#allocateDevices(pod, context.signal) : undefined;
     if (withoutDevices !== undefined) return [withoutDevices];
+
     const problem = next.createSandbox && pod.spec.hostNetwork !== true ? this.#deps.networkProblem() : undefined;
     if (problem !== undefined) {
       const message = `network is not ready: ${problem}`;
@@ -75,6 +76,7 @@ export class PodStarter {
       // No retry is needed: every pod is synced when the network becomes ready.
       return [{ container: undefined, reason: 'NetworkNotReady', message, retryMs: Number.POSITIVE_INFINITY }];
     }
+
     try {
       // Volumes first: until they are mounted, the pod gets no IP and no process.
       const containers = next.start.map(({ container }) => container);
@@ -82,9 +84,11 @@ export class PodStarter {
       const unprepared = await this.#prepareClaims(pod, next.createSandbox, context.signal);
       if (unprepared !== undefined) return [unprepared];
       if (context.signal.aborted) return [];
+
       const known = next.createSandbox ? undefined : runtime.sandbox;
       const sandbox = known ?? (await context.limit(() => this.#createSandbox(pod)));
       await this.#loadFeatures(pod);
+
       const failures: StartFailure[] = [];
       for (const start of next.start) {
         const failure = context.signal.aborted ? undefined : await this.#startOne(pod, start, sandbox, volumes, context);
@@ -175,14 +179,17 @@ export class PodStarter {
       // Waiting for a device is not a crash, so it does not lengthen the back-off.
       if (start.createdId === undefined) await untilDoneOrAborted(containers.allocateDevices(pod, container, sandbox), signal);
       if (signal.aborted) return undefined;
+
       if (previousFinishedAtMs !== undefined) backoff.retried(backoffKey(pod, container), previousFinishedAtMs);
       // Image pulls and hooks run outside the limit on concurrent starts, so that slow ones do not block other pods.
       if (start.createdId === undefined) await untilDoneOrAborted(containers.pull(pod, container), signal);
       if (signal.aborted) return undefined;
+
       const id = await limit(async () =>
         signal.aborted ? undefined : containers.start(pod, sandbox, start, volumes, this.featuresOf(pod)),
       );
       if (id === undefined) return undefined;
+
       log.info({ pod: podKey(pod), container: container.name, attempt, id: id.slice(0, 12) }, 'container started');
       await this.#deps.logs
         .link(pod, container.name, attempt, id)
@@ -205,6 +212,7 @@ export class PodStarter {
   ): Promise<void> {
     const handler = container.lifecycle?.postStart;
     if (handler === undefined) return;
+
     const { runtime, clock, events, log } = this.#deps;
     const target = { runtime, clock, container, containerId, podIp, onFallback: fallbackWarner(events, pod) };
     try {

@@ -249,6 +249,7 @@ export class PodWorker {
       // An eviction cannot wait, and a node that shuts down has waited already.
       if (isTerminating(this.#pod) && state.outcome === undefined) await this.#deps.traffic?.wait(this.#pod, deadline);
     });
+
     const cancelReport = this.#deps.clock.after(slowStartMs, () => this.#reporter.reportInBackground());
     let stopped: RuntimePod;
     try {
@@ -269,6 +270,7 @@ export class PodWorker {
     } finally {
       cancelReport();
     }
+
     if (this.#state !== state) return {};
     const { run, outcome } = state;
     const keepsContainers = outcome?.reason !== 'Evicted';

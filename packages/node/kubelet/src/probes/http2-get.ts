@@ -23,6 +23,7 @@ export function http2Get(
     const name = given === 'Host' ? ':authority' : given.toLowerCase();
     if (!connectionHeaders.has(name)) headers.set(name, [...(headers.get(name) ?? []), value]);
   }
+
   const session = connect('https://probe.invalid', { createConnection: () => socket });
   return new Promise<HttpResponse>((resolve, reject) => {
     let head: (IncomingHttpHeaders & IncomingHttpStatusHeader) | undefined;
@@ -30,6 +31,7 @@ export function http2Get(
     const fail = (error: unknown) => reject(head === undefined ? error : new BodyError(errorMessage(error), { cause: error }));
     const finish = () =>
       resolve({ code: head?.[':status'] ?? 0, body: body.subarray(0, probeBodyBytesMax).toString(), location: head?.location });
+
     session.on('error', fail);
     const stream = session.request({ ...Object.fromEntries(headers), ':path': path }, { signal });
     stream.on('error', fail);

@@ -125,6 +125,7 @@ export class ProbeManager {
     const known = { startup: before?.started === true, readiness: before?.ready === true && podIsReady(pod), liveness: true };
     const unhealthy = (what: string) =>
       events.record(pod, 'Warning', 'Unhealthy', `${label[kind]} probe ${what}`, container.name);
+
     return new ProbeWorker({
       kind,
       probe,

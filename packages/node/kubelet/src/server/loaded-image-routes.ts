@@ -38,6 +38,7 @@ export function addLoadedImageRoutes(parent: FastifyInstance, images: LoadedImag
     cancel();
     response.end(JSON.stringify(outcome));
   };
+
   parent.register(async (app) => {
     app.addContentTypeParser('application/json', { parseAs: 'string' }, app.getDefaultJsonParser('error', 'error'));
     const ranged = { schema: { querystring: { type: 'object', properties: { start: position, end: position } } } };
@@ -52,6 +53,7 @@ export function addLoadedImageRoutes(parent: FastifyInstance, images: LoadedImag
       for (const digest of body) sizes[digest] = await blobs.renew(digest).catch(toHttpError);
       return sizes;
     });
+
     app.get<Upload>('/imageStore/uploads/:id', async ({ params }) => ({
       size: await blobs.uploadSize(params.id).catch(toHttpError),
     }));
@@ -65,6 +67,7 @@ export function addLoadedImageRoutes(parent: FastifyInstance, images: LoadedImag
       slowly(reply, blobs.commit(params.id, body.digest)),
     );
     app.post<Upload>('/imageStore/uploads/:id/cancel', ({ params }, reply) => slowly(reply, blobs.cancel(params.id)));
+
     app.post<{ Body: readonly string[] }>('/imageStore/load', { schema: { body: texts } }, ({ body }, reply) =>
       slowly(reply, images.load(body)),
     );

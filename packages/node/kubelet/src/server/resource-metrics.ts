@@ -15,6 +15,7 @@ export async function resourceMetrics(deps: StatsDeps): Promise<string> {
     return [{ status, used, labels: { container: status.name, namespace: pod.namespace ?? '', pod: pod.name ?? '' } }];
   });
   const startOf = ({ startedAtMs, createdAtMs }: (typeof containers)[number]) => (startedAtMs ?? createdAtMs) / 1_000;
+
   return [
     metricText('node_cpu_usage_seconds_total', 'counter', [{ value: node.cpuMs / 1_000 }], atMs),
     metricText('node_memory_working_set_bytes', 'gauge', [{ value: node.memoryBytes }], atMs),

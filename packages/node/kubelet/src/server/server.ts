@@ -51,6 +51,7 @@ export async function startServer(options: KubeletServerOptions): Promise<Runnin
   });
   explainPlainHttp(server);
   followTls(server, tls, options.tlsPolicy);
+
   const app = createApp(server, {
     upgrades: true,
     async onRequest(request) {
@@ -75,6 +76,7 @@ export async function startServer(options: KubeletServerOptions): Promise<Runnin
     throw noRoute(app, request, options.routes.debuggingHandlers);
   });
   addRoutes(app, options.routes);
+
   await app.ready();
   await listen(server, options.port, options.address);
   // The cast is safe, because a listening TCP server's address is always an AddressInfo.

@@ -11,6 +11,7 @@ export async function statsSummary(deps: StatsDeps): Promise<object> {
   const { stats, containers, machine, node, atMs } = await readUsage(deps);
   const time = new Date(atMs).toISOString();
   const ofNode = nodeStalls();
+
   return {
     node: {
       nodeName,

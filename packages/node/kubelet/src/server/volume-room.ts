@@ -29,11 +29,13 @@ export function addRoomRoutes(
       return { result: await unlessSlow(clock, measuring) };
     });
   };
+
   route('/volumeBackups/sizes', async (volumes) => {
     const sizes = [];
     for (const volume of volumes) sizes.push(await sizeOf(requireDirectory(deps, volume)));
     return sizes;
   });
+
   route('/volumeBackups/room', async (volumes): Promise<NodeRoom> => {
     const present = [];
     const unfinished = [];

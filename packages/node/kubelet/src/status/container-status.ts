@@ -43,6 +43,7 @@ export function containerStatusOf(
     // Keep the terminated state, or the API would reject the status, as when an init container runs again in a new sandbox.
     if (isFrozen || state.terminated === before.state.terminated) return before;
   }
+
   const started = latest?.state === 'CONTAINER_RUNNING' && facts.isStarted(latest.id);
   const lastEnded = state.waiting !== undefined && latest?.state === 'CONTAINER_EXITED' ? latest : previous;
   const { volumeMounts = [] } = container;

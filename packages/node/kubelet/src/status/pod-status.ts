@@ -53,6 +53,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
   const { pod, runtime, hostIp } = input;
   const old = pod.status ?? {};
   if (hasNeverStarted(input)) return summaryOf(input, 'Failed');
+
   // The `Initialized` condition stays True when init containers run again or are removed from the runtime.
   const wasInitialized = old.conditions?.some(({ type, status }) => type === 'Initialized' && status === 'True') === true;
   const initialized = wasInitialized || isInitialized(pod, runtime, input.isStarted);
@@ -73,6 +74,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     );
     return status; // ephemeral containers have no probes
   });
+
   const phase = phaseOf(input, initialized, containerStatuses, initContainerStatuses);
   if (input.terminated) {
     // In a terminated pod, containers whose turn to start never came stay waiting, which shows how far initialization got.
@@ -80,6 +82,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     initContainerStatuses = initContainerStatuses.map((status, index) => (index <= reached ? asTerminated(status) : status));
     if (initialized) containerStatuses = containerStatuses.map(asTerminated);
   }
+
   const { podIp, podIps, hostIps } = podAddresses({ ...pod, status: old }, runtime.sandbox, input.hostIps ?? [hostIp]);
   const conditions = podConditions({
     pod,
@@ -94,6 +97,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
     disruption: input.finished?.disruption,
   });
   const allocatedResources = podRequests(pod.spec);
+
   return {
     ...summaryOf(input, phase),
     conditions,

@@ -77,6 +77,7 @@ export class StatusWriter {
       cancelRetry: undefined,
       failures: 0,
     };
+
     entry.pod = pod;
     entry.wanted = wanted;
     if (entry.apiUid !== apiUid) {
@@ -85,6 +86,7 @@ export class StatusWriter {
     }
     entry.apiUid = apiUid;
     entry.wantedText = ownStatusText(wanted);
+
     // Take the stored status from a newer version of the pod, so that kubelet-owned fields that another
     // client changed are written again.
     const version = Number(pod.metadata.resourceVersion ?? 0);
@@ -92,6 +94,7 @@ export class StatusWriter {
       entry.stored = ownStatusText(pod.status ?? {});
       entry.storedVersion = version;
     }
+
     this.#entries.set(uid, entry);
     this.#write(uid, entry);
   }

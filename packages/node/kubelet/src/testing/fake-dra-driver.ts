@@ -33,6 +33,7 @@ export class FakeDraDriver {
         device,
         cdiNames: this.hasCdi ? [`${driverName}/gpu=${device}`] : [],
       }));
+
     this.service
       .on(registration.getInfo, () => ({ type: 'DRAPlugin', name: driverName, supportedVersions: [`${version}.DRAPlugin`] }))
       .on(registration.notifyRegistrationStatus, () => ({}))

@@ -50,6 +50,7 @@ export class FolderDriver {
     this.#options = options;
     this.maxVolumes = options.maxVolumes ?? 0;
     const { name, nodeId, rootDir, seenRootDir = rootDir, topology, capabilities = ['STAGE_UNSTAGE_VOLUME'] } = options;
+
     this.#registration
       .on(registration.getInfo, () => ({
         type: 'CSIPlugin',
@@ -61,6 +62,7 @@ export class FolderDriver {
         this.told.push(error);
         return {};
       });
+
     this.#driver
       .on(node.getInfo, () => ({
         nodeId,

@@ -52,6 +52,7 @@ export async function testNode(
   const authority = new TestAuthority();
   // Used as both the serving certificate and the admin's client certificate.
   const pair = authority.issue({ commonName: 'admin', organizations: ['system:masters'], hosts: [address] });
+
   const api = await FakeCluster.start();
   api.proxied = review;
   const hostShutdown = new AbortController();
@@ -64,6 +65,7 @@ export async function testNode(
     // Retry the removal, because the last pod may still be terminating.
     await rm(rootDir, { recursive: true, force: true, maxRetries: 10 });
   });
+
   let kubelet: Kubelet | undefined;
   const node: TestNode = {
     ...nodeObjects(api),

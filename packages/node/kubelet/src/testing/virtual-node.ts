@@ -44,6 +44,7 @@ export async function virtualNode(
     reservesPerPod,
     hostShutdown: hostShutdown.signal,
   };
+
   const start = () => {
     const controller = new AbortController();
     const own = hasCheckpoints
@@ -62,11 +63,13 @@ export async function virtualNode(
     await api.stop();
     rmSync(options.rootDir, { recursive: true });
   });
+
   const objects = nodeObjects(api);
   await until(() => objects.node() !== undefined);
   objects.assignRange('10.244.0.0/24');
   const conditions = () => api.storage.find(kinds.nodes, '', nodeName)?.status?.conditions ?? [];
   await until(() => conditions().some(({ type, status }) => type === 'Ready' && status === 'True'));
+
   return {
     ...objects,
     runtime: options.runtime,

@@ -177,12 +177,14 @@ export class WorkerRig {
       }
       return [];
     };
+
     // The casts below are safe, because pod workers use only the members that these fakes provide.
     const pods = {
       patchStatus: async (name: string, patch: object) => this.#patch(name, patch),
     } as unknown as StatusWriterOptions['pods'];
     const statuses = new StatusWriter({ pods, clock, random, log: silentLogger, limits: statusRetry, apiUid: podUid });
     shutdown.addEventListener('abort', () => statuses.close());
+
     const ignore = () => {};
     const deps: Record<keyof PodWorkersDeps, unknown> = {
       runtime,

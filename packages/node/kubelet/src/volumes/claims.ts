@@ -154,6 +154,7 @@ export class ClaimedVolumes {
     const isBlock = spec.volumeMode === 'Block';
     if (isBlock && (spec.local ?? spec.csi) === undefined)
       throw new VolumeError(`PV ${volumeName} is a block device, which is supported only for local and CSI volumes`);
+
     const gid = metadata.annotations?.[gidAnnotation] ?? '';
     const common = {
       name: volumeName,
@@ -163,6 +164,7 @@ export class ClaimedVolumes {
     const affinity = spec.nodeAffinity && { restricted: volume };
     if (spec.csi !== undefined)
       return { ...common, ...affinity, isBlock, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
+
     const { hostPath, nfs } = spec;
     const annotated = nfs === undefined ? undefined : metadata.annotations?.[mountOptionsAnnotation];
     const mountOptions = annotated?.split(',').filter((option) => option !== '') ?? spec.mountOptions;
@@ -181,6 +183,7 @@ export class ClaimedVolumes {
         ...(mountOptions && { mountOptions }),
         ...(isBlock && { isBlock }),
       };
+
     const others = ['accessModes', 'capacity', 'claimRef', 'nodeAffinity', 'persistentVolumeReclaimPolicy', 'storageClassName'];
     const kind = Object.keys(spec).find((key) => !others.includes(key) && !/^volume/.test(key)) ?? 'unknown';
     throw new VolumeError(`persistent volumes of type ${kind} are not supported`);

@@ -90,6 +90,7 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     services,
     nodeAllocatable: () => parts.agent.allocatable,
   });
+
   return new PodWorkers({
     runtime,
     clock,

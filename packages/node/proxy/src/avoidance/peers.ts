@@ -32,6 +32,7 @@ export function planPeers(nodes: readonly Node[], nodeName: string, clusterCidrs
   // Nor must that of a replaced machine's Node count against the host that has its address now.
   const hosts = new SetMap<Ip, Node>();
   for (const node of nodes) for (const ip of nodeIps(node)) hosts.add(ip, node);
+
   return nodes.flatMap((node) => {
     const name = nameOf(node);
     const responder = responderOf(node);

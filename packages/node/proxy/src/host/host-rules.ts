@@ -32,6 +32,7 @@ export function hostRules(
     return new KernelTable({ ...deps, name, empty: renderClampTable(range) });
   });
   const routeServices = (range: Subnet) => (isUserspace ? routes.makeLocal(range) : routes.makeTranslatable({ text: range }));
+
   return async () => {
     // Without clamping, which a user namespace may forbid, pods rely on path MTU discovery.
     for (const clamp of clamps)

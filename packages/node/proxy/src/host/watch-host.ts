@@ -50,6 +50,7 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     settle,
     log,
   );
+
   // Such a file is missing without its kernel module, and may be unreadable in a user namespace.
   const readSysctls = () => sysctls.map((name) => readIfPossible(`/proc/sys/net/${name}`)).join();
   let known = readSysctls();
@@ -64,6 +65,7 @@ export function watchHost(listeners: HostListeners, { clock, log }: { readonly c
     if (readIfPossible('/proc/net/ip_tables_names')?.includes('filter')) listeners.onLegacyPoll();
   };
   let cancelPoll: Cancel = clock.after(sysctlPollMs, poll);
+
   return () => {
     stopMonitor();
     cancelPoll();

@@ -57,6 +57,7 @@ export async function findRejected(
       return new CommandError(`nftables rejected the rules: ${cause}`);
     }
   };
+
   const rejected = new Map<TableContents, Error>();
   const search = async (suspects: readonly TableContents[]): Promise<void> => {
     const [first] = suspects;
@@ -68,6 +69,7 @@ export async function findRejected(
       await search(suspects.slice(suspects.length >> 1));
     }
   };
+
   const candidates = table.contents.filter(({ fallback }) => fallback !== undefined);
   if (candidates.length > 0 && (await errorWith(new Set())) === undefined) await search(candidates);
   return rejected;

@@ -88,6 +88,7 @@ export class KernelTable {
     const isSameMap = this.#applied === wanted;
     this.#applied = undefined;
     await this.#check();
+
     const present = this.#present ?? new Map<string, TableContents>();
     const changes: (ContentsChange & { readonly owner: string })[] = [];
     const compare = (owner: string) => {
@@ -99,6 +100,7 @@ export class KernelTable {
       for (const owner of wanted.keys()) compare(owner);
       for (const owner of present.keys()) if (!wanted.has(owner)) compare(owner);
     }
+
     const { name, empty } = this.#options;
     const commands = renderChanges(name, changes);
     const whole = this.#present === undefined ? renderReset(name, empty) : [];
@@ -118,12 +120,14 @@ export class KernelTable {
       this.#present = undefined; // Forget the table's known state, so that a failed transaction leads to a full rewrite.
       await this.#nft([...whole, ...commands, ...remembered]);
     }
+
     for (const { owner, after } of changes) {
       if (wanted.has(owner)) present.set(owner, after);
       else present.delete(owner);
     }
     this.#present = present;
     this.#applied = wanted;
+
     if (whole.length > 0) this.#unused.clear();
     const nowMs = this.#options.clock.monotonicMs();
     for (const { after } of changes) for (const chain of after.chains) this.#unused.delete(chain.name);

@@ -42,11 +42,13 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[], opens
       problems.push(`${field} ${JSON.stringify(text)} is not proxied: it must be the IP address of a host`);
       return [];
     });
+
   const clusterIP = parseAll('cluster IP', spec.clusterIPs ?? [spec.clusterIP ?? '']);
   const hasFamily = (ip: Ip) => clusterIP.some((own) => familyOf(own) === familyOf(ip));
   const externalIps = parseAll('external IP', spec.externalIPs ?? []);
   for (const ip of externalIps)
     if (!hasFamily(ip)) problems.push(`external IP ${ip} is not proxied: the Service has no ${familyOf(ip)} cluster IP`);
+
   // Skip ingress IPs with `ipMode: Proxy`, because such a load balancer sends traffic to the nodes' own addresses (KEP-1860).
   const ingress = spec.type === 'LoadBalancer' ? (status?.loadBalancer?.ingress ?? []) : [];
   const virtualIps = ingress.flatMap(({ ip = '', ipMode }) => (ip === '' || ipMode === 'Proxy' ? [] : [ip]));
@@ -56,6 +58,7 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[], opens
     ({ ip, ipMode, ports }) => ipMode === 'Proxy' && ip?.startsWith('127.') && ports === undefined,
   );
   const forPods = onLoopback.flatMap(({ ip = '' }) => parseIp(ip) ?? []);
+
   const given = parseSourceRanges(service, problems);
   const allowed = given && opensBothFamilies ? withBothFamilies(given) : given;
   // If the source ranges include this node, also allow the load balancer IP as a client: a node that holds

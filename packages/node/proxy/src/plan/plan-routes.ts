@@ -54,6 +54,7 @@ export function planRoutes(nodes: readonly Node[], nodeName: string, clusterCidr
   const warnings: Warning[] = [];
   const own = nodes.find(({ metadata }) => metadata.name === nodeName);
   const taken = podCidrs(own).map(spanOf);
+
   const age = ({ metadata }: Node) => `${metadata.creationTimestamp ?? ''} ${metadata.name}`;
   for (const node of nodes.toSorted((a, b) => compareText(age(a), age(b)))) {
     if (node.metadata.name === nodeName) continue;
@@ -82,6 +83,7 @@ export function planRoutes(nodes: readonly Node[], nodeName: string, clusterCidr
       } else if (node.status?.addresses?.length) warn(`the node has no usable ${family} InternalIP`);
     }
   }
+
   const nameOf = ({ destination }: PodRoute) => owners.get(destination)?.metadata.name ?? '';
   return { routes: routes.sort((a, b) => compareText(nameOf(a), nameOf(b))), nodes: owners, warnings };
 }

@@ -58,6 +58,7 @@ export function planService(service: Service, slices: readonly EndpointSlice[], 
     ...addresses.problems.slice(0, 1).map((message) => ({ object: service, reason: 'InvalidAddress', message })),
     ...slices.flatMap(sliceWarnings),
   ];
+
   const rules: Rule[] = [];
   const entryCost = service.spec.sessionAffinity === 'ClientIP' ? affinityEntryCost : 1;
   let entries = 0;
@@ -139,6 +140,7 @@ function planPort(
     ownPods: [...new Set(own)],
     affinityMs: spec.sessionAffinity === 'ClientIP' ? affinitySeconds * 1_000 : undefined,
   } as const;
+
   return frontends.map((frontend) => {
     const isInternal = frontend.kind === 'clusterIP';
     const isLocal = (isInternal ? spec.internalTrafficPolicy : spec.externalTrafficPolicy) === 'Local';

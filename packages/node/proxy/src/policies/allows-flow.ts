@@ -42,6 +42,7 @@ export function allowsFlow({ client, target, protocol }: Flow, facts: FlowLookup
   const isAt = (address: string, selector: PodSelector) =>
     podsAt(address).some(({ metadata }) => selects(selector, metadata, facts.labelsOf));
   if (podsAt(client).length === 0 && facts.nodeRanges.some((range) => isInCidr(client, range))) return false;
+
   const [targetPod] = podsAt(target.ip);
   const matchesPort = ({ protocol: wanted = 'TCP', port, endPort }: NetworkPolicyPort): boolean => {
     if (wanted !== protocol) return false;
@@ -58,6 +59,7 @@ export function allowsFlow({ client, target, protocol }: Flow, facts: FlowLookup
     allowedListeners([...selectSystem(facts, to, namespace), ...aliasedPeers(facts.system, to)], ports).some(
       (listener) => listener.ip === target.ip && listener.port === target.port && listener.protocol === protocol,
     );
+
   const allows = (direction: Direction, subject: string, peer: string): boolean => {
     const isolating = podsAt(subject)
       .flatMap(({ metadata }) => facts.policiesIn(metadata.namespace ?? ''))
@@ -75,6 +77,7 @@ export function allowsFlow({ client, target, protocol }: Flow, facts: FlowLookup
       }
     });
   };
+
   return allows('egress', client, target.ip) && allows('ingress', target.ip, client);
 }
 

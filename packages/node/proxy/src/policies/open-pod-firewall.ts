@@ -28,11 +28,13 @@ export async function openPodFirewall(
     changed: () => {},
     run: (signal) => warnOfPolicies(problem, deps, signal),
   });
+
   if (podRange === undefined && podRange6 === undefined) return warn('its proxy runs without --cluster-cidr');
   if (podRange !== undefined && isLoopback(firstAddress(podRange)))
     return warn('its pods have no network namespace of their own');
   const problem = await policiesProblem(deps.run);
   if (problem !== undefined) return warn(problem);
+
   const podRanges = { ...(podRange && { IPv4: podRange.text }), ...(podRange6 && { IPv6: podRange6 }) };
   const cause = await ttlProblem(deps.run);
   // If nftables cannot set TTL 255, which marks this node's own connections for other nodes, raise the

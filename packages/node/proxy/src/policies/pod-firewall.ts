@@ -153,6 +153,7 @@ export class PodFirewall {
       }
       return true;
     }
+
     const pods = this.#peers?.pods.take() ?? [];
     const inputs = { pods, policies: this.#policies.take(), namespaces: this.#peers?.namespaces.take() ?? [], nodeName };
     const ranges = podCidrs(nodes.get(nodeName));
@@ -164,6 +165,7 @@ export class PodFirewall {
     if (source === 'checkpoint' && this.#source === 'none')
       this.#deps.log.warn({}, 'new pods have no network until the API lists the current NetworkPolicies');
     this.#source = source;
+
     let warnings: readonly Warning[] = [];
     for (const [family, table] of this.#tables) {
       if (source === 'api') table.release();
@@ -175,6 +177,7 @@ export class PodFirewall {
       warnings = warnings.concat(own);
     }
     this.#reporter.report(warnings);
+
     if (!hasPolicies) {
       this.#warn(undefined);
       this.#mayHaveBridge = true;

@@ -36,6 +36,7 @@ type filter hook output priority -105;
 ${setsTtl ? safe`${ip} daddr ${podRange} tcp flags & (syn | ack) == syn ${ttl[family]} set 255` : ''}
 }
 `;
+
   return safe`table ${ip} ${podsTable} {
 comment "NetworkPolicies, and pods that leave the cluster, by flotilla proxy"
 ${canaryChain}

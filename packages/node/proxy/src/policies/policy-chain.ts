@@ -70,6 +70,7 @@ export function policyRules(
   const { family } = context;
   const { table: ip } = nftFamilyKeywords[family];
   const far = safe`${ip} ${direction === 'ingress' ? 'saddr' : 'daddr'}`;
+
   const sets: PeerSet[] = [];
   const reference = (set: PeerSet): SafeText => {
     sets.push(set);
@@ -82,6 +83,7 @@ export function policyRules(
     const keys = new Set([...context.subjects].flatMap((pod) => namedPorts(pod, names)).sort());
     return keys.size === 0 ? undefined : safe`{ ${joinSafe(keys, ', ')} }`;
   };
+
   const rules = direction === 'ingress' ? policy.spec.ingress : policy.spec.egress;
   let count = 0;
   const rendered = (rules ?? []).flatMap((rule) => {

@@ -29,6 +29,7 @@ export async function warnOfPolicies(problem: string, deps: PolicyWarningsDeps, 
   const policies = factory.informer(resourceTypes.networkPolicies);
   /** This node's pods, watched once the first policy exists. */
   let pods: Informer<Pod> | undefined;
+
   const warnPod = (pod: Persisted<Pod>, policy: Persisted<NetworkPolicy>) => {
     const isMeant = pod.metadata.namespace === policy.metadata.namespace && pod.spec?.hostNetwork !== true;
     if (isMeant && matchesLabelSelector(policy.spec.podSelector, pod.metadata.labels))
@@ -40,6 +41,7 @@ export async function warnOfPolicies(problem: string, deps: PolicyWarningsDeps, 
   };
   const warnPolicy = (policy: Persisted<NetworkPolicy>) =>
     recorder.warning(policy, 'NotEnforced', `${nodeName} does not enforce this policy: ${problem}`);
+
   const repeat = async () => {
     for (;;) {
       await sleepUnlessAborted(deps.clock, notEnforcedRepeatMs, signal);
@@ -47,6 +49,7 @@ export async function warnOfPolicies(problem: string, deps: PolicyWarningsDeps, 
       for (const policy of policies.list()) warnPolicy(policy);
     }
   };
+
   const use = (informer: Informer<Pod>) => {
     pods = informer;
     informer.addHandler({

@@ -31,11 +31,13 @@ export function portMatches(ports: readonly NetworkPolicyPort[]): PortMatches {
       },
     ];
   });
+
   for (const range of numbered.sort((a, b) => compareText(a.protocol, b.protocol) || a.first - b.first)) {
     const before = ranges.at(-1);
     if (before?.protocol === range.protocol && range.first <= before.last + 1) before.last = Math.max(before.last, range.last);
     else ranges.push(range);
   }
+
   return {
     numbers: [...new Set(ranges.map(({ protocol }) => protocol))].map((protocol) => {
       const own = ranges.filter((range) => range.protocol === protocol);

@@ -41,6 +41,7 @@ export async function openProbePod(addresses: readonly Ip[], mtu: number, run: R
     env: { PATH: process.env['PATH'] ?? '' },
     timeout: commandTimeoutMs,
   });
+
   let problem = '';
   child.stderr?.on('data', (text: Buffer) => {
     problem += text;
@@ -49,6 +50,7 @@ export async function openProbePod(addresses: readonly Ip[], mtu: number, run: R
     child.on('error', (error) => resolve(new CommandError(`unshare: ${error.message}`)));
     child.once('close', () => resolve(new CommandError(problem.trim().split('\n')[0] || 'unshare: timed out or was killed')));
   });
+
   const sockets: Socket[] = [];
   const close = () => {
     for (const socket of sockets.splice(0)) socket.close();
@@ -61,6 +63,7 @@ export async function openProbePod(addresses: readonly Ip[], mtu: number, run: R
     sockets.push(socket.on('error', () => {})); // A packet that cannot be sent counts as lost.
     return socket;
   };
+
   try {
     const families = new Map<IpFamily, { sender: Socket; receiver: Socket }>();
     for (const family of addresses.map(familyOf))
@@ -83,6 +86,7 @@ async function connect(pid: number, addresses: readonly Ip[], mtu: number, run: 
   const assign = (ip: Ip, device: SafeText) => safe`addr add ${hostCidr(ip)} dev ${device}${isIpv4(ip) ? '' : ' nodad'}`;
   const inside = (commands: readonly SafeText[]) =>
     run('nsenter', ['--target', safeInteger(pid), '--net', '--', 'ip', '-batch', '-'], script(commands));
+
   // The kernel removes an earlier link in the background, so there may or may not be one.
   await run('ip', ['link', 'del', probeLink]).catch(() => {});
   const size = safe`mtu ${safeInteger(mtu)}`;
@@ -93,6 +97,7 @@ async function connect(pid: number, addresses: readonly Ip[], mtu: number, run: 
     ...addresses.map((ip) => safe`route replace ${hostCidr(ip)} dev ${probeLink}`),
   ];
   await run('ip', ['-batch', '-'], script(onHost));
+
   await inside([
     safe`link set lo up`,
     safe`link set eth0 up`,
@@ -102,6 +107,7 @@ async function connect(pid: number, addresses: readonly Ip[], mtu: number, run: 
       safe`route add default via ${gatewayOf(ip)} dev eth0`,
     ]),
   ]);
+
   const hairpin = [
     safe`rule add priority 2 lookup local`,
     safe`rule add priority 1 iif lo lookup main`,

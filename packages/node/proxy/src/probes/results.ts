@@ -23,6 +23,7 @@ export function podNetworkResult(paths: readonly Path[], nodeName: string, mtu: 
     reason,
     message: `${what}. Likely causes: ${causes}.`,
   });
+
   if (silent.includes(nodeName))
     return problem(
       'ForwardingBlocked',
@@ -47,6 +48,7 @@ export function podNetworkResult(paths: readonly Path[], nodeName: string, mtu: 
       `${unreachedNodesText(silent6)} respond to pods on this node over IPv4, but not over IPv6`,
       'IPv6 or its forwarding is disabled on a node, or a firewall blocks it',
     );
+
   const reached = nodesOf(({ link }) => link.hasWorked);
   if (reached.length === 0) return { type, status: 'False', reason: 'ProbeStarted', message: 'No probe has finished yet.' };
   const message = `Packets of ${mtu} bytes get from a pod's address to those on ${reached.join(', ')}.`;

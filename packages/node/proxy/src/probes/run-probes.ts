@@ -47,6 +47,7 @@ export async function runProbes(directory: string, deps: ProbesDeps, signal: Abo
     if (!signal.aborted) file.publish(Object.values(results).flat());
   };
   deps.avoidance.reportTo(reporter('avoidance'));
+
   // A replacement runs in pods, whose NetworkPolicies may exclude the probe.
   const dnsServers = () =>
     Object.keys(services.get(dnsKey)?.spec.selector ?? {}).length > 0 ? [] : (slices.get(dnsKey)?.endpoints ?? []);
@@ -61,6 +62,7 @@ export async function runProbes(directory: string, deps: ProbesDeps, signal: Abo
       known = { key, mtu: await readPodMtu(path, hasIpv6), untilMs: clock.monotonicMs() + probeMtuAgeMsMax };
     return { addresses, mtu: known.mtu };
   };
+
   const pod = new PodProbes({
     nodeName,
     clock,
@@ -73,6 +75,7 @@ export async function runProbes(directory: string, deps: ProbesDeps, signal: Abo
   });
   deps.avoidance.useEcho(pod.echo);
   nodes.addHandler({ added: pod.nodesChanged, updated: pod.nodesChanged, deleted: pod.nodesChanged });
+
   const socket = createSocket('udp4').on('error', () => {}); // A query that cannot be sent counts as unanswered.
   const server = () => {
     const address = ipv4(dnsServers().find((endpoint) => endpoint.nodeName === nodeName)?.addresses[0]);
@@ -87,6 +90,7 @@ export async function runProbes(directory: string, deps: ProbesDeps, signal: Abo
       updated: (_before, slice) => keyOf(slice) === dnsKey && changed(),
     });
   const upstream = { clock, socket, server, onServerChange, report: reporter('upstream'), ...resolverHistory(directory, log) };
+
   const loops = [pod.run(signal), probeUpstreams(upstream, signal)];
   // Services must outlive a fault of the probes, whose results then become stale.
   await Promise.all(loops.map((loop) => loop.catch((err: unknown) => log.error({ err }, 'a probe failed; restart the proxy'))));

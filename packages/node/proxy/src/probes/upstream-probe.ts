@@ -31,6 +31,7 @@ export async function probeUpstreams(deps: UpstreamProbeDeps, signal: AbortSigna
   let failures = 0;
   let unanswered = 0;
   let isDue = false;
+
   deps.onServerChange(() => {
     isDue = true;
     unanswered = 0;
@@ -46,6 +47,7 @@ export async function probeUpstreams(deps: UpstreamProbeDeps, signal: AbortSigna
     report(hasFailed && packet.includes(forwardingLoopText) ? [loopResult] : resultOf(hasWorked, failures));
     if (hasFailed) idle.wake();
   });
+
   while (!signal.aborted) {
     const to = server();
     // A DNS server that does not respond is a problem of its own, and says nothing about its upstream resolvers.

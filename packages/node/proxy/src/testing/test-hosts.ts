@@ -68,6 +68,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
     await Promise.all(sockets.map((each) => each.close()));
     for (const namespace of namespaces) namespace.stdin?.end();
   });
+
   const [host = 0, podA = 0, podB = 0, neighbour = 0] = await Promise.all(
     Array.from({ length: 4 }, async () => {
       // `cat` keeps the network namespace alive until this process exits. The `echo` signals that the namespace is ready.
@@ -78,6 +79,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
       return holder.pid;
     }),
   );
+
   const runIn = (pid: number): RunUnchecked => {
     return (program, args, input) => runUnchecked('nsenter', [`--target=${pid}`, '--net', '--', program, ...args], input);
   };
@@ -85,6 +87,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
   await runIn(host)('sh', ['-c', 'echo 1 | tee /proc/sys/net/ipv4/ip_forward >/proc/sys/net/ipv6/conf/all/forwarding']);
   await ip(host, `link add eth0 type veth peer name eth0 netns ${neighbour}`, 'link set eth0 up');
   await ip(neighbour, 'link set eth0 up');
+
   const pods = [
     ['poda', podA, 'podA'],
     ['podb', podB, 'podB'],
@@ -93,6 +96,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
     await ip(host, `link add ${name} type veth peer name eth0 netns ${pid}`, `link set ${name} up`);
     await ip(pid, 'link set eth0 up');
   }
+
   for (const [at, single, network, option] of [
     [addresses, 32, 24, ''],
     [addresses6, 128, 64, 'nodad'],
@@ -120,6 +124,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
       );
     }
   }
+
   const open = (pid: number) => {
     const opened = remoteSockets(pid);
     sockets.push(opened);

@@ -58,6 +58,7 @@ export class Mesh {
     const { nodeName, clusterCidrs, directPorts } = this.#options;
     const plan = planMesh(nodes, nodeName, clusterCidrs, this.#holders);
     this.#holders = plan.nodeIps;
+
     // While a cluster adds IPv6, pods may get it before the proxy restarts. Their CIDR is guarded, but not routed.
     const unrouted = plan.ownCidrs.filter((own) => !clusterCidrs.some((cidr) => familyOf(cidr) === familyOf(own)));
     const scopes = [...clusterCidrs, ...unrouted].map((clusterCidr): TunnelScope => {
@@ -72,6 +73,7 @@ export class Mesh {
       };
     });
     for (const scope of scopes) await this.#guard(scope);
+
     const state = await this.#device.open();
     const mtu = await this.#bringUp(plan);
     let isSettled: boolean;
@@ -82,6 +84,7 @@ export class Mesh {
       // A deleted Node loses its key even if a route fails.
       isSettled = await this.#device.setPeers(plan.peers, state);
     }
+
     const links = [...plan.peers].flatMap(([key, { names }]) => (state.peers.get(key)?.isLinked ? names : [])).sort();
     return { plan, entry: { publicKey: state.publicKey, mtu, links }, isSettled };
   }

@@ -47,6 +47,7 @@ export class Avoidance {
     });
     this.#responder = new Responder(kernel);
     this.#flows = new LostFlows(kernel);
+
     const watchPeers = async () => {
       this.#watchPeers();
       return true;
@@ -56,6 +57,7 @@ export class Avoidance {
       responder: new SyncLoop("answering other nodes' checks", () => this.#respond(), context),
       flows: new SyncLoop('ending flows to lost pods', () => this.#flows.end().then(() => true), context),
     };
+
     const onNode = () => this.#loops.peers.changed();
     informers.nodes.addHandler({
       added: onNode,

@@ -58,6 +58,7 @@ export async function connectNode(options: Options, context: DaemonContext, disc
   const client = await connectWithCheckpoints('kube-proxy', options, context);
   const discovered = discoversServiceRange ? await discoverServiceRange(client, signal) : undefined;
   const config = readConfig({ ...options, serviceClusterIpRange: discovered ?? options.serviceClusterIpRange });
+
   const factory = new InformerFactory(client);
   const informers: Informers = {
     services: factory.informer(resourceTypes.services, { labelSelector: `!${otherProxyLabel}` }),
@@ -66,12 +67,14 @@ export async function connectNode(options: Options, context: DaemonContext, disc
   };
   const events = client.resource(resourceTypes.events);
   const recorder = new EventRecorder({ ...context, events, component: 'kube-proxy', host: config.nodeName });
+
   const requests = new EventEmitter<SyncRequests>();
   let flushes = 0;
   requests.on('flushed', () => {
     flushes++;
     requests.emit('all');
   });
+
   return {
     options,
     config,

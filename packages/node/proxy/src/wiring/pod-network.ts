@@ -43,11 +43,13 @@ export function openPodNetwork(node: ProxyNode, wireguard: WireguardConfig | und
         userAgent: 'kube-proxy',
       }),
   });
+
   const checkOverlaps = async () => !hasSynced() || services.overlaps.sync(node.own()).then(() => true);
   const applyHostRules = hostRules(config, services.dataPlane.name === 'userspace', kernel, services.gateway?.isServing);
   const overlapLoop = new SyncLoop('checking for overlapping networks', checkOverlaps, context);
   const routesLoop = new SyncLoop('applying routes', async () => !hasSynced() || network.sync(), context);
   const hostLoop = new SyncLoop('applying host rules', applyHostRules, context);
+
   return {
     loops: [overlapLoop, ...(config.podRoutes ? [routesLoop, hostLoop] : [])],
     hostLoop,

@@ -324,16 +324,19 @@ export class BuiltinRuntime extends LocalRuntime {
     for (const { image: source } of config.mounts)
       if (source !== undefined) volumeImages.set(source.reference, await this.#requireImage(source.reference));
     const volumeImageIds = [...volumeImages.values()].map((one) => one.id);
+
     return this.#withImages(identity, [image.id, ...volumeImageIds], async () => {
       if (engine === 'fallback') config.warn?.(fallbackWarning);
       const portProblem = this.#hostPorts.map((ports) => ports.problemOf(sandbox)).find(Boolean);
       if (portProblem !== undefined) config.warn?.(portProblem);
+
       const namespaces = [...podNamespaces(sandbox), ...pidNamespace(sandbox, targetId, this.containers.get(targetId ?? ''))];
       const mounts = withSandboxMounts(this.#sandboxDir(sandbox.id), sandbox, config);
       const spec = await createBundle(
         { ...identity, ...this.#sources(), config: { ...config, mounts }, image, volumeImages, namespaces },
         this.#node,
       );
+
       const groups = this.#cgroupsOf(identity);
       const { uid, gid, additionalGids } = spec.process.user;
       return {

@@ -97,6 +97,7 @@ export class ContainerPipes {
     for (const spare of openAll(Array(freeDescriptorsMin).fill('/dev/null'))) closeSync(spare);
     const pipes = openAll([join(this.#dir, 'out'), join(this.#dir, 'err')]);
     this.#open = true;
+
     const log = new LogWriter(logPath, { bytesMax: logBytesMax, filesMax: logFilesMax });
     const attached = new AttachServer(this.#dir, { stdinOnce });
     this.#log = log;
@@ -106,6 +107,7 @@ export class ContainerPipes {
       endInput: () => this.#endInput(),
       resize: () => {},
     };
+
     const pacer = new LogPacer(systemClock);
     const outputs = pipes.map((fd, index) => {
       const name = index === 0 ? 'stdout' : 'stderr';

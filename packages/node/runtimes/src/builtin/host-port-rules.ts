@@ -99,6 +99,7 @@ export function renderHostPorts(
   const { word, loopback } = families[family];
   const deletion = safe`add table ${word} ${table}\ndelete table ${word} ${table}\n`;
   if (pods.length === 0) return deletion;
+
   const translations = pods.flatMap(({ ip, mappings }) =>
     mappings.map(({ protocol, hostIp, hostPort, containerPort }) => {
       const address = hostIp === undefined ? '' : safe`${word} daddr ${hostIp} `;
@@ -111,6 +112,7 @@ export function renderHostPorts(
       ? safe`fib daddr type local`
       : safe`${word} daddr { ${joinSafe([safe`${loopback}`, ...ownAddresses], ', ')} }`;
   const fromOutside = safe`${word} daddr != ${loopback} ${toHost}`;
+
   // A pod's packet to a loopback address is dropped only after DNAT, because it may be for a local cluster's load balancer.
   // A connection to ::1 would hang if it were translated; once it is refused, a client of `localhost` tries IPv4.
   return safe`${deletion}table ${word} ${table} {

@@ -29,11 +29,13 @@ export async function setUpNode(dir: string, search: OciSearch, log: Logger): Pr
   const { found, failures } = await findOciRuntime({ ...search, cgroupName });
   const host = found?.host ?? readHost(openKubepodsCgroup(cgroupName), false);
   const runtime = found?.runtime;
+
   if (runtime === undefined) {
     log.warn({ failures }, fallbackWarning);
     await copyTools(dir);
   } else log.info({ path: runtime.path, version: runtime.version, failures }, `containers run with ${runtime.name}`);
   if (host.cgroups === undefined) log.info({}, 'cgroups are unavailable: containers have no resource limits');
+
   const tryAppArmor = () =>
     enableAppArmor().catch((error: unknown) => {
       log.warn(
@@ -42,6 +44,7 @@ export async function setUpNode(dir: string, search: OciSearch, log: Logger): Pr
       );
       return false;
     });
+
   // Recursive read-only mounts and user namespaces need runc 1.1 or crun 1.9. Older versions lack the "rro"
   // mount option, and older crun silently omits a volume's submounts in a user namespace.
   const isRecent = runtime !== undefined && versionAtLeast(runtime.version, runtime.name === 'runc' ? '1.1' : '1.9');

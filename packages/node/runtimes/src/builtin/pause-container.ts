@@ -27,6 +27,7 @@ export async function startPauseContainer(
     { ...request, config: { ...plain, mounts: [], security: { ...plain.security, readOnlyRootFilesystem: true } } },
     node,
   );
+
   try {
     // Redirect output to /dev/null, because the detached container would inherit this process's pipes and keep them open.
     await runProgram([
@@ -41,6 +42,7 @@ export async function startPauseContainer(
       cause: error,
     });
   }
+
   const identity = identify(Number(readText(join(dir, pidFile))));
   if (identity === undefined) throw new RuntimeError("the pod's pause container exited immediately");
   return identity;

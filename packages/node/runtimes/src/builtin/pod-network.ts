@@ -49,6 +49,7 @@ export async function connectPod(
     safe`link add ${link} address ${podLinkMac} mtu ${mtu} type veth peer name eth0 mtu ${mtu} netns ${safeInteger(holder)}`,
     ...hostEndCommands(sandboxId, addresses, podCidr),
   ]);
+
   const commands = [
     safe`link set lo up`,
     safe`link set eth0 up`,

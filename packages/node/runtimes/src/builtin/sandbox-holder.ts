@@ -36,6 +36,7 @@ export async function startNamespaceHolder(
   const script = ['/bin/sh', '-s', '--', hostname, holdsPids ? 'shared' : 'own'];
   const unshare = ['unshare', ...flags, ...script, ...sysctlFiles(config, userNamespace?.length ?? idCount)];
   const scriptText = readFileSync(launchFile('sandbox.sh'));
+
   // Create the pod's user namespace first, because it must own the pod's other Linux namespaces.
   const user = userNamespace && (await openUserNamespace(userNamespace));
   const [file = '', ...args] =

@@ -40,6 +40,7 @@ export function criContainerConfig(
   const joins = config.targetId !== undefined && namespaces?.pid === 'CONTAINER';
   const { uids, gids } = namespaces?.userNamespace ?? {};
   const idMappings = uids && gids && { uidMappings: [uids], gidMappings: [gids] };
+
   return {
     metadata: { name, attempt },
     image: { image: image.image, userSpecifiedImage: image.image },

@@ -96,6 +96,7 @@ export class CriRuntime implements ContainerRuntime {
     this.version = version.runtimeVersion;
     this.#options = options;
     this.#client = client;
+
     this.#sandboxes = new Sandboxes({
       client,
       clock,
@@ -108,6 +109,7 @@ export class CriRuntime implements ContainerRuntime {
     this.#images = new Images(client, clock);
     const seccompDir = join(rootDir, 'seccomp');
     this.#containers = new Containers({ client, nodeName, seccompDir, clock, sandboxes: this.#sandboxes, images: this.#images });
+
     const onInterrupted = () => {
       this.#mayHaveRestarted = true;
     };

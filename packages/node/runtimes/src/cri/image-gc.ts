@@ -49,6 +49,7 @@ export class ImageCollector {
       client.call(runtimeService.listContainers, {}), // includes the containers of the runtime's other clients
       client.call(imageService.imageFsInfo, {}),
     ]);
+
     const nowMs = clock.monotonicMs();
     const used = new Set(
       containers.flatMap((container) => [
@@ -71,10 +72,12 @@ export class ImageCollector {
     });
     this.#seen.clear();
     for (const image of seen) this.#seen.set(image.id, image);
+
     const path = imageFilesystems[0]?.fsId?.mountpoint;
     if (path === undefined) return [];
     const unused = seen.filter(({ stays }) => !stays);
     const plan = planCollection(unused, await diskOf(path), policy, nowMs);
+
     const deleted: string[] = [];
     for (const id of plan.remove) {
       try {
@@ -89,6 +92,7 @@ export class ImageCollector {
       const isLoaded = repoDigests.every((digest) => /\bimport-[\d-]+@/.test(digest));
       if (isLoaded && name !== undefined && !name.startsWith('docker.io/flotilla/')) this.warnings.loadedImageDeleted(name);
     }
+
     if (deleted.length > 0) log.info({ images: deleted.length, freedBytes: plan.freedBytes }, 'deleted unused images');
     if (policy === this.#options.policy) this.warnings.checkShortfall(plan);
     return deleted;

@@ -48,6 +48,7 @@ export async function readRuntimeInfo(client: CriClient): Promise<CriRuntimeInfo
   } = parse<ContainerdConfig>(info['config']);
   const { PluginDirs, PluginConfDir } = parse<CniConfig>(info['cniconfig']);
   const options = containerd?.runtimes?.[containerd.defaultRuntimeName ?? '']?.options;
+
   return {
     cgroupDriver: (await queryCgroupDriver(client)) ?? (options?.SystemdCgroup === true ? 'SYSTEMD' : 'CGROUPFS'),
     sandboxImage,

@@ -34,6 +34,7 @@ export function criSandboxConfig(config: PodSandboxConfig, attempt: number, cgro
       },
     },
   };
+
   return {
     ...plain,
     labels: {

@@ -48,9 +48,11 @@ export class Sandboxes {
     const attempts = before.map(({ metadata }) => (metadata?.attempt ?? 0) + 1);
     // Stop the pod's dead sandboxes, because each holds its IP address until it is stopped.
     for (const { id, state } of before) if (state === 'SANDBOX_NOTREADY') await this.stop(id);
+
     const parent = cgroupParent((await prepare()).cgroupDriver, cgroupRoot, config);
     const { resources } = config;
     if (resources !== undefined) await this.#options.timings.measure('create', () => configureCgroup(parent, resources));
+
     await mkdir(config.logDirectory, { recursive: true, mode: 0o755 });
     const { podSandboxId } = await client
       .call(
@@ -67,6 +69,7 @@ export class Sandboxes {
         });
         throw error;
       });
+
     const sandbox = (await this.list(config.podUid)).find(({ id }) => id === podSandboxId);
     if (sandbox === undefined) throw new RuntimeError(`sandbox ${podSandboxId} disappeared after it was created`);
     return sandbox;

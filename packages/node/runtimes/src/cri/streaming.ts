@@ -46,6 +46,7 @@ export async function connectPort(url: string, port: number): Promise<Duplex> {
   errors.end();
   const failure = readText(errors);
   const data = open('data');
+
   const answer = async function* () {
     try {
       yield* data.iterator({ destroyOnReturn: false });
@@ -56,11 +57,13 @@ export async function connectPort(url: string, port: number): Promise<Duplex> {
     // Strip the runtime's "error forwarding port" prefix, because callers add the same one.
     if (text !== '') throw new RuntimeError(text.replace(/^error forwarding port \d+ to pod [^ ]*, uid [^ ]*: /, ''));
   };
+
   // Write errors are ignored: the read side reports the cause.
   const question = new Writable({
     write: (chunk: Buffer, _encoding, done) => void data.write(chunk, () => done()),
     final: (done) => void data.end(() => done()),
   });
+
   const both = Duplex.from({ readable: Readable.from(answer()), writable: question });
   both.once('close', () => {
     data.destroy();

@@ -24,6 +24,7 @@ export async function attachToContainer(
   const { record } = container;
   const socket = await connectWhileRunning(container);
   socket.on('error', () => socket.destroy());
+
   const send = (kind: number, data: Buffer, sent?: () => void) => void socket.write(encodeAttachFrame(kind, data), sent);
   const open = { stdin: wanted.stdin && record.stdin, stdout: wanted.stdout, stderr: wanted.stderr && !record.tty };
   send(attachKinds.open, Buffer.from(JSON.stringify(open)));
@@ -31,6 +32,7 @@ export async function attachToContainer(
     write: (data: Buffer, _encoding, done) => send(attachKinds.stdin, data, done),
     final: (done) => send(attachKinds.stdinEnd, Buffer.alloc(0), done),
   });
+
   let isDetached = false;
   const outputs = { stdout: new PassThrough(), stderr: new PassThrough() };
   const receive = async () => {
@@ -55,6 +57,7 @@ export async function attachToContainer(
     if (!isHeard && !isDetached) throw new RuntimeError(`container ${record.id} is not running`);
     return { exitCode: 0 };
   };
+
   return {
     stdin: open.stdin ? stdin : undefined,
     stdout: open.stdout ? outputs.stdout : undefined,

@@ -39,6 +39,7 @@ export function runCommand({ argv, cwd, env, kill, finish }: Command, timeoutMs:
     );
     const stdout = collect(child.stdout);
     const stderr = collect(child.stderr);
+
     let timedOut = false;
     const timer = setTimeout(() => {
       timedOut = true;
@@ -49,6 +50,7 @@ export function runCommand({ argv, cwd, env, kill, finish }: Command, timeoutMs:
       }
       if (child.pid !== undefined) signalQuietly(-child.pid, 'SIGKILL');
     }, timeoutMs);
+
     child.on('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer);
       finish?.();

@@ -32,28 +32,34 @@ async function run(dir: string, record: ContainerRecord): Promise<void> {
   const { stdinOnce, logPath, logBytesMax, logFilesMax } = record;
   if (!isDirectory(record.cwd))
     return finish(dir, startError(`chdir to cwd ("${record.cwd}") failed: no such file or directory`));
+
   const log = new LogWriter(logPath, { bytesMax: logBytesMax, filesMax: logFilesMax });
   const attached = new AttachServer(dir, { stdinOnce });
   await attached.ready();
+
   let main: MainProcess;
   try {
     main = await startMainProcess(record);
   } catch (error) {
     return finish(dir, startError(errorMessage(error)));
   }
+
   attached.target = main;
   const startedAtMs = Date.now();
   const outputs = (['stdout', 'stderr'] as const).map((name) => copyOutput(name, main[name], log, attached));
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => signalQuietly(main.pid, signal));
   report(dir, main.pid, startedAtMs);
+
   const { exitCode, signal } = await main.exited;
   const finishedAtMs = Date.now();
   killRest(record, main.pid);
   attached.exited();
+
   await Promise.race([Promise.all(outputs), new Promise((resolve) => setTimeout(resolve, drainMsMax))]);
   for (const stream of [main.stdout, main.stderr]) stream?.destroy();
   await Promise.all(outputs);
   log.close();
+
   const reason = exitCode === 0 ? 'Completed' : 'Error';
   await writeExit(dir, { exitCode, signal, reason, message: undefined, startedAtMs, finishedAtMs });
   // Wait for slow attach clients before exiting, because their unread output is buffered in this process.

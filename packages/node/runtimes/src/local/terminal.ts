@@ -36,16 +36,19 @@ export async function spawnTerminal({ argv, env, cwd, rawTerminal }: TerminalCom
   const [file = '', ...args] = argv;
   const problem = findSpawnError(file, cwd, env['PATH'] ?? '');
   if (problem !== undefined) throw new RuntimeError(problem);
+
   // setsid(1) makes the terminal the controlling one, which Node.js cannot. It then executes the program under its own PID.
   const setsid = `${process.env['PATH']}:/usr/bin:/bin`
     .split(':')
     .map((folder) => join(folder, 'setsid'))
     .find(existsSync);
   if (setsid === undefined) throw new RuntimeError('a terminal requires the program "setsid"; install util-linux on the node');
+
   const master = new PtyMaster(await loadKoffi());
   const stdio = [master.slave, master.slave, master.slave];
   master.resize({ width: 80, height: 24 });
   if (rawTerminal) spawnSync('stty', ['raw', '-echo', '-iexten'], { stdio, env });
+
   let child: ChildProcess;
   try {
     child = spawn(setsid, ['-c', '--', file, ...args], { cwd, env: { TERM: 'xterm', ...env }, stdio });
@@ -54,6 +57,7 @@ export async function spawnTerminal({ argv, env, cwd, rawTerminal }: TerminalCom
     master.close();
     throw new RuntimeError(describeSpawnError(file, error as NodeJS.ErrnoException));
   }
+
   return {
     pid: defined(child.pid, 'a spawned process has an ID'),
     output: master.output,

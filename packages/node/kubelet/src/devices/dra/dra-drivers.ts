@@ -125,6 +125,7 @@ export class DraDrivers {
       instance.isReachable = isReachable;
       this.#review(driver);
     };
+
     while (!stop.signal.aborted) {
       // A driver may accept the call and have nothing to report.
       const cancelTimer = client.clock.after(draProbeMs, () => setReachable(true));
@@ -145,6 +146,7 @@ export class DraDrivers {
       } catch (error) {
         setReachable(!(error instanceof GrpcError && error.code === 'Unavailable'));
       }
+
       cancelTimer();
       const hadReports = reports.size > 0;
       reports.clear();

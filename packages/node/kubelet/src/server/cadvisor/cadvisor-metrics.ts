@@ -56,6 +56,7 @@ export async function cadvisorMetrics(deps: StatsDeps): Promise<string> {
     const pod = pods.get(status.podUid);
     return used === undefined || pod === undefined ? [] : [rowOf(pod, status, used)];
   });
+
   const root = { container: '', id: '/', image: '', name: '', namespace: '', pod: '' };
   const ofNode: Readonly<Record<string, number>> = {
     container_cpu_usage_seconds_total: node.cpuMs / 1_000,
@@ -70,6 +71,7 @@ export async function cadvisorMetrics(deps: StatsDeps): Promise<string> {
     const whole = ofNode[name] === undefined ? [] : [{ labels: { ...root, ...more }, value: ofNode[name] }];
     return metricText(name, type, [...whole, ...samples], atMs);
   });
+
   const { machineID, bootID, systemUUID } = readMachineInfo();
   const labels = { boot_id: bootID, machine_id: machineID, system_uuid: systemUUID };
   return [

@@ -82,6 +82,7 @@ function webSocketStreams(socket: ChannelSocket, protocol: string, wanted: Reque
 async function spdyStreams(socket: Duplex, protocol: string, wanted: RequestedStreams): Promise<RemoteStreams | undefined> {
   const expected = (['stdin', 'stdout', 'stderr'] as const).filter((name) => wanted[name]);
   const all = ['error', ...expected, ...(wanted.tty && resizable.has(protocol) ? ['resize'] : [])];
+
   const streams = new Map<string, SpdyStream>();
   let complete = () => {};
   const opened = new Promise<void>((resolve) => {
@@ -95,11 +96,13 @@ async function spdyStreams(socket: Duplex, protocol: string, wanted: RequestedSt
       if (all.every((name) => streams.has(name))) complete();
     },
   });
+
   const timer = setTimeout(() => connection.destroy(), streamCreationTimeoutMs);
   await Promise.race([opened, connection.closed]);
   clearTimeout(timer);
   const error = streams.get('error');
   if (error === undefined || !all.every((name) => streams.has(name))) return undefined;
+
   // Drain the read side of the output streams, on which the client sends only EOF.
   for (const stream of [error, streams.get('stdout'), streams.get('stderr')]) stream?.resume();
   const found = (name: 'stdin' | 'stdout' | 'stderr') => (wanted[name] ? streams.get(name) : undefined);

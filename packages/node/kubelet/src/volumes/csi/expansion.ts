@@ -60,11 +60,13 @@ export class Expansion {
       const read = volumes.get(facts.claim.name);
       const volume = await (isInUse ? apiWait.orElse<PersistentVolume | undefined>(read, () => undefined) : read);
       if (volume === undefined) return;
+
       const claim = await claims.get(facts.claim.claimName, { namespace: facts.claim.namespace });
       const pending = pendingSize(volume, claim);
       const onOtherNodes = this.#sizeOnOtherNodes(facts, claim);
       const size = pending ?? onOtherNodes;
       if (size === undefined) return;
+
       const request = {
         volumeId: facts.handle,
         volumePath: driver.seen(paths.target),
@@ -80,6 +82,7 @@ export class Expansion {
           recorder.warning(pod, 'VolumeResizeFailed', `${outcome('failed')} : ${errorMessage(error)}`);
           throw error;
         });
+
       await (pending === undefined ? expand() : this.#reportProgress(claim, size, expand));
       this.#sizes.set(facts, size);
       for (const object of [pod, claim]) recorder.normal(object, 'FileSystemResizeSuccessful', outcome('succeeded'));

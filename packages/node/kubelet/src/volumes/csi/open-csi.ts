@@ -47,6 +47,7 @@ export function openCsi(options: CsiOptions): Csi {
   const csiDrivers = client.resource(resourceTypes.csiDrivers);
   const updater = new AllocatableUpdater({ drivers, nodeDrivers, csiDrivers, clock, log });
   const registrar = new Registrar({ rootDir, drivers, nodeDrivers, updater, devicePlugins, clock, log });
+
   const attachments = new Attachments({
     nodeName,
     nodes,
@@ -62,6 +63,7 @@ export function openCsi(options: CsiOptions): Csi {
     clock,
     log,
   });
+
   const volumes = new CsiVolumes({
     nodeName,
     podsDir: join(rootDir, 'pods'),
@@ -82,6 +84,7 @@ export function openCsi(options: CsiOptions): Csi {
       rejectPod(pod);
     },
   });
+
   return {
     volumes,
     volumesInUse: () => attachments.inUse,

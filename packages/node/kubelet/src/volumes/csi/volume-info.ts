@@ -34,6 +34,7 @@ export function csiVolumeInfoOf(
 ): CsiVolumeInfo | undefined {
   const secret = (ref: { readonly name?: string; readonly namespace?: string } | undefined): SecretRef | undefined =>
     ref?.name === undefined ? undefined : { namespace: ref.namespace ?? pod.metadata.namespace ?? '', name: ref.name };
+
   const source = persistent?.spec.csi;
   if (persistent !== undefined && source !== undefined) {
     const { accessModes = [], mountOptions = [] } = persistent.spec;
@@ -54,6 +55,7 @@ export function csiVolumeInfoOf(
       claim: persistent,
     };
   }
+
   if (csi === undefined) return undefined;
   return {
     specName: name,

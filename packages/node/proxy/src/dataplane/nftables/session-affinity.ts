@@ -26,6 +26,7 @@ export function stickyContents(rule: Rule, key: SafeText, inside: readonly Targe
   const chainOf = (target: Target) => safe`${name}/${safeName(target.ip)}/${target.port}`;
   const elements: Element[] = [];
   const chains: Chain[] = [];
+
   for (const [map, chain, list] of [
     [safe`services`, name, rule.targets],
     [safe`services-inside`, safe`${name}/inside`, inside],
@@ -41,6 +42,7 @@ export function stickyContents(rule: Rule, key: SafeText, inside: readonly Targe
       ],
     });
   }
+
   for (const target of allTargets(rule)) {
     const to = ip === 'ip6' ? safe`[${target.ip}]:${target.port}` : safe`${target.ip}:${target.port}`;
     chains.push({

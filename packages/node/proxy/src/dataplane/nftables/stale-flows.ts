@@ -44,6 +44,7 @@ export class StaleFlows {
     this.#before = udp;
     this.#flushes = flushes;
     if (unchanged || udp.length === 0 || !this.#available) return;
+
     const errors: unknown[] = [];
     for (const family of new Set(udp.map(({ address }) => (familyOf(address) === 'IPv4' ? 'ipv4' : 'ipv6')))) {
       try {
@@ -59,6 +60,7 @@ export class StaleFlows {
         errors.push(error);
       }
     }
+
     if (errors.length === 0) return;
     this.#available = !errors.some((error) => error instanceof CommandError && error.missing);
     this.#before = []; // Forget the previous rules, so that the next sync retries the conntrack cleanup.

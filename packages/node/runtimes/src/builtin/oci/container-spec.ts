@@ -61,6 +61,7 @@ export function containerSpec(input: SpecInput, host: Host): { readonly spec: Sp
   const mounts = specMounts(input.mounts, privileged, host);
   const isMasked = !privileged && !unmaskedProc;
   const cgroupNamespace: readonly Namespace[] = host.cgroups?.version !== 1 && !privileged ? [{ type: 'cgroup' }] : [];
+
   const spec: Spec = {
     ociVersion: '1.0.2',
     process: {

@@ -53,6 +53,7 @@ export class OciEngine implements Engine {
   exec({ dir, record }: ContainerProcess, args: readonly string[], terminal: boolean): Command {
     const main = readJson<Spec>(dir, configFile)?.process;
     if (main === undefined) throw new RuntimeError(`container ${record.id} has been removed`);
+
     const name = `exec-${randomUUID()}`;
     const processFile = `${name}.json`;
     const log = `${name}.log`;
@@ -60,11 +61,13 @@ export class OciEngine implements Engine {
     const env = terminal && !main.env.some((entry) => entry.startsWith('TERM=')) ? [...main.env, 'TERM=xterm'] : main.env;
     // The process spec is passed in a file, because the environment may hold secrets and every user can read a command line.
     writeJson(dir, processFile, { ...main, args, env, terminal });
+
     const flags = ['--process', join(dir, processFile), '--pid-file', join(dir, pid), ...(terminal ? ['--tty'] : [])];
     // Set the OOM score with `choom`, because older versions of crun do not apply it to an exec process.
     const oomScore = this.#runtime.name === 'crun' ? ['choom', '-n', String(main.oomScoreAdj), '--'] : [];
     const argv = (more: readonly string[]) => [...oomScore, ...this.#program(dir, log), 'exec', ...flags, ...more, record.id];
     const readPid = () => Number(readText(join(dir, pid)));
+
     return {
       argv: terminal ? onTerminal(dir, pid, argv) : this.#withPipes(argv([])),
       rawTerminal: true,

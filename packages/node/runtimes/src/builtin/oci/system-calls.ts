@@ -41,6 +41,7 @@ export function systemCalls(koffi: Koffi): SystemCalls {
     if (result < 0) throw new Error(`${prototype} failed: ${getSystemErrorName(-koffi.errno())}`);
     return result;
   };
+
   const address = koffi.struct('sockaddr_un', { family: 'ushort', path: koffi.array('char', 108) });
   const rights = koffi.struct({ length: 'size_t', level: 'int', type: 'int', descriptor: 'int' });
   koffi.struct('pollfd', { fd: 'int', events: 'short', revents: 'short' });
@@ -54,6 +55,7 @@ export function systemCalls(koffi: Koffi): SystemCalls {
     controlLength: 'size_t',
     flags: 'int',
   });
+
   const poll = libc.func('int poll(_Inout_ pollfd *, ulong, int)');
   const ioctl = libc.func('int ioctl(int, ulong, void *)');
   return {

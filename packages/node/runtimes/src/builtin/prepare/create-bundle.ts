@@ -39,16 +39,19 @@ export async function createBundle(request: BundleRequest, node: NodeSetup): Pro
   const { id, dir, sandbox, config, image, namespaces } = request;
   const { security, warn = () => {} } = config;
   const seLinux = features.seLinux ? seLinuxLabels(security, sandbox.podUid) : undefined;
+
   const idRange = sandbox.userNamespace;
   const userNamespace = namespaces.find(({ type }) => type === 'user')?.path;
   const stage = userNamespace === undefined ? undefined : await MountStage.create(dir, userNamespace);
   const layersDir = (await stage?.add('layers', request.layersDir, true)) ?? request.layersDir;
   const rootfs = await mountRootfs(dir, { dir: layersDir, names: image.layers, rootId: idRange?.hostId }, host, seLinux?.mount);
   await stage?.add(rootfsName, rootfs, false);
+
   const imageUser = image.config.User ?? '';
   const accounts = { passwd: readAccountFile(rootfs, '/etc/passwd'), group: readAccountFile(rootfs, '/etc/group') };
   const user = findUser({ ...security, ...accounts, imageUser });
   checkNonRoot(config, imageUser, user.uid);
+
   const images = request.volumeImages ?? new Map();
   const fromImages = [
     ...(await copyDeclaredVolumes(dir, image.config, config.mounts)),
@@ -58,6 +61,7 @@ export async function createBundle(request: BundleRequest, node: NodeSetup): Pro
   const resolved = await resolveMounts([...fromImages, ...fromNode], host, warn, stage !== undefined);
   if (seLinux !== undefined) await relabel(resolved, seLinux.mount);
   const mounts = stage === undefined ? resolved : await stageMounts(stage, resolved, fromImages.length);
+
   const localSeccomp =
     security.seccomp.type === 'Localhost' && !security.privileged
       ? readSeccompProfile(
@@ -85,6 +89,7 @@ export async function createBundle(request: BundleRequest, node: NodeSetup): Pro
     host,
   );
   for (const warning of warnings) warn(warning);
+
   const spec = config.devices === undefined ? plain : await withPluginDevices(plain, config.devices, node);
   writeJson(dir, configFile, spec);
   return spec;

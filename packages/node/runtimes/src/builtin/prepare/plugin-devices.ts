@@ -17,6 +17,7 @@ export async function withPluginDevices(spec: Spec, devices: ContainerDevices, {
   const inUserNamespace = host.rootless || linux.uidMappings !== undefined;
   const canCreateNodes = engine !== 'fallback' && !inUserNamespace;
   const mounts = [...spec.mounts, ...(await cdiMounts(edits, inUserNamespace)), ...(canCreateNodes ? [] : nodes.map(bindNode))];
+
   const hooks: Record<string, OciHook[]> = {};
   for (const { hookName, ...hook } of edits.flatMap((edit) => edit.hooks ?? [])) {
     if (engine === 'fallback') throw new RuntimeError(`cannot run the CDI hook ${hook.path}; install runc and restart the node`);
@@ -27,6 +28,7 @@ export async function withPluginDevices(spec: Spec, devices: ContainerDevices, {
     access === 'none' ? [] : { allow: true, type, major, minor, access },
   );
   const depth = ({ destination }: SpecMount) => destination.split('/').length;
+
   return {
     ...spec,
     hooks,

@@ -70,6 +70,7 @@ export async function openSubject(t: TestContext, engine: string, original?: str
   const dir = await mkdtemp(specialCharsPrefix());
   if (tmpfsOptions !== undefined) await mountTmpfs(dir, tmpfsOptions);
   if (original !== undefined) execFileSync('cp', ['-aT', original, dir]);
+
   let current: BuiltinRuntime | undefined;
   const reopen = async () => {
     await current?.close();
@@ -89,6 +90,7 @@ export async function openSubject(t: TestContext, engine: string, original?: str
     return current;
   };
   const runtime = await reopen();
+
   t.after(async () => {
     const last = current ?? runtime;
     for (const { id } of await last.listPodSandboxes()) await last.removePodSandbox(id);
@@ -99,6 +101,7 @@ export async function openSubject(t: TestContext, engine: string, original?: str
     if (tmpfsOptions !== undefined) execFileSync('umount', ['--lazy', dir]);
     await rm(dir, { recursive: true });
   });
+
   return {
     dir,
     engine,
