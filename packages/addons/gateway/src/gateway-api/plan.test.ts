@@ -62,28 +62,29 @@ function serviceFor({ rules }: Pick<Plan, 'rules'>, request: string, headers: Re
 }
 
 const path = (type: string, value: string) => ({ path: { type, value } });
-const precedence = plan(web(http()), [
-  route(
-    ['foo.test'],
-    [
-      to('all'),
-      to('prefix', path('PathPrefix', '/a/b/')),
-      to('exact', path('Exact', '/a')),
-      to('pattern', path('RegularExpression', '/a/b/[0-9]+')),
-      to('method', { method: 'POST' }),
-      to('header', { headers: [{ name: 'X-One', value: '1' }] }),
-      to('headers', {
-        headers: [
-          { name: 'x-one', value: '1' },
-          { name: 'x-two', type: 'RegularExpression', value: '[2-9]' },
-        ],
-      }),
-      to('query', { queryParams: [{ name: 'q', value: 'a b' }] }),
-    ],
-  ),
-  route(['foo.test'], [to('younger')]),
-  route(['*.test'], [to('wild', path('Exact', '/a')), to('wild-rest')]),
-]);
+const precedence = () =>
+  plan(web(http()), [
+    route(
+      ['foo.test'],
+      [
+        to('all'),
+        to('prefix', path('PathPrefix', '/a/b/')),
+        to('exact', path('Exact', '/a')),
+        to('pattern', path('RegularExpression', '/a/b/[0-9]+')),
+        to('method', { method: 'POST' }),
+        to('header', { headers: [{ name: 'X-One', value: '1' }] }),
+        to('headers', {
+          headers: [
+            { name: 'x-one', value: '1' },
+            { name: 'x-two', type: 'RegularExpression', value: '[2-9]' },
+          ],
+        }),
+        to('query', { queryParams: [{ name: 'q', value: 'a b' }] }),
+      ],
+    ),
+    route(['foo.test'], [to('younger')]),
+    route(['*.test'], [to('wild', path('Exact', '/a')), to('wild-rest')]),
+  ]);
 const requests: readonly (readonly [string, Record<string, string>, string | undefined])[] = [
   ['GET foo.test/a', {}, 'exact'],
   ['GET foo.test/a/', {}, 'all'],
@@ -104,7 +105,7 @@ const requests: readonly (readonly [string, Record<string, string>, string | und
 ];
 for (const [request, headers, service] of requests)
   test(`routes ${request} ${JSON.stringify(headers)} to ${service}`, () =>
-    assert.equal(serviceFor(precedence, request, headers), service));
+    assert.equal(serviceFor(precedence(), request, headers), service));
 
 test('a request matches only routes of the most specific listener', () => {
   const gateway = web(http(), http({ name: 'wild', hostname: '*.foo.test' }), http({ name: 'one', hostname: 'a.foo.test' }));
