@@ -76,12 +76,21 @@ export class Attempts<Connection extends Lease> {
     }
   }
 
+  /**
+   * Waits for `first`, and opens another connection after each `raceDelayMs` or failure. The first that is established wins.
+   *
+   * The order that would go wrong: one connection wins, and then a loser reports that it is established too, or fails because it
+   * was discarded. The failure would be blamed on its pod, and would open a connection that nothing ever closes. So an outcome
+   * counts only if its attempt is still in `pending`, and `finish` empties that set and cancels the timer in one synchronous step.
+   */
   #race(first: Attempt<Connection>): Promise<Attempt<Connection> | undefined> {
     const { clock, reachability } = this.#deps;
     const { pinned, isCancelled, onConnectError } = this.#options;
     const pending = new Set<Attempt<Connection>>();
     let cancelTimer: Cancel | undefined;
+
     return new Promise((resolve) => {
+      // A loser was only slow and has not seen the request, so a retry may use its endpoint.
       const finish = (winner?: Attempt<Connection>): void => {
         cancelTimer?.();
         for (const { endpoint, connection } of pending) {
@@ -91,6 +100,7 @@ export class Attempts<Connection extends Lease> {
         pending.clear();
         resolve(winner);
       };
+
       const add = (attempt: Attempt<Connection>): void => {
         pending.add(attempt);
         Promise.resolve(attempt.connection.connected).then(
@@ -105,6 +115,8 @@ export class Attempts<Connection extends Lease> {
           },
         );
       };
+
+      // A failure calls this early. Cancelling the timer keeps a second one from running, which `finish` would not know of.
       const advance = (): void => {
         cancelTimer?.();
         const waitsForPinned = first.endpoint === pinned && pending.has(first) && !reachability.isUnreachable(pinned);
@@ -114,9 +126,11 @@ export class Attempts<Connection extends Lease> {
         if (pending.size === 0) finish();
         else schedule();
       };
+
       const schedule = (): void => {
         if (this.#untried.length > 0) cancelTimer = clock.after(raceDelayMs, advance);
       };
+
       add(first);
       schedule();
     });
