@@ -14,6 +14,7 @@ import { ManualClock, silentLogger } from '@flotilla/base';
 import { privileged, program, requires, rootUser, until } from '@flotilla/testing';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
 import { transferStallMs } from './limits.js';
+import { encodeLinks } from './link-list.js';
 import { NoRoomError } from './room.js';
 import { packVolume } from './tar.js';
 import { VolumeRestores } from './volume-restores.js';
@@ -23,7 +24,7 @@ const sha256Of = (archive: Buffer) => createHash('sha256').update(archive).diges
 function setUp(t: TestContext, thresholds: readonly Threshold[] = []) {
   const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-restore-'));
   const clock = new ManualClock();
-  const inUse: string[] = [];
+  const inUse = [join(rootDir, 'volumes/other')];
   const claims = { locals: () => inUse.map((path) => ({ path })) as never };
   const restores = new VolumeRestores({ rootDir, clock, log: silentLogger, thresholds, claims });
   t.after(() => restores.close().then(() => rmSync(rootDir, { recursive: true })));
@@ -201,3 +202,27 @@ for (const [signal, fitting, excessive, size] of [
       sh('umount volume-restores');
     }
   });
+
+test('an incremental copy takes its unchanged files from the base, which is then deleted', async (t) => {
+  const { rootDir, restores, sh, pack } = setUp(t);
+  const key = '1-2-3';
+  sh(`mkdir base; echo unchanged >base/${key}; echo changed >source/b`);
+  const archive = Buffer.concat([encodeLinks([[key, 'a']]), await pack()]);
+  await restores.begin('pv', sha256Of(archive), join(rootDir, 'base'), { existing: 'replace' });
+  await restores.append('pv', Readable.from([archive]));
+  await restores.commit('pv');
+  assert.equal(String(sh('cat volumes/pv/*')), 'unchanged\nchanged\n');
+  assert.ok(!existsSync(join(rootDir, 'base')));
+});
+
+test('a late request of an abandoned upload fails without ending its successor', async (t) => {
+  const { rootDir, restores } = setUp(t);
+  async function* afterRestart(text: string) {
+    await restores.begin('pv', 'checksum', join(rootDir, 'base'));
+    yield Buffer.from(text);
+  }
+  await restores.begin('pv', 'checksum');
+  await assert.rejects(restores.append('pv', afterRestart('late')));
+  await assert.rejects(restores.append('pv', afterRestart('no link\0')), /list of unchanged files is invalid/);
+  assert.ok(existsSync(restores.stagingOf('pv')));
+});

@@ -76,3 +76,42 @@ for (const [title, usages, expected] of [
     assert.equal(victim?.pod.metadata.uid, expected);
   });
 }
+
+const measured = { name: 'pv', usedBytes: 900, inodesUsed: 300, isOnNodeDisk: true };
+const claim = { namespace: 'default', name: 'data', size: '100' };
+
+test("neither a claim on another disk nor a volume without a claim is blamed for the node's disk", () => {
+  assert.equal(claimUsage({ ...measured, claim, isOnNodeDisk: false }, ['db'], 'ephemeral-storage', disk), undefined);
+  assert.equal(claimUsage(measured, ['db'], 'ephemeral-storage', disk), undefined);
+});
+
+test("a claim may use its size in bytes, and the same share of the disk's inodes", () => {
+  const usageOf = (resource: 'ephemeral-storage' | 'inodes') =>
+    claimUsage({ ...measured, claim }, [], resource, { ...disk, inodes: 500 });
+  assert.deepEqual([usageOf('ephemeral-storage')?.excess, usageOf('inodes')?.excess], [800, 250]);
+  assert.match(usageOf('inodes')?.message ?? '', /was using 300 inodes/);
+});
+
+// The pods are in Kubernetes' order. The claim, which does not grow, belongs to `db`. Ten bytes are significant.
+for (const [title, usages, excess, missing, expected] of [
+  ['without claims, the first pod goes although another frees more', { small: 1, large: 50 }, undefined, 40, 'small'],
+  ['a claim that exceeds its size by what the largest pod holds goes first', { large: 20, db: 0 }, 20, 40, 'db'],
+  ["a pod that holds more than a claim's excess goes first", { large: 21, db: 0 }, 20, 40, 'large'],
+  ['a claim within its size spares no pod', { small: 1, db: 0 }, 0, 40, 'small'],
+  ['an insignificant excess spares no pod', { small: 1 }, 9, 5, 'small'],
+  ['an excess that is less than the shortage spares no pod', { small: 1 }, 39, 40, 'small'],
+  ['an excess that explains the shortage spares a small pod', { small: 1 }, 10, 10, undefined],
+  ['an excess that explains the shortage does not spare a significant pod', { small: 9, large: 10 }, 40, 40, 'large'],
+] as const) {
+  test(title, () => {
+    const usageByUid = new Map<string | undefined, number>(Object.entries(usages));
+    const victim = chooseVictim({
+      ranked: Object.keys(usages).map((uid) => ({ metadata: { uid } }) as Pod),
+      claims: excess === undefined ? [] : [{ used: 700, excess, fillsDisk: false, podUids: ['db'], message: '' }],
+      usageOf: ({ metadata }) => usageByUid.get(metadata.uid) ?? 0,
+      available: least - missing,
+      least,
+    });
+    assert.equal(victim?.pod.metadata.uid, expected);
+  });
+}

@@ -12,7 +12,7 @@ import { readMachine } from '../node/machine.js';
 import type { Termination } from '../pods/pod-worker.js';
 import { pressureRejection } from './admit.js';
 import { claimUsage } from './claim-usage.js';
-import { EvictionManager } from './eviction-manager.js';
+import { EvictionManager, type EvictionOptions } from './eviction-manager.js';
 import { contentsOf, readSignals } from './node-signals.js';
 import { measurePodUsage } from './pod-usage.js';
 import { evaluateThresholds, noPressure, type Observations, type PressureState } from './pressure.js';
@@ -410,4 +410,188 @@ test('the pods of an oversized claim are evicted first, and pods that hold littl
   assert.match(evicted.join('\n'), /^hog: .*$/);
   assert.equal(claimUsage(volume, [], 'inodes', disk)?.excess, 0);
   assert.equal(claimUsage({ ...volume, inodesUsed: 900 }, [], 'inodes', disk)?.excess, 800);
+});
+
+/** A node with the pods `web` and `db`, and a hard threshold of 10 % for each signal in `free`, which a test may change. */
+function nodeWith(free: Partial<Record<Signal, number>>, options: Partial<EvictionOptions> = {}) {
+  const clock = new ManualClock();
+  const evicted: string[] = [];
+  const manager = new EvictionManager({
+    thresholds: thresholds({ evictionHard: Object.fromEntries(Object.keys(free).map((signal) => [signal, '10%'])) }),
+    transitionMs: 0,
+    softGraceSeconds: 0,
+    clock,
+    log: silentLogger,
+    readSignals: async () => ({ observations: left(free), ownImageDisk: true }),
+    pods: () => ['web', 'db'].filter((name) => !evicted.includes(name)).map((name) => pod(name)),
+    uses: async () => new Map(Object.entries({ web: use(2), db: use(1) })),
+    storageExcesses: async () => [],
+    async reclaimDisk() {},
+    terminate: async ({ metadata }) => void evicted.push(metadata.name ?? ''),
+    recordNodeEvent() {},
+    onChange() {},
+    ...options,
+  });
+  return { clock, manager, evicted };
+}
+
+const fillingClaim = async () => [{ used: 60 * mebi, excess: 0, fillsDisk: true, podUids: ['db'], message: '' }];
+
+for (const [signal, victim, reclaims] of [
+  ['nodefs.available', 'db', 1],
+  ['nodefs.inodesFree', 'db', 1],
+  ['imagefs.available', 'web', 1],
+  ['memory.available', 'web', 0],
+] as const) {
+  test(`a claim that fills the node's disk is ${victim === 'db' ? '' : 'not '}blamed for low ${signal}`, async (t) => {
+    const reclaimDisk = t.mock.fn(async () => {});
+    const { manager, evicted } = nodeWith({ [signal]: 5 }, { claims: fillingClaim, reclaimDisk });
+    await manager.synchronize();
+    assert.deepEqual([evicted, reclaimDisk.mock.callCount()], [[victim], reclaims]);
+  });
+}
+
+test('a disk that no eviction can relieve does not hide another shortage', async () => {
+  const free = { 'nodefs.available': 5, 'pid.available': 50 };
+  const { manager, evicted } = nodeWith(free, { claims: fillingClaim });
+  for (let check = 0; check < 3; check++) await manager.synchronize();
+  assert.deepEqual(evicted, ['db']);
+  free['pid.available'] = 5;
+  await manager.synchronize();
+  assert.deepEqual(evicted, ['db', 'web']);
+});
+
+test('no pod is evicted if the pressure ends while pods are measured', async () => {
+  const free = { 'nodefs.available': 5 };
+  const uses = async () => {
+    free['nodefs.available'] = 10;
+    return new Map();
+  };
+  assert.equal(await nodeWith(free, { uses }).manager.synchronize(), false);
+});
+
+test('no pod is measured if deleting images ends the pressure', async () => {
+  const free = { 'nodefs.available': 5 };
+  const reclaimDisk = async () => void Object.assign(free, { 'nodefs.available': 50 });
+  assert.equal(await nodeWith(free, { reclaimDisk, uses: () => assert.fail('measured') }).manager.synchronize(), false);
+});
+
+test('a shortage that found no pod to evict is checked again', async () => {
+  const pods: Pod[] = [];
+  const { manager } = nodeWith({ 'memory.available': 5 }, { pods: () => pods });
+  await manager.synchronize();
+  pods.push(pod('web'));
+  assert.equal(await manager.synchronize(), true);
+});
+
+test('a critical pod is not evicted for its storage limit', async () => {
+  const pods = [pod('system', { priority: 2_000_000_000 }), pod('web')];
+  const storageExcesses = async () => pods.map((one) => ({ pod: one, signal: 'emptydirfs.limit' as const, message: '' }));
+  const { manager, evicted } = nodeWith({}, { storageExcesses });
+  await manager.synchronize();
+  assert.deepEqual(evicted, ['web']);
+});
+
+test('the node is updated when one kind of pressure replaces another', async (t) => {
+  const free = { 'nodefs.available': 5, 'pid.available': 5, 'memory.available': 50 };
+  const onChange = t.mock.fn();
+  const { manager } = nodeWith(free, { onChange });
+  await manager.synchronize();
+  Object.assign(free, { 'pid.available': 50, 'memory.available': 5 });
+  await manager.synchronize();
+  assert.equal(onChange.mock.callCount(), 2);
+});
+
+test('checks continue while statistics are unavailable, with one warning', async (t) => {
+  const [warn, failing] = [t.mock.fn(), t.mock.fn(() => Promise.reject(new Error('no statistics')))];
+  const { manager, clock } = nodeWith({}, { readSignals: failing, log: { ...silentLogger, warn } });
+  void manager.run(new AbortController().signal);
+  for (let check = 0; check < 3; check++) {
+    await new Promise(setImmediate);
+    clock.advanceToNext();
+  }
+  assert.deepEqual([failing.mock.callCount(), warn.mock.callCount()], [3, 1]);
+});
+
+function actionOn(settings: Parameters<typeof thresholds>[0], free: Partial<Record<Signal, number>>): Signal | undefined {
+  return evaluateThresholds(thresholds(settings), left(free), noPressure, { nowMs: 0, transitionMs: 0 }).act?.signal;
+}
+
+test('memory is reclaimed before disk space', () => {
+  const evictionHard = { 'nodefs.available': '10%', 'memory.available': '10%' };
+  assert.equal(actionOn({ evictionHard }, { 'nodefs.available': 1, 'memory.available': 9 }), 'memory.available');
+});
+
+test('the minimum reclaim does not start an eviction', () => {
+  const settings = { evictionHard: { 'memory.available': '10%' }, evictionMinimumReclaim: { 'memory.available': '5%' } };
+  assert.equal(actionOn(settings, { 'memory.available': 10 }), undefined);
+});
+
+test('a pod at its request ranks after one above it, but for PIDs only priority comes first', () => {
+  const pods = [pod('idle'), pod('important', { priority: 10 })];
+  const uses = new Map(Object.entries({ idle: use(0), important: use(1) }));
+  assert.equal(rankForEviction(pods, 'memory', uses)[0]?.metadata.name, 'important');
+  assert.equal(rankForEviction(pods, 'pids', uses)[0]?.metadata.name, 'idle');
+});
+
+test("an eviction's event blames the containers above their requests, and a pod with a request of its own", () => {
+  const [threshold] = thresholds({ evictionHard: { 'memory.available': '100Mi' } });
+  const resources = { requests: { memory: '10Mi' } };
+  const containers = ['exact', 'greedy', 'waiting'].map((name) => ({ name, resources }));
+  const usage = {
+    ...use(40),
+    containers: [
+      { name: 'greedy', use: use(30).total },
+      { name: 'exact', use: use(10).total },
+    ],
+  };
+  const { message, annotations } = describeEviction(
+    pod('web', { containers, resources }),
+    threshold!,
+    { available: 0, capacity: 1 },
+    usage,
+  );
+  assert.match(message, /Pod web was using 40Mi, request is 10Mi/);
+  assert.deepEqual(annotations, {
+    starved_resource: 'memory',
+    offending_containers: 'greedy',
+    offending_containers_usage: '30Mi',
+    offending_pod: 'web',
+    offending_pod_usage: '40Mi',
+  });
+});
+
+test('the eviction message has binary units only for bytes', () => {
+  const messages = thresholds({ evictionHard: { 'nodefs.available': '2048', 'pid.available': '2048' } }).map(
+    (threshold) => describeEviction(pod('web'), threshold, { available: 0, capacity: 1 }, undefined).message,
+  );
+  assert.match(messages.join(), /quantity: 2Ki,.*quantity: 2048,/);
+});
+
+const limitedContainer = { name: 'main', resources: { limits: { 'ephemeral-storage': '100' } } };
+
+for (const [title, spec, inVolume, inContainer] of [
+  ['an emptyDir at its limit', { volumes: [{ name: 'v', emptyDir: { sizeLimit: '100' } }] }, 100, 0],
+  [
+    'an emptyDir without a limit',
+    {
+      volumes: [
+        { name: 'v', emptyDir: {} },
+        { name: 'token', projected: {} },
+      ],
+    },
+    100,
+    0,
+  ],
+  ['an emptyDir with a limit of zero', { volumes: [{ name: 'v', emptyDir: { sizeLimit: '0' } }] }, 100, 0],
+  ['a container at its limit', { containers: [limitedContainer] }, 0, 100],
+] as const) {
+  test(`${title} does not evict its pod`, () => {
+    const usage = { volumes: new Map([['v', inVolume]]), containers: new Map([['main', inContainer]]) };
+    assert.equal(exceededStorageLimit(pod('web', spec), usage), undefined);
+  });
+}
+
+test('a pod is measured if only one of its containers has a storage limit', () => {
+  assert.equal(hasStorageLimit(pod('web', { containers: [{ name: 'sidecar' }, limitedContainer] })), true);
 });

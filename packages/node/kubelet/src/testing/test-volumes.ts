@@ -8,7 +8,7 @@ import { unmountBelow } from '@flotilla/runtimes';
 import { PodLogs } from '../logs/pod-logs.js';
 import { ClaimedVolumes } from '../volumes/claims.js';
 import { type HostPathRules, HostPaths } from '../volumes/host-paths.js';
-import { VolumeManager } from '../volumes/volume-manager.js';
+import { VolumeManager, type VolumeManagerOptions } from '../volumes/volume-manager.js';
 
 export function podWith(volumes: Volume[]): Pod {
   const metadata = { name: 'web', namespace: 'default', uid: 'u', labels: { app: 'web' } };
@@ -37,7 +37,7 @@ export async function open(
   const nodeLabels: Record<string, string> = {};
   const node: Node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n', labels: nodeLabels }, spec: {} };
   const csi = { setUp: async () => 'by a driver', tearDown: async () => {} };
-  const manager = new VolumeManager({
+  const options: VolumeManagerOptions = {
     podsDir: join(dir, 'pods'),
     logs: new PodLogs(dir),
     events: { record: (_pod, _type, _reason, message) => warnings.push(message) },
@@ -58,6 +58,6 @@ export async function open(
     hostPaths: new HostPaths(dir, hostPaths),
     nodeAllocatable: () => ({ cpu: '4' }),
     forgetTokens: (pod) => tokensGone.push(pod),
-  });
-  return { dir, manager, csi, settings, clock, tokensGone, warnings, nodeLabels };
+  };
+  return { dir, manager: new VolumeManager(options), options, csi, settings, clock, tokensGone, warnings, nodeLabels };
 }

@@ -7,11 +7,12 @@ import { mountTmpfs, readMounts } from '@flotilla/runtimes';
 import { requires, rootUser } from '@flotilla/testing';
 import { open, podWith } from '../testing/test-volumes.js';
 import { exposeToBackupAgents } from './agent-paths.js';
+import { VolumeManager } from './volume-manager.js';
 
 /** A volume manager with a local PersistentVolume that the claim `data` is bound to. */
 async function openLocal(t: TestContext, annotations: Record<string, string> = {}, mountOptions: string[] = []) {
   const storage: Record<string, PersistentVolume | PersistentVolumeClaim> = {};
-  const { dir, manager } = await open(t, storage, true);
+  const { dir, manager, options, warnings } = await open(t, storage, true);
   const path = join(dir, 'disk');
   await mkdir(path);
   const spec = { claimRef: { uid: 'claim' }, local: { path }, mountOptions };
@@ -23,7 +24,7 @@ async function openLocal(t: TestContext, annotations: Record<string, string> = {
     spec: { volumeName: 'disk' },
     status: { phase: 'Bound' },
   };
-  return { manager, path };
+  return { manager, path, options, warnings };
 }
 
 function user(uid: string, fsGroup?: number): Pod {
@@ -44,6 +45,9 @@ test('fsGroup is not applied again for a second pod while the volume is in use',
   await chmod(path, 0o700);
   await manager.prepare(user('b', 7));
   assert.equal((await stat(path)).mode & 0o777, 0o700);
+  await manager.release(user('a'));
+  await manager.prepare(user('a', 7));
+  assert.equal((await stat(path)).mode & 0o777, 0o700, 'the second pod still uses it');
   for (const uid of ['a', 'b']) await manager.release(user(uid));
   await manager.prepare(user('c', 7));
   assert.equal((await stat(path)).mode & 0o777, 0o770);
@@ -95,4 +99,58 @@ test("a block volume is linked in the pod's volumeDevices until it is released",
   assert.equal(await readlink(link), '/published/device');
   await manager.release(user('a'));
   await assert.rejects(readlink(link), /ENOENT/);
+});
+
+test("a restarted kubelet applies fsGroup again only if the volume's pod is not running", requires(rootUser), async (t) => {
+  const { manager, path, options } = await openLocal(t);
+  const modeAfter = async (one: VolumeManager, isRunning: boolean) => {
+    await chmod(path, 0o700);
+    await one.prepare(user('a', 7), { isRunning });
+    return (await stat(path)).mode & 0o777;
+  };
+  assert.equal(await modeAfter(manager, true), 0o770, 'the first use, as by an ephemeral container');
+  assert.equal(await modeAfter(new VolumeManager(options), true), 0o700);
+  assert.equal(await modeAfter(new VolumeManager(options), false), 0o770);
+});
+
+test('fsGroup changes neither a hostPath nor a read-only claim', requires(rootUser), async (t) => {
+  const { manager, path } = await openLocal(t);
+  const pod = podWith([
+    { name: 'host', hostPath: { path } },
+    { name: 'v', persistentVolumeClaim: { claimName: 'data', readOnly: true } },
+  ]);
+  await manager.prepare({ ...pod, spec: { ...pod.spec, securityContext: { fsGroup: 7 } } });
+  assert.notEqual((await stat(path)).gid, 7);
+});
+
+test('a kubelet that may not mount uses a local volume as it is', async (t) => {
+  const { path, options, warnings } = await openLocal(t, {}, ['noexec']);
+  const manager = new VolumeManager({ ...options, canMount: false });
+  await chmod(path, 0o700);
+  await manager.prepare(user('a', 7));
+  assert.deepEqual([(await stat(path)).mode & 0o777, warnings], [0o700, []]);
+  await assert.rejects(stat(join(manager.podDir(user('a')), 'volumes/kubernetes.io~local-volume/disk')), /ENOENT/);
+});
+
+test("a claim is not mounted over another volume that has its PersistentVolume's name", requires(rootUser), async (t) => {
+  const { manager, warnings } = await openLocal(t);
+  const podOf = (claimed: string, other: string) =>
+    podWith([
+      { name: claimed, persistentVolumeClaim: { claimName: 'data' } },
+      { name: other, emptyDir: {} },
+    ]);
+  await manager.prepare(podOf('disk', 'scratch'));
+  assert.deepEqual(warnings, []);
+  await manager.remove(podOf('disk', 'scratch'));
+  await manager.prepare(podOf('v', 'disk'));
+  assert.match(warnings.join(), /^backup agents .* volume "v": .* rename that volume$/);
+});
+
+test("a mount outside the volumes' directories does not block the removal of its pod", requires(rootUser), async (t) => {
+  const { manager } = await open(t, {}, true);
+  const stray = join(manager.podDir(user('a')), 'stray');
+  await mkdir(stray, { recursive: true });
+  await mountTmpfs(stray, 'rw');
+  await manager.remove(user('a'));
+  assert.deepEqual(await manager.podUids(), []);
 });

@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import type { PersistentVolumeSpec } from '@flotilla/api';
 import { feature, privileged, requires, until } from '@flotilla/testing';
 import { open, podWith } from '../testing/test-volumes.js';
+import { VolumeManager, VolumePending } from './volume-manager.js';
 
 const claimed = podWith([{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }]);
 
@@ -53,6 +54,10 @@ test('the events of a block volume report its mapping', async (t) => {
     reason: 'FailedMapVolume',
     message: 'MapVolume.MapPodDevice failed for volume "disk" : no disk',
   });
+
+  const { spec } = podWith([{ name: 'files', configMap: { name: 'none' } }]);
+  const mixed = { containers: [...containers, ...spec.containers], volumes: [...pod.spec.volumes!, ...spec.volumes!] };
+  await assert.rejects(manager.prepare({ ...pod, spec: mixed }), { reason: 'FailedMount' });
 });
 
 const hugePages = feature('2 MiB huge pages', existsSync('/sys/kernel/mm/hugepages/hugepages-2048kB'));
@@ -74,3 +79,53 @@ test(
     assert.deepEqual([bsize, blocks], [2 ** 21, 3]);
   },
 );
+
+const csiSpec = { csi: { driver: 'd', volumeHandle: 'h' } };
+
+test('a pod waits without a warning for a volume that is being attached', async (t) => {
+  const { manager, csi, warnings } = await openWith(t, csiSpec);
+  csi.setUp = () => Promise.reject(new VolumePending('attaching'));
+  await assert.rejects(manager.prepare(claimed), VolumePending);
+  await manager.refresh(claimed);
+  assert.deepEqual(warnings, []);
+});
+
+test('a hostPath may need the directory that an earlier one creates', async (t) => {
+  const { dir, manager, warnings } = await open(t);
+  const path = join(dir, 'a/b/c/d/e/f');
+  await manager.prepare(
+    podWith([
+      { name: 'made', hostPath: { path, type: 'DirectoryOrCreate' } },
+      { name: 'used', hostPath: { path, type: 'Directory' } },
+    ]),
+  );
+  assert.deepEqual(warnings, []);
+});
+
+test('a container gets no mount of a volume that was not set up', async (t) => {
+  const { manager } = await open(t);
+  await assert.rejects(
+    manager.mounts(claimed, claimed.spec.containers[0]!, new Map(), []),
+    /volume "v" of container "c" does not exist/,
+  );
+});
+
+test('metrics count each volume under its plugin, and time only the attempts that have ended', async (t) => {
+  const { options, csi } = await open(t);
+  csi.setUp = () => Promise.reject(new VolumePending('attaching'));
+  const recorded: string[] = [];
+  const record = (_uid: string, _name: string, { plugin }: { plugin: string }, seconds?: number) =>
+    recorded.push(`${plugin} ${seconds}`);
+  const manager = new VolumeManager({ ...options, operations: { record } as never });
+  const sources = [{ csi: { driver: 'd' } }, { emptyDir: {} }, { image: {} }, { gitRepo: { repository: 'r' } }];
+  await assert.rejects(
+    manager.prepare(podWith(sources.map((source, i) => ({ name: `v${i}`, ...source })))),
+    /gitRepo are not supported/,
+  );
+  assert.deepEqual(recorded.sort(), [
+    'N/A 0',
+    'kubernetes.io/csi:d undefined',
+    'kubernetes.io/empty-dir 0',
+    'kubernetes.io/image 0',
+  ]);
+});
