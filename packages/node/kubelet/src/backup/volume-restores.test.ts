@@ -226,3 +226,14 @@ test('a late request of an abandoned upload fails without ending its successor',
   await assert.rejects(restores.append('pv', afterRestart('no link\0')), /list of unchanged files is invalid/);
   assert.ok(existsSync(restores.stagingOf('pv')));
 });
+
+test('a directory that appears during an upload is kept, and does not count as restored', async (t) => {
+  const { restores, sh, pack, restore } = setUp(t);
+  const archive = await pack();
+  await restores.begin('pv', sha256Of(archive));
+  await restores.append('pv', Readable.from([archive]));
+  sh('mkdir -p volumes/pv; echo live >volumes/pv/file');
+  await assert.rejects(restores.commit('pv'));
+  await assert.rejects(restore(archive), /already exists/);
+  assert.equal(String(sh('cat volumes/pv/file')), 'live\n');
+});

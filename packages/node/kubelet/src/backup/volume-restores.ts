@@ -42,6 +42,10 @@ export function receiptOf(rootDir: string, name: string): string {
   return join(rootDir, uploadsName, name, 'sha256');
 }
 
+function alreadyExists(volume: string): Error {
+  return new Error(`${volume} already exists; move it away to restore the volume`);
+}
+
 /** @returns undefined if the work takes longer than a request may wait */
 export function unlessSlow<T>(clock: Clock, work: Promise<T>): Promise<T | undefined> {
   const answered = new AbortController();
@@ -79,7 +83,7 @@ export class VolumeRestores {
     if (existing !== 'replace' && pathExists(volume)) {
       const [restoredSha256, ...changes] = (await readFile(receipt, 'utf8').catch(ignoreCodes('ENOENT')))?.split('\n') ?? [];
       if (restoredSha256 === sha256) return { path: volume, changes };
-      if (existing === undefined) throw new Error(`${volume} already exists; move it away to restore the volume`);
+      if (existing === undefined) throw alreadyExists(volume);
     }
     await mkdir(dirname(staging), { recursive: true, mode: 0o700 });
     await requireRoom(dirname(staging), this.#deps.thresholds ?? [], size, runningMarginShare);
@@ -170,7 +174,8 @@ export class VolumeRestores {
     if (failure !== undefined) throw failure;
     if (base !== undefined) await removeTree(base.directory);
     // rename() cannot replace a directory with files. If the kubelet dies between the two renames, `discard` undoes the first.
-    if (mayReplace && pathExists(volume)) {
+    if (pathExists(volume)) {
+      if (!mayReplace) throw alreadyExists(volume);
       if (this.#deps.claims?.locals().some(({ path }) => path === volume))
         throw new Error(`a pod uses ${volume}, so it is not replaced; delete that pod`);
       await rename(volume, replaced);
