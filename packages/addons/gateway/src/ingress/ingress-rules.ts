@@ -32,105 +32,150 @@ export function compileIngress(
   { compilePathPattern: compile, compileSearch }: Patterns,
 ): CompiledIngress {
   const annotations = readAnnotations(ingress, compileSearch);
-  const { canary, appRoot, affinity: cookie } = annotations;
-  const owner = ownerOf('Ingress', ingress);
-  const { rules: hosts = [], defaultBackend } = ingress.spec;
-  const tlsHosts = new Set(ingressCertificates(ingress).flatMap(({ host, isUnlisted }) => (isUnlisted ? [] : host)));
-  const problems: string[] = [];
-  let patterns = 0;
-  const actionOf = (host: string, backend: IngressBackend, path = '/'): Action => {
-    const destination = { namespace: owner.namespace, backend, ...changeOf(annotations) };
-    const hasTls = host === '' ? ingress.spec.tls !== undefined : tlsHosts.has(host) || tlsHosts.has(host.replace(/^[^.]+/, '*'));
-    const cookiePath = cookie?.path ?? (annotations.usesRegex ? '/' : path.replace(/(?<=.)\/$|\/[^/]*[^\w/.~-].*/s, '') || '/');
-    return {
-      choose: () => destination,
-      missingCode: 503,
-      proxy: annotations.proxy,
-      access: accessOf(annotations, hasTls),
-      affinity: cookie && new Affinity({ ...cookie, path: cookiePath }, owner.uid),
-      ...annotations.action,
-    };
-  };
-  const pathRule = (host: string, { path: text = '/', pathType, backend }: HTTPIngressPath): PathRule => {
-    if (isChallengePath(text)) return challengeRule(text, { namespace: owner.namespace, backend }, annotations);
-    const action = actionOf(host, backend, text);
+  const compiler = new RuleCompiler(ingress, annotations, compile);
+  const rules = (ingress.spec.rules ?? []).flatMap(({ host = '', http }) =>
+    compiler.hostRules(host.toLowerCase(), http?.paths ?? []),
+  );
+
+  const { owner, problems } = compiler;
+  if (annotations.sslPassthrough && !passesEveryHostThrough(rules))
+    problems.push(
+      'ssl-passthrough needs a host without a wildcard, and the path "/"; the gateway terminates TLS for other rules',
+    );
+
+  const aliases = annotations.redirectsWww ? wwwRedirects(owner, rules) : [];
+  return { ingress, annotations, rules: [...rules, ...aliases, ...compiler.defaultBackendRules('')], problems };
+}
+
+/** Compiles the rules of one Ingress, and collects the problems of its paths. */
+class RuleCompiler {
+  readonly owner: Rule['owner'];
+  readonly problems: string[] = [];
+  readonly #spec: Ingress['spec'];
+  readonly #annotations: Annotations;
+  readonly #compile: CompilePathPattern;
+  readonly #tlsHosts: ReadonlySet<string>;
+  #patternCount = 0;
+
+  constructor(ingress: Persisted<Ingress>, annotations: Annotations, compile: CompilePathPattern) {
+    this.owner = ownerOf('Ingress', ingress);
+    this.#spec = ingress.spec;
+    this.#annotations = annotations;
+    this.#compile = compile;
+    this.#tlsHosts = new Set(ingressCertificates(ingress).flatMap(({ host, isUnlisted }) => (isUnlisted ? [] : host)));
+  }
+
+  hostRules(host: string, httpPaths: readonly HTTPIngressPath[]): readonly Rule[] {
+    const paths = httpPaths.map((httpPath) => ({
+      owner: this.owner,
+      canary: this.#annotations.canary,
+      declaredPath: httpPath.path || '/',
+      isPassthrough: this.#mayPassThrough(host) && (httpPath.path || '/') === '/',
+      ...hostPart(host),
+      ...this.#pathRule(host, httpPath),
+    }));
+    return [...this.#appRootRules(host), ...paths, ...this.defaultBackendRules(host)];
+  }
+
+  defaultBackendRules(host: string): readonly Rule[] {
+    const { defaultBackend } = this.#spec;
+    if (defaultBackend === undefined) return [];
+    return [
+      {
+        owner: this.owner,
+        canary: this.#annotations.canary,
+        ...hostPart(host),
+        path: '',
+        pathType: 'rest',
+        isLeftover: true,
+        isPassthrough: this.#mayPassThrough(host),
+        action: this.#actionOf(host, defaultBackend),
+      },
+    ];
+  }
+
+  #appRootRules(host: string): readonly Rule[] {
+    const { appRoot } = this.#annotations;
+    if (appRoot === undefined) return [];
+    return [{ owner: this.owner, ...hostPart(host), path: '/', pathType: 'Exact', action: redirecting(302, () => appRoot) }];
+  }
+
+  #pathRule(host: string, { path: text = '/', pathType, backend }: HTTPIngressPath): PathRule {
+    const annotations = this.#annotations;
+    if (isChallengePath(text)) return challengeRule(text, { namespace: this.owner.namespace, backend }, annotations);
+
+    const action = this.#actionOf(host, backend, text);
     const path = Buffer.from(text || '/').toString('latin1');
     // As in ingress-nginx, a target that equals the path rewrites nothing.
     const target = annotations.rewriteTarget === path ? undefined : annotations.rewriteTarget;
     if (pathType === 'Exact') return { path: decodePath(path), pathType, action: withRewrite(action, target, () => []) };
     if (!annotations.usesRegex) return prefixRule(path, action);
+
     try {
-      if (++patterns > patternsPerIngressMax)
-        throw new Error(`an Ingress may have at most ${patternsPerIngressMax} regular expressions`);
-      const match = compile(path);
-      // Use pathType `Prefix`, so that a regular expression is ranked among the prefix paths by its length,
-      // as in ingress-nginx.
-      return {
-        path,
-        pathType: 'Prefix',
-        isPath: (asked, budget) => match(asked, budget) !== undefined,
-        action: withRewrite(action, target, match),
-      };
+      return this.#patternRule(path, action, target);
     } catch (error) {
-      problems.push(`path ${JSON.stringify(text.slice(0, 100))} is closed: ${errorMessage(error)}`);
-      const start = literalPrefix(path).toLowerCase();
-      return {
-        path, // It keeps its rank, so that its requests do not fall through to a shorter path.
-        pathType: 'Prefix',
-        isPath: (asked) => asked.toLowerCase().startsWith(start),
-        action: { ...action, access: { isClosed: true } },
-      };
+      this.problems.push(`path ${JSON.stringify(text.slice(0, 100))} is closed: ${errorMessage(error)}`);
+      return closedPatternRule(path, action);
     }
-  };
-  const mayPassThrough = (host: string) => annotations.sslPassthrough && host !== '' && !host.startsWith('*');
-  const fallback = (host: string): readonly Rule[] =>
-    defaultBackend === undefined
-      ? []
-      : [
-          {
-            owner,
-            canary,
-            ...hostPart(host),
-            path: '',
-            pathType: 'rest',
-            isLeftover: true,
-            isPassthrough: mayPassThrough(host),
-            action: actionOf(host, defaultBackend),
-          },
-        ];
-  const rules = hosts.flatMap(({ host: name = '', http }): readonly Rule[] => {
-    const host = name.toLowerCase();
-    const paths = (http?.paths ?? []).map((httpPath) => ({
-      owner,
-      canary,
-      declaredPath: httpPath.path || '/',
-      isPassthrough: mayPassThrough(host) && (httpPath.path || '/') === '/',
-      ...hostPart(host),
-      ...pathRule(host, httpPath),
-    }));
-    const root: Rule[] =
-      appRoot === undefined
-        ? []
-        : [{ owner, ...hostPart(host), path: '/', pathType: 'Exact', action: redirecting(302, () => appRoot) }];
-    return [...root, ...paths, ...fallback(host)];
-  });
-  const named = new Set(rules.map(({ host }) => host));
-  if (annotations.sslPassthrough) {
-    const passed = new Set(rules.filter(({ isPassthrough }) => isPassthrough).map(({ host }) => host));
-    if (passed.size === 0 || rules.some(({ host, path }) => !passed.has(host) && !isChallengePath(path)))
-      problems.push(
-        'ssl-passthrough needs a host without a wildcard, and the path "/"; the gateway terminates TLS for other rules',
-      );
   }
-  const aliases = annotations.redirectsWww
-    ? [...named].filter((host) => /^\w/.test(host)).map((host) => wwwRedirect(owner, host))
-    : [];
+
+  /** Has the pathType `Prefix`, so that a regular expression is ranked among the prefix paths by its length, as in ingress-nginx. */
+  #patternRule(path: string, action: Action, target: string | undefined): PathRule {
+    if (++this.#patternCount > patternsPerIngressMax)
+      throw new Error(`an Ingress may have at most ${patternsPerIngressMax} regular expressions`);
+    const match = this.#compile(path);
+    return {
+      path,
+      pathType: 'Prefix',
+      isPath: (asked, budget) => match(asked, budget) !== undefined,
+      action: withRewrite(action, target, match),
+    };
+  }
+
+  #actionOf(host: string, backend: IngressBackend, path = '/'): Action {
+    const annotations = this.#annotations;
+    const destination = { namespace: this.owner.namespace, backend, ...changeOf(annotations) };
+    return {
+      choose: () => destination,
+      missingCode: 503,
+      proxy: annotations.proxy,
+      access: accessOf(annotations, this.#hasTls(host)),
+      affinity: this.#affinityOf(path),
+      ...annotations.action,
+    };
+  }
+
+  #affinityOf(path: string): Affinity | undefined {
+    const { affinity: cookie, usesRegex } = this.#annotations;
+    if (cookie === undefined) return undefined;
+    const defaultPath = usesRegex ? '/' : path.replace(/(?<=.)\/$|\/[^/]*[^\w/.~-].*/s, '') || '/';
+    return new Affinity({ ...cookie, path: cookie.path ?? defaultPath }, this.owner.uid);
+  }
+
+  #hasTls(host: string): boolean {
+    if (host === '') return this.#spec.tls !== undefined;
+    return this.#tlsHosts.has(host) || this.#tlsHosts.has(host.replace(/^[^.]+/, '*'));
+  }
+
+  #mayPassThrough(host: string): boolean {
+    return this.#annotations.sslPassthrough && host !== '' && !host.startsWith('*');
+  }
+}
+
+/** An unusable regular expression keeps its rank, so that its requests do not fall through to a shorter path. */
+function closedPatternRule(path: string, action: Action): PathRule {
+  const start = literalPrefix(path).toLowerCase();
   return {
-    ingress,
-    annotations,
-    rules: [...rules, ...aliases.filter(({ host }) => !named.has(host)), ...fallback('')],
-    problems,
+    path,
+    pathType: 'Prefix',
+    isPath: (asked) => asked.toLowerCase().startsWith(start),
+    action: { ...action, access: { isClosed: true } },
   };
+}
+
+function passesEveryHostThrough(rules: readonly Rule[]): boolean {
+  const passed = new Set(rules.filter(({ isPassthrough }) => isPassthrough).map(({ host }) => host));
+  return passed.size > 0 && rules.every(({ host, path }) => passed.has(host) || isChallengePath(path));
 }
 
 /**
@@ -149,6 +194,13 @@ function redirecting(code: number, location: Template): Action {
 }
 
 const requestUrl = parseTemplate('$scheme://$http_host$request_uri');
+
+/** A name that has rules of its own is not redirected. */
+function wwwRedirects(owner: Rule['owner'], rules: readonly Rule[]): readonly Rule[] {
+  const named = new Set(rules.map(({ host }) => host));
+  const redirects = [...named].filter((host) => /^\w/.test(host)).map((host) => wwwRedirect(owner, host));
+  return redirects.filter(({ host }) => !named.has(host));
+}
 
 /** Redirects to `host` from the same name with or without `www.`. */
 function wwwRedirect(owner: Rule['owner'], host: string): Rule {
