@@ -20,6 +20,12 @@ export interface PreparedVolume {
   mountsBelow?(mount: Mount): Promise<readonly Mount[]>;
 }
 
+/** A mount that `mountsBelow` adds inside another. */
+interface NestedMount {
+  readonly outer: Mount;
+  readonly inner: Mount;
+}
+
 /**
  * The mounts and devices of one container.
  * @param env the container's variables, for `subPathExpr`
@@ -35,43 +41,60 @@ export async function containerMounts(
 ): Promise<Mount[]> {
   const mounts: Mount[] = [];
   const fromApi: Mount[] = [];
-  const nested: { readonly outer: Mount; readonly inner: Mount }[] = [];
+  const nested: NestedMount[] = [];
   // Prepare the mounts sequentially, because two subPaths may create the same directory.
   for (const [index, given] of (container.volumeMounts ?? []).entries()) {
-    const { readOnly = false, recursiveReadOnly = 'Disabled', mountPropagation: mode } = given;
-    const propagation = mode === 'HostToContainer' || mode === 'Bidirectional' ? mode : undefined;
-    const { path, source, mountsBelow } = volumeOf(given.name);
+    const volume = volumeOf(given.name);
     const subPath = subPathOf(given, env);
-    const containerPath = resolve('/', given.mountPath);
-    if (source.image !== undefined) {
-      checkSubPath(subPath);
-      mounts.push({ hostPath: '', image: { reference: source.image.reference ?? '', subPath }, containerPath, readOnly: true });
+    if (volume.source.image !== undefined) {
+      mounts.push(imageMount(given, subPath, volume.source.image.reference));
       continue;
     }
+
     const target = podDir === undefined ? undefined : subPathTarget(podDir, given.name, container.name, index);
-    const mount: Mount = {
-      hostPath: subPath === '' ? await realpath(path) : await prepareSubPath(path, subPath, target, propagation),
-      containerPath,
-      readOnly: readOnly || isReadOnly(source),
-      ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
-      ...(features.seLinux && isRelabeled(source) && !(await hasMountLabel(source, path)) && { selinuxRelabel: true }),
-      ...(propagation !== undefined && { propagation }),
-    };
+    const mount = await prepareBindMount(given, volume, { subPath, target }, features);
     mounts.push(mount);
-    if (isFromApi(source) && subPath === '') fromApi.push(mount);
-    if (subPath === '') for (const inner of (await mountsBelow?.(mount)) ?? []) nested.push({ outer: mount, inner });
+    if (subPath !== '') continue;
+
+    if (isFromApi(volume.source)) fromApi.push(mount);
+    for (const inner of (await volume.mountsBelow?.(mount)) ?? []) nested.push({ outer: mount, inner });
   }
-  // Drop each automatically added nested mount whose path another of the container's `volumeMounts` covers.
-  const uncovered = nested.filter(
-    ({ outer, inner }) => !mounts.some((other) => other !== outer && covers(outer, other) && covers(other, inner)),
-  );
-  mounts.push(...uncovered.map(({ inner }) => inner));
+
+  mounts.push(...nested.filter((one) => !isCovered(one, mounts)).map(({ inner }) => inner));
   if (features.isolation) for (const outer of fromApi) for (const inner of mounts) await createMountPoint(outer, inner);
+
   for (const { name, devicePath } of container.volumeDevices ?? []) {
     const { path, source } = volumeOf(name);
     mounts.push({ hostPath: await realpath(path), containerPath: devicePath, readOnly: isReadOnly(source), isDevice: true });
   }
   return mounts;
+}
+
+function imageMount({ mountPath }: VolumeMount, subPath: string, reference: string | undefined): Mount {
+  checkSubPath(subPath);
+  return { hostPath: '', image: { reference: reference ?? '', subPath }, containerPath: resolve('/', mountPath), readOnly: true };
+}
+
+async function prepareBindMount(
+  { mountPath, readOnly = false, recursiveReadOnly = 'Disabled', mountPropagation: mode }: VolumeMount,
+  { path, source }: PreparedVolume,
+  { subPath, target }: { readonly subPath: string; readonly target: string | undefined },
+  features: NodeFeatures,
+): Promise<Mount> {
+  const propagation = mode === 'HostToContainer' || mode === 'Bidirectional' ? mode : undefined;
+  return {
+    hostPath: subPath === '' ? await realpath(path) : await prepareSubPath(path, subPath, target, propagation),
+    containerPath: resolve('/', mountPath),
+    readOnly: readOnly || isReadOnly(source),
+    ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
+    ...(features.seLinux && isRelabeled(source) && !(await hasMountLabel(source, path)) && { selinuxRelabel: true }),
+    ...(propagation !== undefined && { propagation }),
+  };
+}
+
+/** Whether another of the container's `volumeMounts` covers the path of a nested mount. */
+function isCovered({ outer, inner }: NestedMount, mounts: readonly Mount[]): boolean {
+  return mounts.some((other) => other !== outer && covers(outer, other) && covers(other, inner));
 }
 
 function covers(outer: Mount, inner: Mount): boolean {

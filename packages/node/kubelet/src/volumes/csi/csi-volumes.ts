@@ -67,6 +67,8 @@ interface Published {
   readonly again: boolean;
 }
 
+type Staging = Pick<VolumeData, 'stagedAs' | 'seLinuxMountContext'>;
+
 /**
  * Stages CSI volumes once per node and publishes them per pod. The data needed for teardown is
  * stored beside each mount, so it survives kubelet restarts.
@@ -181,23 +183,68 @@ export class CsiVolumes {
     podDir: string,
     context: PayloadContext,
   ): Promise<Omit<Published, 'podUid' | 'volumeName'>> {
-    const { nodeName, attachments, drivers, expansion, pluginsDir } = this.#options;
+    const { attachments, drivers, expansion, pluginsDir } = this.#options;
     const path = targetPathOf(podDir, given.specName);
     const driver = drivers.get(given.driver);
     const told = await this.#told(given.driver);
     const earlier = (await publishedVolumesOfPod(podDir)).find(({ targetPath }) => targetPath === path);
     const inherited = earlier?.data ?? (await this.#stagingOf(given, volumeName, context.pod, told));
-    const { stagedAs, seLinuxMountContext } = inherited;
-    const labelOptions = seLinuxMountContext === undefined ? [] : [`context="${seLinuxMountContext}"`];
-    const facts = { ...given, mountOptions: [...given.mountOptions, ...labelOptions] };
+    const facts = withMountLabel(given, inherited.seLinuxMountContext);
     checkLifecycle(facts, told);
+
     const isAttached = facts.lifecycle === 'Persistent' && told?.spec.attachRequired !== false;
-    if (isAttached && told?.spec.nodeAllocatableUpdatePeriodSeconds !== undefined && (await attachments.isExhausted(facts))) {
-      await this.#options.onExhausted(context.pod, facts.driver);
+    const publishContext = isAttached ? await this.#waitForAttachment(facts, path, context.pod, told) : {};
+
+    const data = this.#volumeDataOf(facts, inherited, isAttached);
+    const paths = driverPaths(pluginsDir, podDir, data);
+    const mayBeStaged = earlier !== undefined;
+    const mayBePublished = earlier !== undefined && earlier.data.neverPublished !== true;
+    if (!mayBeStaged) await this.#checkExclusiveUse(facts, data, path);
+    // Remove the volume from `volumesInUse`, in case the CSIDriver stopped requiring attachment while the pod
+    // was waiting for it.
+    if (!isAttached && !mayBeStaged) await attachments.release(path);
+    await writeVolumeData(path, data);
+
+    try {
+      // Unlike Kubernetes, this stages again after a failed publish. CSI requires the call to be idempotent.
+      if (!this.#isStaged(paths.staging)) await this.#stage(facts, paths.staging, driver, context, publishContext);
+    } catch (error) {
+      if (isFinalError(error) && !mayBeStaged) await this.#forgetUnstaged(data, path, paths.staging);
+      else if (!mayBePublished) await writeVolumeData(path, { ...data, neverPublished: true });
+      throw new StepError('stage', error);
+    }
+
+    try {
+      await this.#publish(facts, paths, driver, context, told, publishContext);
+    } catch (error) {
+      const isUncertain = error instanceof GrpcError && !isFinalError(error);
+      if (!mayBePublished && !isUncertain) await writeVolumeData(path, { ...data, neverPublished: true });
+      throw error;
+    }
+
+    if (!facts.isBlock) await this.#giveToGroup(facts, path, driver, context.pod, told);
+    await expansion.expand(facts, paths, driver, context);
+    return { facts, paths, publishContext, again: told?.spec.requiresRepublish === true };
+  }
+
+  /** @returns the publish context */
+  async #waitForAttachment(
+    facts: CsiVolumeInfo,
+    path: string,
+    pod: Pod,
+    told: CSIDriver | undefined,
+  ): Promise<Published['publishContext']> {
+    const { attachments } = this.#options;
+    if (told?.spec.nodeAllocatableUpdatePeriodSeconds !== undefined && (await attachments.isExhausted(facts))) {
+      await this.#options.onExhausted(pod, facts.driver);
       throw new VolumeError(`the node has reached the attachment limit of driver ${facts.driver}`);
     }
-    const publishContext = isAttached ? await attachments.wait(path, facts) : {};
-    const data: VolumeData = {
+    return attachments.wait(path, facts);
+  }
+
+  #volumeDataOf(facts: CsiVolumeInfo, { stagedAs, seLinuxMountContext }: Staging, isAttached: boolean): VolumeData {
+    const { nodeName } = this.#options;
+    return {
       driverName: facts.driver,
       volumeHandle: facts.handle,
       specVolID: facts.specName,
@@ -208,49 +255,26 @@ export class CsiVolumes {
       volumeLifecycleMode: facts.lifecycle,
       ...(isAttached && { attachmentID: attachmentName(facts, nodeName) }),
     };
-    const paths = driverPaths(pluginsDir, podDir, data);
-    const mayBeStaged = earlier !== undefined;
-    const mayBePublished = earlier !== undefined && earlier.data.neverPublished !== true;
-    // Enforce ReadWriteOncePod here too, because a pod created with `nodeName` bypasses the scheduler's check.
-    if (!mayBeStaged && facts.accessModes.includes('ReadWriteOncePod') && (await this.#hasOtherUsers(data, path)))
+  }
+
+  /** Enforces ReadWriteOncePod, because a pod created with `nodeName` bypasses the scheduler's check. */
+  async #checkExclusiveUse({ accessModes }: CsiVolumeInfo, data: VolumeData, path: string): Promise<void> {
+    if (accessModes.includes('ReadWriteOncePod') && (await this.#hasOtherUsers(data, path)))
       throw new VolumeError('volume uses the ReadWriteOncePod access mode and is already in use by another pod');
-    // Remove the volume from `volumesInUse`, in case the CSIDriver stopped requiring attachment while the pod
-    // was waiting for it.
-    if (!isAttached && !mayBeStaged) await attachments.release(path);
-    await writeVolumeData(path, data);
-    try {
-      // Unlike Kubernetes, this stages again after a failed publish. CSI requires the call to be idempotent.
-      if (!this.#isStaged(paths.staging)) await this.#stage(facts, paths.staging, driver, context, publishContext);
-    } catch (error) {
-      // If staging has definitely failed, forget the volume so that teardown skips it. Nothing needs undoing,
-      // and a driver that rejects the volume might also reject its teardown, which would block the pod's
-      // deletion.
-      if (isFinalError(error) && !mayBeStaged) {
-        await removeVolumeDirectory(path);
-        if (!(await this.#hasOtherUsers(data, path)))
-          await removeStagingPath(data, paths.staging).catch(ignoreCodes('ENOTEMPTY', 'EBUSY'));
-      } else if (!mayBePublished) await writeVolumeData(path, { ...data, neverPublished: true });
-      throw new StepError('stage', error);
-    }
-    try {
-      await this.#publish(facts, paths, driver, context, told, publishContext);
-    } catch (error) {
-      const isUncertain = error instanceof GrpcError && !isFinalError(error);
-      if (!mayBePublished && !isUncertain) await writeVolumeData(path, { ...data, neverPublished: true });
-      throw error;
-    }
-    if (!facts.isBlock) await this.#giveToGroup(facts, path, driver, context.pod, told);
-    await expansion.expand(facts, paths, driver, context);
-    return { facts, paths, publishContext, again: told?.spec.requiresRepublish === true };
+  }
+
+  /**
+   * Makes teardown skip a volume whose staging has definitely failed. Nothing needs undoing, and a driver that rejects the volume
+   * might also reject its teardown, which would block the pod's deletion.
+   */
+  async #forgetUnstaged(data: VolumeData, path: string, stagingPath: string): Promise<void> {
+    await removeVolumeDirectory(path);
+    if (await this.#hasOtherUsers(data, path)) return;
+    await removeStagingPath(data, stagingPath).catch(ignoreCodes('ENOTEMPTY', 'EBUSY'));
   }
 
   /** Decides how a pod's volume is staged. That must not change while it is mounted. */
-  async #stagingOf(
-    facts: CsiVolumeInfo,
-    name: string,
-    pod: Pod,
-    told: CSIDriver | undefined,
-  ): Promise<Pick<VolumeData, 'stagedAs' | 'seLinuxMountContext'>> {
+  async #stagingOf(facts: CsiVolumeInfo, name: string, pod: Pod, told: CSIDriver | undefined): Promise<Staging> {
     const { hasSeLinux, podsDir } = this.#options;
     if (!facts.isBlock) return (await hasSeLinux()) ? { seLinuxMountContext: seLinuxMountLabel(pod, name, facts, told) } : {};
     const user = (await publishedOnNode(podsDir)).find(({ data }) => uniqueNameOf(data) === attachedVolumeName(facts));
@@ -376,4 +400,9 @@ function checkLifecycle({ lifecycle, driver }: CsiVolumeInfo, told: CSIDriver | 
   if (modes.includes(lifecycle)) return;
   const why = told === undefined ? 'no CSIDriver object' : `only supports ${JSON.stringify(modes)}`;
   throw new VolumeError(`volume mode "${lifecycle}" not supported by driver ${driver} (${why})`);
+}
+
+function withMountLabel(facts: CsiVolumeInfo, label: string | undefined): CsiVolumeInfo {
+  const labelOptions = label === undefined ? [] : [`context="${label}"`];
+  return { ...facts, mountOptions: [...facts.mountOptions, ...labelOptions] };
 }
