@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@flotilla/api';
 import { mountTmpfs, readMounts } from '@flotilla/runtimes';
-import { requires, rootUser } from '@flotilla/testing';
+import { privileged, requires, rootUser } from '@flotilla/testing';
 import { open, podWith } from '../testing/test-volumes.js';
 import { exposeToBackupAgents } from './agent-paths.js';
 import { VolumeManager } from './volume-manager.js';
@@ -53,7 +53,7 @@ test('fsGroup is not applied again for a second pod while the volume is in use',
   assert.equal((await stat(path)).mode & 0o777, 0o770);
 });
 
-test('a read-only directory in a volume does not fail fsGroup', requires(rootUser), async (t) => {
+test('a read-only directory in a volume does not fail fsGroup', requires(privileged), async (t) => {
   const { manager, path } = await openLocal(t);
   await mkdir(join(path, '.snapshot'));
   await mountTmpfs(join(path, '.snapshot'), 'ro');
@@ -61,7 +61,7 @@ test('a read-only directory in a volume does not fail fsGroup', requires(rootUse
   assert.equal((await stat(path)).gid, 7);
 });
 
-test('mountOptions apply to a local directory, whose data outlives the pod', requires(rootUser), async (t) => {
+test('mountOptions apply to a local directory, whose data outlives the pod', requires(privileged), async (t) => {
   const { manager, path } = await openLocal(t, {}, ['noexec']);
   const mounted = (await manager.prepare(user('a'))).get('v') ?? '';
   assert.ok((await readMounts()).find((mount) => mount.path === mounted)?.options.includes('noexec'));
@@ -79,7 +79,7 @@ test('an emptyDir that was deleted is set up again', async (t) => {
   assert.equal((await stat(path)).mode & 0o777, 0o777);
 });
 
-test("a claim is mounted once in the pod's directory, under its PersistentVolume's name", requires(rootUser), async (t) => {
+test("a claim is mounted once in the pod's directory, under its PersistentVolume's name", requires(privileged), async (t) => {
   const { manager, path } = await openLocal(t);
   const exposed = join(manager.podDir(user('a')), 'volumes/kubernetes.io~local-volume/disk');
   const mounts = async () => (await readMounts()).filter((mount) => mount.path === exposed).length;
@@ -132,7 +132,7 @@ test('a kubelet that may not mount uses a local volume as it is', async (t) => {
   await assert.rejects(stat(join(manager.podDir(user('a')), 'volumes/kubernetes.io~local-volume/disk')), /ENOENT/);
 });
 
-test("a claim is not mounted over another volume that has its PersistentVolume's name", requires(rootUser), async (t) => {
+test("a claim is not mounted over another volume that has its PersistentVolume's name", requires(privileged), async (t) => {
   const { manager, warnings } = await openLocal(t);
   const podOf = (claimed: string, other: string) =>
     podWith([
@@ -146,7 +146,7 @@ test("a claim is not mounted over another volume that has its PersistentVolume's
   assert.match(warnings.join(), /^backup agents .* volume "v": .* rename that volume$/);
 });
 
-test("a mount outside the volumes' directories does not block the removal of its pod", requires(rootUser), async (t) => {
+test("a mount outside the volumes' directories does not block the removal of its pod", requires(privileged), async (t) => {
   const { manager } = await open(t, {}, true);
   const stray = join(manager.podDir(user('a')), 'stray');
   await mkdir(stray, { recursive: true });
