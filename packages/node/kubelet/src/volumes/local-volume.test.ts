@@ -62,9 +62,10 @@ test('a read-only directory in a volume does not fail fsGroup', requires(privile
 });
 
 test('mountOptions apply to a local directory, whose data outlives the pod', requires(privileged), async (t) => {
-  const { manager, path } = await openLocal(t, {}, ['noexec']);
+  const { manager, path, warnings } = await openLocal(t, {}, ['noexec']);
   const mounted = (await manager.prepare(user('a'))).get('v') ?? '';
   assert.ok((await readMounts()).find((mount) => mount.path === mounted)?.options.includes('noexec'));
+  assert.deepEqual(warnings, []);
   await writeFile(join(mounted, 'file'), 'kept');
   await manager.remove(user('a'));
   assert.equal(await readFile(join(path, 'file'), 'utf8'), 'kept');
@@ -123,12 +124,13 @@ test('fsGroup changes neither a hostPath nor a read-only claim', requires(rootUs
   assert.notEqual((await stat(path)).gid, 7);
 });
 
-test('a kubelet that may not mount uses a local volume as it is', async (t) => {
+test('a kubelet that may not mount uses a local volume as it is, and warns of its mountOptions', async (t) => {
   const { path, options, warnings } = await openLocal(t, {}, ['noexec']);
   const manager = new VolumeManager({ ...options, canMount: false });
   await chmod(path, 0o700);
   await manager.prepare(user('a', 7));
-  assert.deepEqual([(await stat(path)).mode & 0o777, warnings], [0o700, []]);
+  assert.equal((await stat(path)).mode & 0o777, 0o700);
+  assert.match(warnings.join('\n'), /^PV disk: mount options are ignored.*$/);
   await assert.rejects(stat(join(manager.podDir(user('a')), 'volumes/kubernetes.io~local-volume/disk')), /ENOENT/);
 });
 

@@ -111,16 +111,24 @@ export class VolumeManager {
   }
 
   #check(pod: Pod, volume: SourcedVolume): void {
-    const { claims, events, podsDir } = this.#options;
     try {
-      claims.checkNodeAffinity(volume);
+      this.#options.claims.checkNodeAffinity(volume);
     } catch (error) {
       throw new StepError('affinity', error);
     }
-    if (volume.hostPath === undefined || !volume.mountOptions?.length) return;
+    if (volume.mountOptions?.length) this.#checkMountOptions(pod, volume);
+  }
+
+  #checkMountOptions(pod: Pod, { persistentVolumeName, local, hostPath }: SourcedVolume): void {
+    const { canMount, events, podsDir } = this.#options;
+    const warn = (why: string) => events.record(pod, 'Warning', 'FieldNotApplied', `PV ${persistentVolumeName}: ${why}`);
+    if (local !== undefined && !canMount)
+      warn('mount options are ignored, because this node lacks the privilege to mount; use a node that runs as root');
+    if (hostPath === undefined) return;
+
     const problem = 'mount options are not supported for this volume type; remove them, or use a local volume';
     if (pathExists(join(dirname(podsDir), mountOptionsMarker))) throw new StepError('options', problem);
-    events.record(pod, 'Warning', 'FieldNotApplied', `PV ${volume.persistentVolumeName}: ${problem}`);
+    warn(problem);
   }
 
   /**
