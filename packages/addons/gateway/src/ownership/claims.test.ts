@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { first, second, World } from '../testing/ownership-world.js';
+import { Ownership, type SharedClaim } from './ownership.js';
 
 const host = 'a.shop.test';
 const wildcard = '*.shop.test';
@@ -226,4 +227,43 @@ test('among trusted namespaces, a newer Ingress does not take the path of a rout
   await world.route(first, host, root);
   await world.ingress(second, 'site', host, '/');
   assert.equal(world.serving(host, '/'), first);
+});
+
+/** The ownership of one source, whose objects claim the host in this order. Each has its namespace as its UID. */
+function ownershipOf(uses: Readonly<Record<string, SharedClaim['use']>>) {
+  const ages = { data: {}, set() {} };
+  const hostnames = { records: new Map() };
+  const ownership = new Ownership({ ages, hostnames, isEnforced: () => true, needsConsent: () => true });
+  const claims = Object.entries(uses).map(([namespace, use], index) => {
+    return { host, use, kind: 'Gateway', namespace, name: 'web', uid: namespace, age: `${index} `, admits: () => true };
+  });
+  ownership.update(new Map([['', { uids: Object.keys(uses), rules: [], claims }]]), true);
+  return { ownership, ages, hostnames };
+}
+
+test('a host gets certificates only from its owner and from the guests that name one for it', () => {
+  const { ownership } = ownershipOf({ shop: 'rules', blog: 'certificate', wiki: 'rules', docs: 'certificate' });
+  assert.deepEqual(ownership.certificateSources(host), ['blog', 'docs', 'shop']);
+  assert.deepEqual(ownership.certificateSources('free.test'), []);
+});
+
+test('no owners are planned from records that have not been applied yet', () => {
+  const { ownership, hostnames } = ownershipOf({ shop: 'rules' });
+  hostnames.records = new Map([[host, { namespace: 'blog' }]]);
+  assert.equal(ownership.recordFacts(hostnames.records), undefined);
+  ownership.update(new Map(), false);
+  assert.equal(ownership.recordFacts(hostnames.records)?.holderOf(host), 'blog');
+});
+
+test('the recorded age of one Gateway among several applies when it arrives', () => {
+  const { ownership, ages } = ownershipOf({ blog: 'listener', shop: 'listener' });
+  ages.data = { blog: `${host}\tlistener\t9 ` };
+  ownership.update(new Map(), false);
+  assert.equal(ownership.ownerOf(host), 'shop');
+});
+
+test('a solver without a host is not reported as refused', async () => {
+  const world = newWorld();
+  await world.gateway(first, '', ['HTTPS']);
+  assert.deepEqual(world.notices(await world.ingress(second, 'solver', '', token)), []);
 });

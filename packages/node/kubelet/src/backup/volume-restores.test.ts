@@ -222,7 +222,7 @@ test('a late request of an abandoned upload fails without ending its successor',
     yield Buffer.from(text);
   }
   await restores.begin('pv', 'checksum');
-  await assert.rejects(restores.append('pv', afterRestart('late')));
+  await assert.rejects(restores.append('pv', afterRestart('late')), /tar|already ended/);
   await assert.rejects(restores.append('pv', afterRestart('no link\0')), /list of unchanged files is invalid/);
   assert.ok(existsSync(restores.stagingOf('pv')));
 });
@@ -233,7 +233,7 @@ test('a directory that appears during an upload is kept, and does not count as r
   await restores.begin('pv', sha256Of(archive));
   await restores.append('pv', Readable.from([archive]));
   sh('mkdir -p volumes/pv; echo live >volumes/pv/file');
-  await assert.rejects(restores.commit('pv'));
+  await assert.rejects(restores.commit('pv'), /already exists/);
   await assert.rejects(restore(archive), /already exists/);
   assert.equal(String(sh('cat volumes/pv/file')), 'live\n');
 });

@@ -82,7 +82,7 @@ const claim = { namespace: 'default', name: 'data', size: '100' };
 
 test("neither a claim on another disk nor a volume without a claim is blamed for the node's disk", () => {
   assert.equal(claimUsage({ ...measured, claim, isOnNodeDisk: false }, ['db'], 'ephemeral-storage', disk), undefined);
-  assert.equal(claimUsage(measured, ['db'], 'ephemeral-storage', disk), undefined);
+  assert.equal(claimUsage({ ...measured, claim: undefined }, ['db'], 'ephemeral-storage', disk), undefined);
 });
 
 test("a claim may use its size in bytes, and the same share of the disk's inodes", () => {
