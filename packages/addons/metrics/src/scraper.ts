@@ -1,4 +1,5 @@
 import type { Node, Pod } from '@flotilla/api';
+import { internalAddresses } from '@flotilla/api/internal/nodes.js';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
 import { Agent, requestWith } from '@flotilla/http';
 import type { ReloadingTls, TlsMaterial } from '@flotilla/process';
@@ -91,7 +92,7 @@ export class Scraper {
   }
 
   async #scrape({ metadata: { name = '' }, status }: Node): Promise<void> {
-    const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+    const [address] = internalAddresses({ status });
     const port = status?.daemonEndpoints?.kubeletEndpoint?.Port ?? 10_250;
     if (address === undefined) return;
     try {

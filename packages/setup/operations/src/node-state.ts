@@ -1,9 +1,11 @@
 import { type Node, operationAnnotations, resourceTypes } from '@flotilla/api';
+import { internalAddresses } from '@flotilla/api/internal/nodes.js';
 import type { ApiClient } from '@flotilla/client';
 import { flotillaVersion, flotillaVersionIn, isOlderVersion } from '@flotilla/process';
 import { type Refusal, refuse } from './runner.js';
 
-export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
+export { controlPlaneLabel, isControlPlane } from '@flotilla/api/internal/nodes.js';
+
 /** The annotations of a Node that is being retired. */
 export const retirement = {
   /** Marks the cordon that `flotilla retire` has set or found. */
@@ -22,12 +24,8 @@ export function runsFlotilla({ status }: Node): boolean {
   return flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '') !== undefined;
 }
 
-export function isControlPlane({ metadata }: Node): boolean {
-  return metadata.labels?.[controlPlaneLabel] !== undefined;
-}
-
-export function internalAddress({ status }: Node): string {
-  return status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
+export function internalAddress(node: Node): string {
+  return internalAddresses(node)[0] ?? '';
 }
 
 /** An earlier release would not do its part of an operation. */

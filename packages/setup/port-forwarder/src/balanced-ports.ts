@@ -1,12 +1,13 @@
 import { isReady, type Node, type Service } from '@flotilla/api';
 import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { internalAddresses } from '@flotilla/api/internal/nodes.js';
 import type { PortMapping } from './node-ports.js';
 
 /** The nodes' addresses, those of Ready nodes first. The others remain targets, because a proxy works without its kubelet. */
 export function nodeAddresses(nodes: readonly Node[]): readonly string[] {
   const isPreferred = (node: Node) => isReady(node) && !isLost(node);
   return [...nodes.filter(isPreferred), ...nodes.filter((node) => !isPreferred(node))].flatMap(
-    ({ status }) => status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? [],
+    (node) => internalAddresses(node)[0] ?? [],
   );
 }
 

@@ -1,6 +1,7 @@
 import type { Socket as DatagramSocket } from 'node:dgram';
 import type { Server } from 'node:net';
 import { type Node, resourceTypes } from '@flotilla/api';
+import { internalIps } from '@flotilla/api/internal/nodes.js';
 import { ofFamily } from '@flotilla/base';
 import { ApiClient, InformerFactory, loadKubeconfig } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
@@ -9,7 +10,7 @@ import type { ListenResponse } from '@flotilla/system';
 import { balancedPorts, nodeAddresses } from './balanced-ports.js';
 import { type Options, readConfig } from './config.js';
 import { nodePortMappings } from './node-ports.js';
-import { internalIps, routeToPods } from './pod-routes.js';
+import { routeToPods } from './pod-routes.js';
 import { PublishedPorts, type SocketOpener } from './published-ports.js';
 
 export const daemon = defineDaemon<Options>({

@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Node } from '@flotilla/api';
-import { familyOf, ofFamily, parseIp, parseSubnet } from '@flotilla/base';
+import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { familyOf, ofFamily, parseSubnet } from '@flotilla/base';
 
 /**
  * Routes a node's pod CIDR via the node, because replies from the internet return to pods through
@@ -13,8 +14,4 @@ export async function routeToPods({ spec, status }: Node): Promise<void> {
     const host = ofFamily(internalIps({ status }), familyOf(pods));
     if (host !== undefined) await promisify(execFile)('ip', ['route', 'replace', pods, 'via', host]);
   }
-}
-
-export function internalIps({ status }: { readonly status?: Node['status'] }): readonly string[] {
-  return (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? (parseIp(address) ?? []) : []));
 }

@@ -1,4 +1,5 @@
 import { type Node, resourceTypes, type Secret } from '@flotilla/api';
+import { internalAddresses } from '@flotilla/api/internal/nodes.js';
 import { SetMap } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { LocalReply } from '../forward/local-reply.js';
@@ -91,9 +92,7 @@ export class AccessWatches {
       ...(status?.addresses ?? []).map(({ address }) => address),
       ...(spec?.podCIDR?.split('/', 1) ?? []), // the node's address in the VXLAN tunnel
     ]);
-    nodes.addIndex('internal', ({ status }) =>
-      (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? address : [])),
-    );
+    nodes.addIndex('internal', internalAddresses);
     void factory.run(this.#stop.signal);
     return nodes;
   }

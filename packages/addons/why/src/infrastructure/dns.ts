@@ -1,4 +1,5 @@
 import { type Node, type Persisted, resourceTypes, type Service } from '@flotilla/api';
+import { internalAddresses } from '@flotilla/api/internal/nodes.js';
 import { type Finding, finding } from '../finding.js';
 import { kubectlOn } from '../text.js';
 import { eventsOf, type View } from '../view.js';
@@ -17,8 +18,8 @@ function dnsService(view: View): Persisted<Service> | null | undefined {
 }
 
 /** Whether the node has a non-loopback InternalIP. A cluster on loopback addresses runs without cluster DNS by design. */
-function hasOwnNetwork({ status }: Node): boolean {
-  return status?.addresses?.some(({ type, address }) => type === 'InternalIP' && !address.startsWith('127.')) === true;
+function hasOwnNetwork(node: Node): boolean {
+  return internalAddresses(node).some((address) => !address.startsWith('127.'));
 }
 
 /** Reports cluster DNS that is missing or down, or that rejected its custom configuration. */

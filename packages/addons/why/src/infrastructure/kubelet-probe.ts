@@ -1,5 +1,6 @@
 import { isReady, type Node, type NodeCondition, type Persisted, probeConditions, resourceTypes } from '@flotilla/api';
 import { isLost } from '@flotilla/api/internal/lost-nodes.js';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { type Finding, finding } from '../finding.js';
 import type { View } from '../view.js';
 
@@ -14,7 +15,7 @@ export function isSilent(view: View, node: Persisted<Node>): boolean {
   if (isLost(node)) return true;
   const result = failure(node, 'NoHeartbeat');
   if (result === undefined) return false;
-  const renewTime = view.get(resourceTypes.leases, 'kube-node-lease', node.metadata.name)?.spec?.renewTime;
+  const renewTime = view.get(resourceTypes.leases, nodeLeaseNamespace, node.metadata.name)?.spec?.renewTime;
   return (
     renewTime === undefined || Math.floor(Date.parse(renewTime) / 1_000) * 1_000 === Date.parse(result.lastHeartbeatTime ?? '')
   );

@@ -1,4 +1,5 @@
 import { isReady, type Node, operationAnnotations, type Persisted, resourceTypes, WireguardTopology } from '@flotilla/api';
+import { isControlPlane } from '@flotilla/api/internal/nodes.js';
 import { type Analysis, type Finding, finding } from '../finding.js';
 import { notEnforcedSeconds } from '../limits.js';
 import { listText } from '../text.js';
@@ -70,10 +71,6 @@ function networkOverlap(view: View, node: Persisted<Node>): readonly Finding[] {
       fix: "Give that network other addresses, or remove it. The cluster's CIDRs cannot change.",
     }),
   ];
-}
-
-function isControlPlane({ metadata }: Node): boolean {
-  return metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
 }
 
 /** How many nodes of the same role are left, and what the loss of another would cost. */

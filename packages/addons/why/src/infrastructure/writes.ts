@@ -1,10 +1,11 @@
 import { isReady, resourceTypes } from '@flotilla/api';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { type Finding, finding } from '../finding.js';
 import { settlingSeconds } from '../limits.js';
 import { isRecent, secondsSince, type View } from '../view.js';
 import { storeCapacityProblems } from './store-capacity.js';
 
-const namespaces = ['kube-node-lease', 'kube-system'];
+const namespaces = [nodeLeaseNamespace, 'kube-system'];
 
 /**
  * Reports an API that serves reads but takes no writes, so that every status is frozen and looks healthy. The

@@ -1,6 +1,5 @@
 import { hardEffects, type Node, type Pod, type Taint, untoleratedTaint } from '@flotilla/api';
-
-const controlPlaneTaint = 'node-role.kubernetes.io/control-plane';
+import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 
 /** The node's taints that keep the pod away. */
 export function obstaclesOn({ spec }: Node, pod: Pod): readonly Taint[] {
@@ -23,7 +22,7 @@ export function taintText({ key, value, effect }: Taint): string {
 /** The fix if only the control planes' own taint keeps the pod off these nodes. */
 export function schedulableFix(nodes: readonly Node[], pod: Pod): string | undefined {
   const taints = nodes.flatMap((node) => lastingObstaclesOn(node, pod));
-  if (taints.length === 0 || taints.some(({ key }) => key !== controlPlaneTaint)) return undefined;
+  if (taints.length === 0 || taints.some(({ key }) => key !== controlPlaneLabel)) return undefined;
   const flags = nodes.map(({ metadata }) => `--set machines.${metadata.name}.schedulable=true`).join(' ');
   return `Let the control planes run pods. If you added the taint with kubectl, remove it with kubectl. Otherwise run this on one of them: flotilla change settings ${flags}`;
 }

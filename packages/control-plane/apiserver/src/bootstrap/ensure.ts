@@ -8,6 +8,7 @@ import {
   kinds,
   systemPriorityClasses,
 } from '@flotilla/api';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { combineAuthenticationInfo } from './combine-authentication-info.js';
@@ -16,7 +17,7 @@ import { autoupdate, type Reconciled, reconcilePolicy } from './policy/reconcile
 
 export type { Reconciled };
 
-const systemNamespaces = ['kube-system', 'kube-public', 'kube-node-lease', 'default'];
+const systemNamespaces = ['kube-system', 'kube-public', nodeLeaseNamespace, 'default'];
 
 /**
  * The number of concurrent writes. A new cluster needs about a hundred objects, and each write

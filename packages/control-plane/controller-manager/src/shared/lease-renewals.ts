@@ -1,8 +1,7 @@
 import { type Lease, type Persisted, resourceTypes } from '@flotilla/api';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import type { Clock } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
-
-export const nodeLeaseNamespace = 'kube-node-lease';
 
 /** Kubelets renew every 10 s. If none does for this long, the fault is in the API or in this process's watch. */
 const outageMs = 15_000;

@@ -10,6 +10,7 @@ import { resourceTypes } from '../kinds/resource-types.js';
 import { isReady } from '../object-state.js';
 import type { KubernetesObject } from '../objects.js';
 import { isLost } from './lost-nodes.js';
+import { internalAddresses } from './nodes.js';
 
 /** The ConfigMap that holds the catalog. */
 export const imageCatalogKey = { namespace: 'kube-system', name: 'flotilla-images' } as const;
@@ -179,7 +180,7 @@ export function workloadImages(object: KubernetesObject): readonly string[] {
 export function kubeletEndpoints(nodes: readonly Node[]): readonly string[] {
   const reachable = nodes.filter((node) => isReady(node) && !isLost(node));
   const endpoints = reachable.flatMap(({ status }) => {
-    const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
+    const [address = ''] = internalAddresses({ status });
     const port = status?.daemonEndpoints?.kubeletEndpoint?.Port;
     return port && parseAddress(address) !== undefined ? joinHostPort(address, port) : [];
   });

@@ -1,5 +1,6 @@
 import type { Node } from '../generated/types.js';
 import { isLost } from './lost-nodes.js';
+import { isControlPlane } from './nodes.js';
 
 /** The Node annotation with that node's `WireguardEntry`. NodeRestriction keeps a node from writing another's. */
 export const wireguardAnnotation = 'flotilla.local/wireguard';
@@ -26,7 +27,6 @@ export class WireguardTopology {
   constructor(nodes: readonly Node[]) {
     const nameOf = ({ metadata }: Node) => metadata.name ?? '';
     const isReady = (node: Node) => node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
-    const isControlPlane = ({ metadata }: Node) => metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
     this.#entries = new Map(nodes.map((node) => [nameOf(node), parseEntry(node.metadata.annotations?.[wireguardAnnotation])]));
     this.#ready = nodes
       .filter((node) => isReady(node) && !isLost(node))

@@ -1,5 +1,6 @@
 import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
-import { errorMessage, familyOf, isInCidr, ofFamily, parseIp, splitCidrs } from '@flotilla/base';
+import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { errorMessage, familyOf, isInCidr, ofFamily, splitCidrs } from '@flotilla/base';
 import { changed, type ManagerContext, type Runnable, timestamp, tryEach, withCondition } from '@flotilla/controller-kit';
 import type { Route, Routes } from '../provider.js';
 
@@ -70,7 +71,7 @@ function routeText({ destination, via }: Route): string {
 
 /** Kubernetes also requests a route without an InternalIP of its family, but no provider here could create it. */
 function routesOf({ spec, status }: Node): readonly Route[] {
-  const ips = (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? (parseIp(address) ?? []) : []));
+  const ips = internalIps({ status });
   return [spec?.podCIDRs ?? spec?.podCIDR ?? []].flat().flatMap((destination) => {
     const via = ofFamily(ips, familyOf(destination));
     return via === undefined ? [] : [{ destination, via }];

@@ -1,4 +1,5 @@
 import type { Node } from '@flotilla/api';
+import { internalAddresses } from '@flotilla/api/internal/nodes.js';
 import type { InstanceMetadata, Instances } from '../provider.js';
 import type { CloudConfig } from './cloud-config.js';
 
@@ -21,7 +22,7 @@ export class Inventory implements Instances {
     const instance = instances === undefined ? {} : instances.get(name);
     if (instance === undefined || spec?.providerID?.startsWith(scheme) === false) return undefined;
     const { externalIP, instanceType, zone, region } = instance;
-    const internalIP = instance.internalIP ?? status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+    const internalIP = instance.internalIP ?? internalAddresses({ status })[0];
     if (internalIP === undefined)
       throw new Error(`${name} has no InternalIP; set the kubelet's --node-ip, or internalIP in --cloud-config`);
     const addresses = [

@@ -1,4 +1,5 @@
 import { hasReason, type Lease, microTimeText } from '@flotilla/api';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { type Clock, type Logger, type Random, sleep, sleepUnlessAborted, withDeadline } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { heartbeatTimeoutMs, leaseHedgeMs, leaseRenewMs, leaseRetryMs } from '../limits.js';
@@ -16,7 +17,6 @@ interface NodeLeaseOptions {
   onRecovered(): void;
 }
 
-const namespace = 'kube-node-lease';
 /** Lengthens each interval by up to this share, to spread the nodes' requests. */
 const jitter = 0.04;
 
@@ -96,7 +96,7 @@ export class NodeLease {
       if (!hasReason(error, 'AlreadyExists', 'Conflict')) throw error;
     }
     this.#lease = undefined; // If the Lease turns out to be deleted, the next attempt creates it.
-    this.#lease = await leases.get(nodeName, { namespace, signal });
+    this.#lease = await leases.get(nodeName, { namespace: nodeLeaseNamespace, signal });
     return this.#update(this.#lease, signal);
   }
 
@@ -104,7 +104,7 @@ export class NodeLease {
     const { leases, nodeName: name, nodeUid } = this.#options;
     const uid = nodeUid();
     const ownerReferences = uid === undefined ? [] : [{ apiVersion: 'v1', kind: 'Node', name, uid }];
-    const metadata = { name, namespace, ownerReferences };
+    const metadata = { name, namespace: nodeLeaseNamespace, ownerReferences };
     return leases.create({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec: this.#spec() }, { signal });
   }
 

@@ -7,6 +7,7 @@ import {
   isReady,
   resourceTypes,
 } from '@flotilla/api';
+import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 import { errorMessage, sleep } from '@flotilla/base';
 import { type ControlPlane, encryptionConfigOf } from '../access/control-plane.js';
 import { readKeys } from '../access/keys.js';
@@ -79,7 +80,7 @@ export async function hasBetterStandby({ client, host }: ControlPlane, owner: st
 /** Waits until the other machines have checked this control plane's schedule, and warns of each that failed or has not. */
 export async function reportChecks({ client, host, saved }: ControlPlane, reporter: Reporter): Promise<void> {
   if (saved.machine === undefined) return;
-  const { items } = await client.resource(resourceTypes.nodes).list({ labelSelector: 'node-role.kubernetes.io/control-plane' });
+  const { items } = await client.resource(resourceTypes.nodes).list({ labelSelector: controlPlaneLabel });
   const readChecks = async () =>
     backupChecksOf(await client.resource(resourceTypes.configMaps).get(statusName(host), { namespace }));
   const deadlineMs = client.clock.monotonicMs() + checksWait.timeoutMs;

@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import { gatewayIdentity, isReady, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { internalAddresses, isControlPlane as isLabelledControlPlane } from '@flotilla/api/internal/nodes.js';
 import { type Clock, compareText } from '@flotilla/base';
 import type { InformerFactory } from '@flotilla/client';
 import { flotillaVersionIn, isOlderVersion } from '@flotilla/process';
@@ -35,7 +36,6 @@ interface Hosts {
   onChange?(listener: () => void): void;
 }
 
-const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 /** The first release whose nodes run add-ons. */
 const firstRelease = '0.5.0';
 
@@ -136,14 +136,10 @@ function ageOf({ metadata }: Persisted<Node>): string {
   return `${metadata.creationTimestamp} ${metadata.name}`;
 }
 
-function isLabelledControlPlane({ metadata }: Node): boolean {
-  return metadata.labels?.[controlPlaneLabel] !== undefined;
-}
-
 /** Skips the addresses that the API rejects in an EndpointSlice, so that one node cannot block its updates. */
-function addressOf({ status }: Node): string | undefined {
+function addressOf(node: Node): string | undefined {
   const isUsable = (address: string) => isIPv4(address) && !/^(?:0|127|169\.254|224)\./.test(address);
-  return status?.addresses?.find(({ type, address }) => type === 'InternalIP' && isUsable(address))?.address;
+  return internalAddresses(node).find(isUsable);
 }
 
 /** @returns undefined if the kubelet is not Flotilla's, or has not reported yet */

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConfigMap, hasReason, type Node, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
+import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import {
@@ -242,7 +243,7 @@ export async function downloadCertificates(
 export async function markControlPlane(client: ApiClient, name: string, taints: readonly string[]): Promise<void> {
   const nodes = client.resource<Node>(resourceTypes.nodes);
   const labels = {
-    'node-role.kubernetes.io/control-plane': '',
+    [controlPlaneLabel]: '',
     'node.kubernetes.io/exclude-from-external-load-balancers': '',
   };
   const { spec } = await nodes.patch(name, { metadata: { labels } });

@@ -1,4 +1,5 @@
 import { microTimeText, resourceTypes } from '@flotilla/api';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { type Clock, sleepUnlessAborted, withDeadline } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { SavedCluster, StateDir } from '@flotilla/cluster';
@@ -12,7 +13,6 @@ const times = {
   checkMs: 2_000,
   timeoutMs: 5_000,
 } as const;
-const namespace = 'kube-node-lease';
 
 /**
  * Sends the node's heartbeats while `restart` keeps its kubelet down. On a slow machine, that outlasts the node's grace period,
@@ -39,7 +39,7 @@ export async function renewOverdueLease(client: ApiClient, node: string, clock: 
   const leases = client.resource(resourceTypes.leases);
   while (!signal.aborted) {
     await withDeadline(clock, times.timeoutMs, signal, async (deadline) => {
-      const lease = await leases.get(node, { namespace, signal: deadline });
+      const lease = await leases.get(node, { namespace: nodeLeaseNamespace, signal: deadline });
       if (clock.wallMs() - Date.parse(lease.spec?.renewTime ?? '') < times.overdueMs) return;
       await leases.update({ ...lease, spec: { ...lease.spec, renewTime: microTimeText(clock.wallMs()) } }, { signal: deadline });
     }).catch(() => {

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Node, resourceTypes } from '@flotilla/api';
+import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 import { errorMessage } from '@flotilla/base';
 import { type ApiClient, loadKubeconfig } from '@flotilla/client';
 import {
@@ -100,7 +101,7 @@ async function nodeVersions(state: StateDir, machine: Machine): Promise<readonly
     const reported = status?.nodeInfo?.kubeletVersion ?? '';
     const version = flotillaVersionIn(reported);
     // Any Node can be given the label, but only a machine of Flotilla's runs a control plane.
-    const isControlPlane = version !== undefined && metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
+    const isControlPlane = version !== undefined && metadata.labels?.[controlPlaneLabel] !== undefined;
     const isReady = status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
     const notes = [version === undefined && reported !== '' && `Kubernetes ${reported}`, !isReady && 'NotReady'];
     return [

@@ -1,18 +1,13 @@
 import { X509Certificate } from 'node:crypto';
 import { currentCertificateAnnotation, gatewayIdentity, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
+import { isControlPlane } from '@flotilla/api/internal/nodes.js';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import { certificatesIn } from '@flotilla/process';
 import type { Controller } from '../../controller.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
-import {
-  type ApprovalProblem,
-  type ClusterIdentities,
-  isControlPlane,
-  nodeUserPrefix,
-  servingCsrProblem,
-} from './serving-names.js';
+import { type ApprovalProblem, type ClusterIdentities, nodeUserPrefix, servingCsrProblem } from './serving-names.js';
 import { kubeletClient, kubeletServing, type ParsedCsr, signerRules } from './signer-rules.js';
 
 const name = 'certificatesigningrequest-approving-controller';

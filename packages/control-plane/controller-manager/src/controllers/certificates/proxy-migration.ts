@@ -1,8 +1,9 @@
 import { type ClusterRoleBinding, equalJson, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
+import { isControlPlane } from '@flotilla/api/internal/nodes.js';
 import { done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessNotFound } from '../../shared/not-found.js';
-import { isControlPlane, nodeUserPrefix } from './serving-names.js';
+import { nodeUserPrefix } from './serving-names.js';
 
 const name = 'proxy-identity-migration-controller';
 

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { type Node, reservedNameReason, type Service } from '@flotilla/api';
+import { isControlPlane } from '@flotilla/api/internal/nodes.js';
 import { isServedOnNodes } from '@flotilla/client';
 import { HostSet } from './host-set.js';
 import type { ParsedCsr } from './signer-rules.js';
@@ -79,10 +80,6 @@ export function servingCsrProblem(
   const published = new HostSet(services.flatMap(externalAddressesOf));
   const ofService = addresses.find((one) => published.has(one) && !wasCertified(one));
   return ofService === undefined ? undefined : { message: `${ofService} is an external address of a Service` };
-}
-
-export function isControlPlane({ metadata }: Node): boolean {
-  return metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
 }
 
 /**

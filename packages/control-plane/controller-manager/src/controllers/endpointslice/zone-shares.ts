@@ -1,4 +1,5 @@
 import { type Endpoint, isReady, type Node, quantityMilliValue } from '@flotilla/api';
+import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 import { zoneOf } from './topology.js';
 
 /** Each zone's share of the allocatable CPU. The shares add up to 1. */
@@ -10,7 +11,7 @@ type Allocation = { readonly zones: ReadonlyMap<Endpoint, string> } | { readonly
  * The overload threshold: the fraction of traffic that an endpoint may get above its fair share.
  */
 const overloadMax = 0.2;
-const excludingLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
+const excludingLabels = [controlPlaneLabel, 'node-role.kubernetes.io/master'];
 
 /**
  * A node's zone and allocatable CPU in millicores.

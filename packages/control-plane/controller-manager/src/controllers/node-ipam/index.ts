@@ -1,9 +1,10 @@
 import { hasReason, type Node, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
+import { internalIps } from '@flotilla/api/internal/nodes.js';
 import { type Clock, cidrOf, familyOf, type IpFamily, ofFamily } from '@flotilla/base';
 import type { ObjectReader, ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { addressesOf, planPodCidr, podCidrsOf } from './plan.js';
+import { planPodCidr, podCidrsOf } from './plan.js';
 
 interface NodeIpamDeps {
   readonly nodes: ObjectReader<Node>;
@@ -76,7 +77,7 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
   const missing = unserved(node, deps.clusterCidrs);
   if (missing.length === 0) return done;
   const ageMs = deps.clock.wallMs() - Date.parse(node.metadata.creationTimestamp);
-  if (addressesOf(node).length === 0 && ageMs < addressWaitMs) return { requeueAfterMs: addressWaitMs - ageMs };
+  if (internalIps(node).length === 0 && ageMs < addressWaitMs) return { requeueAfterMs: addressWaitMs - ageMs };
 
   const others = deps.nodes.list().filter((one) => one !== node);
   const reserved = [...deps.given].filter(([owner]) => owner !== name).flatMap(([, cidrs]) => cidrs);
@@ -87,7 +88,7 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
       cluster: cidrOf(cluster),
       maskSize: deps.maskSizes[familyOf(cluster)],
       taken: [...deps.serviceCidrs, ...others.flatMap(podCidrsOf), ...reserved],
-      otherAddresses: others.flatMap(addressesOf),
+      otherAddresses: others.flatMap(internalIps),
       // Do not avoid this node's own former CIDR, so that it can get that CIDR back when it
       // rejoins.
       released: [...deps.released].filter(([, owner]) => owner !== name).map(([cidr]) => cidr),

@@ -1,5 +1,6 @@
 import type { Node } from '@flotilla/api';
-import { type Cidr, cidrOf, cidrSize, cidrsOverlap, cidrText, networkOf, parseAddress, parseIp } from '@flotilla/base';
+import { internalIps } from '@flotilla/api/internal/nodes.js';
+import { type Cidr, cidrOf, cidrSize, cidrsOverlap, cidrText, networkOf, parseAddress } from '@flotilla/base';
 
 export interface CidrRequest {
   readonly node: Node;
@@ -24,7 +25,7 @@ export function planPodCidr({ node, cluster, maskSize, taken, otherAddresses, re
     const address = parseAddress(text);
     return address?.family === cluster.family ? [networkOf({ ...address, prefix: maskSize })] : [];
   };
-  const own = addressesOf(node).flatMap(around).find(isFree);
+  const own = internalIps(node).flatMap(around).find(isFree);
   if (own !== undefined) return cidrText(own);
 
   const avoided = new Set([...otherAddresses.flatMap(around).map(cidrText), ...released]);
@@ -48,11 +49,6 @@ function* freeSubnets(cluster: Cidr, prefix: number, used: readonly Cidr[]): Gen
     if (after > value) value = after;
   }
   for (; value < end; value += size) yield cidrText({ family, value, prefix });
-}
-
-/** The node's InternalIP addresses. */
-export function addressesOf({ status }: Node): readonly string[] {
-  return (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? (parseIp(address) ?? []) : []));
 }
 
 export function podCidrsOf({ spec }: Node): readonly string[] {

@@ -1,10 +1,11 @@
 import { equalJson, isReady, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { keepsLegacy, only } from '@flotilla/controller-kit';
 import { connectTcp } from '@flotilla/system';
 import type { Controller } from '../../controller.js';
-import { LeaseRenewals, nodeLeaseNamespace } from '../../shared/lease-renewals.js';
+import { LeaseRenewals } from '../../shared/lease-renewals.js';
 import { EvictionLimiter } from './eviction-limiter.js';
 import { Heartbeats } from './heartbeats.js';
 import { KubeletProbe } from './kubelet-probe.js';

@@ -1,8 +1,8 @@
 import { type Lease, type Node, type NodeCondition, type Persisted, probeConditions } from '@flotilla/api';
+import { internalAddresses, nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { type Clock, joinHostPort, parseIp } from '@flotilla/base';
 import type { ObjectReader, ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
-import { nodeLeaseNamespace } from '../../shared/lease-renewals.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 import type { Heartbeats } from './heartbeats.js';
 
@@ -90,7 +90,7 @@ export class KubeletProbe {
 /** @returns undefined for a node that no supervisor runs: a simulated node has no port, and another may be behind a tunnel */
 function kubeletAddress({ status }: Node): { readonly host: string; readonly port: number } | undefined {
   if (!status?.conditions?.some(({ type }) => type === probeConditions.processes)) return undefined;
-  const host = parseIp(status.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '');
+  const host = parseIp(internalAddresses({ status })[0] ?? '');
   const port = status.daemonEndpoints?.kubeletEndpoint?.Port ?? 0;
   return host !== undefined && port > 0 && port < 65_536 ? { host, port } : undefined;
 }

@@ -9,6 +9,7 @@ import {
   type PodCondition,
 } from '@flotilla/api';
 import { isLost, lostCondition, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import {
@@ -20,7 +21,7 @@ import {
   timestamp,
   tryEach,
 } from '@flotilla/controller-kit';
-import { type LeaseRenewals, nodeLeaseNamespace } from '../../shared/lease-renewals.js';
+import type { LeaseRenewals } from '../../shared/lease-renewals.js';
 import { unlessNotFound } from '../../shared/not-found.js';
 import type { EvictionLimiter } from './eviction-limiter.js';
 import type { Heartbeats } from './heartbeats.js';

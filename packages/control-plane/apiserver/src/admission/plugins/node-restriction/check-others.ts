@@ -5,12 +5,11 @@ import {
   type PersistentVolumeClaim,
   type ResourceSlice,
 } from '@flotilla/api';
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import { nodeUserPrefix } from '../../../requests/user-info.js';
 import type { AdmissionRequest } from '../../admission.js';
 import { parseSpecRequest } from '../certificates/pkcs10.js';
 import { admissionDenied } from '../rejection.js';
-
-const leaseNamespace = 'kube-node-lease';
 
 /** A kubelet may update only the PVC status fields that report volume expansion. */
 export function checkClaim(request: AdmissionRequest, node: string): void {
@@ -32,8 +31,8 @@ function fixed(object: AdmissionRequest['object'] | AdmissionRequest['old']): ob
 }
 
 export function checkLease(request: AdmissionRequest, node: string): void {
-  if (request.namespace !== leaseNamespace) {
-    throw admissionDenied(request, `can only access leases in the "${leaseNamespace}" system namespace`);
+  if (request.namespace !== nodeLeaseNamespace) {
+    throw admissionDenied(request, `can only access leases in the "${nodeLeaseNamespace}" system namespace`);
   }
   if (nameOf(request) !== node)
     throw admissionDenied(request, 'can only access node lease with the same name as the requesting node');

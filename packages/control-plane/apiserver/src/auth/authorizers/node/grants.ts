@@ -1,3 +1,4 @@
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 /** What must hold for the object or the selector of a request. */
 export type Condition =
   | 'always'
@@ -22,7 +23,6 @@ export const readVerbs: readonly string[] = ['get', 'list', 'watch'];
 export const editVerbs: readonly string[] = ['update', 'patch'];
 export const itemVerbs: readonly string[] = ['get', 'create', ...editVerbs, 'delete'];
 export const collectionVerbs: readonly string[] = ['list', 'watch', 'deletecollection'];
-export const leaseNamespace = 'kube-node-lease';
 
 const getLinked: Grant = { verbs: ['get'], when: 'linked' };
 const readLinkedInNamespace: Grant = { verbs: readVerbs, namespace: '*', when: 'linked' };
@@ -57,8 +57,8 @@ const grants: Readonly<Record<string, Readonly<Record<string, readonly Grant[]>>
   },
   'coordination.k8s.io': {
     leases: [
-      { verbs: itemVerbs, subresource: '*', namespace: leaseNamespace, when: 'named-like-node' },
-      { verbs: ['create'], subresource: '*', namespace: leaseNamespace, when: 'always' },
+      { verbs: itemVerbs, subresource: '*', namespace: nodeLeaseNamespace, when: 'named-like-node' },
+      { verbs: ['create'], subresource: '*', namespace: nodeLeaseNamespace, when: 'always' },
     ],
   },
   'resource.k8s.io': {

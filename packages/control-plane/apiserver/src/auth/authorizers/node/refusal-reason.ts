@@ -1,5 +1,6 @@
+import { nodeLeaseNamespace } from '@flotilla/api/internal/nodes.js';
 import type { Attributes } from '../authorizer.js';
-import { collectionVerbs, editVerbs, itemVerbs, leaseNamespace, readVerbs } from './grants.js';
+import { collectionVerbs, editVerbs, itemVerbs, readVerbs } from './grants.js';
 
 type Explanation = readonly [applies: boolean, text: string];
 
@@ -58,7 +59,7 @@ function explanations(node: string, { resource, subresource, verb, namespace, na
     case 'leases':
       return [
         [!itemVerbs.includes(verb), 'can only get, create, update, patch, or delete a node lease'],
-        [namespace !== leaseNamespace, `can only access leases in the "${leaseNamespace}" system namespace`],
+        [namespace !== nodeLeaseNamespace, `can only access leases in the "${nodeLeaseNamespace}" system namespace`],
         [name !== node, 'can only access node lease with the same name as the requesting node'],
       ];
     case 'csinodes':
