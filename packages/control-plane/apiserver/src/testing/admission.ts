@@ -35,12 +35,13 @@ export function systemNamespace(...kept: readonly LegacyBehavior[]): Loose {
   return { metadata: { name: 'kube-system', annotations } };
 }
 
-/** Allows exactly the given requests, each written as `VERB RESOURCE[/SUBRESOURCE] [NAME] [in NAMESPACE]`. */
+/** Allows exactly the given requests, each written as `VERB RESOURCE[.GROUP][/SUBRESOURCE] [NAME] [in NAMESPACE]`. */
 export function permitting(...requests: readonly string[]): Authorizer {
   return {
     name: 'List',
     rulesFor: () => noRules,
-    authorize({ verb, resource, subresource, name, namespace }) {
+    authorize({ verb, apiGroup, resource: plural, subresource, name, namespace }) {
+      const resource = apiGroup ? `${plural}.${apiGroup}` : plural;
       const words = [verb, subresource ? `${resource}/${subresource}` : resource, name, namespace && `in ${namespace}`];
       return requests.includes(words.filter(Boolean).join(' ')) ? { verdict: 'allow', reason: '' } : noOpinion;
     },

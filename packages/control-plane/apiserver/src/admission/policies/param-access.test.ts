@@ -62,7 +62,7 @@ describe('access to params', () => {
 
   test('must cover every resource while the policy does not exist', async () => {
     const early = bindingOf('future', { name: 'key' });
-    await write(early, 'get * key');
+    await write(early, 'get *.* key');
     await assert.rejects(write(early, 'get secrets key'), /while the policy future does not exist/);
   });
 

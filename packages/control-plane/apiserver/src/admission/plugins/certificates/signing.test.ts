@@ -8,9 +8,9 @@ test('issuing a certificate needs `sign` on its signer', async () => {
   const old = { spec: { signerName: 'example.com/mesh' }, status: { conditions: [{ type: 'Approved', status: 'True' }] } };
   const object = { ...old, status: { ...old.status, certificate: 'issued' } };
   const request = { definition: kinds.certificateSigningRequests, subresource: 'status', old, object };
-  await admit(certificateSigning(permitting('sign signers example.com/mesh')), request);
+  await admit(certificateSigning(permitting('sign signers.certificates.k8s.io example.com/mesh')), request);
   await assert.rejects(
-    admit(certificateSigning(permitting('approve signers example.com/mesh')), request),
+    admit(certificateSigning(permitting('approve signers.certificates.k8s.io example.com/mesh')), request),
     /not permitted to sign/,
   );
 });

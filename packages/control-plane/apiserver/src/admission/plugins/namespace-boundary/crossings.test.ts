@@ -102,8 +102,8 @@ test('where privileged pods are allowed, only a user who may run pods is exempt'
       object: { metadata: { name: 'operators', labels: { a: 'b' } } },
     },
   ]) {
-    await write({ namespace: 'operators', ...request }, 'create jobs in operators');
-    await assert.rejects(write({ namespace: 'operators', ...request }, 'create jobs in team'), refusal);
+    await write({ namespace: 'operators', ...request }, 'create jobs.batch in operators');
+    await assert.rejects(write({ namespace: 'operators', ...request }, 'create jobs.batch in team'), refusal);
   }
 });
 

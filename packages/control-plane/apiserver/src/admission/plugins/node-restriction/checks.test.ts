@@ -15,6 +15,7 @@ const tokenVolume = {
 const podOn = (nodeName: string, volumes: Loose[] = [tokenVolume]) =>
   pod(`on-${nodeName}`, { metadata: { namespace: 'team', uid: 'uid-pod' }, spec: { nodeName, volumes } });
 const cluster = readsOf({ nodes: [{ metadata: { name: 'n1', uid: owner.uid } }], pods: [podOn('n1'), podOn('n2')] });
+const notYetCached = { ...cluster, cached: readsOf().cached };
 
 function write(request: Loose, reads = cluster, authorizer = permitting()) {
   return admit(nodeRestriction(authorizer), { user: kubelet, ...request }, reads);
@@ -97,6 +98,11 @@ describe('a kubelet that writes a pod', () => {
     await assert.rejects(evict('on-n2'), /can only evict pods/);
   });
 
+  test('need not wait for the cache to have its Node or the pod', async () => {
+    await write({ object: mirror([owner]) }, notYetCached);
+    await write({ subresource: 'eviction', object: { metadata: { name: 'on-n1' } } }, notYetCached);
+  });
+
   test('may not change its spec', async () => {
     const update = { object: podOn('n1'), old: podOn('n1') };
     await assert.rejects(write(update), /unexpected operation "UPDATE"/);
@@ -156,6 +162,11 @@ describe('a kubelet that requests a token', () => {
     await write(tokenRequest({}));
     for (const reference of [{ apiVersion: 'example.com/v1' }, { kind: 'Secret' }, { name: '' }])
       await assert.rejects(write(tokenRequest(reference)), /not bound to a pod/);
+  });
+
+  test('gets one for a pod that the cache does not have yet, if it is on its node', async () => {
+    await write(tokenRequest({}), notYetCached);
+    await assert.rejects(write(tokenRequest({ name: 'on-n2' }), notYetCached), /different node/);
   });
 
   test('gets none for a pod that was deleted or replaced', async () => {

@@ -61,19 +61,25 @@ test('a user without the permissions of a role may change only its finalizers an
 
 test('`escalate` for one name applies only to requests that have the name in their URL', async () => {
   const object = role('secrets');
-  const named = 'escalate roles reader in team';
+  const named = 'escalate roles.rbac.authorization.k8s.io reader in team';
   await write({ object, old: role('pods') }, named);
   await write({ object, isNamedInUrl: true }, named);
   await assert.rejects(write({ object }, named), notHeld);
-  await write({ object }, 'escalate roles in team');
+  await write({ object }, 'escalate roles.rbac.authorization.k8s.io in team');
 });
 
 test('an upgraded cluster applies `escalate` for one name to a POST, and warns if the role needs it', async () => {
   const warningsOn = async (request: Loose, permission?: string) =>
     (await write(request, permission, systemNamespace(namedEscalate))).warnings.length;
-  assert.equal(await warningsOn({ object: role('secrets') }, 'escalate roles reader in team'), 1);
-  assert.equal(await warningsOn({ object: aggregated, definition: kinds.clusterRoles }, 'escalate clusterroles reader'), 1);
-  assert.equal(await warningsOn({ object: role('pods') }, 'escalate roles reader in team'), 0);
+  assert.equal(await warningsOn({ object: role('secrets') }, 'escalate roles.rbac.authorization.k8s.io reader in team'), 1);
+  assert.equal(
+    await warningsOn(
+      { object: aggregated, definition: kinds.clusterRoles },
+      'escalate clusterroles.rbac.authorization.k8s.io reader',
+    ),
+    1,
+  );
+  assert.equal(await warningsOn({ object: role('pods') }, 'escalate roles.rbac.authorization.k8s.io reader in team'), 0);
   await assert.rejects(warningsOn({ object: role('secrets') }), notHeld);
 });
 
@@ -93,12 +99,12 @@ test('a Role does not stand in for the ClusterRole of the same name in a binding
   const bind = (kind: string, permission?: string) =>
     write({ definition: kinds.roleBindings, object: binding(kind, 'reader') }, permission);
   await bind('Role');
-  await assert.rejects(bind('ClusterRole', 'bind roles reader in team'), notHeld);
-  await bind('ClusterRole', 'bind clusterroles reader in team');
+  await assert.rejects(bind('ClusterRole', 'bind roles.rbac.authorization.k8s.io reader in team'), notHeld);
+  await bind('ClusterRole', 'bind clusterroles.rbac.authorization.k8s.io reader in team');
 });
 
 test('binding a role that does not exist yet needs `bind`', async () => {
   const request = { definition: kinds.roleBindings, object: binding('Role', 'future') };
   await assert.rejects(write(request), { code: 404 });
-  await write(request, 'bind roles future in team');
+  await write(request, 'bind roles.rbac.authorization.k8s.io future in team');
 });
