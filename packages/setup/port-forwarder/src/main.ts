@@ -65,7 +65,7 @@ export const daemon = defineDaemon<Options>({
         nodes
           .list()
           .map(internalIps)
-          .find((ips) => ips.includes(address)) ?? [],
+          .find((ips) => ips.some((ip) => ip === address)) ?? [],
         'IPv6',
       );
     const servicePorts = () =>
