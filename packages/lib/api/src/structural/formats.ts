@@ -33,7 +33,7 @@ const formats: Readonly<Record<string, Check>> = {
   ssn: matching(/^\d{3}[- ]?\d{2}[- ]?\d{4}$/),
   hexcolor: matching(/^#?(?:[0-9a-f]{3}|[0-9a-f]{6})$/i),
   rgbcolor: isRgbColor,
-  byte: matching(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=|[A-Za-z0-9+/]{4})$/),
+  byte: (text) => text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text),
   password: () => true,
   date: isDate,
   duration: isDuration,
@@ -104,11 +104,18 @@ function isIsbn13(text: string): boolean {
   return [...digits].reduce((total, digit, index) => total + (index % 2 === 0 ? 1 : 3) * Number(digit), 0) % 10 === 0;
 }
 
+/** The issuer prefixes that Kubernetes accepts, by the length of the card number. */
+const cardPrefixes: Readonly<Record<number, readonly string[]>> = {
+  13: ['4'],
+  14: ['300', '301', '302', '303', '304', '305', '36', '38'],
+  15: ['1800', '2131', '34', '37'],
+  16: ['35', '4', '51', '52', '53', '54', '55', '6011', '65'],
+};
+
 function isCreditCard(text: string): boolean {
   const digits = text.replace(/\D/g, '');
-  const issuers =
-    /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
-  if (!issuers.test(digits)) return false;
+  if (!cardPrefixes[digits.length]?.some((prefix) => digits.startsWith(prefix))) return false;
+
   const sum = [...digits].reverse().reduce((total, digit, index) => {
     const value = Number(digit) * (index % 2 === 0 ? 1 : 2);
     return total + (value > 9 ? value - 9 : value);
