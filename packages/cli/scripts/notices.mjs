@@ -37,8 +37,8 @@ The API's types, schemas and descriptions are generated from the models of @kube
 Protocol definitions, and many error and event messages, are Kubernetes' too. In releases up to 0.6.0,
 parts of the API library, the API server, the scheduler, the controllers and the kubelet, and some help
 texts, are adapted from these projects. In 0.7.0, so are much of the API library's validation and the
-Pod Security warnings about existing pods. In all releases, so are parts of validation, the Pod Security
-checks, and the checks and pruning of custom resources and their schemas. Other code takes the same
+Pod Security checks and warnings. In all releases, so are parts of validation and of Pod Security
+admission, and the checks and pruning of custom resources and their schemas. Other code takes the same
 steps where compatibility requires it.`,
 
   `govalidator

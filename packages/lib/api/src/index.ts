@@ -235,8 +235,8 @@ export {
 } from './objects.js';
 export { applyPatch, applyPatchType, type PatchType, patchTypes } from './patch/apply-patch.js';
 export { jsonMergePatch } from './patch/json-merge-patch.js';
-export type { PodParts, Violation } from './pod-security/check.js';
 export { podSecurityViolations, violationDetails, violationReasons } from './pod-security/evaluate.js';
+export type { PodParts } from './pod-security/fields.js';
 export {
   compareLevels,
   type LevelVersion,
@@ -245,6 +245,7 @@ export {
   podSecurityPolicyOf,
   sameLevelVersion,
 } from './pod-security/level.js';
+export type { Violation } from './pod-security/messages.js';
 export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
 export { defaultPodTemplate } from './pods/default-pod-spec.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';

@@ -1,24 +1,38 @@
-import { baselineChecks } from './baseline-checks.js';
-import { type Check, type CheckPod, checkedPod, type PodParts, type Violation } from './check.js';
+import { type Offense, type PodParts, settingsIn, type Value } from './fields.js';
 import type { LevelVersion } from './level.js';
-import { restrictedChecks } from './restricted-checks.js';
+import { describeOffenses, type Topic, type Violation } from './messages.js';
+import { type Restriction, restrictions } from './standards.js';
 
-/**
- * Returns a pod's violations of a level in Kubernetes' order: baseline checks, then restricted
- * checks, each sorted by ID.
- */
+/** Returns a pod's violations of a level, in Kubernetes' order. */
 export function podSecurityViolations({ level, version }: LevelVersion, pod: PodParts): readonly Violation[] {
   if (level === 'privileged') return [];
   const minor = version === 'latest' ? Number.POSITIVE_INFINITY : version;
-  const restricted = level === 'restricted' ? restrictedChecks.filter((check) => inVersion(check, minor) !== undefined) : [];
-  const overridden = new Set(restricted.map(({ overrides }) => overrides));
-  const checks = [...baselineChecks.filter(({ id }) => !overridden.has(id)), ...restricted];
-  const checked = checkedPod(pod);
-  return checks.flatMap((check) => inVersion(check, minor)?.(checked) ?? []);
+  const applicable = restrictions[level].filter((row) => applies(row, minor, pod));
+
+  const settingsOf = settingsIn(pod);
+  const offenses = new Map<Topic, readonly Offense[]>();
+  for (const restriction of applicable) {
+    const { field, topic } = restriction;
+    const refused = settingsOf(field).filter(({ value }) => !allows(restriction, minor, value));
+    if (refused.length === 0) continue;
+    offenses.set(topic, [...(offenses.get(topic) ?? []), ...refused.map((setting) => ({ ...setting, field }))]);
+  }
+
+  return describeOffenses(offenses);
 }
 
-function inVersion({ versions }: Check, minor: number): CheckPod | undefined {
-  return versions.findLast(({ since }) => since <= minor)?.check;
+function applies({ since = 0, before, exempt }: Restriction, minor: number, { spec = {} }: PodParts): boolean {
+  const isInForce = minor >= since && (before === undefined || minor < before);
+  const isExempt = exempt !== undefined && minor >= exempt.since && exempt.matches(spec);
+  return isInForce && !isExempt;
+}
+
+function allows({ allowed, allowedSince, allowedPrefix }: Restriction, minor: number, value: Value): boolean {
+  if (allowed.includes(value)) return true;
+  if (allowedPrefix !== undefined && String(value).startsWith(allowedPrefix)) return true;
+
+  const since = allowedSince?.get(value);
+  return since !== undefined && minor >= since;
 }
 
 /** Formats violations with their details: `reason (detail), reason (detail)`. */
