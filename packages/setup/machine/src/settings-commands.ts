@@ -5,6 +5,7 @@ export { clusterValues } from './settings/machine-values.js';
 export { readSettingsText } from './settings/print-settings.js';
 export { readRequest } from './settings/read-request.js';
 export type { SettingsRequest } from './settings/request.js';
+export { retrySettings } from './settings/retry.js';
 export { canRollOut, checkSharedMentions, withDocument } from './settings/setup.js';
 export { readVacancies } from './settings/vacancies.js';
 export { assignmentsOf } from './settings/values.js';

@@ -118,6 +118,22 @@ describe(`the settings of a cluster that release ${release} made with init and j
     assert.doesNotMatch(await sh('flotilla certs upload'), /--schedulable/);
   });
 
+  test("a script may give each control plane a flag's file just before it repeats init or join there", async () => {
+    const giveFile = 'echo secret,ada,1 >/var/lib/tokens.csv';
+    const apiServer = { extraArgs: { 'token-auth-file': '/var/lib/tokens.csv' } };
+    const config = JSON.stringify({ apiVersion: 'kubeadm.k8s.io/v1beta3', kind: 'ClusterConfiguration', apiServer });
+    assert.match(
+      await sh(`${giveFile}; echo '${config}' >tokens.yaml; flotilla init --config tokens.yaml`),
+      /cp2 failed to apply/,
+    );
+
+    for (const name of ['cp2', 'cp4']) {
+      await sh(`${giveFile}; ${await site.joinCommand('cp1', 'control plane')}`, name);
+      await sh(`curl --fail --insecure --oauth2-bearer secret https://${site.machines.address(name)}:6443/api`, name);
+    }
+    await sh('flotilla change settings --unset apiServerArgs.token-auth-file');
+  });
+
   test('a machine that is off is named until it has caught up', async () => {
     assert.match(await sh('flotilla change settings --set machines.n1.kubelet.maxPods=90'), /n1 is not ready/);
     assert.match(await sh('flotilla why'), /n1 does not have the cluster's latest settings/);

@@ -175,8 +175,8 @@ export const init = defineCommand<Flags>({
 
     const changesCluster = before !== undefined && !isFirstSetup(before) && shared.length > 0;
     if (changesCluster) checkSharedMentions(before, shared);
-    const rollOut = () =>
-      interruptible((signal) => changeSettings(state, { origin: 'command', set: shared, unset: [] }, { print, dryRun, signal }));
+    const request = { origin: 'command', set: shared, unset: [], decidedBy: machine.host.name } as const;
+    const rollOut = () => interruptible((signal) => changeSettings(state, request, { print, dryRun, signal }));
     if (dryRun) {
       if (changesCluster && (await canRollOut(state))) await rollOut();
       print(dryRunReport(state, specs));

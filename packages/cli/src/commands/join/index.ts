@@ -42,7 +42,7 @@ import {
   wireguardAdvice,
   withClient,
 } from '@flotilla/machine';
-import { keepSettings, keptText, lackingText, machineMentions } from '@flotilla/machine/internal/settings.js';
+import { keepSettings, keptText, lackingText, machineMentions, retrySettings } from '@flotilla/machine/internal/settings.js';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
 import { defineCommand } from '../command.js';
@@ -138,8 +138,6 @@ export const join = defineCommand<Flags>({
       };
       const { machine: merged, kept } = keepSettings(planned, earlier, machineMentions(flags, options));
       if (kept.length > 0) print(keptText(kept));
-      const lacking = lackingText(merged, settings);
-      if (lacking !== undefined) print(lacking);
       const machine = await withAddOnRuntime(merged, state.load()?.machine, print);
       const { pki, data } = state;
       const { before = [], after = [] } = flags.addHostsEntry ? hostsEntrySteps(state, machine, plan.server) : {};
@@ -166,11 +164,20 @@ export const join = defineCommand<Flags>({
           : joinControlPlaneSteps(state, machine, { bootstrap: client, key: certificateKey, ignored }, print);
       await runSteps(state, 'join', [...before, ...steps, ...after], { print });
       await waitForWireguard(state, machine);
+      if (lackingText(merged, settings) !== undefined) await catchUp(state, settings);
       await printWarnings(state, print);
       return 0;
     });
   },
 });
+
+/** Applies the cluster's changes that this machine lacks, and names the settings that still differ. */
+async function catchUp(state: StateDir, published: Machine['settings']): Promise<void> {
+  await retrySettings(state);
+  const machine = state.load()?.machine;
+  const lacking = machine && lackingText(machine, published);
+  if (lacking !== undefined) print(lacking);
+}
 
 async function readPlan(argument: string | undefined, flags: Flags, { join: fields }: KubeadmConfig): Promise<JoinPlan> {
   const bootstrapToken = flags.tlsBootstrapToken ?? flags.token ?? textAt(fields, 'discovery.tlsBootstrapToken');

@@ -15,6 +15,7 @@ import { settingsMap, uploadSettings } from '../bootstrap/publish-cluster-config
 import { machineValues } from '../settings/machine-values.js';
 import { emptyRecord } from '../settings/record.js';
 import { readRecord, recordSecret, writeRecord } from '../settings/record-store.js';
+import { retrySettings } from '../settings/retry.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { testMachine } from '../testing/test-machine.js';
 import { SettingsFollower } from './follow-settings.js';
@@ -117,4 +118,16 @@ test('a machine tries to catch up again if the earlier settings have failed too'
   await follow();
   problem = undefined;
   assert.equal((await follow())?.revision, 1);
+});
+
+test('a failed change is tried again on request', async (t) => {
+  let problem: string | undefined = 'a file is missing';
+  const { state, follow } = await start(t, (next) => next.settingsProgress?.fallback && problem);
+  await follow();
+  problem = undefined;
+  assert.equal((await follow())?.revision, 0);
+
+  const retried = retrySettings(state);
+  assert.equal((await follow())?.revision, 1);
+  await retried;
 });

@@ -12,6 +12,7 @@ import { type Move, nextMove } from '../settings/next-move.js';
 import { emptyRecord, type SettingsRecord } from '../settings/record.js';
 import { announcedSequence, announceRecord, publishRecord, readCopy, readRecord, saveCopy } from '../settings/record-store.js';
 import { type Attempt, sendReport } from '../settings/report.js';
+import { endRetry, isRetryRequested } from '../settings/retry.js';
 import { loadMachine } from '../steps/preconditions.js';
 
 /** Saves a machine and restarts its changed daemons. It returns why they do not work. */
@@ -23,7 +24,7 @@ export class SettingsFollower {
   readonly #log: Logger;
   readonly #restart: Restart;
   #known = { record: emptyRecord, caBundle: '', readMs: 0 };
-  /** A change that has failed is tried again only after a restart of the supervisor, since each attempt interrupts a daemon. */
+  /** A change that has failed is tried again only on request or after a restart of the supervisor, since each attempt interrupts a daemon. */
   readonly #failed = new Map<number, Attempt['failure']>();
 
   constructor(state: StateDir, log: Logger, restart: Restart) {
@@ -45,6 +46,9 @@ export class SettingsFollower {
   }
 
   async follow(client: ApiClient, node: Node, config: ConfigMap): Promise<void> {
+    const isRetry = isRetryRequested(this.#state);
+    if (isRetry) this.#failed.clear();
+
     const record = await this.#read(client, announcedSequence(config));
     const move = nextMove(loadMachine(this.#state), record);
     const failure = () => (move === undefined || move.kind === 'settle' ? undefined : this.#failed.get(move.revision));
@@ -52,6 +56,7 @@ export class SettingsFollower {
 
     if (isDue && move.undo.length === 0) saveMachine(this.#state, move.machine);
     else if (isDue) await (move.kind === 'settle' ? this.#settle(move.machine) : this.#try(client, move));
+    if (isRetry && (isDue || move === undefined)) endRetry(this.#state);
     await sendReport(client, loadMachine(this.#state), { failure: failure() }, isDue ? undefined : node);
   }
 

@@ -129,6 +129,20 @@ test('a failure takes the change back from the earlier machines, and never reach
   }
 });
 
+test('a repeated init keeps a change that fails only on another machine, and names that machine', async () => {
+  const model = new Model();
+  model.failing = 'cp1';
+  assert.match(await model.change({ ...set('kubelet.maxPods=60'), decidedBy: 'cp2' }), /Warning: cp1 failed to apply/);
+  assert.deepEqual(model.values('kubelet.maxPods'), [undefined, 60, 60]);
+});
+
+test('a repeated init gives no other machine a change that fails on its own', async () => {
+  const model = new Model();
+  model.failing = 'cp2';
+  assert.match(await model.change({ ...set('kubelet.maxPods=60'), decidedBy: 'cp2' }), /cp2 has returned/);
+  assert.deepEqual(model.restarts, []);
+});
+
 test('a machine that is off is named, and catches up with changes and removals', async () => {
   const model = new Model();
   await model.change(set('kubelet.maxPods=50'));

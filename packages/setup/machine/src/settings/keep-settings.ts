@@ -115,7 +115,7 @@ export function keptText(kept: readonly string[]): string {
   return `[settings] Keeping what this command does not mention: ${kept.join(', ')}. To remove a setting, run "flotilla change settings --unset NAME"`;
 }
 
-/** Names the cluster's settings that a repeated `join` does not give this machine, because it keeps its own. */
+/** Names the cluster's settings that a repeated `join` has not given this machine, because it has its own, or they fail here. */
 export function lackingText(machine: Machine, published: ClusterSettings): string | undefined {
   const keys = difference(clusterValues(machine.settings), clusterValues(published))
     .filter(({ key, value }) => value !== undefined && appliesTo(key, machine))

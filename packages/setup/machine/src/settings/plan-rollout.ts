@@ -16,11 +16,12 @@ const withinMs = 2 * settingsTrial.waitMsMax;
 
 /** Gives one machine after another its turn. The change becomes the cluster's once all that run have it. */
 export function planRollout(proposal: Proposal, facts: SettingsFacts, act: RolloutActions): Plan {
-  const { revision, entries } = proposal;
+  const { revision, entries, decidedBy } = proposal;
   const { record, members } = facts;
   if (entries.length === 0 || record.revision >= revision) return planEnd(proposal, facts, act);
 
-  const failed = members.find(({ report }) => report?.failure?.revision === revision);
+  const hasFailed = ({ report }: Member) => report?.failure?.revision === revision;
+  const failed = members.filter(hasFailed).find(({ name }) => decidedBy === undefined || name === decidedBy);
   if (failed !== undefined)
     return refuse(
       `${failed.name} has returned to its earlier settings: ${failed.report?.failure?.message}`,
@@ -36,9 +37,9 @@ export function planRollout(proposal: Proposal, facts: SettingsFacts, act: Rollo
   // A machine that stops being ready while it restarts is not off: the new setting may be the cause.
   const isPresent = ({ isReady, report }: Member) => isReady || report?.trying === revision;
   const turns = record.trial?.machines ?? [];
-  const pending = members.filter(
-    (member) => proposal.machines.includes(member.name) && isPresent(member) && member.report?.trial !== revision,
-  );
+  const hasTried = (member: Member) => member.report?.trial === revision || hasFailed(member);
+  const pending = members.filter((member) => proposal.machines.includes(member.name) && isPresent(member) && !hasTried(member));
+  pending.sort((a, b) => Number(b.name === decidedBy) - Number(a.name === decidedBy));
   // A machine that returns meanwhile waits for the one whose turn it is.
   pending.sort((a, b) => Number(turns.includes(b.name)) - Number(turns.includes(a.name)));
   const [next] = pending;

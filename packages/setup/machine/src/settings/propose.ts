@@ -18,7 +18,7 @@ import {
   valueText,
 } from './values.js';
 
-export interface Proposal extends Change {
+export interface Proposal extends Change, Pick<SettingsRequest, 'decidedBy'> {
   /** The machines on which a value changes. */
   readonly machines: readonly string[];
   /** False if the entries only record that the cluster file has these values. */
@@ -41,7 +41,7 @@ interface Effect {
  * @throws ConfigError for a conflict or an invalid value
  */
 export function propose(request: SettingsRequest, facts: SettingsFacts, revision: number): Proposal {
-  const { origin } = request;
+  const { origin, decidedBy } = request;
   const isLive = ({ machine }: Entry) => machine === undefined || facts.members.some((member) => isSameTarget(member, machine));
   const recorded = facts.record.entries.filter(isLive);
   checkFixed(request, facts);
@@ -64,7 +64,7 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
 
   const machines = effective.flatMap((entry) => effectsOf(entry, facts)).flatMap(({ machine }) => machine ?? []);
   const lines = [...effective.flatMap((entry) => changeLines(entry, facts)), ...remarks(request, candidates, facts)];
-  return { revision, entries, machines: [...new Set(machines)], changesValues: effective.length > 0, lines };
+  return { revision, entries, machines: [...new Set(machines)], changesValues: effective.length > 0, lines, decidedBy };
 }
 
 /** One decision for each setting, of which the last counts. Those for all machines come first. */

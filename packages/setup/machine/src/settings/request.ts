@@ -21,6 +21,11 @@ export interface SettingsRequest {
   readonly addedSANs?: readonly string[];
   /** Settings that cannot be changed this way, and so must be as the cluster has them. */
   readonly fixed?: Values;
+  /**
+   * The machine that goes first, and whose failure alone takes the change back. Scripts repeat `init` on one machine,
+   * and only then give each other one its files and repeat `join` there.
+   */
+  readonly decidedBy?: string | undefined;
 }
 
 export const nameOf = ({ key, machine }: Wish): string => (machine === undefined ? key : `machines.${machine}.${key}`);
