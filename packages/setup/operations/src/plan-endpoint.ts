@@ -45,7 +45,10 @@ export function planEndpointChange(
     `The control planes' kubeconfigs now use https://${endpoint}; set that server in other kubeconfigs`,
   ];
   const restarts = (virtualIp === undefined) !== (settings.virtualIp === undefined);
-  return olderMachine(nodes) ?? { kind: 'steps', steps, notes, warnings: restarts ? restartWarnings(nodes) : [] };
+  const warnings = restarts ? [...restartWarnings(nodes)] : [];
+  if (restarts && virtualIp !== undefined)
+    warnings.push('firewalls between the control planes must allow 8682/UDP, or several of them hold the virtual IP');
+  return olderMachine(nodes) ?? { kind: 'steps', steps, notes, warnings };
 }
 
 /**

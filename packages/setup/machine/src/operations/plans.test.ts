@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClusterSettings, hasNodeBalancer, type Machine } from '@flotilla/cluster';
-import { planEndpoint } from '@flotilla/operations';
+import { planEndpoint, planEndpointChange } from '@flotilla/operations';
 import { movedMachine } from '../bootstrap/address-change.js';
 import { keepChangedEndpoint, withEndpoint } from '../bootstrap/endpoint-settings.js';
 
@@ -39,4 +39,14 @@ test('a control plane takes its endpoint along, also to the former address of a 
   const moved = movedMachine({ ...machine, member }, '10.0.0.2', [], 5);
   assert.deepEqual([moved.settings.controlPlaneEndpoint, moved.settings.endpointRevision], ['10.0.0.2:6443', 5]);
   assert.equal(moved.member?.initialCluster, 'a=https://10.0.0.2:2380');
+});
+
+test("only a cluster's first virtual IP gets a warning about the port of its election", () => {
+  const warns = (from: ClusterSettings, virtualIp?: string) => {
+    const facts = { nodes: [], settings: from, nowMs: 5, problem: undefined };
+    const plan = planEndpointChange({ endpoint: '10.0.0.9:6443', virtualIp }, facts, () => assert.fail());
+    return plan.kind === 'steps' && plan.warnings?.some((text) => text.includes('8682/UDP'));
+  };
+  const floating = { ...settings, virtualIp: '10.0.0.8' };
+  assert.deepEqual([warns(settings, '10.0.0.9'), warns(floating, '10.0.0.9'), warns(floating)], [true, false, false]);
 });
