@@ -4,11 +4,11 @@ import { busyboxLayer } from './public-images.js';
 
 export const postgresImage = 'localhost/postgres:1';
 
-/** Copies the server, psql and their libraries, and prints the directory of the programs. */
+/** Copies the server, its clients and their libraries, and prints the directory of the programs. */
 const copyPostgres = `
 version=$(ls -d /usr/lib/postgresql/*/bin/postgres | tail -n 1 | cut -d/ -f5)
 home=/usr/lib/postgresql/$version
-files="$home/bin/postgres $home/bin/initdb $home/bin/psql $home/lib/amcheck.so $home/lib/plpgsql.so $home/lib/dict_snowball.so"
+files="$home/bin/postgres $home/bin/initdb $home/bin/psql $home/bin/pg_dump $home/lib/amcheck.so $home/lib/plpgsql.so $home/lib/dict_snowball.so"
 cp -rL --parents $files $(ldd $files | grep -o '/[^ ]* (' | cut -d' ' -f1 | sort -u) /usr/share/postgresql/$version /usr/share/zoneinfo/UTC .
 mkdir -p -m 1777 tmp var/run/postgresql
 echo postgres:x:70:70::/tmp:/bin/sh >>etc/passwd

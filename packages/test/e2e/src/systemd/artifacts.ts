@@ -52,7 +52,7 @@ const rootArguments: Readonly<Record<HostKind, readonly string[]>> = {
   'empty-container': [
     'amd64',
     'sudo curl python3 ca-certificates',
-    `${nodePackages} restic wireguard-tools wireguard-go ufw firewalld`,
+    `${nodePackages} restic wireguard-tools wireguard-go ufw firewalld age containerd containernetworking-plugins`,
   ],
   vm: ['amd64', `${nodePackages} linux-image-cloud-amd64`],
   'arm64-vm': ['arm64', `${nodePackages} linux-image-cloud-arm64 nodejs`],

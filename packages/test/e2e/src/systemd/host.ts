@@ -141,8 +141,9 @@ export class SystemdHost {
     return stdout.trim();
   }
 
-  async shutDown(): Promise<void> {
-    await this.run('systemctl poweroff'); // ignore the exit code, because SSH may disconnect before the command returns
+  /** @param command may also reboot a container, which then stays off until `boot` */
+  async shutDown(command = 'systemctl poweroff'): Promise<void> {
+    await this.run(command); // ignore the exit code, because SSH may disconnect before the command returns
     await eventually(`${this.name} is off`, () => assert.ok(!this.#isOn), slowMs);
     await this.cutPower();
   }

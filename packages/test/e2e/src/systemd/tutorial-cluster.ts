@@ -1,0 +1,177 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
+import { shellWords } from '@flotilla/base';
+import { type Pebble, startPebble } from '@flotilla/process/testing';
+import { eventually, feature, findProgram, program, type Requirement } from '@flotilla/testing';
+import { checkout } from '../harness/checkout.js';
+import { output } from '../harness/command.js';
+import { docsBlock } from '../harness/readme.js';
+import { startS3 } from '../harness/s3-server.js';
+import { buildRelease } from './artifacts.js';
+import { addCloudVm, cloudUser } from './cloud-vm.js';
+import { Fleet, systemdHosts } from './fleet.js';
+import { bridge, type SystemdHost, slowMs } from './host.js';
+
+export const tutorialHosts: readonly Requirement[] = [
+  ...systemdHosts,
+  feature('PostgreSQL', () => existsSync('/usr/lib/postgresql')),
+  program('busybox', 'curl', 'dpkg-scanpackages', 'pebble', 'readelf', 'weed'),
+];
+
+export const tutorialPage = 'packages/docs/production.md';
+const alertsPort = 9093;
+export const alertsUrl: string = `http://${bridge.address}:${alertsPort}/api/v2/alerts`;
+
+/** The tutorial's table of ports. The rules are on the bridge, because a VM cannot see its provider's firewall. */
+const providerFirewall = `table bridge provider { chain between { type filter hook forward priority 0
+  ether type arp accept; tcp flags & (syn | ack) != syn accept; ip daddr ${bridge.network}.14 tcp dport 8333 accept
+  tcp dport { 80, 443, 2379, 2380, 6443 } accept; udp dport 51820 accept; udp sport 51820 accept; drop; }; }`;
+
+export function pathOf(name: string): string {
+  return findProgram(name) ?? assert.fail(`${name} is not installed`);
+}
+
+/** Repeats a command until its output matches. */
+export function prints(command: () => Promise<string>, pattern: RegExp): Promise<void> {
+  return eventually(`the output matches ${pattern}`, async () => assert.match(await command(), pattern), 300_000, 3_000);
+}
+
+interface OutsideServices {
+  readonly pebble: Pebble;
+  readonly s3: Awaited<ReturnType<typeof startS3>>;
+  readonly s3Host: SystemdHost;
+}
+
+/** What the reader of the production tutorial has: a workstation, which is this machine, three VMs, and outside services. */
+export class TutorialCluster {
+  readonly fleet: Fleet = new Fleet();
+  /** The reader's clone on the workstation. */
+  readonly clone: string = mkdtempSync(join(tmpdir(), 'workstation-'));
+  /** The path and body of each request to the receiver of alerts. */
+  readonly alerts: string[] = [];
+  /** The cluster's machines, in the order of the cluster file. The owner works on the first. */
+  vms: readonly SystemdHost[] = [];
+  /** Whether the site's data has moved to the replicated database. */
+  isReplicated = false;
+  #services: OutsideServices | undefined;
+  #vmCount = 0;
+  readonly #alertReceiver = createServer(async (request, response) => {
+    this.alerts.push(`${request.url} ${await readText(request).catch(String)}`);
+    response.end();
+  });
+
+  /** Boots empty VMs, one with firewalld and one with ufw. `TutorialSteps` makes a cluster of them. */
+  async start(): Promise<void> {
+    await this.fleet.start();
+    await output('nft', [providerFirewall]);
+    this.vms = [await this.addVm('rhel'), await this.addVm('ubuntu'), await this.addVm('debian')];
+    await this.#startServices();
+    await this.#prepareWorkstation();
+  }
+
+  async end(): Promise<void> {
+    this.#services?.pebble.stop();
+    this.#alertReceiver.close().closeAllConnections();
+    await this.fleet.end();
+    rmSync(this.clone, { recursive: true, force: true });
+  }
+
+  get services(): OutsideServices {
+    return this.#services ?? assert.fail('the outside services have not started');
+  }
+
+  vm(index: number): SystemdHost {
+    return this.vms.at(index) ?? assert.fail(`the cluster has only ${this.vms.length} machines`);
+  }
+
+  /** Boots an empty VM with the next free name. */
+  addVm(distribution: Parameters<typeof addCloudVm>[2]): Promise<SystemdHost> {
+    return addCloudVm(this.fleet, `vm${++this.#vmCount}`, distribution);
+  }
+
+  /** Writes an executable file in the clone. */
+  write(name: string, text: string): void {
+    writeFileSync(join(this.clone, name), text, { mode: 0o755 });
+  }
+
+  onWorkstation(script: string, stdin = ''): Promise<string> {
+    const env = { PATH: `${this.clone}/bin:${process.env['PATH']}`, CURL_HOME: this.clone };
+    return output('bash', ['-ec', script], { cwd: this.clone, env, stdin, timeoutMs: slowMs });
+  }
+
+  /** Runs commands in the root shell that the tutorial opens. The braces keep a command from reading the later ones as its input. */
+  inRootShell(script: string, vm: SystemdHost = this.vm(0)): Promise<string> {
+    const login = docsBlock(tutorialPage, 'sudo -i').replace('203.0.113.11', vm.address);
+    return this.onWorkstation(login, `set -e; {\n${script}\n}`);
+  }
+
+  /** Fills in a command's placeholders for the backup repository and its credentials. */
+  withS3(script: string): string {
+    const { environment, repository } = this.services.s3;
+    return script.replace(/AWS_ACCESS.*…/, environment.join(' ')).replace(/s3:\S+/, repository);
+  }
+
+  /** Runs a statement in the site's database. */
+  sql(statement: string): Promise<string> {
+    const pod = this.isReplicated ? 'pg-dump-0' : 'db-0';
+    return this.inRootShell(`kubectl -n site exec ${pod} -- ${shellWords('psql', '-Atc', statement)}`);
+  }
+
+  /** Waits until a visitor gets the site over HTTPS at an address. */
+  isServedAt(address: string, host = 'site.example.com'): Promise<void> {
+    return prints(() => this.onWorkstation(`curl -sS -m 10 --connect-to '::${address}:' https://${host}/healthcheck`), /^OK$/m);
+  }
+
+  /**
+   * Pastes the commands that open the hosts' firewalls.
+   * @returns the lines that the owner has entered
+   */
+  async followFirewallAdvice(printed: string): Promise<readonly string[]> {
+    const entered = [];
+    for (const vm of this.vms) {
+      const advice = new RegExp(`Run this on ${vm.name}:\\s+(.*)`).exec(printed)?.[1];
+      if (advice === undefined) continue;
+      entered.push(`ssh ${cloudUser}@${vm.address}`, advice);
+      await vm.output(advice, cloudUser);
+    }
+    return entered;
+  }
+
+  async #startServices(): Promise<void> {
+    await once(this.#alertReceiver.listen(alertsPort, bridge.address), 'listening');
+
+    const s3Host = await this.addVm('debian');
+    s3Host.copy(pathOf('weed'), '/usr/local/bin/weed');
+    const s3 = await startS3(
+      { address: () => s3Host.address, output: (_, ...command) => s3Host.output(shellWords(...command)) },
+      s3Host.name,
+    );
+    const createBucket = `printf 's3.bucket.create -name backups\\ns3.bucket.list\\n' | weed shell -master ${s3Host.address}:9333`;
+    await prints(() => s3Host.output(createBucket), /backups\s+size/);
+
+    const pebble = await startPebble(bridge.address, 86_400);
+    this.#services = { pebble, s3, s3Host };
+    await pebble.resolve('site.example.com', this.vm(1).address);
+  }
+
+  async #prepareWorkstation(): Promise<void> {
+    const { clone, fleet } = this;
+    // The release gets this machine's Node.js, because the test cannot download the official one.
+    await buildRelease(dirname(dirname(process.execPath)), join(clone, 'dist'));
+    for (const name of ['scripts', 'packages']) symlinkSync(join(checkout, name), join(clone, name));
+
+    // OpenSSH ignores $HOME, so wrappers give it the reader's key.
+    const flags = `-F none -i ${fleet.sshKey} -oUserKnownHostsFile=${clone}/known_hosts -oStrictHostKeyChecking=accept-new`;
+    mkdirSync(join(clone, 'bin'));
+    for (const name of ['ssh', 'scp']) this.write(`bin/${name}`, `#!/bin/sh\nexec ${pathOf(name)} ${flags} "$@"`);
+
+    const { address } = this.vm(0);
+    this.write('root.crt', this.services.pebble.root);
+    this.write('.curlrc', `cacert root.crt\nresolve site.example.com:443:${address}\nresolve site.example.com:80:${address}\n`);
+  }
+}

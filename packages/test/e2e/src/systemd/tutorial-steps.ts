@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { buildPostgresImage } from '../harness/postgres-image.js';
+import { docsBlock } from '../harness/readme.js';
+import { bridge, type SystemdHost } from './host.js';
+import { alertsUrl, pathOf, prints, type TutorialCluster, tutorialPage } from './tutorial-cluster.js';
+
+/** Substitutes that read the same variables as the public images. The application is healthy once it has reached the database. */
+const images = {
+  'postgres:17': `export PGDATA=/var/lib/postgresql/data/pg; echo "$POSTGRES_PASSWORD" >/tmp/password
+    [ -d $PGDATA ] || initdb --no-sync --pwfile=/tmp/password
+    printf 'local all all trust\\nhost all all all scram-sha-256\\n' >$PGDATA/pg_hba.conf; exec postgres -h 0.0.0.0`,
+  'miniflux/miniflux:2.2.19': `until psql "$DATABASE_URL" -Atc "select 'OK'" >/tmp/healthcheck; do sleep 2; done
+    trap exit TERM; httpd -f -p 8080 -h /tmp & wait`,
+};
+
+/** Follows the tutorial's "Use kubectl" on a VM. */
+export async function installKubectl(cluster: TutorialCluster, vm: SystemdHost): Promise<void> {
+  vm.copy(pathOf('kubectl'), '/usr/local/bin/kubectl');
+  await cluster.inRootShell(docsBlock(tutorialPage, 'export KUBECONFIG'), vm);
+}
+
+/** The numbered steps of the production tutorial, each with the check of its result. */
+export class TutorialSteps {
+  readonly usedBlocks: Set<string> = new Set();
+  /** Each command line that the reader has entered, including repeated ones, logins and printed advice. */
+  readonly entered: string[] = [];
+  readonly #cluster: TutorialCluster;
+
+  constructor(cluster: TutorialCluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Returns a block of the tutorial with the test's addresses, and counts its commands. A here-document or a continued line is part of its command. */
+  step(text: string): string {
+    const block = docsBlock(tutorialPage, text);
+    this.usedBlocks.add(block);
+    const commands = block.replace(/<<'?EOF.*^EOF$/ms, '').replaceAll('\\\n', '');
+    this.entered.push(...commands.trim().split('\n'));
+    return block.replaceAll('203.0.113', bridge.network);
+  }
+
+  async followAll(): Promise<void> {
+    await this.createCluster();
+    await this.startSite();
+    await this.turnOnBackupsAndAlerts();
+  }
+
+  async createCluster(): Promise<void> {
+    const cluster = this.#cluster;
+    for (const vm of cluster.vms)
+      assert.equal(await vm.output('command -v node flotilla runc conntrack restic wg wireguard-go || true'), '');
+    this.step('pnpm dist');
+    await cluster.onWorkstation(this.step('cat >cluster.yaml'));
+
+    const refusal = await cluster.onWorkstation(`! ${this.step('create cluster').trim()} 2>&1`);
+    assert.doesNotMatch(refusal, /^vm3 +\[ERROR/m);
+    for (const name of ['vm1', 'vm2']) assert.ok(refusal.includes(`Run this on ${name}:`), refusal);
+    this.entered.push(...(await cluster.followFirewallAdvice(refusal)));
+
+    assert.match(await cluster.onWorkstation(this.step('create cluster')), /^The cluster site is up\.$/m);
+  }
+
+  async startSite(): Promise<void> {
+    const cluster = this.#cluster;
+    // This stands in for the public registry.
+    const archive = await buildPostgresImage(cluster.clone, images);
+    await cluster.onWorkstation(`ssh root@${cluster.vm(0).address} flotilla image load - <${archive}`);
+
+    this.step('sudo -i');
+    const acme = JSON.stringify(cluster.services.pebble.settings);
+    await cluster.inRootShell(this.step('cat >site.yaml').replace('{ acceptTerms: "true" }', acme));
+    await cluster.inRootShell(this.step('flotilla apply'));
+
+    assert.match(await cluster.onWorkstation(this.step('curl --fail')), /^OK$/m);
+    for (const vm of cluster.vms) await cluster.isServedAt(vm.address);
+    assert.match(await cluster.onWorkstation('curl -sI http://site.example.com/'), /^HTTP\S+ 308/);
+  }
+
+  /** Also creates the table `kept`, so that the backup has something to keep. */
+  async turnOnBackupsAndAlerts(): Promise<void> {
+    const cluster = this.#cluster;
+    for (const vm of cluster.vms) await installKubectl(cluster, vm);
+    await cluster.sql('create table kept as select 42');
+
+    // The reader has not set up kubectl yet.
+    const enter = (script: string) => cluster.inRootShell(`unset KUBECONFIG\n${script}`);
+    await enter(cluster.withS3(this.step('backup schedule')));
+    await enter(`FLOTILLA_ALERT_WEBHOOK=${alertsUrl} ${this.step('alerts set')}`);
+    assert.notEqual(cluster.alerts.length, 0);
+
+    const status = `${this.step('flotilla status').trim()} 2>&1`;
+    await prints(() => enter(status), /Last backup: \S+, complete/);
+  }
+}
