@@ -165,8 +165,8 @@ export class TutorialCluster {
     await buildRelease(dirname(dirname(process.execPath)), join(clone, 'dist'));
     for (const name of ['scripts', 'packages']) symlinkSync(join(checkout, name), join(clone, name));
 
-    // OpenSSH ignores $HOME, so wrappers give it the reader's key.
-    const flags = `-F none -i ${fleet.sshKey} -oUserKnownHostsFile=${clone}/known_hosts -oStrictHostKeyChecking=accept-new`;
+    // OpenSSH ignores $HOME, so wrappers give it the reader's key. Its default key exchange takes much more CPU time.
+    const flags = `-F none -oKexAlgorithms=curve25519-sha256 -i ${fleet.sshKey} -oUserKnownHostsFile=${clone}/known_hosts -oStrictHostKeyChecking=accept-new`;
     mkdirSync(join(clone, 'bin'));
     for (const name of ['ssh', 'scp']) this.write(`bin/${name}`, `#!/bin/sh\nexec ${pathOf(name)} ${flags} "$@"`);
 

@@ -1,0 +1,22 @@
+import type { TutorialCluster } from '../tutorial-cluster.js';
+import { line, siteIsHealthy, soon, span, unsetSettings } from './owner.js';
+
+export async function chooseGatewayNodes(cluster: TutorialCluster): Promise<void> {
+  const vm = cluster.vm(1);
+  const label = line('add-ons', 'edge-1').replace('edge-1 edge-2', vm.name);
+  const listGateways = line('add-ons', 'endpointslice');
+  await cluster.inRootShell(label);
+  await soon(cluster, listGateways, new RegExp(` ${vm.address} `));
+  await siteIsHealthy(cluster);
+
+  await cluster.inRootShell(label.replace(/=$/, '-'));
+  await soon(cluster, listGateways, /(\.\d+,\S+){2}/);
+}
+
+export async function disableAddOns(cluster: TutorialCluster): Promise<void> {
+  await cluster.inRootShell(span('add-ons', 'disabledAddons='));
+  await soon(cluster, 'kubectl -n kube-system get service gateway metrics-server --ignore-not-found', /^$/);
+
+  await unsetSettings(cluster, 'disabledAddons');
+  await soon(cluster, 'kubectl top nodes', /\d+Mi/);
+}

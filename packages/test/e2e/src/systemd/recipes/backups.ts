@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { parse } from 'yaml';
+import type { TutorialCluster } from '../tutorial-cluster.js';
+import { installKubectl } from '../tutorial-steps.js';
+import { applyClusterFile, block, inClone, line, setMachines, soon, span } from './owner.js';
+
+function withRepository(cluster: TutorialCluster, script: string): Promise<string> {
+  return cluster.inRootShell(cluster.withS3(`${line('backup', 'export AWS')}\n${script}`));
+}
+
+export async function backUpToS3(cluster: TutorialCluster): Promise<void> {
+  await withRepository(cluster, line('backup', 'list --repository').replace('list', 'create'));
+}
+
+export async function backUpToFile(cluster: TutorialCluster): Promise<void> {
+  await cluster.inRootShell(block('backup', 'backup create cluster.backup'));
+  assert.match(await inClone(cluster, block('backup', 'sudo cat') + block('backup', 'backup verify')), /The backup is intact/);
+  const rescued = await inClone(cluster, `${block('backup', 'mkdir rescued')}ls rescued/*; rm -r rescued`);
+  assert.match(rescued, /PG_VERSION|postgres\.sql/);
+
+  await cluster.inRootShell(`${span('backup', 'apt install age')} -y`);
+  assert.match(await cluster.inRootShell(`${block('backup', 'age-keygen')}rm backup.key`), /The backup is intact/);
+}
+
+export async function restoreEverything(cluster: TutorialCluster): Promise<void> {
+  await backUpToS3(cluster);
+  const sharedSettings = async () => ({ ...parse(await cluster.inRootShell('flotilla settings')), machines: undefined });
+  const before = await sharedSettings();
+  for (const vm of cluster.vms) await vm.cutPower();
+  setMachines(cluster, [await cluster.addVm('ubuntu'), await cluster.addVm('debian'), await cluster.addVm('debian')]);
+
+  await inClone(cluster, block('backup', 'install.sh'));
+  const printed = await withRepository(cluster, line('backup', 'restore latest'));
+  const init = /flotilla init .*/.exec(printed)?.[0] ?? assert.fail(printed);
+  await cluster.inRootShell(`${init} --node-name ${cluster.vm(0).name}`);
+  await applyClusterFile(cluster);
+  for (const vm of cluster.vms) await installKubectl(cluster, vm);
+  if (cluster.isReplicated) await cluster.inRootShell(block('replicated-database', 'delete endpoints'));
+
+  assert.deepEqual(await sharedSettings(), before);
+  await soon(cluster, 'flotilla status', /Next backup/);
+}

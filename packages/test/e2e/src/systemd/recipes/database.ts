@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildPatroniImage } from '../../harness/patroni-image.js';
+import type { TutorialCluster } from '../tutorial-cluster.js';
+import { block, inClone, line, siteIsHealthy, span } from './owner.js';
+
+const page = 'replicated-database';
+
+/** Can run once on a cluster. */
+export async function replicateDatabase(cluster: TutorialCluster): Promise<void> {
+  // This stands in for `docker build` and `docker save`.
+  const archive = await buildPatroniImage(mkdtempSync(join(cluster.clone, 'image-')), {});
+  await inClone(cluster, `mv ${archive} patroni.tar; ${line(page, 'scp')}`);
+  const enter = (text: string) => cluster.inRootShell(`${span(page, 'cd ')}\n${block(page, text)}`);
+  assert.match(await enter('image load'), /Leader/);
+
+  await enter('pg_dump');
+  cluster.isReplicated = true;
+  await siteIsHealthy(cluster);
+  assert.match(await cluster.inRootShell('kubectl -n site set env deployment/web --list'), /@pg\//);
+  await enter('data-db-0');
+}

@@ -1,0 +1,67 @@
+import type { TestContext } from 'node:test';
+import type { TutorialCluster } from '../tutorial-cluster.js';
+import { chooseGatewayNodes, disableAddOns } from './add-ons.js';
+import { backUpToFile, restoreEverything } from './backups.js';
+import { renewCertificates, revokeUser, rotateCas, rotateEncryptionKey } from './credentials.js';
+import { replicateDatabase } from './database.js';
+import { changeRuntime, loadAndRemoveImage, pullFromRegistries, useProxy } from './images.js';
+import { patchAndReboot, replaceMachine, retireMachine } from './machines.js';
+import {
+  addHttpsHost,
+  addIpv6ToPods,
+  publishPortOfService,
+  serveOverIpv6,
+  setExternalIp,
+  turnOffNodeLoadBalancer,
+  useAddressPool,
+  useApiLoadBalancer,
+  useVirtualIp,
+} from './network.js';
+import { readMetrics, searchLogs, setAlerts, tracePod, turnOnAuditLog } from './observing.js';
+import { raiseQuota, recoverQuorum, replaceDataDisk, replaceStateDisk, restoreSnapshot } from './store.js';
+
+/**
+ * Follows a part of the manual on a healthy cluster, and checks its result. It leaves three machines, on which
+ * `siteIsHealthy` passes and another recipe can start.
+ * @param t stops the recipe's outside servers when it ends
+ */
+type Recipe = (cluster: TutorialCluster, t: TestContext) => Promise<void>;
+
+/** The recipes by their results. Those that replace data or machines come last. */
+export const recipes: Readonly<Record<string, Recipe>> = {
+  'a revoked user is locked out': revokeUser,
+  'the log of a deleted pod is found': searchLogs,
+  'a pod can read the metrics of every component': readMetrics,
+  'alerts get a heartbeat': setAlerts,
+  'another hostname gets a certificate': addHttpsHost,
+  'a LoadBalancer Service is served on every machine': publishPortOfService,
+  'an image is loaded from the workstation, and removed': loadAndRemoveImage,
+  'a backup file is verified, unpacked and encrypted': backUpToFile,
+  'Secrets get a new key': rotateEncryptionKey,
+  'certificates are renewed': renewCertificates,
+  'every API server writes an audit log': turnOnAuditLog,
+  'nodes pull from a mirror and from private registries': pullFromRegistries,
+  'the start of a pod is traced': tracePod,
+  'pulls and alerts go through a proxy': useProxy,
+  'the site is served on an external IP': setExternalIp,
+  'the site is served on an address of a pool': useAddressPool,
+  'the node load balancer is turned off and on': turnOffNodeLoadBalancer,
+  'the gateway moves to a chosen node': chooseGatewayNodes,
+  'add-ons are disabled and enabled': disableAddOns,
+  'the site is served over IPv6': serveOverIpv6,
+  'a machine changes to containerd and back': changeRuntime,
+  'a machine is patched and rebooted': patchAndReboot,
+  "the store's quota is raised": raiseQuota,
+  'the CAs are rotated': rotateCas,
+  'the endpoint moves to a load balancer and back': useApiLoadBalancer,
+  'the endpoint moves to a virtual IP and back': useVirtualIp,
+  'pods get IPv6': addIpv6ToPods,
+  'a snapshot is restored': restoreSnapshot,
+  'a lost quorum is recovered': recoverQuorum,
+  'a machine returns without its data directory': replaceDataDisk,
+  'a machine returns without its state directory': replaceStateDisk,
+  "the database's machine retires": retireMachine,
+  "the database's machine is lost, and replaced": replaceMachine,
+  'the database is replicated': replicateDatabase,
+  'everything is restored on new machines': restoreEverything,
+};
