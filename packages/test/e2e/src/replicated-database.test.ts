@@ -111,6 +111,6 @@ test('the dump of a backup restores the deleted site', async () => {
   await db.sh('flotilla backup unschedule --host vm1');
   await db.backUp();
   await db.sh('kubectl delete namespace site; flotilla backup restore latest --namespace site --repository repository');
-  await db.sh(`kubectl -n site rollout status statefulset/pg-dump\n${page('replicated-database', 'delete endpoints')}`);
+  await db.sh(page('replicated-database', 'delete endpoints'));
   await db.assertStored(rows);
 });
