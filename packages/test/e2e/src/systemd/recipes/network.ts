@@ -116,7 +116,7 @@ export async function useApiLoadBalancer(cluster: TutorialCluster, t: TestContex
 export async function useVirtualIp(cluster: TutorialCluster): Promise<void> {
   const address = inSubnet('10.0.0.100');
   await cluster.onWorkstation('nft insert rule bridge provider between udp dport 8682 accept');
-  await onEachVm(cluster, inSubnet(block('operations', '8682')));
+  await onEachVm(cluster, inSubnet(block('firewall', '8682')));
   await changeEndpoint(cluster, inSubnet(line('operations', '--virtual-ip')), parse(inSubnet(span('operations', 'kube-vip'))));
   const holders = await Promise.all(cluster.vms.map((vm) => vm.output(`ip -brief address show to ${address}`)));
   assert.equal(holders.filter(Boolean).length, 1);
