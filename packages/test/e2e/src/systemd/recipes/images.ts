@@ -90,6 +90,9 @@ export async function changeRuntime(cluster: TutorialCluster): Promise<void> {
   );
   const runtime = `kubectl get node ${vm.name} -o jsonpath={.status.nodeInfo.containerRuntimeVersion}`;
   await cluster.inRootShell(`${span('runtimes', 'apt install containerd')} -y`, vm);
+  // Unlike a VM, a container may lack the capability to lower a sandbox's OOM score.
+  await vm.output(`sed -i -e /restrict_oom/d -e '/v1.cri"]$/a restrict_oom_score_adj = true' /etc/containerd/config.toml
+    systemctl restart containerd`);
 
   await cluster.inRootShell(steps.join('\n'));
   await soon(cluster, runtime, /^containerd:/);
