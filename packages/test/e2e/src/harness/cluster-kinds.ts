@@ -107,8 +107,10 @@ async function startCompose(options: KindOptions, directory: string, defer: Defe
   if (![1, 3].includes(controlPlanes) || controlPlanes + spares.length !== nodes)
     throw new Error('a Compose cluster has one control plane and 1 to 4 nodes, or three and 3 to 6');
   if (options.composeProject === undefined) throw new Error('a Compose cluster needs the option composeProject');
+
   const project = await options.composeProject();
   defer(() => project.remove());
+
   writeRegistries(options, directory);
   const settings = {
     HIGH_AVAILABILITY: controlPlanes === 1 ? 0 : 1,
@@ -122,6 +124,7 @@ async function startCompose(options: KindOptions, directory: string, defer: Defe
       .map(([name, value]) => `${name}=${value}\n`)
       .join(''),
   );
+
   await project.docker('compose', 'up', '-d', '--wait', ...composeArgs);
   const flotilla = 'docker compose exec -T control-plane-1 flotilla';
   await project.shell(`${flotilla} delete deployment hello; ${flotilla} delete service hello`);
@@ -131,6 +134,7 @@ async function startCompose(options: KindOptions, directory: string, defer: Defe
     'all nodes are Ready',
     async () => (await project.shell(`${flotilla} get nodes`)).match(/ Ready /g)?.length === nodes,
   );
+
   const format = '{{.Config.Hostname}}{{range .Mounts}}{{if eq .Destination "/var/lib/flotilla"}} {{.Source}}{{end}}{{end}}';
   const volumes = await project.shell('docker inspect --format "$1" $(docker compose ps --quiet)', format);
   return {
@@ -149,6 +153,7 @@ async function startMachines(options: KindOptions, directory: string, defer: Def
   defer(() => machines.end());
   await machines.connectThisNetwork();
   const on = async (name: string, ...command: readonly string[]) => succeeded(await machines.run(name, command, commandMs));
+
   const nodeRegistration = { kubeletExtraArgs: { registries: writeRegistries(options, directory) } };
   const config = join(directory, 'kubeadm.yaml');
   const documents = ['InitConfiguration', 'JoinConfiguration'].map((kind) => ({
@@ -157,6 +162,7 @@ async function startMachines(options: KindOptions, directory: string, defer: Def
     nodeRegistration,
   }));
   writeFileSync(config, documents.map((document) => JSON.stringify(document)).join('\n---\n'));
+
   const endpoint = controlPlanes > 1 ? ['--virtual-ip=10.77.0.100'] : [];
   const printed = await on(first, 'flotilla', 'init', '--schedulable', `--config=${config}`, ...endpoint);
   const joins = printed.match(/flotilla join .*/g) ?? [];
@@ -165,6 +171,7 @@ async function startMachines(options: KindOptions, directory: string, defer: Def
     const command = joins.find((line) => line.includes('--control-plane') === isControlPlane) ?? '';
     await on(name, ...command.split(' '), `--config=${config}`, ...(isControlPlane ? ['--schedulable'] : []));
   }
+
   return {
     network: ownNetwork,
     kubeconfig: join(machines.stateDir(first), 'kubeconfig'),

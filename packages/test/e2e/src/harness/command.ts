@@ -24,6 +24,7 @@ export function run(program: string, args: readonly string[], options: CommandOp
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
       stdio: ['pipe', 'pipe', 'pipe'],
     });
+
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
@@ -32,6 +33,7 @@ export function run(program: string, args: readonly string[], options: CommandOp
     child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
       stderr += chunk;
     });
+
     const timer = setTimeout(() => {
       stderr += `\n(killed after ${options.timeoutMs ?? defaultTimeoutMs} ms)`;
       child.kill('SIGKILL');
@@ -44,6 +46,7 @@ export function run(program: string, args: readonly string[], options: CommandOp
       clearTimeout(timer);
       resolve({ code, stdout, stderr });
     });
+
     child.stdin.on('error', () => {}); // ignore EPIPE from a program that does not read its input
     child.stdin.end(options.stdin ?? '');
   });

@@ -12,6 +12,7 @@ export async function createManualPki(directory: string, serverAddress: string, 
     return output('openssl', ['req', '-x509', ...key, '-out', `${name}.crt`, '-subj', subject, ...more], { cwd: directory });
   };
   await create('ca', '/CN=CA');
+
   const identities: Readonly<Record<string, readonly [subject: string, ...extensions: string[]]>> = {
     admin: ['/O=system:masters/CN=admin'],
     accounts: ['/CN=service-accounts'],
@@ -21,6 +22,7 @@ export async function createManualPki(directory: string, serverAddress: string, 
     proxy: ['/CN=system:kube-proxy'],
     kubelet: [`/O=system:nodes/CN=system:node:${nodeName}`, `subjectAltName=DNS:${nodeName}`, 'nsCertType=client'],
   };
+
   for (const [name, [subject, ...own]] of Object.entries(identities)) {
     const extensions = ['basicConstraints=CA:FALSE', 'extendedKeyUsage=clientAuth,serverAuth', ...own];
     await create(

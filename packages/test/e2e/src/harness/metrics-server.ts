@@ -33,6 +33,7 @@ export async function startMetricsServer(
 ): Promise<() => Promise<void>> {
   const authority = new TestAuthority('metrics');
   const { cert, key } = authority.issue({ commonName: name, hosts: [`${name}.${namespace}.svc`] });
+
   const metadata = { name, namespace, labels: { app: name } };
   const container = {
     name,
@@ -62,6 +63,7 @@ export async function startMetricsServer(
       },
     },
   ];
+
   await cluster.kubectl(['apply', '-f', '-'], { stdin: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });
   await cluster.kubectl(['wait', 'apiservice/v1beta1.metrics.k8s.io', '--for=condition=Available', '--timeout=30s']);
   return async () => void (await cluster.kubectl(['delete', 'apiservice/v1beta1.metrics.k8s.io']));

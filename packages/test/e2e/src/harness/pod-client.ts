@@ -31,6 +31,7 @@ export function podClientObjects(namespace: string, nodes: readonly string[], wi
   const metadata = { name: 'clients', namespace };
   const role = { name: `${namespace}-clients` };
   const rbac = 'rbac.authorization.k8s.io';
+
   const service = (name: string, selector: object) => ({
     apiVersion: 'v1',
     kind: 'Service',
@@ -41,6 +42,7 @@ export function podClientObjects(namespace: string, nodes: readonly string[], wi
     host: `${node}.client.test`,
     http: { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: `client-${node}`, port: { number: 80 } } } }] },
   }));
+
   return [
     {
       apiVersion: `${rbac}/v1`,

@@ -62,6 +62,7 @@ export class StoreCluster {
     this.folder = mkdtempSync(join(tmpdir(), `flotilla-${program}-`));
     const net = `127.${40 + Math.floor(Math.random() * 50)}.${Math.floor(Math.random() * 256)}`;
     const addresses = Array.from({ length: members }, (_, i) => `${net}.${i + 1}`);
+
     const authority = tls ? new TestAuthority() : undefined;
     // Peer connections come from 127.0.0.1, and etcd requires the source address in the
     // certificate.
@@ -70,11 +71,13 @@ export class StoreCluster {
     this.caFile = authority?.pair.certFile;
     const { tls: pair, ca } = this;
     this.#agent = new Agent(pair === undefined ? {} : { connect: { ca: ca ?? '', cert: pair.cert, key: pair.key } });
+
     const scheme = tls ? 'https' : 'http';
     if (cuttable) this.network = new PeerNetwork(addresses.map((to, i) => ({ name: `n${i + 1}`, at: `${net}.${i + 11}`, to })));
     const peerAddress = (i: number) => `${scheme}://${cuttable ? `${net}.${i + 11}` : addresses[i]}:2380`;
     const initialCluster = addresses.map((_, i) => `n${i + 1}=${peerAddress(i)}`).join(',');
     const shared = [`--initial-cluster=${initialCluster}`, ...tlsFlags(this.tls, this.caFile), ...flags];
+
     this.members = addresses.map((address, i) => {
       const peer = `${scheme}://${address}:2380`;
       const urls = { client: `${scheme}://${address}:2379`, peer, advertisedPeer: peerAddress(i) };

@@ -45,6 +45,7 @@ export function soakObjects(witness: string): readonly object[] {
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Mi' } } },
   };
   const path = { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 8_080 } } } };
+
   return [
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'agent', namespace }, data: { 'soak-agent.mjs': agent } },

@@ -55,6 +55,7 @@ export async function soak(
   await cluster.apply([...soakObjects(cluster.witness), ...podClientObjects(namespace, nodes, cluster.witness)]);
   const atStart = await converge(workload);
   if (atStart.length > 0) return atStart;
+
   const random = seededRandom(seed);
   // Count planned fault durations instead of elapsed time, so that a seed injects the same faults on a slow machine.
   let remainingSeconds = minutes * 60;
@@ -79,6 +80,7 @@ export async function soak(
   } finally {
     await workload.stop();
   }
+
   log('waiting for convergence');
   const problems = [...(await converge(workload))];
   problems.push(...(await diagnosis.violations(limitMs === interruptionLimitMs)));

@@ -39,6 +39,7 @@ export async function createSite(fleet: Fleet, node: SystemdHost, dnsTries = 1):
   const flags = `req -x509 -newkey rsa:2048 -nodes -subj /CN=${host} -addext subjectAltName=DNS:${host}`;
   await output('openssl', [...flags.split(' '), '-keyout', `${file}.key`, '-out', `${file}.crt`]);
   await fleet.kubectl('create', 'secret', 'tls', name, `--cert=${file}.crt`, `--key=${file}.key`);
+
   await fleet.runPod(name, node, {
     image: 'flotilla/hello',
     command: ['node', '-e', program(dnsTries)],
@@ -46,6 +47,7 @@ export async function createSite(fleet: Fleet, node: SystemdHost, dnsTries = 1):
   });
   await fleet.kubectl('expose', `pod/${name}`, '--port=8080');
   await fleet.kubectl('create', 'ingress', name, `--rule=${host}/*=${name}:8080,tls=${name}`);
+
   const options = { host: node.address, port: 443, headers: { host }, ca: readFileSync(`${file}.crt`), agent: false };
   const request = () =>
     new Promise<string>((resolve, reject) => {
@@ -61,6 +63,7 @@ export async function createSite(fleet: Fleet, node: SystemdHost, dnsTries = 1):
     180_000,
     1_000,
   );
+
   return {
     request,
     async failuresDuring(action) {
