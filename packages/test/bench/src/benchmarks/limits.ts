@@ -9,10 +9,10 @@ import { Command } from 'commander';
 /** The test files that call `recordDuration`. */
 const scenarios = [
   'packages/control-plane/store/src/node/processes.test.ts',
-  'packages/test/e2e/src/faults.test.ts',
-  'packages/test/e2e/src/machine-faults.test.ts',
-  'packages/test/e2e/src/replicated-database.test.ts',
-  'packages/test/e2e/src/why-drill.test.ts',
+  'packages/test/e2e/src/faults/faults.test.ts',
+  'packages/test/e2e/src/faults/machine-faults.test.ts',
+  'packages/test/e2e/src/faults/replicated-database.test.ts',
+  'packages/test/e2e/src/observability/why-drill.test.ts',
 ];
 
 export const benchLimits: Command = new Command('limits')

@@ -1,0 +1,114 @@
+// @test tier=release cluster=small
+// @test reads=packages/docs/backup.md
+
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { eventually, fileRequires, isolatedNetwork, program, requires } from '@flotilla/testing';
+import { flotilla } from '../harness/cluster.js';
+import { output, run } from '../harness/command.js';
+import { localVolumeManifests, volumesDirectory } from '../harness/local-volume.js';
+import { docsBlock } from '../harness/readme.js';
+import { releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
+
+const { afterEach, beforeEach, test } = fileRequires(isolatedNetwork, program('age-keygen', 'kubectl', 'restic'));
+
+const slowMs = 180_000;
+const up = 'up --bare --nodes=1 --control-planes=1 --hosts=loopback';
+let directory: string;
+const options = () => ({
+  cwd: directory,
+  timeoutMs: slowMs,
+  env: { FLOTILLA_STATE_DIR: `${directory}/state`, KUBECONFIG: `${directory}/state/kubeconfig`, RESTIC_PASSWORD: 'secret' },
+});
+const prelude = `flotilla() { "${flotilla}" "$@"; }; old() { node package/packages/cli/bundle/main.js "$@"; }; exec 2>&1`;
+const sh = (script: string) => output('bash', ['-ec', `${prelude}; ${script}`], options());
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'flotilla-restore-'));
+});
+afterEach(async () => {
+  await run(flotilla, ['down', '--wipe'], options());
+  rmSync(directory, { recursive: true });
+});
+
+/** Creates a Secret, and a volume with a file. */
+async function addData(): Promise<string> {
+  const path = `${volumesDirectory(readFileSync(`${directory}/state/cluster.json`, 'utf8'))}/data`;
+  writeFileSync(
+    `${directory}/volume.json`,
+    localVolumeManifests('data', await sh('kubectl get nodes -o jsonpath={..metadata.name}'), path),
+  );
+  await sh(
+    `mkdir -p ${path}; echo precious >${path}/file; kubectl create -f volume.json; kubectl create secret generic s --from-literal=k=v`,
+  );
+  await eventually('the claim is bound', async () => assert.match(await sh('kubectl get pvc data'), /Bound/));
+  return path;
+}
+
+async function hasData(path: string): Promise<void> {
+  await eventually('the restore is complete', () => !existsSync(`${directory}/state/restore`), slowMs);
+  assert.equal(
+    await sh(`kubectl get secret s -o jsonpath={.data.k}; kubectl get pv data -o jsonpath={.spec.local.path}`),
+    `dg==${path}`,
+  );
+  assert.equal(readFileSync(`${path}/file`, 'utf8'), 'precious\n');
+}
+
+test('an encrypted file restores a cluster whose every resource is encrypted at rest, and names a path that is too long', async () => {
+  const providers = [{ aesgcm: { keys: [{ name: 'one', secret: Buffer.alloc(32, 1).toString('base64') }] } }];
+  const config = {
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'EncryptionConfiguration',
+    resources: [{ resources: ['*.*'], providers }],
+  };
+  writeFileSync(`${directory}/config.json`, JSON.stringify(config));
+  const start = (path: string) =>
+    sh(`flotilla ${up} --component-arg=apiserver:--encryption-provider-config=${directory}/${path}`);
+  await start('config.json');
+  const path = await addData();
+  await sh(`kubectl run bare --image=none --overrides='{"spec":{"nodeSelector":{"no":"node"}}}'`);
+  await sh(`cd ${path}; for i in $(seq 25); do mkdir ${'d'.repeat(200)}; cd d*; done`);
+
+  const [keygen, create, verify] = docsBlock('packages/docs/backup.md', 'age-keygen').trim().split('\n');
+  assert.match(
+    await sh(`${keygen}\nset +e; ${create}\necho "exit $?"`),
+    /is partial:\n.*default\/data.*longer than 4095 bytes.*exit 3/s,
+  );
+  assert.match(await sh(`${verify}`), /intact.*partial/s);
+  await sh('flotilla down --wipe; test ! -e state; flotilla backup restore cluster.backup --identity backup.key');
+  await start('state/pki/encryption-config.yaml');
+  await hasData(path);
+  assert.equal(await sh('kubectl get pods -o name'), 'pod/bare\n');
+  assert.match(await sh('flotilla status'), /left out or changed data of volume data.*longer than 4095 bytes/s);
+});
+
+test(
+  'the backup file, repository and schedule of release e8d1eb9a keep working',
+  requires(releaseInHistory('e8d1eb9a')),
+  async () => {
+    await sh(`tar -xf ${await releasedPackage('e8d1eb9a')}; old ${up}`);
+    const path = await addData();
+    const status = () => sh('kubectl -n kube-system get configmaps -o jsonpath={..annotations}');
+    await sh('old backup create old.backup; old backup schedule --repository repository --every 1m --keep 2');
+    await eventually('the old release has a backup', async () => assert.match(await status(), /last-success/), slowMs);
+    const list = async () =>
+      (await sh('flotilla backup list --repository repository')).match(/^[0-9a-f]{8}(?= .*complete$)/gm) ?? [];
+    await sh('old down; cp -r repository old-repository');
+    const [oldId] = await list();
+
+    await sh(`flotilla ${up}`);
+    await eventually('the schedule continues', async () => assert.match(await status(), /last-backup/), slowMs);
+    assert.equal((await list())[0], oldId);
+    await eventually('retention counts the old backup', async () => assert.notEqual((await list())[0], oldId), slowMs, 5_000);
+    assert.match(await sh('flotilla status'), /Last backup: \S+, complete, by .*\n +Next backup: /);
+
+    for (const source of ['old.backup', 'latest --repository old-repository']) {
+      await sh(`flotilla down --wipe; flotilla backup verify ${source}; flotilla backup restore ${source}; flotilla ${up}`);
+      await hasData(path);
+    }
+    await sh(`flotilla down --wipe; flotilla backup restore latest --repository repository; flotilla ${up}`);
+    await eventually('the schedule is shown', async () => assert.match(await sh('flotilla status'), /Next backup: 2/), slowMs);
+  },
+);

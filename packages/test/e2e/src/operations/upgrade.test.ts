@@ -1,0 +1,182 @@
+// @test tier=all cluster=large
+// @test reads=packages/docs/encryption.md,packages/docs/operations.md,packages/docs/upgrade.md,packages/docs/users.md
+
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually, fileRequires, isolatedNetwork, program, releaseRun, requires } from '@flotilla/testing';
+import { output } from '../harness/command.js';
+import { DatabaseClient } from '../harness/database-client.js';
+import { writeImageArchive } from '../harness/image-archive.js';
+import { MachineWriter } from '../harness/machine-writer.js';
+import { Site } from '../harness/operations.js';
+import { busyboxLayer } from '../harness/public-images.js';
+import { docsBlocks } from '../harness/readme.js';
+import { machineHosts } from '../harness/requirements.js';
+import { releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
+
+const release = '97b67288';
+const { after, before, describe, test } = fileRequires(
+  machineHosts,
+  isolatedNetwork,
+  program('busybox', 'curl', 'pgrep'),
+  releaseInHistory(release),
+);
+
+/** Replaces /usr/local, which the machines share with this host. */
+const prefix = '/var/lib/local';
+const slowMs = 180_000;
+
+interface Version {
+  /** Its install.sh, with the options that select its archive. */
+  readonly installer: string;
+  /** Where that installs it. */
+  readonly directory: string;
+}
+
+/**
+ * Turns the files of an npm package into a release archive that uses this host's Node.js. Including Node.js would take half a minute
+ * of CPU time for each version; systemd/install.test.ts upgrades between complete archives.
+ */
+async function packVersion(root: string): Promise<Version> {
+  const archive = `${root}.tar.gz`;
+  const launcher = '#!/bin/sh\nexec node "$(dirname "$(readlink -f "$0")")/../packages/cli/bundle/main.js" "$@"\n';
+  mkdirSync(join(root, 'bin'));
+  writeFileSync(join(root, 'bin/flotilla'), launcher, { mode: 0o755 });
+  await output('tar', ['-c', '-I', 'gzip -1', '-f', archive, '-C', root, '.'], { timeoutMs: slowMs });
+  const [sha256 = ''] = (await output('sha256sum', [archive])).split(' ');
+  const options = `--archive ${archive} --sha256 ${sha256} --prefix ${prefix} --skip-packages`;
+  return {
+    installer: `${root}/packages/setup/machine/install.sh ${options}`,
+    directory: `${prefix}/lib/flotilla/${sha256.slice(0, 16)}`,
+  };
+}
+
+describe(`a control plane and a node of release ${release} are upgraded`, () => {
+  let site: Site;
+  let old: Version, current: Version;
+  let client: DatabaseClient;
+  let writer: MachineWriter;
+  let firstContainers: string;
+  let rowsBeforeBackup: string;
+
+  /** Runs a script in which `flotilla` is the version that the machine has installed. */
+  const sh = (name: string, script: string) => site.sh(name, `PATH=${prefix}/bin:$PATH; ${script}`);
+  const containers = () => sh('cp', "kubectl get pods -l 'app in (app, db)' -o jsonpath={..containerID}");
+
+  function runFromManual(name: string, command: string): Promise<string> {
+    assert.ok(docsBlocks('packages/docs/upgrade.md').includes(`${command}\n`), `the manual has "${command}"`);
+    return sh(name, command.replace('install.sh', current.installer));
+  }
+
+  /** Tells the installations apart by their paths, because a checkout may still have the release's version number. */
+  async function runningInstallations(name: string): Promise<readonly string[]> {
+    const daemons = await site.machines.output(name, 'pgrep', '-af', 'cli/bundle/main.js');
+    return [...new Set(daemons.match(/\S+(?=\/packages\/cli\/bundle\/main\.js)/g))];
+  }
+
+  async function upgrade(name: string): Promise<void> {
+    assert.deepEqual(await runningInstallations(name), [old.directory]);
+    await runFromManual(name, 'sh install.sh');
+    assert.deepEqual(await runningInstallations(name), [current.directory]);
+    await writer.writesSince(Date.now());
+    assert.deepEqual(await client.takeFailures(), []);
+  }
+
+  async function newPodWorks(pod: string): Promise<void> {
+    const script = 'until wget -qO /dev/null http://db; do sleep 1; done; echo $PASSWORD';
+    const container = { name: pod, image: 'app:1', command: ['/bin/sh', '-c', script], envFrom: [{ secretRef: { name: 'db' } }] };
+    await sh(
+      'cp',
+      `kubectl run ${pod} --image=app:1 --restart=Never --overrides='${JSON.stringify({ spec: { containers: [container] } })}'
+      kubectl wait pod/${pod} --for=jsonpath={.status.phase}=Succeeded --timeout=180s`,
+    );
+    assert.equal(await sh('cp', `kubectl logs ${pod}; kubectl get pod ${pod} -o jsonpath={.spec.nodeName}`), 'precious\nnode');
+  }
+
+  before(async () => {
+    site = await Site.start('cp', 'node', 'restored');
+    const { machines, shared } = site;
+    await machines.connectThisNetwork();
+    await output('tar', ['-xzf', await releasedPackage(release), '-C', shared], { timeoutMs: slowMs });
+    old = await packVersion(join(shared, 'package'));
+    current = await packVersion(machines.package);
+    const image = await writeImageArchive(await busyboxLayer(shared), { 'app:1': { Cmd: ['/bin/sleep', '9999'] } });
+
+    await sh('cp', `sh ${old.installer} init; flotilla image load ${image}; rm ${image}`);
+    await sh('node', `sh ${old.installer}; ${await sh('cp', 'flotilla token create --print-join-command')}`);
+    await sh(
+      'cp',
+      `kubectl create secret generic db --from-literal=PASSWORD=precious
+      kubectl create deployment app --image=app:1`,
+    );
+    await site.deployDatabase('cp');
+    await sh('cp', 'kubectl rollout status deployment/app --timeout=180s');
+    firstContainers = await containers();
+    assert.equal(firstContainers.split(' ').length, 2);
+
+    // New connections wait while the only gateway restarts, and while the backup pauses the database.
+    client = new DatabaseClient(machines.address('node'), slowMs);
+    await eventually('the site is served', () => client.lostRows(), slowMs, 1_000);
+    client.start();
+    assert.deepEqual(await client.takeFailures(), []);
+    rowsBeforeBackup = await sh('cp', 'kubectl exec db-0 -- cat /data/rows');
+    await sh('cp', 'flotilla backup create old.backup');
+    const server = `https://${machines.address('cp')}:6443`;
+    const kubeconfig = join(machines.stateDir('cp'), 'kubeconfig');
+    writer = await MachineWriter.start(machines, { machine: 'node', name: 'write', server, kubeconfig, folder: shared });
+  });
+  after(async () => {
+    await Promise.all([client?.stop(), writer?.stop()]);
+    await site?.end();
+  });
+
+  test('the plan lists the control plane before the node', async () => {
+    assert.match(await runFromManual('cp', 'sh install.sh upgrade plan'), /^cp +control plane +0\.6\.0 *\nnode +node +0\.6\.0/m);
+  });
+
+  test('no request to the site fails while the control plane is upgraded', () => upgrade('cp'));
+
+  test('on the old node, a new pod gets the loaded image, the Secret and a Service', () => newPodWorks('mixed'));
+
+  test('no request to the site fails while the node is upgraded', () => upgrade('node'));
+
+  test('on the upgraded node, a new pod gets the loaded image, the Secret and a Service', () => newPodWorks('upgraded'));
+
+  test('the node stays Ready while an upgrade outlasts its grace period', requires(releaseRun), async () => {
+    const readySince = () =>
+      sh('cp', `kubectl get node node -o 'jsonpath={..conditions[?(@.type=="Ready")].lastTransitionTime}'`);
+    const before = await readySince();
+    await sh(
+      'node',
+      `kubelet() { pgrep -of 'main[.]js kubelet'; }
+      old=$(kubelet)
+      flotilla upgrade apply &
+      until new=$(kubelet) && [ $new != $old ]; do sleep 0.05; done
+      kill -STOP $new; sleep 45; kill -CONT $new
+      wait $!`,
+    );
+    assert.deepEqual(await client.takeFailures(), []);
+    assert.equal(await readySince(), before);
+  });
+
+  test('no acknowledged write to the API or the volume is lost', async () => {
+    await Promise.all([client.stop(), writer.stop()]);
+    const names = await sh('cp', 'kubectl get configmaps -o jsonpath={.items[*].metadata.name}');
+    assert.deepEqual(writer.lost(new Set(names.split(' '))), []);
+    assert.deepEqual(await client.lostRows(), []);
+  });
+
+  test('both machines are healthy, and no container has restarted', async () => {
+    for (const name of ['cp', 'node']) await site.soon(name, `${prefix}/bin/flotilla status`);
+    assert.equal(await containers(), firstContainers);
+  });
+
+  test("the old release's backup restores the volume, the Secret, the image and the site on a new machine", async () => {
+    for (const name of ['node', 'cp']) await site.machines.powerOff(name);
+    await sh('restored', `sh ${current.installer} backup restore old.backup --node node=restored; flotilla init --schedulable`);
+    await site.soon('restored', 'kubectl exec deployment/app -- true');
+    await site.soon('restored', `curl -fsSm 5 ${site.machines.address('restored')}`, new RegExp(`^${rowsBeforeBackup}`));
+    assert.equal(await sh('restored', 'kubectl get secret db -o jsonpath={.data.PASSWORD}'), btoa('precious'));
+  });
+});
