@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type Container, kinds, type Pod, type PodSpec } from '@flotilla/api';
-import { FakeCluster } from '@flotilla/client/testing';
+import { admittedPodSpec, FakeCluster } from '@flotilla/client/testing';
 import { until } from '@flotilla/testing';
 import { runEmbeddedKubelet } from '../embedded.js';
 import { HollowDisk } from '../hollow/hollow-host.js';
@@ -72,6 +72,7 @@ export async function virtualNode(
 
   return {
     ...objects,
+    addPod: (name, podSpec) => objects.addPod(name, admittedPodSpec(podSpec)),
     runtime: options.runtime,
     async restart(meanwhile) {
       await stop();

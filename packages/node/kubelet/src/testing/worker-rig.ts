@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { applyPatch, type Container, kinds, mayRestart, type Node, type Pod, type PodSpec, patchTypes } from '@flotilla/api';
 import { defined, ManualClock, silentLogger } from '@flotilla/base';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import { crashLoopBackoff, statusRetry } from '../limits.js';
 import { backoffKey, containersOf, podUid } from '../pod-model/pod-state.js';
 import { RestartBackoff } from '../pod-model/restart-backoff.js';
@@ -63,7 +64,7 @@ export class WorkerRig {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: { name, uid: name, generation: 1 },
-      spec: { restartPolicy: 'Always', containers, ...spec },
+      spec: admittedPodSpec({ restartPolicy: 'Always', containers, ...spec }),
     });
   }
 

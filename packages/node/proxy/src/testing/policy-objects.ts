@@ -1,4 +1,5 @@
 import type { Namespace, NetworkPolicy, NetworkPolicySpec, Pod } from '@flotilla/api';
+import { admittedPodSpec } from '@flotilla/client/testing';
 import type { FlowLookups } from '../policies/allows-flow.js';
 import { podIps } from '../policies/pod-selectors.js';
 
@@ -14,7 +15,7 @@ export function pod(name: string, ip: string | undefined, labels: Record<string,
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { namespace, name: short, labels },
-    spec: { nodeName: 'node-1', containers: [container], ...more },
+    spec: admittedPodSpec({ nodeName: 'node-1', containers: [container], ...more }),
     status: ip === undefined ? { phase: 'Pending' } : { phase: 'Running', podIP: ip, podIPs: [{ ip }] },
   };
 }
