@@ -122,6 +122,15 @@ test('a deleted Role stays deleted if a binding that is newer than the backup re
   assert.deepEqual(client.writes, ['create Role unused']);
 });
 
+test('a Role is not withheld for a binding to its namesake in another namespace', async (t) => {
+  const { client, restore } = await setUp(t, { objects: [shopObject('rbac.authorization.k8s.io/v1/Role', 'reader')] });
+  const grant = { roleRef: { kind: 'Role', name: 'reader' }, subjects: [{ kind: 'User', name: 'eve' }] };
+  const binding = shopObject('rbac.authorization.k8s.io/v1/RoleBinding', 'readers', grant);
+  client.add(namespace('shop'), { ...binding, metadata: { ...binding.metadata, namespace: 'staging' } });
+  await restore();
+  assert.deepEqual(client.writes, ['create Role reader']);
+});
+
 test('a replicated claim is left out, but no namesake of it', async (t) => {
   const skipped = [reference('replica'), reference('db', 'staging')];
   const notes = skipped.map((one) => ({ kind: 'warning', message: '', volume: one, isReplicated: true }) as const);

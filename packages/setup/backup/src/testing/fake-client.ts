@@ -66,7 +66,10 @@ export class FakeClient {
       return this.add({ ...old, ...body, metadata: { ...old?.metadata, ...body.metadata, uid } }).objects.get(key);
     };
     return {
-      list: async () => ({ items: this.all(kind), metadata: {} }),
+      list: async ({ namespace }: Scope = {}) => ({
+        items: this.all(kind).filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace),
+        metadata: {},
+      }),
       get: (name: string, scope: Scope = {}) => call('get', name, scope),
       create: (body: Persisted) => call('create', body.metadata.name, body.metadata, body),
       patch: (name: string, body: Persisted, scope: Scope = {}) => call('patch', name, scope, body),
