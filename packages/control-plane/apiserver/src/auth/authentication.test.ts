@@ -444,20 +444,19 @@ test('a service account token can be verified with the OIDC discovery document a
   assert.equal((await server.call(`${pathname}/`, bearer(token))).text, text);
 });
 
-const anonymousTable: readonly (readonly [readonly string[], string, number])[] = [
-  [[], '/readyz', 200],
-  [[], '/version', 200],
-  [['--anonymous-auth=false'], '/version', 401],
-  [['--anonymous-auth=true'], '/api/v1/pods', 403],
-  [['--anonymous-auth=false'], '/readyz', 401],
-  [['--anonymous-auth=true', '--authorization-mode=AlwaysAllow'], '/api/v1/pods', 401],
+const anonymousTable: readonly (readonly [flags: readonly string[], codes: Readonly<Record<string, number>>])[] = [
+  [[], { '/readyz': 200, '/version': 200 }],
+  [['--anonymous-auth=false'], { '/readyz': 401, '/version': 401 }],
+  [['--anonymous-auth=true'], { '/api/v1/pods': 403 }],
+  [['--anonymous-auth=true', '--authorization-mode=AlwaysAllow'], { '/api/v1/pods': 401 }],
 ];
 test('--anonymous-auth allows anonymous requests everywhere, nowhere, or by default on health and version paths', async () => {
-  for (const [flags, path, code] of anonymousTable) {
+  for (const [flags, expected] of anonymousTable) {
     const own = await TestServer.start(...flags);
-    const reply = await own.call(path, { as: null });
+    const codes: Record<string, number> = {};
+    for (const path of Object.keys(expected)) codes[path] = (await own.call(path, { as: null })).code;
     await own.close();
-    assert.equal(reply.code, code, `${flags} ${path}`);
+    assert.deepEqual({ flags, codes }, { flags, codes: expected });
   }
 });
 

@@ -1,18 +1,20 @@
+import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { TestAuthority } from '@flotilla/process/testing';
-import { exportJWK, generateKeyPair, SignJWT } from 'jose';
+import { exportJWK, SignJWT } from 'jose';
+import { sharedRsaKey } from './rsa-keys.js';
 
 /**
  * A fake OpenID provider over HTTPS that signs any claims. `/moved` redirects to its discovery
- * document, and `/moved?to=URL` to that URL.
+ * document, and `/moved?to=URL` to that URL. All providers use the same sequence of signing keys.
  * @param options `name` is the issuer in that document, and `parent` signs the provider's CA
  */
 export async function startOidcIssuer(options: { readonly name?: string; readonly parent?: TestAuthority } = {}) {
   const host = '127.22.7.2';
   const authority = new TestAuthority('oidc-ca', options.parent);
   const { cert, key } = authority.issue({ commonName: 'issuer', hosts: [host] });
-  let signing = await newKey('first');
+  let signing = await signingKey(0, 'first');
   const published = [signing.jwk];
   let requests = 0;
   const distributed = new Map<string | undefined, string>();
@@ -45,7 +47,7 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
     },
     /** Publishes another key and signs with it. */
     async rotate(kid: string | undefined) {
-      signing = await newKey(kid);
+      signing = await signingKey(published.length, kid);
       published.push(signing.jwk);
     },
     sign: (claims: Record<string, unknown>, lifetime = '5m') =>
@@ -61,7 +63,7 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
   };
 }
 
-async function newKey(kid: string | undefined) {
-  const { publicKey, privateKey } = await generateKeyPair('RS256');
-  return { privateKey, jwk: { ...(await exportJWK(publicKey)), kid, use: 'sig', alg: 'RS256' } };
+async function signingKey(index: number, kid: string | undefined) {
+  const privateKey = createPrivateKey(sharedRsaKey(index));
+  return { privateKey, jwk: { ...(await exportJWK(createPublicKey(privateKey))), kid, use: 'sig', alg: 'RS256' } };
 }

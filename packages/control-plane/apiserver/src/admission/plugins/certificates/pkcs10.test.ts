@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { parsePkcs10 } from '@flotilla/pki';
 import { program, requires } from '@flotilla/testing';
 import { testFile } from '../../../testing/files.js';
+import { sharedRsaKey } from '../../../testing/rsa-keys.js';
 
 test('verifies an RSA-PSS signature, unless it uses SHA-1', requires(program('openssl')), () => {
-  const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2_048 });
-  const key = testFile('pss.key', String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
+  const key = testFile('pss.key', sharedRsaKey());
   const problemOf = (digest: string, salt: string) => {
     const options = ['-sigopt', 'rsa_padding_mode:pss', '-sigopt', `rsa_pss_saltlen:${salt}`];
     return parsePkcs10(
