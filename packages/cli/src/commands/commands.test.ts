@@ -9,6 +9,17 @@ import { longRun, program, requires } from '@flotilla/testing';
 import { daemonNames } from '../daemons.js';
 import { subcommands } from './index.js';
 
+const flotilla = (...words: readonly string[]) =>
+  spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), ...words], { encoding: 'utf8' }).stdout;
+
+let printedHelp: string | undefined;
+
+/** Runs `flotilla --help` only once, because it loads every command. */
+function mainHelp(): string {
+  printedHelp ??= flotilla('--help');
+  return printedHelp;
+}
+
 test('every command is registered under its own name', async () => {
   for (const [word, load] of Object.entries(subcommands)) assert.equal((await load()).name, word);
 });
@@ -20,8 +31,7 @@ test('an unknown command is rejected, and --help lists every command but the int
     const { status, stderr } = say(word);
     assert.deepEqual([status, stderr.split('\n')[0]], [1, `error: unknown command '${word}'`]);
   }
-  const { stdout } = say('--help');
-  const hidden = Object.keys(subcommands).filter((word) => !new RegExp(`^  ${word} `, 'm').test(stdout));
+  const hidden = Object.keys(subcommands).filter((word) => !new RegExp(`^  ${word} `, 'm').test(mainHelp()));
   assert.deepEqual(hidden, ['certificates', 'host', 'check-image', 'welcome', 'registry', 'supervise', 'check-host']);
 });
 
@@ -33,20 +43,14 @@ test('without a cluster, a command that needs one says how to get one', () => {
   assert.match(stderr, /no cluster in \/no\/such; create one with "flotilla up --state-dir \/no\/such"/);
 });
 
-const flotilla = (...words: readonly string[]) =>
-  spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), ...words], { encoding: 'utf8' }).stdout;
-
 test('help is grouped by task, and the version is printed', () => {
-  assert.match(
-    flotilla('--help'),
-    /^Run a local cluster:\n {2}up .*^Add and remove machines:\n {2}create .*^Other:\n {2}version/ms,
-  );
+  assert.match(mainHelp(), /^Run a local cluster:\n {2}up .*^Add and remove machines:\n {2}create .*^Other:\n {2}version/ms);
   for (const word of ['version', '--version'])
     assert.equal(/^flotilla \d+\.\d+\.\d+.*, Kubernetes (\S+),/.exec(flotilla(word))?.[1], kubernetesVersion);
 });
 
 test('help has one line for each command, under its task', () => {
-  const help = flotilla('--help');
+  const help = mainHelp();
   assert.doesNotMatch(help, /^ {3}/m, 'a summary is wrapped');
   assert.doesNotMatch(help, /^Commands:/m, 'a command is missing from help-groups.ts');
 });

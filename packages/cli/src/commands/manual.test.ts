@@ -1,9 +1,9 @@
-// @test process=own bundle
+// @test bundle
 // @test reads=**.md
 
 import assert from 'node:assert/strict';
 import { relative } from 'node:path';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import { checkoutRoot } from '@flotilla/cluster';
 import { daemonCommand } from '@flotilla/process';
 import { codeIn, markdownPages } from '@flotilla/testing';
@@ -12,8 +12,12 @@ import { daemonNames, loadDaemon } from '../daemons.js';
 import { subcommands } from './index.js';
 import { createProgram } from './run-command.js';
 
-const program = await createProgram(Object.values(subcommands), () => {});
-for (const name of daemonNames) program.addCommand(daemonCommand(await loadDaemon(name)).name(name));
+let program: Command;
+
+before(async () => {
+  program = await createProgram(Object.values(subcommands), () => {});
+  for (const name of daemonNames) program.addCommand(daemonCommand(await loadDaemon(name)).name(name));
+});
 
 /** The words after each `flotilla`, `scripts/flotilla`, `scripts/up` and `scripts/down`, without quoted values. */
 function invocations(code: string): string[][] {
