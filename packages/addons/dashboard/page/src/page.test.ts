@@ -1,33 +1,27 @@
-// @test process=own
+// @test process=browser-globals
 
+import './testing/browser-globals.js';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ageText } from './age.js';
 import type { KubeObject } from './api/api.js';
+import { apiPath, resources, resourcesOf, titleOf } from './api/resources.js';
 import { placePods } from './cluster/map-model.js';
 import { changes } from './cluster/raft-changes.js';
+import { compare, revisionBefore } from './history/history.js';
+import { containerSettings } from './objects/content-summary.js';
 import { journeyOf } from './objects/journey.js';
+import { portsOf, whyNoPodPages } from './objects/pod-ports.js';
+import { podDependencies, podSelectorOf } from './objects/relations.js';
+import { usageCells } from './tables/pod-usage-columns.js';
 import { problemOf } from './tables/problems.js';
 import { type Column, matching, type Row, sorted } from './tables/table-rows.js';
+import { axisTop, linePath } from './usage/usage-chart.js';
 import { diffLines } from './yaml/diff.js';
 import { mergePatch } from './yaml/merge-patch.js';
+import { fieldsAt, walk } from './yaml/schema.js';
+import { lintYaml } from './yaml/yaml-lint.js';
 import { yamlPath } from './yaml/yaml-path.js';
-
-/** Stubs the browser globals that the dashboard's modules read when they load. */
-Object.assign(globalThis, {
-  localStorage: { getItem: () => null },
-  addEventListener: () => {},
-  location: { href: 'http://page.test/' },
-});
-const { compare, revisionBefore } = await import('./history/history.js');
-const { podDependencies, podSelectorOf } = await import('./objects/relations.js');
-const { portsOf, whyNoPodPages } = await import('./objects/pod-ports.js');
-const { apiPath, resources, resourcesOf, titleOf } = await import('./api/resources.js');
-const { fieldsAt, walk } = await import('./yaml/schema.js');
-const { lintYaml } = await import('./yaml/yaml-lint.js');
-const { containerSettings } = await import('./objects/content-summary.js');
-const { usageCells } = await import('./tables/pod-usage-columns.js');
-const { axisTop, linePath } = await import('./usage/usage-chart.js');
 
 const columns = (...names: string[]): Column[] => names.map((name) => ({ name, type: 'string', priority: 0 }));
 const row = (name: string, cells: (string | number)[], more: object = {}): Row => ({

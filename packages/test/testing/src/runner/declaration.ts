@@ -7,7 +7,7 @@ export interface Declaration {
   readonly tier: Tier;
   /** The largest cluster of processes that the file starts. A file with a cluster is an end-to-end test. */
   readonly cluster: 'none' | 'small' | 'large';
-  /** `own`, `package`, or the name of a process whose files share a cluster or a Docker engine. */
+  /** `own`, `package`, or the name of a process whose files share a cluster, a Docker engine or stubs. */
   readonly process: string;
   /** Whether the file may run the bundle. */
   readonly bundle: boolean;

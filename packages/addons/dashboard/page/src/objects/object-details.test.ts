@@ -1,10 +1,9 @@
-// @test process=own
+// @test process=browser-globals
 
+import '../testing/browser-globals.js';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-
-Object.assign(globalThis, { localStorage: { getItem: () => null }, addEventListener: () => {} });
-const { lastExitText, nodeDetails, podAddresses, probeDetails } = await import('./object-details.js');
+import { lastExitText, nodeDetails, podAddresses, probeDetails } from './object-details.js';
 
 test('a Node that has reported nothing shows only its taints', () => {
   const details = nodeDetails({ spec: { taints: [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }] }, status: {} });

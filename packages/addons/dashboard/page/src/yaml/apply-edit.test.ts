@@ -1,14 +1,13 @@
-// @test process=own
+// @test process=browser-globals
 
+import '../testing/browser-globals.js';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { api, KubeObject, RequestOptions } from '../api/api.js';
+import { ApiError } from '../api/api.js';
+import { applyEdit } from './apply-edit.js';
 import { conflictsOf } from './merge-patch.js';
 import { objectText } from './object-text.js';
-
-Object.assign(globalThis, { localStorage: { getItem: () => null }, addEventListener: () => {} });
-const { ApiError } = await import('../api/api.js');
-const { applyEdit } = await import('./apply-edit.js');
 
 const version = (resourceVersion: string, image: string, ready: number, uid = 'u'): KubeObject => ({
   apiVersion: 'v1',

@@ -1,14 +1,16 @@
-// @test process=own
+// @test process=browser-globals
 
+import '../testing/browser-globals.js';
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { before, test } from 'node:test';
 import type { api, KubeObject, RequestOptions } from '../api/api.js';
+import { resourceInVersion, resources } from '../api/resources.js';
+import { createObjects } from './create-objects.js';
 
-Object.assign(globalThis, { localStorage: { getItem: () => null }, addEventListener: () => {} });
-const { createObjects } = await import('./create-objects.js');
-const { resourceInVersion, resources } = await import('../api/resources.js');
+before(() => {
+  resources.value = [{ group: 'batch', version: 'v2', kind: 'Job', plural: 'jobs', namespaced: true, verbs: [], shortNames: [] }];
+});
 
-resources.value = [{ group: 'batch', version: 'v2', kind: 'Job', plural: 'jobs', namespaced: true, verbs: [], shortNames: [] }];
 const job = (metadata: string, version = 'v1') => `{apiVersion: batch/${version}, kind: Job, metadata: {${metadata}}}`;
 
 function create(documents: readonly string[], paths: string[], dryRun = false) {
