@@ -16,11 +16,11 @@ test('unit tests share a process with others of their package', () => {
 });
 
 test("a large package's test files are split into even batches, with none omitted", () => {
-  const files = Array.from({ length: 98 }, (_, index) => file(`api/src/f${index}`));
+  const files = Array.from({ length: 131 }, (_, index) => file(`api/src/f${index}`));
   const groups = groupByProcess(files);
   assert.deepEqual(
     groups.map(({ length }) => length),
-    [33, 33, 32],
+    [44, 44, 43],
   );
   assert.deepEqual(groups.flat(), files);
 });

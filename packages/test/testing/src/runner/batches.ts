@@ -14,7 +14,7 @@ export interface Batch {
  * The maximum number of test files per process. More would save little startup time, and leave cores idle at
  * the end of a run.
  */
-const filesPerBatchMax = 48;
+const filesPerBatchMax = 64;
 
 /** Groups files by the process that they declare. */
 export function groupByProcess(files: readonly TestFile[]): TestFile[][] {
