@@ -10,6 +10,12 @@ interface Reference {
   readonly key?: string;
 }
 
+const rootCaName = 'kube-root-ca.crt';
+const rootCaAdvice = {
+  fix: 'The controller manager publishes this ConfigMap in every namespace. Check that it runs. If it does, read its log: a quota or an admission webhook may refuse the ConfigMap.',
+  command: 'flotilla status',
+};
+
 /** Required Secrets and ConfigMaps that do not exist. */
 export function missingReferences(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const { namespace } = pod.metadata;
@@ -19,11 +25,10 @@ export function missingReferences(view: View, pod: Persisted<Pod>): readonly Fin
       ? view.get(resourceTypes.secrets, namespace, name)
       : view.get(resourceTypes.configMaps, namespace, name);
     if (found !== null) return [];
+
+    const isRootCa = !isSecret && name === rootCaName;
     const names = isSecret ? namesOf(view, resourceTypes.secrets, namespace) : namesOf(view, resourceTypes.configMaps, namespace);
-    return finding(pod, {
-      reason: `Missing${kind}`,
-      cause: `${kind} "${name}" does not exist in namespace ${namespace}${didYouMean(name, names)}`,
-      evidence: [`Pod ${pod.metadata.name} needs it for ${use}.`],
+    const creationAdvice = {
       fix: `Create the ${kind}, or correct its name in the pod spec.`,
       command: kubectl(
         namespace,
@@ -32,6 +37,12 @@ export function missingReferences(view: View, pod: Persisted<Pod>): readonly Fin
         name,
         flag('--from-literal', `${key}=VALUE`),
       ),
+    };
+    return finding(pod, {
+      reason: `Missing${kind}`,
+      cause: `${kind} "${name}" does not exist in namespace ${namespace}${isRootCa ? '' : didYouMean(name, names)}`,
+      evidence: [`Pod ${pod.metadata.name} needs it for ${use}.`],
+      ...(isRootCa ? rootCaAdvice : creationAdvice),
       root: refInSameNamespace(pod, kind, name),
     });
   });
