@@ -60,3 +60,8 @@ test('a wildcard is recorded although a host of its own namespace has found no r
   const users = { ...almostFull, [`${'a'.repeat(200)}.one`]: 'shop', '*.one': 'shop' };
   assert.deepEqual(changesOf(almostFull, users), { '_.one': 'shop' });
 });
+
+test('the last room for a record goes to the wildcard that is claimed first', () => {
+  const almostFull = { ['x'.repeat(hostnameRecordBytesMax.namespace - 150)]: 'shop' };
+  assert.deepEqual(changesOf(almostFull, { ...almostFull, '*.one': 'shop', '*.two': 'shop' }), { '_.one': 'shop' });
+});
