@@ -134,3 +134,25 @@ test('the only node of a cluster does not get NoExecute even for a moment', asyn
   await cluster.sleep(100);
   assert.deepEqual([...seen], ['', 'not-ready:NoSchedule']);
 });
+
+test('the pods of an Unknown node that returns for one heartbeat become not ready after the grace period', async (t) => {
+  const { cluster, taints } = await start(t, ['a'], { nodeMonitorGracePeriodMs: 1_000, nodeMonitorPeriodMs: hourMs });
+  const { storage } = cluster;
+  await cluster.sleep(20_000);
+  assert.deepEqual(taints('a'), ['unreachable:NoSchedule']);
+
+  storage.create(kinds.leases, 'kube-node-lease', {
+    metadata: { name: 'a' },
+    spec: { renewTime: '2026-01-01T10:00:00.000000Z' },
+  });
+  await cluster.sleep(100);
+  const spec = { nodeName: 'a', containers: [{ name: 'c', image: 'i' }] };
+  const pod = storage.create(kinds.pods, 'default', { metadata: { name: 'web' }, spec });
+  storage.update(kinds.pods, 'default', 'web', { ...pod, status: statusOf('True') }, true);
+
+  const isReady = () => podIsReady(storage.get(kinds.pods, 'default', 'web') as Pod);
+  await cluster.sleep(500);
+  assert.equal(isReady(), true);
+  await cluster.sleep(600);
+  assert.equal(isReady(), false);
+});
