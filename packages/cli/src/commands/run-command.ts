@@ -35,9 +35,10 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
   try {
     await program.parseAsync(first === given ? argv : [first, ...rest], { from: 'user' });
   } catch (error) {
-    if (error instanceof CommanderError) process.exit(error.exitCode);
-    fail(error);
+    if (!(error instanceof CommanderError)) process.stderr.write(`${errorLine(error)}\n`);
+    exitCode = error instanceof CommanderError ? error.exitCode : 1;
   }
+  await Promise.all([flush(process.stdout), flush(process.stderr)]);
   await setImmediate(); // Yield before exiting, because a failed write to standard output is reported asynchronously.
   process.exit(exitCode);
 }
@@ -91,6 +92,11 @@ function addSubcommand(
       throw error;
     });
   });
+}
+
+/** `process.exit` discards the output that a full pipe has not taken yet. */
+async function flush(stream: NodeJS.WriteStream): Promise<void> {
+  if (stream.writable && stream.writableLength > 0) await new Promise((resolve) => stream.write('', resolve));
 }
 
 function fail(error: unknown): never {

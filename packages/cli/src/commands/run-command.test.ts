@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+
+test('a command exits only once a slow reader has all of its output', async () => {
+  // This standard output completes each write later, as a full pipe does.
+  const script = `
+    import { writeSync } from 'node:fs';
+    import { Writable } from 'node:stream';
+    const write = (chunk, _, done) => setTimeout(() => { writeSync(1, chunk); done(); }, 200);
+    Object.defineProperty(process, 'stdout', { value: new Writable({ write }) });
+    const { runCommand } = await import(${JSON.stringify(new URL('./run-command.js', import.meta.url))});
+    await runCommand(process.argv.slice(1));`;
+  for (const args of [['version'], ['version', '--help']]) {
+    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script, ...args]);
+    assert.match(stdout, /flotilla/i);
+  }
+});
