@@ -1,4 +1,4 @@
-// @test tier=all cluster=large
+// @test tier=release cluster=large
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';

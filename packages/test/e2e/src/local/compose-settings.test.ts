@@ -1,4 +1,4 @@
-// @test tier=all cluster=large process=compose timeout=60m
+// @test tier=release cluster=large process=compose timeout=60m
 // @test reads=packages/docs/compose.md
 
 import assert from 'node:assert/strict';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createServer as createTlsServer } from 'node:tls';
 import { pushImage, startRegistry, type TestRegistry } from '@flotilla/images/testing';
-import { eventually, feature, fileRequires, program, releaseRun, requires, systemChanges } from '@flotilla/testing';
+import { eventually, feature, fileRequires, program, requires, systemChanges } from '@flotilla/testing';
 import { clientAddresses } from '../harness/cluster-kinds.js';
 import { output } from '../harness/command.js';
 import { type ComposeProject, useComposeProject } from '../harness/compose-project.js';
@@ -155,7 +155,7 @@ describePodBehaviors(tests, 'compose', async () => ({
   remove: async () => void (await kubectl('delete', 'pods', '--selector=app!=hello', '--now')),
 }));
 
-test('nodes run what Docker and skopeo have pushed to the registry', requires(releaseRun, program('skopeo')), async () => {
+test('nodes run what Docker and skopeo have pushed to the registry', requires(program('skopeo')), async () => {
   project.write('.env', `${settings}COMPOSE_PROFILES=registry\n`);
   await compose('up', '-d', '--wait');
   await project.shell(`docker tag busybox:1.37 localhost:5001/myapp && docker push localhost:5001/myapp
@@ -165,7 +165,7 @@ test('nodes run what Docker and skopeo have pushed to the registry', requires(re
   assert.match(await kubectl('-n', 'kube-public', 'get', 'configmap/local-registry-hosting', '-o', 'yaml'), /localhost:5001/);
 });
 
-test('the kubeconfig service adds a context, and removes it', requires(releaseRun), async () => {
+test('the kubeconfig service adds a context, and removes it', async () => {
   const change = (action: string) =>
     project.shell(`mkdir -p .kube; docker compose run --rm -v "$PWD/.kube:/kube" kubeconfig ${action}`);
   const contexts = () => project.shell('kubectl --kubeconfig=.kube/config config get-contexts -o name');
@@ -177,7 +177,7 @@ test('the kubeconfig service adds a context, and removes it', requires(releaseRu
   assert.equal(await contexts(), '');
 });
 
-test("the manual's override file publishes a LoadBalancer's port and a UDP node port", requires(releaseRun), async () => {
+test("the manual's override file publishes a LoadBalancer's port and a UDP node port", async () => {
   project.write('ports.yml', manual('30005/udp'));
   await project.shell('COMPOSE_FILE=docker-compose.yml:docker-compose.override.yml:ports.yml docker compose up -d --wait');
   await kubectl('expose', 'deploy/hello', '--name=public', '--type=LoadBalancer', '--port=80', '--target-port=8080');
@@ -214,38 +214,30 @@ spec:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }`;
 
-test(
-  'PostgreSQL runs as a non-root user with an exec probe, and keeps its rows through down and up',
-  requires(releaseRun),
-  async () => {
-    const archive = await buildPostgresImage(join(project.directory, 'postgres'));
-    await loadImages(archive);
-    project.write('db.yaml', database);
-    await kubectl('apply', '-f', 'db.yaml');
-    await kubectl('rollout', 'status', 'statefulset/db', '--timeout=120s');
-    const psql = (sql: string) => kubectl('exec', 'db-0', '--', 'psql', '-qAt', '-c', sql);
-    await psql('create table t as select generate_series(1, 100) as id');
-    await compose('down');
-    await compose('up', '-d', '--wait');
-    await eventually('the rows are back', async () => assert.equal(await psql('select count(*) from t'), '100\n'), 90_000);
-  },
-);
+test('PostgreSQL runs as a non-root user with an exec probe, and keeps its rows through down and up', async () => {
+  const archive = await buildPostgresImage(join(project.directory, 'postgres'));
+  await loadImages(archive);
+  project.write('db.yaml', database);
+  await kubectl('apply', '-f', 'db.yaml');
+  await kubectl('rollout', 'status', 'statefulset/db', '--timeout=120s');
+  const psql = (sql: string) => kubectl('exec', 'db-0', '--', 'psql', '-qAt', '-c', sql);
+  await psql('create table t as select generate_series(1, 100) as id');
+  await compose('down');
+  await compose('up', '-d', '--wait');
+  await eventually('the rows are back', async () => assert.equal(await psql('select count(*) from t'), '100\n'), 90_000);
+});
 
-test(
-  'a node of an earlier release enforces limits on cgroup v1 once its owner opts in',
-  requires(releaseRun, cgroupV1),
-  async () => {
-    const status = () => project.shell('docker compose exec -T node-1 flotilla status 2>&1');
-    await project.shell('docker compose exec -T node-1 rm /var/lib/flotilla/enforce-limits; docker compose restart node-1');
-    const fix = await eventually(
-      'status names the fix',
-      async () => /docker compose .* touch [^#]*/.exec(await status())![0],
-      90_000,
-    );
-    await project.shell(fix.replace(' exec ', ' exec -T '));
-    await eventually('the warning is gone', async () => assert.doesNotMatch(await status(), /limits/), 90_000);
-  },
-);
+test('a node of an earlier release enforces limits on cgroup v1 once its owner opts in', requires(cgroupV1), async () => {
+  const status = () => project.shell('docker compose exec -T node-1 flotilla status 2>&1');
+  await project.shell('docker compose exec -T node-1 rm /var/lib/flotilla/enforce-limits; docker compose restart node-1');
+  const fix = await eventually(
+    'status names the fix',
+    async () => /docker compose .* touch [^#]*/.exec(await status())![0],
+    90_000,
+  );
+  await project.shell(fix.replace(' exec ', ' exec -T '));
+  await eventually('the warning is gone', async () => assert.doesNotMatch(await status(), /limits/), 90_000);
+});
 
 for (const [setting, message] of [
   ['HIGH_AVAILABILITY=1', /cannot change the number of control planes.*Set HIGH_AVAILABILITY=0/],
