@@ -8,7 +8,7 @@ const hardened = {
   allowPrivilegeEscalation: false,
   runAsNonRoot: true,
   capabilities: { drop: ['ALL'] },
-  seccompProfile: { type: 'RuntimeDefault' },
+  seccompProfile: { type: 'RuntimeDefault' as const },
 };
 
 /** A pod that meets Restricted, except for overrides of its second container's security context and of its spec. */
