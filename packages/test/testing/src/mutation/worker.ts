@@ -29,7 +29,7 @@ function deferrable<Args extends unknown[]>(call: (...args: Args) => unknown): (
   return (...args) => void (deferred === undefined ? call(...args) : deferred.push(() => call(...args)));
 }
 
-/** Evaluates a test file anew, and returns a function that registers its tests and hooks. */
+/** Evaluates a test file again, and returns a function that registers its tests and hooks. */
 async function loadFile(file: string): Promise<() => void> {
   const calls: (() => void)[] = [];
   deferred = calls;
