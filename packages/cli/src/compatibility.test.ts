@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { checkoutRoot } from '@flotilla/cluster';
 import { Command } from 'commander';
-import { brokenSignatures, exportedSignatures } from './testing/exported-signatures.js';
+import { addedNames, brokenSignatures, exportedSignatures, type Signatures } from './testing/exported-signatures.js';
 import { apiResources, entryPoints, routes, routesIn, usages, usagesOf } from './testing/public-surface.js';
 
 const release = '67b3e653';
@@ -28,12 +28,16 @@ function lost(released: readonly string[], current: readonly string[]): string[]
 
 describe('compared with the last release', () => {
   let released: string;
+  let releasedExports: Signatures;
+  let currentExports: Signatures;
   before(() => {
     released = mkdtempSync(join(tmpdir(), 'flotilla-released-'));
     const archive = ['archive', '--output', join(released, 'source.tar'), release, 'packages'];
     // This tier runs as root, and git by default refuses a checkout that belongs to another user.
     execFileSync('git', ['-c', 'safe.directory=*', ...archive], { cwd: checkoutRoot });
     execFileSync('tar', ['-xf', 'source.tar', '--no-same-owner', '--exclude=*.test.ts'], { cwd: released });
+    releasedExports = exportedSignatures(entryPoints(released));
+    currentExports = exportedSignatures(entryPoints(checkoutRoot));
   });
   after(() => rmSync(released, { recursive: true }));
 
@@ -55,10 +59,14 @@ describe('compared with the last release', () => {
   test('no kind or subresource is gone', () => assert.deepEqual(lost(apiResources(released), apiResources(checkoutRoot)), []));
 
   test('exported signatures differ only where the change is listed as compatible', () => {
-    const signatures = exportedSignatures(entryPoints(released));
-    assert.ok(signatures.offers.has('@flotilla/machine retireNode takes 3 arguments'));
-    const broken = brokenSignatures(signatures, exportedSignatures(entryPoints(checkoutRoot)));
+    assert.ok(releasedExports.offers.has('@flotilla/machine retireNode takes 3 arguments'));
+    const broken = brokenSignatures(releasedExports, currentExports);
     assert.deepEqual(broken.sort(), linesOf(testdata('compatible-changes.txt')).sort());
+  });
+
+  test('a new export is below internal/, or listed in new-exports.txt', () => {
+    assert.ok(currentExports.names.has('@flotilla/machine retireNode'));
+    assert.deepEqual(addedNames(releasedExports, currentExports).sort(), linesOf(testdata('new-exports.txt')).sort());
   });
 
   test('a changed signature is noticed, and an extended one is not', () => {

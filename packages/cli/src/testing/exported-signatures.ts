@@ -4,7 +4,9 @@ import { parseAst } from 'rolldown/parseAst';
 import type { ESTree } from 'rolldown/utils';
 
 /** What a checkout offers to programs, as sentences. A compatible change only adds to `offers`. */
-interface Signatures {
+export interface Signatures {
+  /** Each import specifier with each name that it exports. */
+  readonly names: Set<string>;
   readonly offers: Set<string>;
   /** By object type, the members that a program must supply when it creates such an object. */
   readonly required: Map<string, readonly string[]>;
@@ -79,9 +81,10 @@ export function exportedSignatures(entries: ReadonlyMap<string, string>): Signat
     modules.set(path, module);
     return module;
   };
-  const signatures: Signatures = { offers: new Set(), required: new Map() };
+  const signatures: Signatures = { names: new Set(), offers: new Set(), required: new Map() };
   for (const [specifier, path] of entries)
     for (const [name, find] of load(path).exports) {
+      signatures.names.add(`${specifier} ${name}`);
       signatures.offers.add(`${specifier} ${name} exists`);
       for (const declaration of find()) describe(`${specifier} ${name}`, declaration, signatures);
     }
@@ -196,4 +199,8 @@ export function brokenSignatures(released: Signatures, current: Signatures): str
       if (!before.includes(member)) broken.push(`${subject}${member} may be omitted`);
   }
   return broken;
+}
+
+export function addedNames(released: Signatures, current: Signatures): string[] {
+  return [...current.names].filter((name) => !released.names.has(name));
 }

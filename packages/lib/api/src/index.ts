@@ -109,7 +109,6 @@ export {
 } from './conventions/operations.js';
 export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
 export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
-export { type SettingsReport, settingsAnnotations, settingsReportOf } from './conventions/settings.js';
 export { storeLearnersAnnotation, storeLearnersOf } from './conventions/store-learners.js';
 export { type WireguardEntry, WireguardTopology, wireguardAnnotation } from './conventions/wireguard.js';
 export { type CustomDefinitionParts, customDefinition, type RuleCheck, schemaOf } from './custom/custom-definition.js';

@@ -39,7 +39,6 @@ export {
   callOff,
   type Journal,
   type Plan,
-  type PlannedStep,
   printPlan,
   refuse,
   runController,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsAnnotations } from '@flotilla/api';
+import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
 import { make, viewOf } from '../testing/objects.js';
 import { settingsWarnings } from './settings.js';
 

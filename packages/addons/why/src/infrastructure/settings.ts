@@ -1,4 +1,5 @@
-import { resourceTypes, settingsAnnotations, settingsReportOf } from '@flotilla/api';
+import { resourceTypes } from '@flotilla/api';
+import { settingsAnnotations, settingsReportOf } from '@flotilla/api/internal/settings.js';
 import { conditionOf, type View } from '../view.js';
 
 /** Names the machines that do not have the cluster's settings yet. */

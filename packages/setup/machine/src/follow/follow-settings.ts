@@ -1,4 +1,5 @@
-import { type ConfigMap, isReady, type Node, resourceTypes, settingsReportOf } from '@flotilla/api';
+import { type ConfigMap, isReady, type Node, resourceTypes } from '@flotilla/api';
+import { settingsReportOf } from '@flotilla/api/internal/settings.js';
 import type { Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { Machine, StateDir } from '@flotilla/cluster';

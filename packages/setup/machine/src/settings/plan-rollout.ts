@@ -1,4 +1,5 @@
-import { type Plan, type PlannedStep, refuse, wait, waitStep } from '@flotilla/operations';
+import { type Plan, refuse, wait, waitStep } from '@flotilla/operations';
+import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { settingsTrial } from '../limits.js';
 import { lagOf, type Member, type SettingsFacts } from './facts.js';
 import type { Proposal } from './propose.js';
