@@ -1,4 +1,5 @@
 import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
 import { type Finding, finding, refInSameNamespace } from '../finding.js';
 import { didYouMean, flag, kubectl } from '../text.js';
 import { namesOf, type View } from '../view.js';
@@ -10,7 +11,6 @@ interface Reference {
   readonly key?: string;
 }
 
-const rootCaName = 'kube-root-ca.crt';
 const rootCaAdvice = {
   fix: 'The controller manager publishes this ConfigMap in every namespace. Check that it runs. If it does, read its log: a quota or an admission webhook may refuse the ConfigMap.',
   command: 'flotilla status',
@@ -26,7 +26,7 @@ export function missingReferences(view: View, pod: Persisted<Pod>): readonly Fin
       : view.get(resourceTypes.configMaps, namespace, name);
     if (found !== null) return [];
 
-    const isRootCa = !isSecret && name === rootCaName;
+    const isRootCa = !isSecret && name === rootCaConfigMapName;
     const names = isSecret ? namesOf(view, resourceTypes.secrets, namespace) : namesOf(view, resourceTypes.configMaps, namespace);
     const creationAdvice = {
       fix: `Create the ${kind}, or correct its name in the pod spec.`,

@@ -9,6 +9,7 @@ import {
   type Secret,
   type Service,
 } from '@flotilla/api';
+import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
 import { isRecreated, unscheduled } from './pods.js';
 
 /**
@@ -71,7 +72,7 @@ export function objectsToRestore(
     if (object.kind === 'EndpointSlice')
       return labels?.['endpointslice.kubernetes.io/managed-by']?.endsWith('-controller.k8s.io');
     if (object.kind === 'Role' || object.kind === 'RoleBinding') return name === gatewayIdentity.role;
-    if (object.kind === 'ConfigMap') return name === 'kube-root-ca.crt';
+    if (object.kind === 'ConfigMap') return name === rootCaConfigMapName;
     return isKind(object, 'v1/Pod') && isRecreated(object);
   };
   const isWanted = (object: Persisted) => {

@@ -1,7 +1,7 @@
 import { equalJson, resourceTypes } from '@flotilla/api';
+import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
 import { defaultObjectController } from '../../shared/default-object.js';
 
-const mapName = 'kube-root-ca.crt';
 const description = 'kubernetes.io/description';
 
 /** Publishes the cluster's CA in a ConfigMap in every namespace, for pods that call the API. */
@@ -9,7 +9,7 @@ export const rootCaController = defaultObjectController({
   name: 'root-ca-certificate-publisher-controller',
   alias: 'root-ca-cert-publisher',
   type: resourceTypes.configMaps,
-  fieldSelector: `metadata.name=${mapName}`,
+  fieldSelector: `metadata.name=${rootCaConfigMapName}`,
   object: (namespace, { rootCa }) =>
     rootCa === undefined
       ? undefined
@@ -17,7 +17,7 @@ export const rootCaController = defaultObjectController({
           apiVersion: 'v1',
           kind: 'ConfigMap',
           metadata: {
-            name: mapName,
+            name: rootCaConfigMapName,
             namespace,
             annotations: {
               [description]:

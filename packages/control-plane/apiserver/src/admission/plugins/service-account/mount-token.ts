@@ -1,4 +1,5 @@
 import type { Draft, PodSpec, Volume } from '@flotilla/api';
+import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
 
 const tokenPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 export const tokenVolumePrefix = 'kube-api-access-';
@@ -16,7 +17,7 @@ function tokenVolume(name: string): Draft<Volume> {
       defaultMode: 0o644,
       sources: [
         { serviceAccountToken: { path: 'token', expirationSeconds: tokenSeconds } },
-        { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
+        { configMap: { name: rootCaConfigMapName, items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
         {
           downwardAPI: {
             items: [{ path: 'namespace', fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } }],
