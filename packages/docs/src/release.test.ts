@@ -11,6 +11,7 @@ import { program, releaseRun, requires } from '@flotilla/testing';
 
 const checkout = new URL('../../../', import.meta.url);
 const read = (path: string): string => readFileSync(new URL(path, checkout), 'utf8');
+const pages = readdirSync(new URL('packages/docs/releases', checkout)).map((name) => read(`packages/docs/releases/${name}`));
 
 test('the package, the image and the list of releases have the version of the code', () => {
   assert.equal(JSON.parse(read('package.json')).version, flotillaVersion);
@@ -19,10 +20,24 @@ test('the package, the image and the list of releases have the version of the co
 });
 
 test('every legacy switch is on the page of one release', () => {
-  const pages = readdirSync(new URL('packages/docs/releases', checkout)).map((name) => read(`packages/docs/releases/${name}`));
   const sections = pages.flatMap((page) => page.split(/^## /m)).filter((section) => section.startsWith('Legacy switches'));
   const documented = sections.flatMap((section) => section.match(/(?<=^- \*\*`)[\w-]+/gm) ?? []);
   assert.deepEqual(documented.sort(), legacyBehaviors.map(({ name }) => name).sort());
+});
+
+test('release notes begin with "Before you upgrade"', () => {
+  for (const page of pages) assert.match(page, /^# Release [\d.]+\n\n## Before you upgrade\n\n[^#]/);
+});
+
+test('release notes have every change under a subject', () => {
+  for (const page of pages) assert.match(page, /^## Changes\n\n### /m);
+});
+
+test('an advisory begins with what it affects', () => {
+  const sections = pages.flatMap((page) => page.split(/^## /m)).filter((section) => section.startsWith('Advisories'));
+  const advisories = sections.flatMap((section) => section.split(/^### /m).slice(1));
+  assert.notEqual(advisories.length, 0);
+  for (const advisory of advisories) assert.match(advisory, /^.*\n\nAffects /);
 });
 
 test('the GitHub workflow runs every shard of one tier', () => {

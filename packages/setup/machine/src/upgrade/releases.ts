@@ -54,7 +54,21 @@ export const releases: readonly Release[] = [
   {
     name: '0.7',
     advisories: { 'Backups that lack files': ['volumes'] },
-    changes: { 'Moves and restores need room': ['volumes'], 'Partial backups': [], 'Replaced machines': [] },
+    changes: {
+      'Installing and upgrading': [],
+      'Routing around faults': [],
+      Ingresses: ['sites'],
+      Diagnosis: [],
+      'The store': [],
+      'API server and credentials': [],
+      'Nodes and runtimes': [],
+      Images: [],
+      'Docker Compose': [],
+      'Backups and restores': [],
+      'Moves and restores need room': ['volumes'],
+      'Partial backups': [],
+      'Replaced machines': [],
+    },
     nodeSwitches: [],
   },
   {

@@ -116,7 +116,7 @@ test("the index of releases has the pages' sections and switches", () => {
     const switches = legacySwitches.filter(({ release }) => release === name).map((entry) => entry.name);
     const parts = readFileSync(join(directory, `${name}.md`), 'utf8').split(/^## /m);
     const found = (heading: string, pattern: RegExp) => parts.find((part) => part.startsWith(heading))?.match(pattern) ?? [];
-    assert.ok(parts[1]?.startsWith('Advisories'), `${name}.md starts with its advisories`);
+    assert.ok(parts[2]?.startsWith('Advisories'), `${name}.md has its advisories right after "Before you upgrade"`);
     assert.deepEqual([...found('Advisories', /(?<=^### ).*/gm)], Object.keys(advisories));
     assert.deepEqual([...found('Changes', /(?<=^### ).*/gm)], Object.keys(changes));
     assert.deepEqual([...found('Legacy switches', /(?<=^- \*\*`)[\w-]+(?=`)/gm)], switches);
