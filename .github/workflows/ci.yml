@@ -17,6 +17,17 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: scripts/pnpm audit:bundle --audit-level=high
+
   test:
     name: ${{ matrix.tier }} ${{ matrix.shard }}
     strategy:
@@ -25,15 +36,27 @@ jobs:
         # A change runs "all", which includes the default tier. Tags, nightly and manual runs use "release", which includes "all".
         tier: ${{ fromJSON(github.ref_type != 'tag' && (github.event_name == 'push' || github.event_name == 'pull_request') && '["all"]' || '["release"]') }}
         shard: [1/4, 2/4, 3/4, 4/4]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     # The tests install Debian packages, and create namespaces, mounts and cgroups.
     container:
       image: node:24-bookworm # the runner installs the other versions that it needs
       options: --privileged --cgroupns=host
-      # Tests keep their data in /tmp. The container's own root is an overlayfs, which cannot be the upper layer of another.
-      volumes: [/tmp]
+      volumes:
+        # Tests keep their data in /tmp. The container's own root is an overlayfs, which cannot be the upper layer of another.
+        - /tmp
+        - /usr/local/lib/android:/unused/android
+        - /usr/local/.ghcup:/unused/haskell
+        - /usr/share/dotnet:/unused/dotnet
     timeout-minutes: 150
     steps:
+      # Ubuntu's restriction is a setting of the kernel, so it also applies to non-root users in a privileged container.
+      - name: Allow the user namespaces of the rootless tests
+        if: runner.environment == 'github-hosted'
+        run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+      # GitHub promises only 14 GB of free space, and kubelets report disk pressure once their disk is 85 % full.
+      - name: Delete the runner's unused SDKs
+        if: runner.environment == 'github-hosted'
+        run: find /unused -mindepth 2 -delete && df -h /tmp
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           fetch-depth: 0 # the upgrade test builds releases from the history

@@ -8,7 +8,7 @@ permissions:
   contents: read
 
 jobs:
-  # For a tag, this runs the release tier.
+  # For a tag, this runs the release tier, and audits the bundled dependencies.
   test:
     uses: ./.github/workflows/ci.yml
 

@@ -67,3 +67,8 @@ export function licensesOf(inputs) {
   const notices = new Set(roots.map(noticeOf).sort());
   return `${[...embeddedWorks, ...notices].join(`\n\n${'-'.repeat(80)}\n\n`)}\n`;
 }
+
+/** The packages that the contents of LICENSES.txt name. */
+export function packagesIn(licenses) {
+  return [...licenses.matchAll(/^-{80}\n\n(\S+) (\d\S*) \(/gm)].map(([, name, version]) => ({ name, version }));
+}

@@ -50,6 +50,13 @@ test('the GitHub workflow runs every shard of one tier', () => {
   assert.match(workflow, /run: scripts\/test \$\{\{ matrix\.tier }} --shard \$\{\{ matrix\.shard }}$/m);
 });
 
+test('Dependabot watches the base image that the Dockerfile uses', () => {
+  const dockerfile = read('packages/cli/Dockerfile');
+  const version = /^ARG NODE_VERSION=(.*)$/m.exec(dockerfile)?.[1];
+  const variant = /^ARG BASE_IMAGE=.*\{NODE_VERSION}-(.*)$/m.exec(dockerfile)?.[1];
+  assert.equal(/^FROM (.*)$/m.exec(read('.github/base-image/Dockerfile'))?.[1], `node:${version}-${variant}`);
+});
+
 test('the only job that can publish waits for the tests', () => {
   const [others = '', publish = ''] = read('.github/workflows/release.yml').split(/^ {2}publish:$/m);
   assert.doesNotMatch(others, /: write/);

@@ -1,0 +1,37 @@
+version: 2
+
+updates:
+  - package-ecosystem: npm
+    directory: /
+    schedule: { interval: weekly }
+    # Leaves time for a compromised version to be withdrawn. Security updates do not wait.
+    cooldown: { default-days: 7 }
+    # Major versions that need a newer Node.js stay open, and would use up the default of five.
+    open-pull-requests-limit: 15
+    groups:
+      compatible:
+        update-types: [minor, patch]
+        # Their patches name a version, so an update needs an edit and would block the group.
+        exclude-patterns: [tar-stream, undici]
+    ignore:
+      # The types are those of the oldest supported Node.js.
+      - dependency-name: "@types/node"
+        update-types: ["version-update:semver-major"]
+      # The API's types are generated from it, so it follows the Kubernetes release.
+      - dependency-name: "@kubernetes/client-node"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule: { interval: weekly }
+    cooldown: { default-days: 7 }
+    groups:
+      actions:
+        patterns: ["*"]
+
+  - package-ecosystem: docker
+    directory: /.github/base-image
+    schedule: { interval: weekly }
+    ignore:
+      - dependency-name: node
+        update-types: ["version-update:semver-major"]
