@@ -82,7 +82,9 @@ export function exportedSignatures(entries: ReadonlyMap<string, string>): Signat
     return module;
   };
   const signatures: Signatures = { names: new Set(), offers: new Set(), required: new Map() };
-  for (const [specifier, path] of entries)
+  // An internal entry counts only where a public one refers to it.
+  const publicEntries = [...entries].filter(([specifier]) => !specifier.includes('/internal/'));
+  for (const [specifier, path] of publicEntries)
     for (const [name, find] of load(path).exports) {
       signatures.names.add(`${specifier} ${name}`);
       signatures.offers.add(`${specifier} ${name} exists`);

@@ -19,13 +19,13 @@ function manifestOf(directory: string): { name: string; exports?: Record<string,
   return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
 }
 
-/** The source file of each import specifier, except for those below `internal/`. */
+/** The source file of each import specifier, except for the `internal/*` patterns. */
 export function entryPoints(checkout: string): Map<string, string> {
   const entries = new Map<string, string>();
   for (const directory of packagesOf(checkout)) {
     const { name, exports = {} } = manifestOf(directory);
     for (const [subpath, { default: file }] of Object.entries(exports))
-      if (file !== undefined && !subpath.startsWith('./internal/'))
+      if (file !== undefined && !subpath.includes('*'))
         entries.set(join(name, subpath), join(directory, file.replace(/^\.\/dist\/(.*)\.js$/, 'src/$1.ts')));
   }
   return entries;
