@@ -61,3 +61,5 @@ export const leaseWatch = { polls: 15, intervalMs: 1_000 } as const;
 export const firstCompletionSeconds = 3_600;
 /** How long the pods of a lost node stay, with the default toleration. */
 export const lostPodSeconds = 350;
+/** How long a new Service may wait for its first pods without being down: an image pull, and then a startup probe. */
+export const firstStartSeconds = 2 * slowSettlingSeconds;

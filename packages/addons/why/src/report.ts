@@ -3,6 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { analyseCluster, analyseInfrastructure, analyseObject, analysers } from './analysers.js';
 import { analyseConnection } from './connection.js';
+import { downServices } from './down-services.js';
 import { type Analysis, type Finding, group, type ObjectRef, refOf } from './finding.js';
 import { learnerProblems, storeQuorumProblems } from './infrastructure/store.js';
 import { slowDiskProblems } from './infrastructure/store-capacity.js';
@@ -26,7 +27,15 @@ export interface Report extends Analysis {
   readonly checkedNothing?: boolean;
   /** What will stop the cluster later. Only a report on the whole cluster has them. */
   readonly warnings?: readonly Warning[];
+  /** The Services without a ready pod at this moment, if `listsDownServices` was set. */
+  readonly downServices?: readonly ObjectRef[];
   readonly placement?: readonly NodePlacement[];
+}
+
+interface ClusterOptions extends Omit<SnapshotOptions, 'allNamespaces'> {
+  readonly namespace?: string | undefined;
+  /** For a caller that checks the whole cluster repeatedly, and so can tell an outage from a restart. */
+  readonly listsDownServices?: boolean;
 }
 
 export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts'> {
@@ -65,7 +74,7 @@ export async function diagnose(
  */
 export async function diagnoseCluster(
   client: ApiClient,
-  { namespace, ...options }: Omit<SnapshotOptions, 'allNamespaces'> & { readonly namespace?: string | undefined } = {},
+  { namespace, listsDownServices = false, ...options }: ClusterOptions = {},
 ): Promise<Report> {
   const snapshot = new Snapshot(client, { ...options, allNamespaces: namespace === undefined });
   const warn = (view: View) => [
@@ -75,6 +84,8 @@ export async function diagnoseCluster(
     ...undrainedPodWarnings(view),
   ];
   const report = await clusterReport(snapshot, (view) => analyseCluster(view, namespace), warn, namespace);
+  const coversCluster = report.warnings !== undefined;
+  if (listsDownServices && coversCluster) return { ...report, downServices: await snapshot.settle(downServices) };
   if (report.skipped.length === 0) return report;
 
   const hasChecked = analysers.some(({ type }) => snapshot.list(type, namespace) !== undefined);
