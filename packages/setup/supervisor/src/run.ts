@@ -135,8 +135,13 @@ export async function runSupervisor(
   const onStatus = (status: Supervisor['restore']) => {
     supervisor.restore = status;
   };
+  const isControlPlane = specs.some(({ component }) => component === 'apiserver');
   await Promise.resolve(hostReady?.(log, ending.signal))
-    .then(() => supervisor.start(ending.signal, () => importPreparedBackup({ ...backups, onStatus }), startAddons))
+    .then(() => {
+      // Without a quorum, each stage waits for its timeout. Meanwhile the other control planes may leave the alert to this one.
+      if (isControlPlane) void alerts.run(backups);
+      return supervisor.start(ending.signal, () => importPreparedBackup({ ...backups, onStatus }), startAddons);
+    })
     .catch((error: unknown) => {
       if (!ending.signal.aborted) throw error;
     });
@@ -145,10 +150,9 @@ export async function runSupervisor(
     .catch((err: unknown) => log.error({ err }, 'failed to monitor the processes; restart the supervisor'));
 
   const addons = await startAddons();
-  if (specs.some(({ component }) => component === 'apiserver')) {
+  if (isControlPlane) {
     void runBackupTasks({ ...backups, mayHaveSchedules: addons?.mayHaveBackupSchedules }, saved);
     addons?.onAlertsSet(alerts.request);
-    void alerts.run(backups);
     void (await import('@flotilla/cluster/apply-manifests')).keepManifestsApplied(backups, saved);
   }
   if (specs.some(({ component }) => component === 'store')) void keepReplacedDataPruned(state, systemClock, log, ending.signal);
