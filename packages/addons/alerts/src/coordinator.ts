@@ -180,7 +180,8 @@ export class Coordinator {
   #reconcile(shared: SharedRecord): Progress {
     const own = this.progress;
     const isUnchanged = shared.renewals === this.#record.renewals && shared.holder === this.#record.holder;
-    if (isUnchanged && (shared.holder === this.#deps.host || this.#baseMs !== undefined)) return own;
+    if (isUnchanged && (shared.holder === this.#deps.host || this.#baseMs !== undefined))
+      return { ...own, ledger: { ...own.ledger, checkedMs: own.ledger.checkedMs ?? shared.progress.ledger.checkedMs } };
     if (this.#baseMs === undefined || own.receiver !== shared.progress.receiver) return shared.progress;
     return { ...shared.progress, ledger: merge(shared.progress.ledger, own.ledger, this.#baseMs) };
   }

@@ -8,6 +8,7 @@ import {
   resolveGapMs,
   updatePatience,
 } from './limits.js';
+import { begin, findExplanation, isMissedOutage } from './outages.js';
 import { clusterProblem, type Observation, type Problem, withStableKeys } from './problems.js';
 
 /** One occurrence of a problem. Times in milliseconds are on the ledger's clock. */
@@ -40,31 +41,38 @@ export interface Alert {
   /** How often and when the receiver last rejected a request with it, and when its last turn ended. */
   readonly rejected?: { readonly count: number; readonly atMs: number; readonly triedMs: number } | undefined;
   readonly closedMs?: number | undefined;
-  /** The lost host that it is put down to. It stays pending while that one is lost. */
+  /** The lost host that it is put down to, or the key of the alert that explains an outage. It stays pending meanwhile. */
   readonly inhibitedBy?: string | undefined;
   readonly isFlapping?: boolean | undefined;
 }
 
 /** What has been observed, and what the receiver knows of it. Messages are derived from it, so there is no queue. */
 export interface Ledger {
-  /** Advances by the sender's monotonic time, so that no difference or step of wall clocks begins or ends an alert. */
+  /** Advances by the sender's monotonic time, and between senders as `LedgerClock` describes. */
   readonly timeMs: number;
+  /** The sender's wall clock at `timeMs`. Senders up to release 0.7 drop this and `checkedMs`, so neither is ever outdated. */
+  readonly wallMs?: number | undefined;
+  /** When the whole cluster was last checked. */
+  readonly checkedMs?: number | undefined;
   readonly alerts: readonly Alert[];
 }
 
 export const emptyLedger: Ledger = { timeMs: 0, alerts: [] };
 
 const isActive = ({ state }: Alert) => state === 'pending' || state === 'firing';
+const isOutage = ({ kind }: Problem) => kind === 'outage';
 export const isSame = (a: Alert, b: Alert) => a.problem.key === b.problem.key && a.since === b.since;
 
 /** @param wallTime in RFC 3339 */
-export function observe({ timeMs, alerts }: Ledger, observation: Observation, wallTime: string): Ledger {
+export function observe(ledger: Ledger, observation: Observation, wallTime: string): Ledger {
+  const { timeMs, alerts } = ledger;
   const observed = withStableKeys(
     observation.problems,
     alerts.filter(isActive).map(({ problem }) => problem),
     alerts.filter(({ state }) => state === 'ended').map(({ problem }) => problem),
   );
   const problems = new Map(admitted(alerts, observed).map((problem) => [problem.key, problem]));
+
   const lostNow = observation.problems.flatMap(({ lostHost }) => lostHost ?? []);
   const isUnknown = (problem: Problem) =>
     !observation.isComplete || observation.hidden.has(problem.object ?? '') || lostNow.some((host) => isAbout(problem, host));
@@ -73,14 +81,24 @@ export function observe({ timeMs, alerts }: Ledger, observation: Observation, wa
     const problem = problems.get(alert.problem.key);
     const present = { ...alert, absentMs: undefined, until: undefined };
     if (problem !== undefined) return refresh(present, problem, timeMs);
+    // A failed check must not lengthen a short outage whose end was seen.
+    if (alert.state === 'pending' && isOutage(alert.problem) && alert.absentMs !== undefined) return alert;
     return isUnknown(alert.problem) ? present : { ...alert, absentMs: alert.absentMs ?? timeMs, until: alert.until ?? wallTime };
   });
-  const added = [...problems.values()]
-    .filter(({ key }) => !alerts.some((alert) => isActive(alert) && alert.problem.key === key))
-    .map((problem): Alert => ({ problem, state: 'pending', since: wallTime, startMs: timeMs }));
-  const all = [...known, ...added];
-  const next = all.flatMap((alert) => (problems.has(alert.problem.key) ? promote(alert, all, timeMs) : expire(alert, timeMs)));
-  return { timeMs, alerts: withoutOldClosed(joinRecurrences(next), timeMs) };
+
+  const added = begin(ledger, [...problems.values()], observation.isComplete, wallTime).filter(
+    ({ problem }) => !alerts.some((alert) => isActive(alert) && alert.problem.key === problem.key),
+  );
+
+  // Causes go first, because one that fires now explains an outage that is due now.
+  const step = (alert: Alert, all: readonly Alert[]) =>
+    problems.has(alert.problem.key) ? promote(alert, all, timeMs) : expire(alert, all, timeMs);
+  const next = [...known, ...added]
+    .flatMap((alert, _, all) => (isOutage(alert.problem) ? alert : step(alert, all)))
+    .flatMap((alert, _, all) => (isOutage(alert.problem) ? step(alert, all) : alert));
+
+  const checkedMs = observation.isComplete ? timeMs : ledger.checkedMs;
+  return { ...ledger, checkedMs, alerts: withoutOldClosed(joinRecurrences(next), timeMs) };
 }
 
 /** Takes the problem's current figures, and makes the alert due again if what it affects has changed for long enough. */
@@ -109,10 +127,10 @@ function admitted(alerts: readonly Alert[], problems: readonly Problem[]): reado
     if (held.some((other) => other.key === key)) return true;
     if (series !== undefined && held.filter((other) => other.series === series).length >= alertsMax.perSeries) return false;
     const namespaced = held.filter((other) => other.namespace !== undefined);
+    // Outages have their own share, so that a namespace's failed Jobs cannot hide one.
+    const rivals = namespaced.filter((other) => other.namespace === namespace && isOutage(other) === isOutage(problem));
     const hasShare =
-      namespace === undefined ||
-      (namespaced.length < alertsMax.namespaced &&
-        namespaced.filter((other) => other.namespace === namespace).length < alertsMax.perNamespace);
+      namespace === undefined || (namespaced.length < alertsMax.namespaced && rivals.length < alertsMax.perNamespace);
     const hasRoom = hasShare && held.length < alertsMax.total;
     if (hasRoom) held.push(problem);
     return hasRoom;
@@ -123,14 +141,21 @@ function admitted(alerts: readonly Alert[], problems: readonly Problem[]): reado
   return [...accepted, { ...clusterProblem('TooManyProblems', cause, [], '"flotilla why" lists them all.'), kind: 'workload' }];
 }
 
-function promote(alert: Alert, all: readonly Alert[], timeMs: number): Alert {
-  if (alert.state !== 'pending') return alert;
+function findInhibitor(alert: Alert, all: readonly Alert[], timeMs: number): string | undefined {
   const { problem } = alert;
-  const inhibitedBy = all.filter(isActive).find(({ problem: { lostHost }, startMs }) => {
+  if (isOutage(problem)) return findExplanation(alert, all)?.problem.key;
+
+  return all.filter(isActive).find(({ problem: { lostHost }, startMs }) => {
     if (lostHost === undefined) return false;
     const isAftermath = problem.kind === 'workload' && timeMs - startMs <= aftermathMs;
     return isAftermath || alert.inhibitedBy === lostHost || isAbout(problem, lostHost);
   })?.problem.lostHost;
+}
+
+function promote(alert: Alert, all: readonly Alert[], timeMs: number): Alert {
+  if (alert.state !== 'pending') return alert;
+  const { problem } = alert;
+  const inhibitedBy = findInhibitor(alert, all, timeMs);
   if (inhibitedBy !== undefined) return { ...alert, inhibitedBy };
   if (alert.inhibitedBy !== undefined) return { ...alert, inhibitedBy: undefined, startMs: timeMs };
   if (timeMs - alert.startMs < patienceMs[problem.kind]) return alert;
@@ -141,11 +166,11 @@ function promote(alert: Alert, all: readonly Alert[], timeMs: number): Alert {
   };
 }
 
-function expire(alert: Alert, timeMs: number): readonly Alert[] {
+function expire(alert: Alert, all: readonly Alert[], timeMs: number): readonly Alert[] {
   const { absentMs, isFlapping, state } = alert;
   if (!isActive(alert) || absentMs === undefined || timeMs - absentMs < (isFlapping ? flappingAbsenceMs : absenceMs))
     return [alert];
-  return state === 'pending' ? [] : [{ ...alert, state: 'ended' }];
+  return state === 'pending' && !isMissedOutage(alert, all) ? [] : [{ ...alert, state: 'ended' }];
 }
 
 /** A problem that fires again before its end was delivered continues, so that a long outage of the receiver needs no more room. */
@@ -192,26 +217,28 @@ export function newsOf({ timeMs, alerts }: Ledger): News {
   };
 }
 
-export function markAttempted({ timeMs, alerts }: Ledger, { started, ended }: News): Ledger {
+export function markAttempted(ledger: Ledger, { started, ended }: News): Ledger {
+  const { timeMs, alerts } = ledger;
   const sent = [...started, ...ended];
   const mark = (alert: Alert) => (sent.some((other) => isSame(other, alert)) ? { ...alert, attemptedMs: timeMs } : alert);
-  return { timeMs, alerts: alerts.map(mark) };
+  return { ...ledger, alerts: alerts.map(mark) };
 }
 
-export function markDelivered({ timeMs, alerts }: Ledger, { started, ended }: News): Ledger {
+export function markDelivered(ledger: Ledger, { started, ended }: News): Ledger {
+  const { timeMs, alerts } = ledger;
   const mark = (alert: Alert): Alert => {
     if (started.some((sent) => isSame(sent, alert)))
       return { ...alert, announcedMs: timeMs, announcedScope: alert.problem.scope };
     return ended.some((sent) => isSame(sent, alert)) ? { ...alert, state: 'closed', closedMs: timeMs } : alert;
   };
-  return { timeMs, alerts: alerts.map(mark) };
+  return { ...ledger, alerts: alerts.map(mark) };
 }
 
 /** The ledger for another receiver, which gets the problems that still exist. */
-export function forNewReceiver({ timeMs, alerts }: Ledger): Ledger {
+export function forNewReceiver(ledger: Ledger): Ledger {
   return {
-    timeMs,
-    alerts: alerts
+    ...ledger,
+    alerts: ledger.alerts
       .filter(isActive)
       .map((alert) => ({ ...alert, announcedMs: undefined, updates: undefined, rejected: undefined })),
   };

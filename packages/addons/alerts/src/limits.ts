@@ -10,11 +10,13 @@ export const detachAfterMs = 15_000;
 export const allSendAfterMs = 10 * minuteMs;
 /** How long a sender that cannot deliver leaves the record to the others, and after how many failures. */
 export const handover = { ms: 2.5 * roundMs, failures: 3 } as const;
+/** The most that the ledger's time advances for a period in which no control plane ran, in case a wall clock is wrong. */
+export const downtimeMsMax = 30 * 24 * 60 * minuteMs;
 export const apiTimeoutMs = 5_000;
 export const httpTimeoutMs = 10_000;
 
-/** The interval between diagnoses while nothing is about to begin or end. It is at least `factor` times their duration. */
-export const quietInterval = { ms: 30_000, factor: 5 } as const;
+/** The interval between diagnoses while nothing is about to begin or end. It is `factor` times their duration, within bounds. */
+export const quietInterval = { ms: 30_000, factor: 5, maxMs: minuteMs } as const;
 /** A round waits this long for a diagnosis. A later round takes a slower one's result. */
 export const diagnosisWaitMs = 5_000;
 export const diagnosisTimeoutMs = minuteMs;
@@ -26,6 +28,8 @@ export const patienceMs = {
   usual: minuteMs,
   /** Pods that start, or that wait for each other, look broken for a while. */
   workload: 2 * minuteMs,
+  /** Counted from the last check before it. The cause's own alert usually comes first, and three minutes are never missed. */
+  outage: 150_000,
   /** States that an administrator sets on purpose, and may forget. */
   deliberate: 15 * minuteMs,
 } as const;
@@ -71,6 +75,8 @@ export const textBytesMax = { cause: 400, evidence: 240, fix: 500, command: 300 
 export const evidenceLinesMax = 6;
 /** How many of those lines may list the affected objects. */
 export const affectedLinesMax = 3;
+/** How many causes the alert for a Service that is down names. */
+export const causesMax = 3;
 /**
  * The size of a text, after escaping and without its title. ntfy turns more than 4,096 bytes into an attachment, and Slack
  * asks for at most 4,000 characters. Of the other servers with Slack's format, Discord rejects more than 2,000.

@@ -18,6 +18,9 @@ export interface LocalCopy {
   remove(): void;
 }
 
+/** These change in every round, and need no write of their own. */
+const counters = ['timeMs', 'wallMs', 'checkedMs', 'renewals'];
+
 /** A file that only its owner can read. A failure is logged, because a full disk must not stop the message about it. */
 export function localCopyIn(path: string, log: Logger): LocalCopy {
   let written: string | undefined;
@@ -33,11 +36,12 @@ export function localCopyIn(path: string, log: Logger): LocalCopy {
       }
     },
     save(saved) {
-      // The counters change in every round, and need no write of their own.
-      const content = JSON.stringify(saved, (key, value) => (key === 'timeMs' || key === 'renewals' ? undefined : value));
+      const content = JSON.stringify(saved, (key, value) => (counters.includes(key) ? undefined : value));
       if (content === written) return;
+      // An outdated time of the last check would look like a gap in the checks.
+      const record = JSON.stringify(saved.record, (key, value) => (key === 'checkedMs' ? undefined : value));
       try {
-        writeFileAtomic(path, JSON.stringify({ ...saved, record: JSON.stringify(saved.record) }));
+        writeFileAtomic(path, JSON.stringify({ ...saved, record }));
         [written, isFailing] = [content, false];
       } catch (err) {
         if (!isFailing) log.warn({ err, path }, 'failed to save the state of alerts; after a restart, they need the API');

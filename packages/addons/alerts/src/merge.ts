@@ -13,7 +13,9 @@ const isAnnounced = (alert: Alert | undefined) => alert?.state === 'firing' && a
  * @param baseMs the time at which `own` last agreed with the shared ledger
  */
 export function merge(shared: Ledger, own: Ledger, baseMs: number): Ledger {
-  const timeMs = Math.max(shared.timeMs, own.timeMs);
+  const { timeMs, wallMs } = own.timeMs > shared.timeMs ? own : shared;
+  const hasCheckedLast = (own.checkedMs ?? -1) > (shared.checkedMs ?? shared.timeMs);
+  const { checkedMs } = hasCheckedLast ? own : shared;
   const apartMs = shared.timeMs - baseMs;
   const wasSent = ({ attemptedMs = -1, announcedMs = -1, closedMs = -1 }: Alert) =>
     Math.max(attemptedMs, announcedMs, closedMs) >= baseMs;
@@ -23,6 +25,8 @@ export function merge(shared: Ledger, own: Ledger, baseMs: number): Ledger {
     const closed = theirs.filter(({ state }) => state === 'closed');
     const [theirOpen, ourOpen] = [theirs.find(isOpen), ours.find(isOpen)];
     const open = theirOpen ?? ourOpen;
+    const ourPending = ours.find(({ state }) => state === 'pending');
+    if (open === undefined && ourPending !== undefined && hasCheckedLast) return [...closed, ourPending];
     if (open === undefined) return theirs.length > 0 ? theirs : ours.filter(wasSent);
     // If the others have continued meanwhile, this one was only cut off, and the outage that it could not send was none.
     if (!ours.some(wasSent) && (apartMs > absenceMs || theirOpen !== undefined)) return theirs;
@@ -35,5 +39,5 @@ export function merge(shared: Ledger, own: Ledger, baseMs: number): Ledger {
     return [...closed.filter(({ since }) => since !== open.since), merged];
   };
   const keys = new Set([...shared.alerts, ...own.alerts].map(({ problem }) => problem.key));
-  return { timeMs, alerts: [...keys].flatMap(mergeKey) };
+  return { timeMs, wallMs, checkedMs, alerts: [...keys].flatMap(mergeKey) };
 }

@@ -5,6 +5,7 @@ import type { Report, Warning } from '@flotilla/why';
 import { Coordinator, type CoordinatorDeps, type Role } from './coordinator.js';
 import type { HttpCaller } from './http-caller.js';
 import { forNewReceiver, isChanging, markAttempted, markDelivered, observe } from './ledger.js';
+import { LedgerClock } from './ledger-clock.js';
 import * as limits from './limits.js';
 import { Observer } from './observer.js';
 import { clusterProblem, warningProblems } from './problems.js';
@@ -39,8 +40,9 @@ class Notifier {
   readonly #deps: NotifierDeps;
   readonly #coordinator: Coordinator;
   readonly #observer: Observer;
+  readonly #ledgerClock: LedgerClock;
   /** When each periodic task was last done, on the monotonic clock. */
-  readonly #doneMs = new Map<'tick' | 'repeat' | 'heartbeat' | 'status', number>();
+  readonly #doneMs = new Map<'repeat' | 'heartbeat' | 'status', number>();
   #role: Role['kind'] = 'standby';
   /** Whether the last diagnosis has checked the whole cluster. */
   #canObserve = false;
@@ -50,6 +52,7 @@ class Notifier {
     this.#deps = deps;
     this.#coordinator = new Coordinator(deps);
     this.#observer = new Observer(deps.clock, deps.host);
+    this.#ledgerClock = new LedgerClock(deps.clock);
   }
 
   async round(): Promise<Role['kind']> {
@@ -57,6 +60,7 @@ class Notifier {
     const role = await this.#coordinator.sync(warningProblems(hostWarnings().slice(0, limits.hostWarningsMax), host));
     if (role.kind !== this.#role) log.info({ role: role.kind }, 'the role in sending alerts has changed');
     this.#role = role.kind;
+    this.#ledgerClock.follow(this.#coordinator.progress.ledger);
     if (role.kind === 'leader' || role.kind === 'detached') await this.#send(role);
     else {
       this.#observer.reset();
@@ -94,11 +98,7 @@ class Notifier {
       async () => diagnose(role.stored?.client ?? (await clientFor(servers[0])), includesLogs),
       isChanging(coordinator.progress.ledger),
     );
-    const nowMs = clock.monotonicMs();
-    const elapsedMs = Math.min(limits.leaseMs, Math.round(nowMs - (this.#doneMs.get('tick') ?? nowMs)));
-    this.#doneMs.set('tick', nowMs);
-    const { timeMs, alerts } = coordinator.progress.ledger;
-    const ledger = { timeMs: timeMs + elapsedMs, alerts };
+    const ledger = this.#ledgerClock.advance(coordinator.progress.ledger);
     if (observation === undefined) return coordinator.update({ ledger });
     this.#canObserve = observation.isComplete;
     const fix = 'Run "flotilla why" on a control plane. The store may be full, or an admission webhook may be down.';

@@ -17,7 +17,7 @@ export class Observer {
 
   /** @returns undefined if no diagnosis is due, or it has not finished */
   async poll(diagnose: () => Promise<Report>, isUrgent: boolean): Promise<Observation | undefined> {
-    const intervalMs = Math.max(quietInterval.ms, quietInterval.factor * this.#last.durationMs);
+    const intervalMs = Math.max(quietInterval.ms, Math.min(quietInterval.factor * this.#last.durationMs, quietInterval.maxMs));
     const isDue = isUrgent || this.#clock.monotonicMs() - this.#last.startMs > intervalMs - roundMs / 2;
     if (isDue) this.#running ??= this.#run(diagnose);
     const running = this.#running;

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Finding, ObjectRef, Report, Warning } from '@flotilla/why';
-import { affectedLinesMax, evidenceLinesMax, type patienceMs, textBytesMax } from './limits.js';
+import { affectedLinesMax, causesMax, evidenceLinesMax, type patienceMs, textBytesMax } from './limits.js';
 import { plainLine } from './plain-text.js';
 
 /** A finding or an early warning, as plain text of bounded size. */
@@ -26,6 +26,8 @@ export interface Problem {
   readonly subject?: string | undefined;
   /** The machine that is down, if that is the problem. */
   readonly lostHost?: string | undefined;
+  /** For a Service that is down: the keys of the problems that affect it. */
+  readonly causes?: readonly string[] | undefined;
 }
 
 export interface Observation {
@@ -114,7 +116,7 @@ export function outage(host: string, { cause, evidence, fix }: Pick<Finding, 'ca
   return { problems: [{ ...problem, kind: 'host' }], isComplete: false, hidden: new Set() };
 }
 
-export function observationOf({ findings, warnings = [] }: Report, host: string): Observation {
+export function observationOf({ findings, warnings = [], downServices = [] }: Report, host: string): Observation {
   const noQuorum = findings.find(({ reason }) => reason === 'NoQuorum');
   if (noQuorum !== undefined) return outage(host, noQuorum);
   const losses = hostReasons.flatMap((reason) => findings.filter((finding) => finding.reason === reason));
@@ -131,6 +133,7 @@ export function observationOf({ findings, warnings = [] }: Report, host: string)
           losses.filter((finding) => hostOf(finding) === name),
         ),
       ),
+      ...downServices.map((service) => serviceProblem(service, findings)),
       ...findings.filter((finding) => !losses.includes(finding)).map(findingProblem),
       ...warningProblems(causes.filter(isNew)),
     ],
@@ -160,6 +163,25 @@ function hostProblem(host: string, [first, ...others]: readonly Finding[]): read
     lostHost: host,
   });
   return [problem];
+}
+
+function serviceProblem(service: ObjectRef, findings: readonly Finding[]): Problem {
+  const { name, namespace } = service;
+  const isService = (ref: ObjectRef) => refText(ref) === refText(service);
+  const causes = findings.filter(({ affected }) => affected.some(isService)).slice(0, causesMax);
+  const fix = causes[0]?.fix ?? { text: 'Check its pods.', command: `flotilla why -n ${namespace} service/${name}` };
+  return bounded({
+    key: `ServiceDown ${namespace}/${name}`,
+    reason: 'ServiceDown',
+    severity: 'critical',
+    kind: 'outage',
+    cause: `Service ${name} is down: it has no ready pod`,
+    evidence: causes.map(({ cause }) => cause),
+    fix: fix.text,
+    command: fix.command,
+    namespace,
+    causes: causes.map(({ id }) => plainLine(id, textBytesMax.cause)),
+  });
 }
 
 function findingProblem({ id, reason, cause, evidence, fix, chain, affected }: Finding): Problem {

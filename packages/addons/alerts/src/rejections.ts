@@ -27,7 +27,8 @@ export function nextInTurn(due: readonly Alert[]): readonly Alert[] {
   return due.toSorted((a, b) => (a.rejected?.triedMs ?? 0) - (b.rejected?.triedMs ?? 0)).slice(0, 1);
 }
 
-export function markResponse({ timeMs, alerts }: Ledger, sent: readonly Alert[], response: 'accepted' | 'rejected'): Ledger {
+export function markResponse(ledger: Ledger, sent: readonly Alert[], response: 'accepted' | 'rejected'): Ledger {
+  const { timeMs, alerts } = ledger;
   const mark = (alert: Alert): Alert => {
     if (!sent.some((other) => isSame(other, alert))) return alert;
     const { rejected } = alert;
@@ -39,5 +40,5 @@ export function markResponse({ timeMs, alerts }: Ledger, sent: readonly Alert[],
     const isRecent = rejected !== undefined && timeMs - rejected.atMs < rejectionKeptMs;
     return { ...alert, rejected: isRecent ? { ...rejected, triedMs: timeMs } : undefined };
   };
-  return { timeMs, alerts: alerts.map(mark) };
+  return { ...ledger, alerts: alerts.map(mark) };
 }

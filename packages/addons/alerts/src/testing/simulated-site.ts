@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { seededRandom, silentLogger } from '@flotilla/base';
+import { seededRandom, silentLogger, sleep } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
-import { diagnoseCluster, type Finding, type Warning } from '@flotilla/why';
+import { diagnoseCluster, type Finding, type ObjectRef, type Warning } from '@flotilla/why';
 import type { CallFailure, HttpCall } from '../http-caller.js';
 import { localCopyIn } from '../local-copy.js';
 import { runNotifier } from '../notifier.js';
@@ -25,6 +25,9 @@ export class SimulatedSite {
   /** What `why` finds. Undefined runs it on the fake API's objects. */
   findings: readonly Finding[] | undefined = [];
   warnings: readonly Warning[] = [];
+  downServices: readonly ObjectRef[] = [];
+  /** How long a diagnosis takes. */
+  diagnosisMs = 0;
   readonly hostWarnings = new Map<string, readonly Warning[]>();
   /** Hosts that reach no other host, and whose API server has no quorum. */
   readonly isolated = new Set<string>();
@@ -85,9 +88,11 @@ export class SimulatedSite {
       hostWarnings: () => this.hostWarnings.get(host) ?? [],
       diagnose: async (through, includesLogs) => {
         const findings = isOut() ? [noQuorum] : this.findings;
+        const { warnings, downServices } = this;
+        if (this.diagnosisMs > 0) await sleep(api.clock, this.diagnosisMs);
         return findings
-          ? { summary: '', findings, warnings: this.warnings, skipped: [] }
-          : diagnoseCluster(through, { hidesOutput: !includesLogs });
+          ? { summary: '', findings, warnings, downServices, skipped: [] }
+          : diagnoseCluster(through, { hidesOutput: !includesLogs, listsDownServices: true });
       },
       call: async (call) => {
         if (call.body !== undefined) await this.stalled.get(host);

@@ -44,7 +44,8 @@ export async function runAlerts(state: StateDir): Promise<void> {
       localCopy,
       call: httpCaller(clock, process.env),
       hostWarnings: () => warnings,
-      diagnose: (client, includesLogs) => diagnoseCluster(client, { openPorts, hidesOutput: !includesLogs }),
+      diagnose: (client, includesLogs) =>
+        diagnoseCluster(client, { openPorts, hidesOutput: !includesLogs, listsDownServices: true }),
       async clientFor(server) {
         const client = clients.get(server) ?? (await openAsAdmin(state, [server]));
         clients.set(server, client);
