@@ -84,7 +84,7 @@ test("an outage is found in the API's objects", async (t) => {
     spec: { selector: labels, ports: [{ port: 80 }] },
   });
   const node = site.api.storage.create(kinds.nodes, '', { metadata: { name: 'n1' } });
-  site.api.storage.put(kinds.nodes, { ...node, status: { conditions: [{ type: 'Ready', status: 'True' }] } });
+  site.api.storage.put(kinds.nodes, { ...node, spec: {}, status: { conditions: [{ type: 'Ready', status: 'True' }] } });
   await site.pass(2);
   site.api.storage.create(kinds.pods, 'default', {
     metadata: { name: 'db', labels },
