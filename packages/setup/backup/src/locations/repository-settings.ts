@@ -46,3 +46,14 @@ export function readPassword(file: string, warn = (line: string): unknown => pro
 export function directoryOf({ RESTIC_REPOSITORY: location }: RepositorySettings): string | undefined {
   return location?.startsWith('/') ? location : undefined;
 }
+
+/** Replaces the proxy variables with those of an environment. As in Go, an uppercase variable wins unless it is empty. */
+export function withProxyOf(environment: NodeJS.ProcessEnv, settings: RepositorySettings): RepositorySettings {
+  const result = Object.fromEntries(Object.entries(settings).filter(([name]) => !proxyVariables.includes(name)));
+  for (const name of proxyVariables) if (environment[name]) result[name.toUpperCase()] ??= environment[name];
+  return result;
+}
+
+export function hasProxy(settings: RepositorySettings): boolean {
+  return Object.keys(settings).some((name) => /^https?_proxy$/i.test(name));
+}

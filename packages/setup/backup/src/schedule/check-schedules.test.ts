@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { kinds } from '@flotilla/api';
@@ -85,4 +85,31 @@ test('a control plane that has failed its check leaves a late backup to one that
   rmSync(backupFiles(plane('cp2').state).schedule); // Only the owner has this copy.
   await runSchedules(plane('cp2'), silentReporter);
   assert.equal((await schedules.list())[0]?.nextMs, 0);
+});
+
+test("a schedule outlives a change of the machine's proxy, and prefers the current one", async (t) => {
+  const { plane, warnings } = await setUp(t, 'False');
+  const directory = temporaryDirectory(t);
+  const script = '#!/bin/sh\nvia="<$HTTPS_PROXY$https_proxy>"; printf "$via" >>"$PATH/log"; [ "$via" = "<$WORKS>" ]';
+  writeFileSync(join(directory, 'restic'), script, { mode: 0o755 });
+  const { env } = process;
+  t.after(() => {
+    process.env = env;
+  });
+  const attempts = async (saved: string, current: string, works: string) => {
+    const repository = { RESTIC_REPOSITORY: 's3:https://s3.test/b', PATH: directory, WORKS: works, https_proxy: saved };
+    const settings = { repository, everyMs: 60_000, keep: 1 };
+    await new SharedSchedules(plane('cp1')).update('cp1', (schedule) => schedule && { ...schedule, settings });
+    writeFileSync(join(directory, 'log'), '');
+    process.env = { HTTPS_PROXY: current };
+    await checkSchedules(plane('cp2'), silentReporter);
+    assert.doesNotMatch(await warnings(), /cp2/);
+    return readFileSync(join(directory, 'log'), 'utf8');
+  };
+
+  assert.equal(await attempts('old', 'new', 'new'), '<new><new>');
+  assert.equal(await attempts('old', '', ''), '<old><>');
+  assert.equal(await attempts('', 'new', ''), '<new><>');
+  assert.equal(await attempts('shell', '', 'shell'), '<shell><shell>');
+  assert.equal(await attempts('same', 'same', 'same'), '<same>');
 });

@@ -12,9 +12,9 @@ import { errorMessage, sleep } from '@flotilla/base';
 import { type ControlPlane, encryptionConfigOf } from '../access/control-plane.js';
 import { readKeys } from '../access/keys.js';
 import { checksWait, errorTextMax } from '../limits.js';
-import { Repository } from '../locations/repository.js';
 import { directoryOf } from '../locations/repository-settings.js';
 import { NoRepositoryError } from '../locations/restic.js';
+import { scheduledRepository } from '../locations/scheduled-repository.js';
 import { printable, type Reporter } from '../reporter.js';
 import type { Settings } from '../schedule-state/schedule.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
@@ -54,7 +54,8 @@ export async function checkSchedules(plane: ControlPlane, reporter: Reporter): P
 async function obstacle({ state, saved }: ControlPlane, settings: Settings | undefined, reporter: Reporter): Promise<string> {
   if (settings === undefined) return 'it cannot read the schedule from the store; run "flotilla backup schedule" again';
   try {
-    await new Repository(settings.repository, reporter).check();
+    const repository = await scheduledRepository(settings.repository, reporter);
+    await repository.check();
     readKeys(state.pki, encryptionConfigOf(saved));
     return '';
   } catch (error) {

@@ -4,7 +4,8 @@ import type { ControlPlane } from '../access/control-plane.js';
 import { type Contents, errorsOf, isPartial } from '../archive/format.js';
 import { clusterIdOf, createBackup } from '../create/create-backup.js';
 import { errorTextMax, scheduleLeaseMs } from '../limits.js';
-import { Repository } from '../locations/repository.js';
+import type { Repository } from '../locations/repository.js';
+import { scheduledRepository } from '../locations/scheduled-repository.js';
 import type { Reporter } from '../reporter.js';
 import {
   type BackupOutcome,
@@ -45,7 +46,7 @@ export async function runSchedules(plane: ControlPlane, reporter: Reporter): Pro
 }
 
 async function backUpUnrecorded(plane: ControlPlane, settings: Settings, reporter: Reporter): Promise<BackupOutcome> {
-  const repository = new Repository(settings.repository, reporter);
+  const repository = await scheduledRepository(settings.repository, reporter);
   const contents = await createBackup(plane, repository, reporter);
   await repository
     .retain(contents.manifest.clusterId, settings.keep, () => false)
@@ -79,20 +80,21 @@ async function backUp(run: Run, wasInterrupted: boolean): Promise<void> {
   const startMs = clock.wallMs();
 
   // The repository is not created here, so that an unmounted disk fails the backup.
-  const repository = new Repository(settings.repository, reporter);
   const create = async () => {
+    const repository = await scheduledRepository(settings.repository, reporter);
     if (wasInterrupted) await repository.cleanUp(await clusterIdOf(plane));
-    return createBackup(plane, repository, reporter);
+    return { repository, contents: await createBackup(plane, repository, reporter) };
   };
 
-  let contents: Contents;
+  let created: { readonly repository: Repository; readonly contents: Contents };
   try {
-    contents = await create().finally(keepLease(run));
+    created = await create().finally(keepLease(run));
   } catch (error) {
     await end(run, 'failed');
     return recordError(run, errorMessage(error));
   }
 
+  const { repository, contents } = created;
   const { createdAt, clusterId } = contents.manifest;
   const errors = errorsOf(contents);
   const longPauses = contents.notes.flatMap(({ isLongPause, message }) => (isLongPause ? message : []));

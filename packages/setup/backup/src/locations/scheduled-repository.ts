@@ -1,0 +1,27 @@
+import { isDeepStrictEqual } from 'node:util';
+import { ConfigError } from '@flotilla/base';
+import type { Reporter } from '../reporter.js';
+import { Repository } from './repository.js';
+import { directoryOf, hasProxy, type RepositorySettings, withProxyOf } from './repository-settings.js';
+
+/**
+ * Opens a schedule's repository. The proxy may have changed since the schedule was set, or only the shell that set it may have
+ * had one, so either this process's variables or the saved ones may be right. A direct connection comes last.
+ */
+export async function scheduledRepository(saved: RepositorySettings, reporter: Reporter): Promise<Repository> {
+  const current = withProxyOf(process.env, saved);
+  const isUnchanged = isDeepStrictEqual(current, withProxyOf(saved, saved));
+  if (isUnchanged || directoryOf(saved) !== undefined) return new Repository(saved, reporter);
+
+  const [preferred, fallback] = hasProxy(current) ? [current, saved] : [saved, current];
+  try {
+    const repository = new Repository(preferred, reporter);
+    await repository.check();
+    return repository;
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const route = hasProxy(fallback) ? 'the proxy with which the schedule was set' : 'a direct connection';
+    reporter.warn(`failed to open the repository through the proxy, so ${route} is tried: ${error.message}`);
+    return new Repository(fallback, reporter);
+  }
+}
