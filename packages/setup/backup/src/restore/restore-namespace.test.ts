@@ -256,3 +256,18 @@ test("a repeated restore adopts only the claim's unused volume from the same arc
   await restore();
   assert.deepEqual([volumeNameOf('db'), uploads()], [own.metadata.name, 1]);
 });
+
+test("a backup from during or after the namespace's deletion is refused, with the advice to use an earlier one", async (t) => {
+  const metadata = { namespace: undefined, deletionTimestamp: '2030-01-01T00:00:00Z' };
+  const { client, restore, uploads } = await setUp(t, {
+    claims: { db: 'a' },
+    objects: [shopObject('v1/Namespace', 'shop', { metadata })],
+  });
+  await assert.rejects(restore(), /was being deleted.*an earlier backup/);
+  await assert.rejects(restore({ namespace: 'gone' }), /no namespace.*an earlier backup/);
+  assert.equal(uploads(), 0);
+
+  client.add(namespace('shop'));
+  await restore();
+  assert.equal(uploads(), 1);
+});

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Persisted, type PersistentVolume, resourceTypes } from '@flotilla/api';
+import { ignoreNotFound, type Persisted, type PersistentVolume, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import type { ControlPlane } from '../access/control-plane.js';
 import { replicatedVolumes, sections } from '../archive/format.js';
@@ -15,6 +15,8 @@ import { objectsToRestore } from './namespace-objects.js';
 import { NamespaceReport } from './namespace-report.js';
 import { type ExtractedBackup, restoreClaimedVolumes } from './namespace-volumes.js';
 import { parseNodeMap } from './placement.js';
+
+const earlierBackupAdvice = 'restore an earlier backup; "flotilla backup list" shows those of a repository';
 
 interface Options {
   readonly namespace: string;
@@ -39,7 +41,9 @@ export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buff
       select(manifest) {
         parseNodeMap(nodePairs, manifest);
         if (!manifest.namespaces.includes(namespace))
-          throw new ConfigError(`the backup has no namespace "${namespace}"; it has ${manifest.namespaces.join(', ')}`);
+          throw new ConfigError(
+            `the backup has no namespace "${namespace}"; it has ${manifest.namespaces.join(', ')}. If it had been deleted by then, ${earlierBackupAdvice}`,
+          );
         return [
           sections.objects,
           ...manifest.volumes.filter(({ claim }) => claim?.namespace === namespace).map(({ section }) => section),
@@ -62,6 +66,8 @@ async function restoreExtracted(restore: Restore): Promise<void> {
   const report = new NamespaceReport();
   const errors: string[] = [];
   const { objects, volumes } = await readSaved(restore);
+  if (objects.some(({ kind, metadata }) => kind === 'Namespace' && metadata.deletionTimestamp !== undefined))
+    await requireNamespace(restore);
   const found = await findLiveObjects(client, chooseObjects(restore, objects, report), errors);
   const allowed = restore.restoresAccess ? found : await withoutWithdrawnAccess(restore, found, report);
 
@@ -80,6 +86,14 @@ async function restoreExtracted(restore: Restore): Promise<void> {
   const kept = items.filter(({ existing }) => existing !== undefined).length;
   reporter.step(
     `Restored namespace ${namespace}: ${items.length - kept} objects created, ${kept} existing ones left unchanged. Created objects have new UIDs and no old status`,
+  );
+}
+
+/** What remained of a namespace during its deletion can be restored only into one that the user has created for it. */
+async function requireNamespace({ client, namespace }: Restore): Promise<void> {
+  if ((await client.resource(resourceTypes.namespaces).get(namespace).catch(ignoreNotFound)) !== undefined) return;
+  throw new ConfigError(
+    `namespace "${namespace}" was being deleted during this backup, so ${earlierBackupAdvice}. To restore what was left of it, create the namespace first`,
   );
 }
 
