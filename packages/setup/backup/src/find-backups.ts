@@ -3,8 +3,10 @@ import { errorMessage } from '@flotilla/base';
 import type { ControlPlane } from './access/control-plane.js';
 import type { BackupOutline, SavedVolume } from './archive/format.js';
 import { readOutline } from './archive/read-archive.js';
+import { restoreIdOf } from './archive/restore-id.js';
 import { clusterIdOf } from './create/create-backup.js';
-import { Repository } from './locations/repository.js';
+import type { Repository } from './locations/repository.js';
+import { scheduledRepository } from './locations/scheduled-repository.js';
 import type { Reporter } from './reporter.js';
 import { sourceAnnotation } from './restore/placement.js';
 import { SharedSchedules } from './schedule-state/shared-schedules.js';
@@ -56,7 +58,7 @@ export async function listBackups(
   for (const { owner, settings } of repository === undefined ? await new SharedSchedules(plane).list() : []) {
     if (settings === undefined) continue;
     try {
-      candidates.push(...(await candidatesIn(new Repository(settings.repository, reporter), clusterId, skip)));
+      candidates.push(...(await candidatesIn(await scheduledRepository(settings.repository, reporter), clusterId, skip)));
     } catch (error) {
       skip(`the backups of the schedule of ${owner}`, error);
     }
@@ -94,7 +96,7 @@ export interface SavedCopy {
 
 /**
  * Finds the last copy of a volume's data. Moves, replacements and restores of a cluster keep a volume's name, but the restore of
- * a namespace does not. Until its own first backup, such a volume is found by the checksum of the archive that it came from.
+ * a namespace does not. Until its own first backup, a restored volume is found by the checksum of the archive that it came from.
  * That archive precedes newer ones of its claim, which may have the very damage that the restore has undone.
  */
 export async function findLastCopy(
@@ -102,7 +104,9 @@ export async function findLastCopy(
   candidates: readonly Candidate[],
 ): Promise<SavedCopy | undefined> {
   const own = candidates.filter(({ isOwn }) => isOwn);
-  const byName = await firstCopy(own, ({ name }) => name === metadata.name);
+  const restoreId = restoreIdOf({ metadata });
+  const isSinceRestore = (saved: SavedVolume) => restoreId === undefined || saved.restoreId === restoreId;
+  const byName = await firstCopy(own, (saved) => saved.name === metadata.name && isSinceRestore(saved));
   const checksum = metadata.annotations?.[sourceAnnotation];
   // A volume that was created empty has nothing in common with a deleted claim of the same name.
   if (byName !== undefined || checksum === undefined) return byName;
@@ -111,6 +115,9 @@ export async function findLastCopy(
   if (source !== undefined) return source;
 
   // The source is elsewhere, has expired, or is of a release whose outlines have no checksums.
+  const beforeRestore = await firstCopy(own, ({ name }) => name === metadata.name);
+  if (beforeRestore !== undefined) return beforeRestore;
+
   const { namespace, name } = spec?.claimRef ?? {};
   const ofClaim = await firstCopy(
     own,

@@ -18,6 +18,8 @@ export const sections = {
 export interface SavedVolume extends BackupVolume {
   readonly node: string;
   readonly section: string;
+  /** The volume's `restoreIdAnnotation`. */
+  readonly restoreId?: string;
 }
 
 interface SavedNode {

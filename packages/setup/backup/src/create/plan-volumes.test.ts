@@ -122,3 +122,18 @@ test('a pod uses the claims that one of its containers mounts, until it is delet
   assert.deepEqual(Object.fromEntries(used()), { 'shop/data': 'a', 'shop/seed': 'a' });
   assert.deepEqual(used('2030-01-01T00:00:00Z'), []);
 });
+
+test('a claim that waits for its restore makes the backup partial, so that retention keeps its last copy', async () => {
+  const annotations = { 'volume.kubernetes.io/storage-provisioner': 'flotilla.local/folder' };
+  const lacking = async (volumeName: string | undefined, metadata = {}) => {
+    const claim = { metadata: { namespace: 'shop', name: 'db', annotations, ...metadata }, spec: { volumeName } } as never;
+    const { notes } = await planVolumes(kubeletWith(['pv']), [node('a')], [local], [claim]);
+    return notes.map(({ kind, volume }) => `${kind} ${volume?.claim?.name}`);
+  };
+  assert.deepEqual(await lacking('absent'), ['missing db']);
+  assert.deepEqual(await lacking('pv'), []);
+  assert.deepEqual(await lacking(undefined), []);
+  assert.deepEqual(await lacking('absent', { annotations: {} }), []);
+  assert.deepEqual(await lacking('absent', { deletionTimestamp: '2030-01-01T00:00:00Z' }), []);
+  assert.deepEqual(await lacking('absent', { annotations: { ...annotations, [backupAnnotations.replicated]: 'true' } }), []);
+});

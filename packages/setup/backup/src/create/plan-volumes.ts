@@ -8,12 +8,14 @@ import {
   type Node,
   type Persisted,
   type PersistentVolume,
+  type PersistentVolumeClaim,
   type Pod,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { kubeletPath, volumeTitle } from '../access/nodes.js';
 import { type BackupOmission, type SavedVolume, sections } from '../archive/format.js';
+import { restoreIdOf } from '../archive/restore-id.js';
 import { nodeSilenceMs } from '../limits.js';
 import { printable } from '../reporter.js';
 
@@ -24,6 +26,9 @@ export interface CopyGroup {
 }
 
 type Volume = Persisted<PersistentVolume>;
+type Claim = Persisted<PersistentVolumeClaim>;
+
+const standardProvisioner = 'flotilla.local/folder';
 
 /**
  * Asks each node which of its volumes it can copy, before any pod is paused. The notes name all other volumes.
@@ -33,10 +38,11 @@ export async function planVolumes(
   client: Pick<ApiClient, 'request'>,
   nodes: readonly Persisted<Node>[],
   all: readonly Volume[],
-  claims: readonly Persisted[] = [],
+  claims: readonly Claim[] = [],
   usedClaims: ReadonlyMap<string, string> = new Map(),
 ): Promise<{ readonly groups: readonly CopyGroup[]; readonly notes: readonly BackupOmission[] }> {
-  const notes: BackupOmission[] = [];
+  const volumeNames = new Set(all.map(({ metadata }) => metadata.name));
+  const notes = claims.flatMap((claim) => absentVolumeOf(claim, volumeNames) ?? []);
   const claimsByUid = new Map(claims.map((claim) => [claim.metadata.uid, claim]));
   const usedOn = (volume: Volume) => usedClaims.get(volumeTitle(referenceTo(volume)));
 
@@ -72,8 +78,8 @@ export async function planVolumes(
     }
 
     for (const names of plan) {
-      const volumes = references.filter(({ name }) => names.includes(name));
-      groups.push({ node, volumes: volumes.map((volume) => ({ ...volume, node, section: sections.volume(position++) })) });
+      const volumes = own.filter(({ metadata }) => names.includes(metadata.name));
+      groups.push({ node, volumes: volumes.map((volume) => savedVolume(volume, node, position++)) });
     }
 
     const others = own.filter(({ metadata }) => !plan.flat().includes(metadata.name));
@@ -81,6 +87,23 @@ export async function planVolumes(
   }
 
   return { groups, notes };
+}
+
+function savedVolume(volume: Volume, node: string, position: number): SavedVolume {
+  const restoreId = restoreIdOf(volume);
+  return { ...referenceTo(volume), node, section: sections.volume(position), ...(restoreId !== undefined && { restoreId }) };
+}
+
+/** A claim whose restore has failed has no PersistentVolume. Without a note, retention would delete the last copy of its data. */
+function absentVolumeOf({ metadata, spec }: Claim, volumeNames: ReadonlySet<string>): BackupOmission | undefined {
+  const { namespace = '', name, annotations = {}, deletionTimestamp } = metadata;
+  const isStandard = annotations['volume.kubernetes.io/storage-provisioner'] === standardProvisioner;
+  const needsBackup = isStandard && deletionTimestamp === undefined && annotations[backupAnnotations.replicated] !== 'true';
+  if (!needsBackup || !spec.volumeName || volumeNames.has(spec.volumeName)) return undefined;
+  return missingVolume(
+    { name: spec.volumeName, claim: { namespace, name } },
+    'its PersistentVolume does not exist; restore it from an earlier backup with "flotilla backup restore --namespace", or delete the claim',
+  );
 }
 
 export function missingVolume(volume: BackupVolume, why: string): BackupOmission {
@@ -140,7 +163,7 @@ async function askNode(
 /** The note for a volume that its node cannot copy. Those in use, and those of Flotilla's provisioner, belong in every backup. */
 function unplanned(volume: Volume, isUsed: boolean): BackupOmission {
   const reference = referenceTo(volume);
-  if (volume.metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === 'flotilla.local/folder')
+  if (volume.metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === standardProvisioner)
     return missingVolume(
       reference,
       'its directory is not on its node; put it back, or delete the claim and restore it from an earlier backup with "flotilla backup restore --namespace"',

@@ -1,16 +1,34 @@
+import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { backupAnnotations, type DiskSpace, isReady, type Node, type Persisted, type PersistentVolume } from '@flotilla/api';
+import {
+  backupAnnotations,
+  type DiskSpace,
+  isReady,
+  moveOf,
+  type Node,
+  type Persisted,
+  type PersistentVolume,
+} from '@flotilla/api';
 import { defined, errorMessage, sleep } from '@flotilla/base';
 import { backupFiles } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
 import { volumeTitle } from '../access/nodes.js';
 import type { SavedVolume } from '../archive/format.js';
+import { restoreIdAnnotation } from '../archive/restore-id.js';
 import { nodePollMs, uploadRetryMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import { ExtractedVolumes } from '../room/extracted-volumes.js';
 import { NoRoomError } from '../write-guard.js';
-import { assignNodes, errorsOfVolume, type NodeMap, pendingVolume, placedVolume, withChanges } from './placement.js';
+import {
+  assignNodes,
+  errorsOfVolume,
+  type NodeMap,
+  pendingVolume,
+  placedVolume,
+  sourceAnnotation,
+  withChanges,
+} from './placement.js';
 import { loadPlan, type RestorePlan, savePlan } from './prepare-restore.js';
 import { restoreImages } from './restore-images.js';
 import { uploadVolume } from './upload-volume.js';
@@ -79,7 +97,10 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
 async function pendingVolumes({ registry }: ControlPlane, { manifest }: RestorePlan) {
   const pending = [];
   for (const volume of manifest.volumes) {
-    const annotations = (await registry.get(`persistentvolumes/${volume.name}`))?.metadata.annotations ?? {};
+    const stored = await registry.get(`persistentvolumes/${volume.name}`);
+    // A retirement uses the same annotation to hold a volume, which has been delivered by then.
+    if (stored === undefined || moveOf(stored) !== undefined) continue;
+    const { annotations = {} } = stored.metadata;
     if (backupAnnotations.restorePending in annotations)
       pending.push({ volume, chosenNode: annotations[backupAnnotations.restoreTo] });
   }
@@ -101,10 +122,15 @@ async function deliver(
   // Write directly to the store: the API rejects changes to a PV's path and node affinity, and an admission
   // webhook may itself be waiting for this volume.
   await plane.registry.update<PersistentVolume>(`persistentvolumes/${name}`, (stored) =>
-    withChanges(placedVolume(stored, node, path), [...errorsOfVolume(notes, name), ...changes]),
+    withChanges(placedVolume(withOrigin(stored, sha256), node, path), [...errorsOfVolume(notes, name), ...changes]),
   );
   rmSync(file, { force: true });
   reporter.step(`Restored volume ${volumeTitle(volume)} to ${node.metadata.name}`);
+}
+
+function withOrigin(volume: PersistentVolume, sha256: string): PersistentVolume {
+  const annotations = { ...volume.metadata.annotations, [sourceAnnotation]: sha256, [restoreIdAnnotation]: randomUUID() };
+  return { ...volume, metadata: { ...volume.metadata, annotations } };
 }
 
 function setReason({ registry }: ControlPlane, { name }: SavedVolume, reason: string): Promise<void> {

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { PersistentVolume } from '@flotilla/api';
+import { StateDir } from '@flotilla/cluster';
+import { planVolumes } from '../create/plan-volumes.js';
+import { findLastCopy } from '../find-backups.js';
+import { FakeClient } from '../testing/fake-client.js';
+import { node, registryWith, sampleBackup, silentReporter, streamOf, temporaryDirectory } from '../testing/fixtures.js';
+import { pendingVolume } from './placement.js';
+import { prepareRestore } from './prepare-restore.js';
+import { restoreVolumes } from './restore-volumes.js';
+
+const waiting = (reason = 'Waiting.') => pendingVolume({ metadata: { name: 'pv' } } as never, reason);
+const held = waiting('"flotilla retire old" is moving it to new.');
+
+async function restore(t: TestContext, volume: PersistentVolume) {
+  const state = new StateDir(temporaryDirectory(t));
+  const outline = await prepareRestore(state, streamOf(await sampleBackup({ volume: Buffer.alloc(1_024) })), []);
+  const registry = await registryWith({ 'minions/old': node('old'), 'persistentvolumes/pv': volume });
+  const client = new FakeClient();
+  const ticks = setInterval(() => client.clock.advance(1_000), 1);
+  t.after(() => clearInterval(ticks));
+  const saved = { machine: {}, cluster: { controlPlanes: [{ name: 'cp1' }] } };
+  await restoreVolumes({ state, registry, client, saved, host: 'cp1' } as never, silentReporter);
+  return { outline, volume: (await registry.get<PersistentVolume>('persistentvolumes/pv'))! };
+}
+
+test('a restore that is still running leaves a volume alone that a retirement holds', async (t) => {
+  assert.deepEqual((await restore(t, held)).volume, held);
+});
+
+test('after the restore of an older backup, a lost volume does not get the data that the restore has undone', async (t) => {
+  const backup = (id: string, outline: object) => ({ id, isOwn: true, outline: async () => outline }) as never;
+  const { volume, outline } = await restore(t, waiting());
+  const { groups } = await planVolumes({ request: async () => [['pv']] as never }, [node('old')], [volume]);
+  const later = backup('later', { manifest: { volumes: groups[0]?.volumes } });
+  const undone = backup('undone', { manifest: outline.manifest });
+  const source = backup('source', outline);
+  const found = async (lost: PersistentVolume, ...newestFirst: never[]) => (await findLastCopy(lost, newestFirst))?.backup.id;
+
+  assert.equal(await found(volume, undone, source), 'source');
+  assert.equal(await found(volume, later, undone, source), 'later');
+  assert.equal(await found(volume, undone), 'undone', 'any copy is better than none');
+  const again = await restore(t, pendingVolume(volume, 'Waiting.'));
+  assert.equal(await found(again.volume, later, undone, source), 'source');
+});
