@@ -73,7 +73,7 @@ async function recordCluster(state: StateDir, restoresAccess: boolean): Promise<
     if (!existsSync(beforeRestore))
       console.log(
         `[restore] Warning: cannot read the current cluster (${errorMessage(error)}), so access that was withdrawn after the snapshot ` +
-          'comes back; check "flotilla user list" and "flotilla token list" afterwards',
+          'comes back; check "flotilla user list" and "flotilla token list" afterwards. Volumes that have moved since point to their former nodes',
       );
     else if (restoresAccess) rmSync(beforeRestore);
   }

@@ -70,12 +70,16 @@ export class Registry {
    * @param revision 0 reads each page at the latest revision. Any other may be compacted before the last page.
    * @param serializable reads from one member, which needs no quorum
    */
-  async *entries(prefix: string, revision: number, serializable = false): AsyncGenerator<Entry> {
+  async *entries(
+    prefix: string,
+    revision: number,
+    serializable = false,
+  ): AsyncGenerator<Entry & { readonly modRevision: number }> {
     const rangeEnd = prefixEnd(this.fullKey(prefix));
     for (let start = this.fullKey(prefix); ; ) {
       const { kvs, more } = await this.store.range({ key: start, rangeEnd, revision, serializable, limit: pageItems });
-      for (const { key, value, lease } of kvs) {
-        if (lease === 0n) yield { key: this.#shortKey(key), value: Buffer.from(value) };
+      for (const { key, value, lease, modRevision } of kvs) {
+        if (lease === 0n) yield { key: this.#shortKey(key), value: Buffer.from(value), modRevision };
         start = Buffer.concat([key, Buffer.of(0)]);
       }
       if (!more) return;

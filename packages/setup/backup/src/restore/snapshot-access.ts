@@ -6,6 +6,7 @@ import type { ControlPlane } from '../access/control-plane.js';
 import type { Registry } from '../access/registry.js';
 import { namesListedMax } from '../limits.js';
 import { credentialText, isCredential, type Subject, subjectsOf, subjectText, usersNamespace } from './access.js';
+import { keepCurrentData, readLocalVolumes, type StoredVolume } from './snapshot-volumes.js';
 
 type Plane = Pick<ControlPlane, 'state' | 'registry'>;
 
@@ -18,6 +19,7 @@ interface Before {
   /** The `grantText` of each grant, which is all that release 0.7 writes and reads. */
   readonly grants: readonly string[];
   readonly grantIds?: readonly string[];
+  readonly volumes?: readonly StoredVolume[];
 }
 
 /** The restored store beside the cluster that it has replaced. */
@@ -84,9 +86,10 @@ export async function recordBeforeRestore({ state, registry }: Plane, restoresAc
       grantIds.push(grantId(object, subject));
     }
   }
+  const volumes = await readLocalVolumes(registry);
   writePrivate(
     backupFiles(state).beforeRestore,
-    JSON.stringify({ timeMs, restoresAccess, objects, grants, grantIds } satisfies Before),
+    JSON.stringify({ timeMs, restoresAccess, objects, grants, grantIds, volumes } satisfies Before),
   );
 }
 
@@ -98,6 +101,8 @@ export async function recordBeforeRestore({ state, registry }: Plane, restoresAc
 export async function reviewRestoredStore({ state, registry }: Plane): Promise<void> {
   const files = backupFiles(state);
   const before: Before = JSON.parse(readFileSync(files.beforeRestore, 'utf8'));
+  const volumeLines = (await isSameCluster(registry, before)) ? await keepCurrentData(registry, before.volumes ?? []) : [];
+
   const restored = new Map<string, Persisted | undefined>();
   for await (const { key, object } of objectsIn(registry)) restored.set(key, object);
   const comparison = { before, formerGrants: new Set(before.grantIds ?? before.grants), restored };
@@ -106,9 +111,14 @@ export async function reviewRestoredStore({ state, registry }: Plane): Promise<v
   const withdraws = !before.restoresAccess && !isOtherObject(clusterKey, comparison);
   if (withdraws) for (const access of lost) await withdraw(registry, access);
 
-  const lines = reportLines(lost, withdraws, comparison);
+  const lines = [...reportLines(lost, withdraws, comparison), ...volumeLines];
   writePrivate(files.restoreReport, lines.map((line) => `${line}\n`).join(''));
   rmSync(files.beforeRestore);
+}
+
+async function isSameCluster(registry: Registry, before: Before): Promise<boolean> {
+  const system = (await registry.list('namespaces')).find(({ metadata }) => metadata.name === 'kube-system');
+  return wasUnreadable(clusterKey, before) || system?.metadata.uid === before.objects[clusterKey];
 }
 
 function findLostAccess(key: string, comparison: Comparison): LostAccess | undefined {
