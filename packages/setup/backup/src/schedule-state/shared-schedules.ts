@@ -1,7 +1,9 @@
 import { createCipheriv, createDecipheriv, createPrivateKey, hkdfSync, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { keyFileNames } from '@flotilla/cluster';
 import { type KeyValue, type KeyValueStore, prefixEnd, type TxnRequest, usingReserve } from '@flotilla/store-client';
+import { pathExists } from '@flotilla/system';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Schedule } from './schedule.js';
 
@@ -18,12 +20,14 @@ export class SharedSchedules {
   readonly #store: KeyValueStore;
   readonly #prefix: string;
   readonly #secret: Buffer;
+  /** For a schedule that has not been written since a CA rotation, or comes from an earlier snapshot. */
+  readonly #previousSecrets: readonly Buffer[];
 
   constructor({ state, registry }: Pick<ControlPlane, 'state' | 'registry'>) {
     this.#store = registry.store;
     this.#prefix = `flotilla-backup${registry.fullKey('')}:`;
-    const material = createPrivateKey(readFileSync(join(state.pki, 'sa.key'))).export({ type: 'pkcs8', format: 'der' });
-    this.#secret = Buffer.from(hkdfSync('sha256', material, '', 'flotilla backup schedule', 32));
+    this.#secret = deriveSecret(readFileSync(join(state.pki, 'sa.key'), 'utf8'));
+    this.#previousSecrets = readPreviousKeys(state.pki).map(deriveSecret);
   }
 
   async list(): Promise<readonly Schedule[]> {
@@ -58,14 +62,28 @@ export class SharedSchedules {
     return Buffer.concat([nonce, cipher.update(JSON.stringify(schedule)), cipher.final(), cipher.getAuthTag()]);
   }
 
-  /** @returns undefined for a value that was written with another key */
-  #open({ key, value }: KeyValue): Schedule | undefined {
-    try {
-      const decipher = createDecipheriv(algorithm, this.#secret, value.subarray(0, nonceBytes), { authTagLength: tagBytes });
-      decipher.setAAD(key).setAuthTag(value.subarray(-tagBytes));
-      return JSON.parse(String(Buffer.concat([decipher.update(value.subarray(nonceBytes, -tagBytes)), decipher.final()])));
-    } catch {
-      return undefined;
-    }
+  #open(stored: KeyValue): Schedule | undefined {
+    return [this.#secret, ...this.#previousSecrets].flatMap((secret) => decrypt(stored, secret) ?? [])[0];
+  }
+}
+
+function readPreviousKeys(pki: string): readonly string[] {
+  const path = join(pki, keyFileNames.previousSigningKeys);
+  return pathExists(path) ? JSON.parse(readFileSync(path, 'utf8')) : [];
+}
+
+function deriveSecret(signingKey: string): Buffer {
+  const material = createPrivateKey(signingKey).export({ type: 'pkcs8', format: 'der' });
+  return Buffer.from(hkdfSync('sha256', material, '', 'flotilla backup schedule', 32));
+}
+
+/** @returns undefined for a value that was written with another key */
+function decrypt({ key, value }: KeyValue, secret: Buffer): Schedule | undefined {
+  try {
+    const decipher = createDecipheriv(algorithm, secret, value.subarray(0, nonceBytes), { authTagLength: tagBytes });
+    decipher.setAAD(key).setAuthTag(value.subarray(-tagBytes));
+    return JSON.parse(String(Buffer.concat([decipher.update(value.subarray(nonceBytes, -tagBytes)), decipher.final()])));
+  } catch {
+    return undefined;
   }
 }

@@ -48,6 +48,8 @@ export const keyFileNames = {
   virtualIp: 'virtual-ip.key',
   /** The new CAs and service account key, from the start of a rotation until it is finished. */
   rotation: 'rotation.json',
+  /** The service account keys that rotations have replaced, newest first. They only decrypt backup schedules. */
+  previousSigningKeys: 'sa-previous.json',
   /** The certificate that a CA got from its predecessor. */
   crossCertificate: (ca: string) => `${ca}-cross.pem`,
 } as const;

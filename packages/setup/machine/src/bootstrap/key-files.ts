@@ -15,7 +15,13 @@ export function filesOfCa(name: string): readonly string[] {
 }
 
 /** The files that a rotation changes. The store CA's key is last, because `join` takes it as the sign that it has all. */
-export const rotatedFiles: readonly string[] = [keyFileNames.rotation, 'sa.key', 'sa.pub', ...caNames.flatMap(filesOfCa)];
+export const rotatedFiles: readonly string[] = [
+  keyFileNames.rotation,
+  keyFileNames.previousSigningKeys,
+  'sa.key',
+  'sa.pub',
+  ...caNames.flatMap(filesOfCa),
+];
 
 export function readKeyFiles(pki: string, names = rotatedFiles): KeyFiles {
   return Object.fromEntries(

@@ -129,3 +129,15 @@ test('warns of unencrypted Secrets and of a rotation that is not finished', asyn
   writeFileSync(join(state.pki, 'rotation.json'), '{}');
   assert.match(JSON.stringify(keyWarnings(state)), /secrets-encrypt enable.*rotate-ca --finish/);
 });
+
+test('each rotation keeps the previous service account key for decryption, without trusting it', async (t) => {
+  const { state, trust, enter } = await controlPlane(t);
+  const previous: unknown[] = [];
+  for (const round of ['first', 'second']) {
+    previous.unshift(readKeyFiles(state.pki)['sa.key']);
+    for (const phase of [await trust(), signWithNextKeys, dropPreviousKeys]) await enter(phase);
+    const files = readKeyFiles(state.pki);
+    assert.deepEqual(JSON.parse(files['sa-previous.json'] ?? '[]'), previous, round);
+    assert.equal(files['sa.pub']?.match(/BEGIN/g)?.length, 1, round);
+  }
+});

@@ -26,8 +26,15 @@ export function trustNextKeys(next: NextKeys): Phase {
 /** The new keys sign, and the previous ones are still trusted. */
 export const signWithNextKeys: Phase = (files) => {
   const next = nextKeysOf(files);
-  return { ...next, ...bundles(files, next, (previous, added) => added + previous) };
+  return { ...next, ...bundles(files, next, (previous, added) => added + previous), ...keepSigningKey(files) };
 };
+
+/** Backup schedules are encrypted with the key, and one whose owner has left the cluster has no other copy. */
+function keepSigningKey(files: KeyFiles): KeyFiles {
+  if (!files[keyFileNames.rotation] || signsWithNextKeys(files)) return {};
+  const earlier: readonly string[] = JSON.parse(files[keyFileNames.previousSigningKeys] ?? '[]');
+  return { [keyFileNames.previousSigningKeys]: JSON.stringify([files['sa.key'], ...earlier]) };
+}
 
 export const dropPreviousKeys: Phase = (files) =>
   signsWithNextKeys(files) ? { ...nextKeysOf(files), [keyFileNames.rotation]: null } : {};
