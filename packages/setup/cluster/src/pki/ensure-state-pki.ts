@@ -10,6 +10,7 @@ import { valueInKubeconfig } from './kubeconfig.js';
 import { editKubeconfigFile, readKubeconfigFile, withEntries, withoutContext } from './kubeconfig-file.js';
 import { refreshMergedContexts } from './merged-contexts.js';
 import { ensureStateSecrets } from './shared-secrets.js';
+import { completeKeyPairs } from './write-private.js';
 
 /**
  * Runs `ensureClusterPki` in a state directory, and updates the administrator's entries in its kubeconfig and in those that
@@ -17,6 +18,7 @@ import { ensureStateSecrets } from './shared-secrets.js';
  */
 export async function ensureStatePki(state: StateDir, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   ensureStateSecrets(state);
+  completeKeyPairs(state.pki);
   const source = join(state.pki, adminKubeconfigName(cluster));
   const formerContext = pathExists(source) ? valueInKubeconfig(readFileSync(source, 'utf8'), 'current-context') : '';
   const written = await ensureClusterPki(state.pki, cluster, nowMs, all);

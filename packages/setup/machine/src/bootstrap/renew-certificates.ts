@@ -11,6 +11,7 @@ import {
   type StateDir,
   writePrivate,
 } from '@flotilla/cluster';
+import { completeKeyPairs } from '@flotilla/cluster/internal/key-pairs.js';
 import { ConfigError } from '@flotilla/process';
 import { parseCertificate } from '@flotilla/system';
 import { servesForOldAddress } from './address-change.js';
@@ -32,6 +33,7 @@ export async function renewCertificates(state: StateDir, nowMs: number, all: boo
   const saved = state.load();
   if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; check --state-dir`);
   const { cluster, machine, storeHost } = saved;
+  completeKeyPairs(state.pki);
   if (storeHost !== undefined)
     return (await import('@flotilla/cluster/generate-pki')).ensureStoreHostPki(state.pki, storeHost.host, nowMs, all);
   if (machine?.controlPlane === false) return convertKubeconfigKeys(state.pki) + (await renewNode(state, machine, nowMs, all));

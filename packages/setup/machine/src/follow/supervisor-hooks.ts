@@ -1,5 +1,6 @@
 import type { Logger } from '@flotilla/base';
 import type { Machine, StateDir, StoreHost } from '@flotilla/cluster';
+import { completeKeyPairs } from '@flotilla/cluster/internal/key-pairs.js';
 import type { MachineHooks } from '@flotilla/supervisor';
 import { servesForOldAddress } from '../bootstrap/address-change.js';
 import { hasGatewayCredentials } from '../bootstrap/gateway-credentials.js';
@@ -11,6 +12,7 @@ import { keepHostsEntry } from './keep-hosts-entry.js';
 export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks {
   return {
     async start(log, signal) {
+      completeKeyPairs(state.pki);
       await blockPodsUntilEncrypted(machine, log);
       allowForwarding();
       void keepHostsEntry(state, machine, log, signal);
@@ -32,6 +34,7 @@ export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks
 export function storeHostHooks(state: StateDir, { move }: StoreHost): MachineHooks {
   return {
     async start(log, signal) {
+      completeKeyPairs(state.pki);
       await receiveKeys(state, log, signal);
       if (move !== undefined) await startFollowing(state, log, signal);
     },
