@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ConfigMap, hasReason, type Node, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
 import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
@@ -236,6 +236,8 @@ export async function downloadCertificates(
     const data = secret.data?.[file];
     return data === undefined ? [] : [[path, decrypt(Buffer.from(data, 'base64'), key)] as const];
   });
+  // An earlier download may be from a rotation that has finished since.
+  rmSync(join(pki, keyFileNames.rotation), { force: true });
   for (const [path, text] of files) writePrivate(path, text);
 }
 
