@@ -14,7 +14,7 @@ import { isStoreError } from '@flotilla/store-client';
 import type { Operation } from '../steps/operation.js';
 import { isRunning } from '../steps/preconditions.js';
 import { addEncryptionKeys, readEncryptionKeys } from './install-keys.js';
-import { checkKeyHolders, loadKeyHolder, shareKeys } from './key-holders.js';
+import { checkKeyHolders, checkMembership, loadKeyHolder, shareKeys } from './key-holders.js';
 import { withStoreClient } from './store-access.js';
 import { reencryptSecrets } from './stored-secrets.js';
 
@@ -31,7 +31,11 @@ export function encryptSecrets(state: StateDir, action: 'enable' | 'rotate-keys'
       loadKeyHolder(state);
       const { keys, active } = readEncryptionKeys(state);
       await checkKeyHolders(state);
-      return keys.find(({ name }) => action === 'enable' && name === active) ?? createEncryptionKey();
+      const kept = keys.find(({ name }) => action === 'enable' && name === active);
+      if (kept !== undefined) return kept;
+
+      await checkMembership(state);
+      return createEncryptionKey();
     },
     steps: (key) => [
       { id: 'share', title: 'Give the key to every control plane', run: () => share(state, [key]) },

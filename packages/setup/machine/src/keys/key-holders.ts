@@ -1,6 +1,6 @@
 import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { certificateNames, type Host, openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { certificateNames, type Host, hasStoreMember, openCluster, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { controlPlaneHosts } from '../bootstrap/control-planes.js';
@@ -11,6 +11,7 @@ import { refuseStopped } from '../steps/preconditions.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { apiServersOf, completeInstall, installKeys, type KeyUpdate } from './install-keys.js';
 import { pingHost, sendKeys } from './key-channel.js';
+import { refuseFormerMembers } from './rotation-checks.js';
 import { withStoreClient } from './store-access.js';
 
 /** @throws ConfigError unless this machine holds the cluster's keys and can change them */
@@ -30,6 +31,14 @@ export async function checkKeyHolders(state: StateDir): Promise<void> {
   await refuseStopped(state);
   const { controlPlanes, storeHosts } = await otherKeyHolders(state);
   await withStoreClient(state, (store) => Promise.all([...controlPlanes, ...storeHosts].map((host) => pingHost(store, host))));
+}
+
+/** @throws ConfigError if a control plane has yet to rejoin the store */
+export async function checkMembership(state: StateDir): Promise<void> {
+  const { machine } = loadKeyHolder(state);
+  if (machine === undefined || !hasStoreMember(machine)) return;
+  const { items } = await withApi(state, (client) => client.resource(resourceTypes.nodes).list());
+  refuseFormerMembers(items, await withApi(state, (client) => controlPlaneHosts(client, machine, state.pki)));
 }
 
 /** Runs idempotent requests as the administrator, on a machine or beside a local cluster. */

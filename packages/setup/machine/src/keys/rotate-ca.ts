@@ -4,8 +4,9 @@ import { bundleId, caNames, readCaBundle, readKeyFiles } from '../bootstrap/key-
 import { readClusterInfo } from '../bootstrap/publish-cluster-config.js';
 import type { NamedStep, Operation } from '../steps/operation.js';
 import { apiServersOf } from './install-keys.js';
-import { checkKeyHolders, loadKeyHolder, shareKeys, withApi } from './key-holders.js';
+import { checkKeyHolders, checkMembership, loadKeyHolder, shareKeys, withApi } from './key-holders.js';
 import { nodesWithStaleCas, publishCa, removePreviousCredentials, waitForNodesToTrustCas } from './published-ca.js';
+import { hasBegunToFinish, reusedKeysWarning } from './rotation-checks.js';
 import { dropPreviousKeys, type Phase, signsWithNextKeys, signWithNextKeys, trustNextKeys } from './rotation-phases.js';
 
 const name = 'rotate-ca';
@@ -26,11 +27,13 @@ export function rotateCa(state: StateDir): Operation {
           'an earlier release started this cluster; run "flotilla upgrade apply", or "flotilla down" and "flotilla up"',
         );
       await checkKeyHolders(state);
+      await checkMembership(state);
     },
     steps: () => [
       {
         id: 'trust',
         title: 'Create new CAs and a service account key, and trust them beside the current ones',
+        warning: () => reusedKeysWarning(readKeyFiles(state.pki)),
         run: async () => enter(state, trustNextKeys(await nextKeys(state))),
       },
       {
@@ -57,11 +60,14 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
     async prepare(unfinished) {
       const { machine } = loadKeyHolder(state);
       const files = readKeyFiles(state.pki);
-      // The previous keys are gone here, so there is nothing left to protect.
-      if (!files[keyFileNames.rotation] && unfinished?.command.endsWith('--finish')) return checkKeyHolders(state);
-      if (!files[keyFileNames.rotation]) throw new ConfigError(`no rotation is in progress; start one with "${command}"`);
+      const isResumed = hasBegunToFinish(files, unfinished?.command);
+      if (!isResumed && !files[keyFileNames.rotation])
+        throw new ConfigError(`no rotation is in progress; start one with "${command}"`);
 
       await checkKeyHolders(state);
+      if (!force) await checkMembership(state);
+      if (isResumed) return;
+
       // The CAs are published only once every control plane signs with the new keys.
       const isPublished =
         machine === undefined || bundleId((await withApi(state, readClusterInfo)).ca) === bundleId(readCaBundle(state.pki));
