@@ -32,7 +32,7 @@ export const rotateCaCommand = defineCommand<Flags>({
     const nextSteps = finish
       ? `The previous keys are no longer trusted. Replace your copies of ${state.kubeconfig}, and create a backup.`
       : `The new keys are in use, and the previous ones are still trusted. Replace your copies of ${state.kubeconfig},\n` +
-        'and issue other kubeconfigs and tokens again. Unless a credential has leaked, give pods three minutes to load their new tokens.\n' +
+        'and issue other kubeconfigs and tokens again. Unless a credential has leaked, give pods two minutes to load their new tokens.\n' +
         'Then run "flotilla certs rotate-ca --finish".';
     if (!dryRun) console.log(withSelectedCluster(nextSteps, options.selection));
     return 0;

@@ -61,6 +61,7 @@ export class PodRun {
   #waiting: Plan['waiting'] = new Map();
   #checkpointed: PodSpec | undefined;
   #refreshVolumesAtMs: number;
+  #isFirstSync = true;
   /** Set from the kill of containers that have a new image until their successors have started, or that takes too long. */
   #cancelReplacementTimer: Cancel | undefined;
 
@@ -147,6 +148,9 @@ export class PodRun {
     // Refresh volumes now if labels, annotations or resources changed, because downward API volumes expose them.
     const exposed = ({ metadata }: Pod) => [metadata.labels, metadata.annotations];
     if (isResized || !equalJson(exposed(desired), exposed(this.#synced))) this.#refreshVolumesAtMs = 0;
+    // A CA rotation restarts the kubelet so that the running pods get new tokens.
+    if (this.#isFirstSync && runtime.sandbox?.state === 'SANDBOX_READY') this.#refreshVolumesAtMs = 0;
+    this.#isFirstSync = false;
     this.#synced = this.resizer.allocated(desired);
     return this.#synced;
   }
