@@ -23,6 +23,7 @@ import { followPublishedCa, republishCa } from '../keys/follow-ca.js';
 import { followMs, followTrialMs } from '../limits.js';
 import { restartDaemons } from '../settings/restart-daemons.js';
 import { isRunningElsewhere, readEntries } from '../steps/journal.js';
+import { hasBeenSetUp } from '../steps/preconditions.js';
 import { recordMemberJoined, recordMemberLeaving } from './expected-members.js';
 import { followEndpoint } from './follow-endpoint.js';
 import { followNetwork } from './follow-network.js';
@@ -60,9 +61,11 @@ export async function followCluster(state: StateDir, log: Logger, signal: AbortS
   await kept.close();
 }
 
-/** Until `init` has finished, the store may hold the settings of a backup's cluster. */
-function isBeingConfigured(state: StateDir): boolean {
-  return readEntries(state).some((entry) => entry.name === 'init' || (isRunningElsewhere(entry) && entry.needsFollower !== true));
+export function isBeingConfigured(state: StateDir): boolean {
+  const entries = readEntries(state);
+  if (entries.some((entry) => isRunningElsewhere(entry) && entry.needsFollower !== true)) return true;
+  // Until the first `init` has stored its settings, the store may hold those of a backup's cluster.
+  return entries.some(({ name }) => name === 'init') && !hasBeenSetUp(state.load()?.machine);
 }
 
 async function followOnce(

@@ -1,5 +1,6 @@
 import type { SavedCluster } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
+import { hasBeenSetUp } from '../steps/preconditions.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { allOrEveryError, type RemoteMachines, stateDir } from './remote-machines.js';
 
@@ -9,7 +10,7 @@ export interface HostState {
   readonly role: 'store host' | 'control plane' | 'node';
   readonly saved: SavedCluster | undefined;
   readonly progress: 'new' | 'joining' | 'member';
-  /** False while its `init` is unfinished, perhaps because of a setting that the file has corrected since. */
+  /** False while its first `init` is unfinished, perhaps because of a setting that the file has corrected since. */
   readonly isSetUp?: boolean;
 }
 
@@ -20,7 +21,7 @@ export async function readHostStates(machines: RemoteMachines, file: ClusterFile
     if (saved === undefined) return { host, role, saved, progress: 'new' };
     const files = (await machines.output(host, `ls ${stateDir}/`)).split('\n');
     const isJoining = files.includes('operation-join.json') || saved.machine?.isRetired === true;
-    const isSetUp = !files.includes('operation-init.json') || saved.machine?.setup?.isFirst === false;
+    const isSetUp = !files.includes('operation-init.json') || hasBeenSetUp(saved.machine);
     return { host, role, saved, isSetUp, progress: isJoining ? 'joining' : 'member' };
   };
   const states = await allOrEveryError([
@@ -34,8 +35,16 @@ export async function readHostStates(machines: RemoteMachines, file: ClusterFile
 }
 
 export function conflictsOf(states: readonly HostState[]): readonly string[] {
+  const retired = states.filter(({ saved }) => saved?.machine?.isRetired === true && saved.machine.controlPlane);
+  if (retired.length > 0)
+    return retired.map(
+      ({ host }) =>
+        `${host.name}: was retired or replaced; remove it from the file, or run "flotilla reset" there to add it again`,
+    );
+
   const [first, ...others] = states.filter(({ role }) => role === 'control plane');
-  const running = others.find(({ saved, progress }) => progress !== 'new' && saved?.machine?.controlPlane === true);
+  const existing = others.filter(({ saved, progress }) => progress !== 'new' && saved?.machine?.controlPlane === true);
+  const running = existing.find(({ progress }) => progress === 'member') ?? existing[0];
   // `flotilla init` would create a second cluster with different CAs, or leave a store member without its vote.
   if (first !== undefined && first.progress !== 'member' && running !== undefined)
     return [

@@ -13,6 +13,11 @@ export function loadMachine(state: StateDir): Machine {
   return machine;
 }
 
+/** Whether the first `init` has set this machine up, although the journal has an unfinished one. Release 0.7 did not record that. */
+export function hasBeenSetUp(machine: Machine | undefined): boolean {
+  return machine?.setup === undefined ? machine?.settingsProgress !== undefined : !machine.setup.isFirst;
+}
+
 export function refuseRetired(machine: Machine | undefined): void {
   if (machine?.successor !== undefined)
     throw new ConfigError(
