@@ -88,7 +88,8 @@ async function followOnce(
       return yieldToSuccessor(state, saved, { name: machine.host.name, address: internalAddress(node) });
 
     const listMembers = () => withStore([machine.host.address], state.pki, (store) => store.hosts());
-    if (node !== undefined && isRetired(node)) {
+    // A snapshot may bring back the Node of an earlier machine that was being retired. The kubelet's takeover removes that mark.
+    if (node !== undefined && isRetired(node) && owner !== 'predecessor') {
       if (hasStoreMember(machine))
         await recordMemberLeaving(client, machine.host, listMembers).catch((err: unknown) =>
           log.warn({ err }, 'failed to record that this store member leaves on purpose; it will be reported as lost'),

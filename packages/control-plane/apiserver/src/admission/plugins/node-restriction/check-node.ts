@@ -6,6 +6,7 @@ import {
   mayKubeletSetLabel,
   type Node,
   nodeOwner,
+  operationAnnotations,
   registrationOf,
 } from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.js';
@@ -42,7 +43,9 @@ function recordMachine(uid: string, now: Draft<Node>, old: Node | undefined): vo
   if (!isMachineId(uid)) return;
   // The authorizer has checked the date of the ID against the clock.
   if (old !== undefined && nodeOwner(registrationOf(old), uid, Number.POSITIVE_INFINITY) !== 'predecessor') return;
-  now.metadata = { ...now.metadata, annotations: { ...now.metadata?.annotations, [machineIdAnnotation]: uid } };
+  // An order to stop for good was meant for the earlier machine.
+  const { [operationAnnotations.retired]: _, ...annotations } = now.metadata?.annotations ?? {};
+  now.metadata = { ...now.metadata, annotations: { ...annotations, [machineIdAnnotation]: uid } };
 }
 
 /** A node may read the ConfigMap in its `configSource`, so it must not set that field itself. */

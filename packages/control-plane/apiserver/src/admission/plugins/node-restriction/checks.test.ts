@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { kinds, machineId, machineIdAnnotation } from '@flotilla/api';
+import { kinds, machineId, machineIdAnnotation, operationAnnotations } from '@flotilla/api';
 import { createSigningRequest } from '@flotilla/pki';
 import { admit, permitting, readsOf, userNamed } from '../../../testing/admission.js';
 import { configMap, type Loose, pod } from '../../../testing/registries.js';
@@ -77,6 +77,18 @@ describe('a kubelet that writes a Node', () => {
     assert.equal(await machineAfter(id, '2026-01-01T00:00:00Z'), id);
     assert.equal(await machineAfter(id, '2026-03-01T00:00:00Z'), undefined);
     assert.equal(await machineAfter('uid-of-a-token'), undefined);
+  });
+
+  test("keeps its own retirement, but does not inherit an earlier machine's", async () => {
+    const id = machineId(Date.parse('2026-02-01T00:00:00Z'), '0123456789abcdef');
+    const markAfter = async (owner: string) => {
+      const annotations = { [operationAnnotations.retired]: 'true', [machineIdAnnotation]: owner };
+      const object = node({ annotations });
+      await writeNode(object, node({ annotations, creationTimestamp: '2026-01-01T00:00:00Z' }), id);
+      return object.metadata.annotations?.[operationAnnotations.retired];
+    };
+    assert.equal(await markAfter(id), 'true');
+    assert.equal(await markAfter(machineId(Date.parse('2026-01-01T00:00:00Z'), 'fedcba9876543210')), undefined);
   });
 });
 
