@@ -4,7 +4,7 @@ import type { StateMachine } from '../member.js';
 import type { BootstrapRequest } from '../membership/identity.js';
 import type { MemberNode } from '../node/member-node.js';
 import { type FetchPeer, membersOf } from './describe-cluster.js';
-import { queryPeers } from './resolve-bootstrap.js';
+import { bestResponse, queryPeers } from './resolve-bootstrap.js';
 
 export interface JoiningOptions {
   readonly member: MemberNode<StateMachine<unknown>>;
@@ -40,7 +40,8 @@ async function step({ member, request, fetch, log }: JoiningOptions): Promise<bo
   const hasState = () => member.raftStatus().conf.voters.length > 0;
   if (!hasState()) {
     const known = member.members().flatMap(({ id, peerUrls }) => (id === member.id ? [] : peerUrls));
-    const [answer] = (await queryPeers([...new Set([...request.askUrls, ...known])], fetch)).answers;
+    const { answers } = await queryPeers([...new Set([...request.askUrls, ...known])], fetch);
+    const answer = bestResponse(answers, request);
     if (answer !== undefined && !hasState()) member.connectTo(membersOf(answer.cluster));
     return false;
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { replaceRetryMs, replaceWaitMs } from '../limits.js';
-import { resolveBootstrap } from './resolve-bootstrap.js';
+import { resolveBootstrap, withKnownMembers } from './resolve-bootstrap.js';
 
 test('an emptied member without a quorum names the fix while it waits, and again when it gives up', async () => {
   const clock = new ManualClock();
@@ -25,4 +25,24 @@ test('an emptied member without a quorum names the fix while it waits, and again
   }
   await rejected;
   assert.equal(warnings.length, 2);
+});
+
+test('an emptied member returns to its last peers, not to the cluster that a former peer now runs', async () => {
+  const member = (name: string) => ({ id: name, name, peerURLs: [`https://${name}:2380`], clientURLs: [], isLearner: false });
+  const flags = { name: 'a', ownPeerUrls: ['https://a:2380'], askUrls: ['https://b:2380'], founding: undefined };
+  for (const slowHost of ['b', 'c']) {
+    const { clusterId } = await resolveBootstrap({
+      request: withKnownMembers(flags, { clusterId: 'c', members: [member('a'), member('c')] }),
+      isManaged: true,
+      membersFile: 'members.json',
+      async fetch(url) {
+        const { hostname } = new URL(url);
+        if (hostname === slowHost) await setImmediate();
+        return { clusterId: hostname, members: [member('a'), member(hostname)], hasLeader: true };
+      },
+      clock: new ManualClock(),
+      log: silentLogger,
+    });
+    assert.equal(clusterId, 0xcn);
+  }
 });

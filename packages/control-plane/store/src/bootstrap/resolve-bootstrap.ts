@@ -46,7 +46,7 @@ export async function resolveBootstrap(options: ResolveOptions): Promise<Bootstr
 /** Adds the members that have joined since the flags were written. */
 export function withKnownMembers(request: BootstrapRequest, known: DescribedCluster | undefined): BootstrapRequest {
   const urls = known?.members.flatMap(({ peerURLs }) => peerURLs).filter((url) => !request.ownPeerUrls.includes(url)) ?? [];
-  return { ...request, askUrls: [...new Set([...request.askUrls, ...urls])] };
+  return { ...request, askUrls: [...new Set([...request.askUrls, ...urls])], lastPeerUrls: urls };
 }
 
 /** Queries the peers concurrently. Those that have a leader come first, since they know the current membership. */
@@ -67,6 +67,14 @@ export async function queryPeers(
   };
   await Promise.all(urls.map(ask));
   return { answers, failures };
+}
+
+/** Of the responses of `queryPeers`, prefers that of a recent peer with a leader. */
+export function bestResponse(
+  answers: readonly PeerResponse[],
+  { lastPeerUrls = [] }: BootstrapRequest,
+): PeerResponse | undefined {
+  return answers.find(({ url, cluster }) => cluster.hasLeader === true && lastPeerUrls.includes(url)) ?? answers[0];
 }
 
 function hasRun({ hasConnected, clientURLs }: DescribedMember): boolean {
@@ -121,7 +129,7 @@ async function replaceSelf({ request, membersFile, fetch, clock, log, signal }: 
     await sleep(clock, replaceRetryMs, signal)
   ) {
     const { answers, failures } = await queryPeers(request.askUrls, fetch);
-    const [answer] = answers;
+    const answer = bestResponse(answers, request);
     reason = answer === undefined ? failures.join('; ') : 'the other members have no leader';
     if (answer?.cluster.hasLeader !== true) {
       // `flotilla status` shows the latest warning, which hides the error that ended the previous wait.

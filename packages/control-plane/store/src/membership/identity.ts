@@ -26,6 +26,8 @@ export interface BootstrapRequest {
   readonly ownPeerUrls: readonly string[];
   /** The peer URLs of the other members. */
   readonly askUrls: readonly string[];
+  /** Those of `askUrls` that were members when this one last ran. The others may belong to another cluster by now. */
+  readonly lastPeerUrls?: readonly string[];
   /** The identity of a founder. Undefined with `--initial-cluster-state=existing`. */
   readonly founding: Bootstrap | undefined;
 }

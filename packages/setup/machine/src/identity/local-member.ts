@@ -58,9 +58,14 @@ export class LocalMember {
     return named.length === 1 ? named[0] : named.find((member) => addressOf(member) === this.address);
   }
 
-  /** The addresses of the other members, as far as this host knows them. */
+  /**
+   * The addresses of the other members, as far as this host knows them. The flags count only if no peer is recorded: they
+   * list the members at the time of the join, and one that has left may run another cluster, even a restored copy of this one.
+   */
   get peerAddresses(): readonly string[] {
-    return [...new Set([...this.#recorded(), ...this.#initial()].map(addressOf))].filter((address) => address !== this.address);
+    const hasRecordedPeer = this.#recorded().some(({ name }) => name !== this.name && name !== '');
+    const members = hasRecordedPeer ? this.#recorded() : [...this.#recorded(), ...this.#initial()];
+    return [...new Set(members.map(addressOf))].filter((address) => address !== this.address);
   }
 
   /** The other members when this one last ran. */
