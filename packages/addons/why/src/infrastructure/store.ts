@@ -70,7 +70,7 @@ export function learnerProblems(view: View): readonly Finding[] {
       scope: address,
       cause: `Store member ${title} does not vote, because its join has not finished`,
       evidence: ['It does not count toward the quorum, and no other member can join until it votes or is removed.'],
-      fix: 'Unless that machine is joining right now, allow TCP port 2380 between the members in both directions, and run the command that added it again, such as "flotilla create cluster" or "flotilla join". To give it up, remove it with "etcdctl member remove", and run "flotilla reset" there.',
+      fix: `Unless that machine is joining right now, allow TCP port 2380 between the members in both directions, and run the command that added it again, such as "flotilla create cluster" or "flotilla join". To give it up, run "flotilla retire ${name || address}" (for a store host, "etcdctl member remove"), and then "flotilla reset" there.`,
       command: 'flotilla status',
     });
     return name === '' ? found : { ...found, host: name };

@@ -34,6 +34,7 @@ test('a join waits for a member that restarts, and for another join', async () =
 
 test('removing a learner is suggested only once its join has taken long', async () => {
   const learner = { ...down, isLearner: true };
-  assert.doesNotMatch(String(await errorAfter(learner, learner)), /remove/);
-  assert.match(String(await errorAfter(...Array(7).fill(learner))), /member remove b$/);
+  assert.doesNotMatch(String(await errorAfter(learner, learner)), /retire/);
+  assert.match(String(await errorAfter(...Array(7).fill(learner))), /"flotilla retire vm2"/);
+  assert.match(String(await errorAfter(...Array(7).fill({ ...learner, name: '' }))), /"flotilla retire 10\.0\.0\.2"/);
 });

@@ -43,10 +43,14 @@ export class BlockedJoin {
     return isDead ? new ConfigError(message) : new Error(message);
   }
 
-  #learnerText({ address, id }: NamedMember): string {
+  #learnerText({ name, address, id }: NamedMember): string {
     const cause = `the machine at ${address} has not finished joining`;
     if (this.#clock.monotonicMs() - this.#startMs < otherJoinMs) return cause;
-    return `${cause}; if it was interrupted, repeat its command, or give it up on a ${this.#role} with: eval "$(flotilla env)"; etcdctl member remove ${id}`;
+    const removal =
+      this.#role === 'control plane'
+        ? `with "flotilla retire ${name || address}"`
+        : `with: eval "$(flotilla env)"; etcdctl member remove ${id}`;
+    return `${cause}; if it was interrupted, repeat its command, or give it up on a ${this.#role} ${removal}`;
   }
 
   #advice(member: NamedMember): string {

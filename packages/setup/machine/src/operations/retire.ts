@@ -98,7 +98,7 @@ function withCallerMove(state: StateDir, request: RetireRequest, machine: Machin
   return { ...controller, next: connect(controller.next), undo: connect(controller.undo) };
 }
 
-/** @param leaving the machine whose member is to be removed */
+/** @param leaving the machine whose member is to be removed; its address if that member never started, and so has no name */
 export function memberAccess(state: StateDir, leaving: string): Pick<RetireSite, 'members' | 'removeMember'> {
   const machine = loadMachine(state);
   const store = <T>(use: (members: StoreMembers) => Promise<T>) =>
@@ -107,9 +107,10 @@ export function memberAccess(state: StateDir, leaving: string): Pick<RetireSite,
     });
   return {
     async members() {
-      const hosts = hasStoreMember(machine)
-        ? (await store((members) => members.identified())).filter(({ name }) => name !== '')
-        : [];
+      const listed = hasStoreMember(machine) ? await store((members) => members.identified()) : [];
+      const hosts = listed
+        .filter(({ name, address }) => name !== '' || address === leaving)
+        .map((member) => ({ ...member, name: member.name || member.address }));
       const others = hosts.filter(({ name }) => name !== leaving).map(({ address }) => address);
       const ready = others.length < hosts.length ? await readyMembers(others, state.pki) : [];
       return hosts.map((host) => ({ ...host, isReady: ready.includes(host.address) }));
