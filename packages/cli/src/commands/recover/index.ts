@@ -1,5 +1,6 @@
 import { StateDir } from '@flotilla/cluster';
 import { recoverStore } from '@flotilla/machine';
+import { interruptible } from '../backup/signals.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { confirm } from '../confirm.js';
 
@@ -13,10 +14,13 @@ export const recover = defineCommand<Flags>({
       .option('-f, --force', 'do not prompt for confirmation', false)
       .option('--dry-run', 'only show what may be lost', false),
   async run(_, { stateDir, force, dryRun }) {
-    const isDone = await recoverStore(new StateDir(stateDir), {
-      print: console.log,
-      confirm: async () => !dryRun && (force || confirm('[recover] Continue?', 'nothing was changed')),
-    });
+    const isDone = await interruptible((signal) =>
+      recoverStore(new StateDir(stateDir), {
+        signal,
+        print: console.log,
+        confirm: async () => !dryRun && (force || confirm('[recover] Continue?', 'nothing was changed')),
+      }),
+    );
     return isDone || dryRun ? 0 : 1;
   },
 });

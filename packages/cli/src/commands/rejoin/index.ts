@@ -1,5 +1,6 @@
 import { StateDir } from '@flotilla/cluster';
 import { rejoinStore } from '@flotilla/machine';
+import { interruptible } from '../backup/signals.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 
 export const rejoin = defineCommand<SelectionFlags>({
@@ -7,7 +8,7 @@ export const rejoin = defineCommand<SelectionFlags>({
   arguments: '[member]',
   description: "Give a store member that has stopped the other members' data, and keep its own beside it",
   async run([member], options) {
-    await rejoinStore(new StateDir(options.stateDir), member, console.log);
+    await interruptible((signal) => rejoinStore(new StateDir(options.stateDir), member, console.log, signal));
     return 0;
   },
 });

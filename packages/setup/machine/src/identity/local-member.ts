@@ -168,7 +168,9 @@ export function localMembers(state: StateDir, command: string): { saved: SavedCl
  */
 export function runStoreCommand(...args: readonly string[]): string {
   const [executable, ...leading] = flotillaCommand;
-  const { status, stdout, stderr } = spawnSync(executable, [...leading, 'store', ...args], { encoding: 'utf8' });
+  const { status, signal, stdout, stderr } = spawnSync(executable, [...leading, 'store', ...args], { encoding: 'utf8' });
+  // The terminal signals the child too, which says nothing about the member's data.
+  if (signal === 'SIGINT' || signal === 'SIGHUP') throw new Error(`interrupted by ${signal}`);
   if (status !== 0) throw new ConfigError(stderr.trim().replace(/^Error: /, ''));
   return stdout;
 }

@@ -2,6 +2,7 @@ import { type StateDir, storePeerUrl } from '@flotilla/cluster';
 import { readyMembers, withStore } from '../bootstrap/store-members.js';
 import { findSuccessor } from '../identity/find-successor.js';
 import { storeMemberOf } from '../identity/local-member.js';
+import { localVolumes } from '../local-volumes.js';
 
 interface LeftOutMember {
   readonly cause: string;
@@ -34,10 +35,18 @@ export async function leftOutMember(state: StateDir): Promise<LeftOutMember | un
   if (listed === undefined)
     return {
       cause: `The store member ${member.name} was removed from the cluster, and ${quorum}`,
-      fix: 'To make this host a member again, run "flotilla rejoin" here. To take it out for good, run "flotilla reset".',
+      fix: removedMemberFix(state),
     };
   return {
     cause: `The store member ${member.name} is down or cut off, but ${quorum}`,
     fix: 'Start it, and check that port 2380 is open between the members. If it keeps exiting, run "flotilla rejoin" here.',
   };
+}
+
+/** A machine whose successor has another name learns only that its member was removed. */
+function removedMemberFix(state: StateDir): string {
+  const volumes = localVolumes(state);
+  const rescue =
+    volumes.length === 0 ? '' : `, which keeps its volumes; they may have writes that no backup has: ${volumes.join(', ')}`;
+  return `If this machine was replaced or retired, run "flotilla reset" here${rescue}. Otherwise, run "flotilla rejoin" here to make it a member again.`;
 }

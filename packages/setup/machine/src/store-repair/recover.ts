@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { ConfigError } from '@flotilla/base';
+import { ConfigError, unlessAborted } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
 import { addressOf, type LocalMember, type MemberPosition } from '../identity/local-member.js';
 import { RepairSite } from './repair-site.js';
@@ -9,6 +9,8 @@ export interface RecoverOptions {
   readonly print: (line: string) => void;
   /** Called once the possible loss has been printed. Nothing is changed unless it returns true. */
   readonly confirm: () => Promise<boolean>;
+  /** Ends the command, after it has started the members that it stopped. */
+  readonly signal?: AbortSignal;
 }
 
 interface Candidate {
@@ -22,20 +24,25 @@ interface Candidate {
  * @returns false if it was not confirmed
  * @throws ConfigError before it changes anything, if the store has a quorum or a running member has newer data
  */
-export async function recoverStore(state: StateDir, { print, confirm }: RecoverOptions): Promise<boolean> {
+export async function recoverStore(state: StateDir, options: RecoverOptions): Promise<boolean> {
+  const { print, confirm, signal = new AbortController().signal } = options;
   const site = new RepairSite(state, 'recover');
   const [working] = (await site.survey(site.addresses, (store) => store.check('readyz'))).keys();
   if (working !== undefined)
     throw new ConfigError(
       `the store has a quorum (${working} responds), so there is nothing to recover; to repair one member, run "flotilla rejoin" on its host`,
     );
+  const untrusted = await site.untrustedPeersText();
+  if (untrusted !== undefined) print(`[recover] Warning: ${untrusted}.`);
+
   const directory = join(state.data, 'recovering');
   const isConfirmed = await site.whileStopped(site.members, async () => {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     try {
       const source = newest(site.members, directory, print);
       await describeLoss(site, source, print);
-      if (!(await confirm())) return false;
+      signal.throwIfAborted();
+      if (!(await unlessAborted(confirm(), signal))) return false;
       // The new cluster comes first, so that an interruption never leaves the host without data.
       const asides = [source.member.restore(source.snapshot, 'alone')];
       for (const member of site.members) if (member !== source.member) asides.push(member.setAside());
@@ -46,7 +53,7 @@ export async function recoverStore(state: StateDir, { print, confirm }: RecoverO
     }
   });
   if (!isConfirmed) return false;
-  await site.finish(site.members, print);
+  await unlessAborted(site.finish(site.members, print), signal);
   print('[recover] The store is a new cluster. Members that have lost their data join it by themselves.');
   print('[recover] A former member that returns with its data stops, until you run "flotilla rejoin" on its host.');
   return true;
@@ -69,7 +76,9 @@ function newest(members: readonly LocalMember[], directory: string, print: (line
     ({ position: a }, { position: b }) => isSuspect(a) - isSuspect(b) || b.term - a.term || b.index - a.index,
   );
   if (best === undefined)
-    throw new ConfigError('this host has no data to recover from; use another host, or "flotilla restore" with a snapshot');
+    throw new ConfigError(
+      'this host has no data to recover from, or no room to copy it; if its disk is full, free space and run this command again; otherwise use another host, or "flotilla restore" with a snapshot',
+    );
   return best;
 }
 

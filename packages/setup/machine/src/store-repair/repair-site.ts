@@ -1,4 +1,5 @@
 import { ConfigError } from '@flotilla/base';
+import { ConnectionError } from '@flotilla/client';
 import { flagOf, isMachine, outsideAddress, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
 import { withProcessDiagnostics } from '../bootstrap/readiness.js';
@@ -47,6 +48,15 @@ export class RepairSite {
     };
     await Promise.allSettled(addresses.map(queryMember));
     return results;
+  }
+
+  /** Explains the peers that run, but whose state is unknown because of a certificate. A failed `survey` does not show that they are lost. */
+  async untrustedPeersText(): Promise<string | undefined> {
+    const peers = this.addresses.filter((address) => !this.members.some((member) => member.address === address));
+    const outcomes = await this.survey(peers, (member) => member.revision().catch((error: unknown) => error));
+    const untrusted = peers.filter((address) => new ConnectionError(address, false, outcomes.get(address)).isCertificateError);
+    if (untrusted.length === 0) return undefined;
+    return `the members at ${untrusted.join(', ')} run and may have a quorum, but a certificate was rejected; check the clocks, and renew this host's certificates with "flotilla certs renew all". If the CAs were rotated without this host, run "flotilla reset" here, and join it again`;
   }
 
   /** Runs `work` while the members' processes are stopped. Every other process continues. */

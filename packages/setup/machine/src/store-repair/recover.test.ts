@@ -1,0 +1,47 @@
+// @test bundle
+
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { type StateDir, storePeerUrl } from '@flotilla/cluster';
+import { ControlClient } from '@flotilla/supervisor';
+import { StoreMembers } from '../bootstrap/store-members.js';
+import { LocalMember } from '../identity/local-member.js';
+import { savedControlPlane } from '../testing/saved-control-plane.js';
+import { recoverStore } from './recover.js';
+import { rejoinStore } from './rejoin.js';
+
+/** A running control plane, whose requests to store members fail with the error code. */
+function withoutQuorum(t: TestContext, code: string): { state: StateDir; actions: readonly string[] } {
+  const actions: string[] = [];
+  for (const method of ['check', 'list', 'revision'] as const)
+    t.mock.method(StoreMembers.prototype, method, () => Promise.reject(Object.assign(new Error(code), { code })));
+  t.mock.method(ControlClient.prototype, 'supervisor', async () => ({}));
+  t.mock.method(ControlClient.prototype, 'act', async (_: string, action: string) => void actions.push(action));
+  t.mock.method(LocalMember.prototype, 'extract', () => ({ revision: 1, term: 1, index: 1, writtenAt: '', members: [] }));
+  t.mock.method(LocalMember.prototype, 'restore', () => assert.fail('the data was replaced'));
+  const initialCluster = [1, 2].map((n) => `cp${n}=${storePeerUrl(`192.0.2.${n}`)}`).join();
+  return { state: savedControlPlane(t, { member: { name: 'cp1', initialCluster, state: 'existing' } }), actions };
+}
+
+test('a recovery that is interrupted at its question starts the member again', { timeout: 20_000 }, async (t) => {
+  const { state, actions } = withoutQuorum(t, 'ECONNREFUSED');
+  const interruption = new AbortController();
+  const confirm = () => new Promise<boolean>(() => setImmediate(() => interruption.abort(new Error('hung up'))));
+  await assert.rejects(recoverStore(state, { print() {}, confirm, signal: interruption.signal }), /hung up/);
+  assert.deepEqual(actions, ['stop', 'start']);
+});
+
+for (const [code, isUntrusted] of [
+  ['ECONNREFUSED', false],
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', true],
+] as const)
+  test(`a peer that fails with ${code} is ${isUntrusted ? 'not ' : ''}taken for lost`, async (t) => {
+    const { state } = withoutQuorum(t, code);
+    const lines: string[] = [];
+    await recoverStore(state, { print: (line) => lines.push(line), confirm: async () => false });
+    assert.equal(/Warning: .*192\.0\.2\.2.*may have a quorum/.test(lines.join()), isUntrusted);
+    await assert.rejects(
+      rejoinStore(state, undefined, () => {}),
+      isUntrusted ? /may have a quorum/ : /run "flotilla recover"/,
+    );
+  });
