@@ -81,7 +81,9 @@ class TestCluster {
       clientCertAuth: false,
       peerClientCertAuth: false,
       heartbeatInterval: 20,
-      electionTimeout: 200,
+      // Requests, leader transfers and quorum checks expire after a multiple of this, so it must outlast any stall of the
+      // disk or the process. Elections do not wait for it: members campaign when they connect, or when their leader disconnects.
+      electionTimeout: 10_000,
       forceNewCluster: false,
       strictReconfigCheck: true,
       snapshotCount: 10_000,
@@ -222,7 +224,7 @@ test('rejects a joining member that was not added, and a member of another clust
   const cluster = new TestCluster(t, '127.21.15');
   await cluster.start(1, [1]);
   await assert.rejects(cluster.start(2, [1], { initialClusterState: 'existing' }), /add it first \(etcdctl member add\)/);
-  const stranger = await cluster.start(3, [1, 3], { initialClusterToken: 'another' });
+  const stranger = await cluster.start(3, [1, 3], { initialClusterToken: 'another', electionTimeout: 200 });
   await assert.rejects(stranger.propose(bytes('a=b')), { code: 'unavailable', message: 'etcdserver: no leader' });
 });
 
@@ -230,6 +232,7 @@ test('repeated leadership transfers apply every command exactly once, without cl
   const cluster = new TestCluster(t, '127.21.16');
   const members = await Promise.all([1, 2, 3].map((i) => cluster.start(i, [1, 2, 3])));
   const leaderOf = () => members.find((member) => member.status().leader === member.id);
+  await Promise.all(members.map((member) => member.linearizable()));
   let moving = true;
   let sent = 0;
   const clients = members.map(async (member) => {
