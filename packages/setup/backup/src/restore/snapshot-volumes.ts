@@ -9,7 +9,7 @@ import {
   type Pod,
   podIsTerminal,
 } from '@flotilla/api';
-import { ConfigError } from '@flotilla/base';
+import { ConfigError, defined } from '@flotilla/base';
 import { usingReserve } from '@flotilla/store-client';
 import type { Registry } from '../access/registry.js';
 import { restoreIdAnnotation, restoreIdOf } from '../archive/restore-id.js';
@@ -124,15 +124,17 @@ function withPlaceOf(current: Volume, old: Volume): Volume {
   return { ...old, metadata: { ...old.metadata, annotations }, spec };
 }
 
+/** One transaction, because a controller would delete a successor whose claim still names the old volume. */
 async function rebindClaim(registry: Registry, old: Volume, successor: Volume): Promise<void> {
-  const bound = { ...successor, spec: { ...successor.spec, claimRef: old.spec?.claimRef } };
-  const put = { key: registry.fullKey(keyOf(successor)), value: await registry.encode(keyOf(successor), bound) };
-  await registry.store.txn(usingReserve({ compare: [], success: [{ put }], failure: [] }, 100));
-  await registry.update<PersistentVolumeClaim>(claimKeyOf(old), (claim) => ({
-    ...claim,
-    spec: { ...claim.spec, volumeName: successor.metadata.name },
-  }));
-  await registry.store.deleteRange({ key: registry.fullKey(keyOf(old)) });
+  const claim = defined(await registry.get<PersistentVolumeClaim>(claimKeyOf(old)), 'the claim of a bound volume');
+  const boundClaim = { ...claim, spec: { ...claim.spec, volumeName: successor.metadata.name } };
+  const boundVolume = { ...successor, spec: { ...successor.spec, claimRef: old.spec?.claimRef } };
+  const success = [
+    { put: { key: registry.fullKey(keyOf(successor)), value: await registry.encode(keyOf(successor), boundVolume) } },
+    { put: { key: registry.fullKey(claimKeyOf(old)), value: await registry.encode(claimKeyOf(old), boundClaim) } },
+    { deleteRange: { key: registry.fullKey(keyOf(old)) } },
+  ];
+  await registry.store.txn(usingReserve({ compare: [], success, failure: [] }, 100));
 }
 
 /** The snapshot binds the volume's pods to its former node, where they would wait for good. */
