@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { parseConfig, textAt } from '../joining/config-file.js';
 import { parseClusterFile } from './cluster-file.js';
 import { createCluster } from './create-cluster.js';
@@ -38,17 +38,23 @@ case $command in
 esac`,
 };
 
+/** @returns their directory */
+function installPrograms(t: TestContext, scripts: typeof programs, sudoAsks: boolean): string {
+  const folder = mkdtempSync(join(tmpdir(), 'flotilla-create-test-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const [name, script] of Object.entries(scripts))
+    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const { env } = process;
+  process.env = { ...env, PATH: `${folder}:${env['PATH']}`, FOLDER: folder, ASKS: sudoAsks ? 'yes' : '' };
+  t.after(() => {
+    process.env = env;
+  });
+  return folder;
+}
+
 for (const sudoAsks of [true, false])
   test(`join secrets travel on standard input when sudo ${sudoAsks ? 'reads' : 'needs no'} password`, async (t) => {
-    const folder = mkdtempSync(join(tmpdir(), 'flotilla-create-test-'));
-    t.after(() => rmSync(folder, { recursive: true }));
-    for (const [name, script] of Object.entries(programs))
-      writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-    const { env } = process;
-    process.env = { ...env, PATH: `${folder}:${env['PATH']}`, FOLDER: folder, ASKS: sudoAsks ? 'yes' : '' };
-    t.after(() => {
-      process.env = env;
-    });
+    const folder = installPrograms(t, programs, sudoAsks);
     const hosts = ['cp1', 'cp2', 'n1'].map((name, i) => ({ name, address: `192.0.2.${i + 1}`, user: 'admin', password }));
     const spec = { hosts, roleGroups: { 'control-plane': ['cp1', 'cp2'], worker: ['n1'] } };
     const file = parseClusterFile(JSON.stringify({ kind: 'Cluster', metadata: { name: 'sample' }, spec }), 'cluster.yaml');
@@ -69,3 +75,18 @@ for (const sudoAsks of [true, false])
     assert.deepEqual(secretsOf('cp2'), [token, key]);
     assert.deepEqual(secretsOf('n1'), [token, undefined]);
   });
+
+test('a control plane that has joined resolves the endpoint to itself, also if another join fails', async (t) => {
+  const folder = installPrograms(t, { ...programs, flotilla: `${programs.flotilla}; [ "$2" != --node-name=n1 ]` }, false);
+  const hosts = ['cp1', 'cp2', 'n1'].map((name, i) => ({ name, address: `192.0.2.${i + 1}`, user: 'admin', password }));
+  const roleGroups = { 'control-plane': ['cp1', 'cp2'], worker: ['n1'] };
+  const spec = { hosts, roleGroups, controlPlaneEndpoint: { domain: 'api.local' } };
+  const file = parseClusterFile(JSON.stringify({ kind: 'Cluster', metadata: { name: 'sample' }, spec }), 'cluster.yaml');
+
+  await assert.rejects(
+    createCluster(file, () => {}),
+    /n1/,
+  );
+
+  assert.ok(/192\.0\.2\.2\s+api\.local/.test(readFileSync(join(folder, 'commands'), 'utf8')));
+});

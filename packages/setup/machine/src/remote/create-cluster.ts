@@ -112,6 +112,8 @@ export async function createCluster(
             `cat | ${flotilla} join ${flagsOf(host, ...more, ...roleOf(host))} --config=/dev/stdin`,
             config,
           );
+          // If the run ended before the update below, `retire` and `replace` would take the first control plane for the endpoint.
+          if (others.includes(host)) await pointDomain(host, host);
         }),
       );
     };
