@@ -11,6 +11,7 @@ import {
   wireguardProgress,
   wireguardSettingsText,
 } from '../joining/wireguard-settings.js';
+import { blockedWithoutWireguard } from '../preflight/firewall-check.js';
 import { wireguardProblem } from '../preflight/wireguard-checks.js';
 
 /** This machine's part of `flotilla change wireguard`. A control plane that is ahead of the cluster, as after a restore, updates it. */
@@ -47,8 +48,14 @@ export async function followWireguard(
   }
 
   const check = data[wireguardKeys.check];
-  if (check !== undefined && !annotations[wireguardProgress.check]?.startsWith(`${check} `))
-    await annotate({ [wireguardProgress.check]: `${check} ${(await wireguardProblem()) ?? (await blockedPort(machine)) ?? ''}` });
+  if (check === undefined || annotations[wireguardProgress.check]?.startsWith(`${check} `)) return;
+  const problem = await switchProblem(machine, data[wireguardKeys.directPeers]);
+  await annotate({ [wireguardProgress.check]: `${check} ${problem ?? ''}` });
+}
+
+async function switchProblem(machine: Machine, directPeers: string | undefined): Promise<string | undefined> {
+  if (directPeers !== undefined) return blockedWithoutWireguard(machine, directPeers.split(','));
+  return (await wireguardProblem()) ?? blockedPort(machine);
 }
 
 /** Only a control plane must accept connections, because it relays for the others. */

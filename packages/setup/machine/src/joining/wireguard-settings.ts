@@ -1,8 +1,14 @@
 import type { Machine, WireguardSettings } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 
-/** Keys of the ConfigMap `kubeadm-config`: the settings, and a request that every machine check whether it could run WireGuard. */
-export const wireguardKeys = { settings: 'WireGuard', check: 'WireGuardCheck' } as const;
+/** Keys of the ConfigMap `kubeadm-config`. */
+export const wireguardKeys = {
+  settings: 'WireGuard',
+  /** A request that every machine check whether it could switch. */
+  check: 'WireGuardCheck',
+  /** The machines' addresses, if the check is for turning WireGuard off. */
+  directPeers: 'WireGuardCheckPeers',
+} as const;
 /** Node annotations: the revision that a machine has adopted, and its answer to a check, as `ID PROBLEM`. */
 export const wireguardProgress = {
   revision: 'flotilla.local/wireguard-revision',

@@ -3,6 +3,7 @@ import { isReady, type Node, resourceTypes, WireguardTopology } from '@flotilla/
 import type { StateDir, WireguardSettings } from '@flotilla/cluster';
 import {
   awaitFollowers,
+  internalAddress,
   olderMachine,
   type Plan,
   type RolloutFacts,
@@ -20,6 +21,10 @@ import { observeRollout, rollout } from './rollout.js';
 import { type OperationWithSteps, withSteps } from './with-steps.js';
 
 type Publish = (data: Readonly<Record<string, string | null>>) => Promise<undefined>;
+
+const noSteps: Plan = { kind: 'steps', steps: [] };
+const noCheckRequest = { [wireguardKeys.check]: null, [wireguardKeys.directPeers]: null };
+const providerWarning = `your provider's firewall must allow all of the cluster's ports between the machines, including 8472/UDP; to go back, run "flotilla change wireguard on"`;
 
 /** Turns WireGuard on or off on every machine. Only the proxies restart. */
 export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined): Operation;
@@ -42,7 +47,7 @@ export function changeWireguard(state: StateDir, enabled: boolean, mtu: number |
   return print === undefined ? operation : withSteps(state, operation, print);
 }
 
-function planWireguard(
+export function planWireguard(
   wanted: Omit<WireguardSettings, 'revision'>,
   checkId: string,
   facts: RolloutFacts,
@@ -55,9 +60,13 @@ function planWireguard(
   } = facts;
   const isPublished = current?.enabled === wanted.enabled && current.apiPort === wanted.apiPort && current.mtu === wanted.mtu;
   const revision = isPublished ? current.revision : Math.max((current?.revision ?? 0) + 1, Math.floor(nowMs));
-  const check = wanted.enabled && !isPublished ? planCheck(nodes, checkId, publish) : { kind: 'steps' as const, steps: [] };
+
+  const needsCheck = !isPublished && (wanted.enabled || current?.enabled === true);
+  const planCheck = wanted.enabled ? checkTurningOn : checkTurningOff;
+  const check = needsCheck ? planCheck(nodes, checkId, publish) : noSteps;
   if (check.kind === 'refuse') return check;
-  const data = { [wireguardKeys.settings]: wireguardSettingsText({ ...wanted, revision }), [wireguardKeys.check]: null };
+
+  const data = { [wireguardKeys.settings]: wireguardSettingsText({ ...wanted, revision }), ...noCheckRequest };
   const behind = nodes.filter(({ metadata }) => !(Number(metadata.annotations?.[wireguardProgress.revision]) >= revision));
   const { steps: followers, notes } = awaitFollowers('Wait for every machine to restart its proxy', behind);
   const steps = [
@@ -68,21 +77,41 @@ function planWireguard(
     ...followers,
     ...waitStep('await-tunnels', 'Wait for a path between every two nodes', wanted.enabled ? missingTunnel(nodes) : undefined),
   ];
-  return { kind: 'steps', steps, notes };
+  return { ...check, steps, notes };
 }
 
-function planCheck(nodes: readonly Node[], id: string, publish: Publish): Plan {
+function checkTurningOn(nodes: readonly Node[], id: string, publish: Publish): Plan {
   const foreign = nodes.find((node) => isReady(node) && !runsFlotilla(node));
   if (foreign !== undefined)
     return refuse(`${foreign.metadata.name} runs another kubelet, and would be cut off`, 'replace it with "flotilla join" first');
+
+  const request = () => publish({ ...noCheckRequest, [wireguardKeys.check]: id });
+  return olderMachine(nodes) ?? askMachines(nodes, id, 'run WireGuard', request);
+}
+
+/** Turning WireGuard off is the way out of a broken tunnel, so a machine that cannot run the check does not prevent it. */
+function checkTurningOff(nodes: readonly Node[], id: string, publish: Publish): Plan {
+  if (nodes.length < 2) return noSteps;
+
+  const able = nodes.filter((node) => runsFlotilla(node) && olderMachine([node]) === undefined);
+  const request = () => publish({ [wireguardKeys.check]: id, [wireguardKeys.directPeers]: nodes.map(internalAddress).join() });
+  const check = askMachines(able, id, 'be reached without WireGuard', request);
+  return check.kind === 'refuse' ? check : { ...check, warnings: [providerWarning] };
+}
+
+/** @param ability completes "every machine can" */
+function askMachines(nodes: readonly Node[], id: string, ability: string, request: () => Promise<undefined>): Plan {
   const answerOf = ({ metadata }: Node) => metadata.annotations?.[wireguardProgress.check]?.split(`${id} `)[1];
   const silent = nodes.filter((node) => isReady(node) && answerOf(node) === undefined).map(({ metadata }) => metadata.name);
+  if (silent.length > 0) {
+    const run = () => request().then(() => wait(`the answers of ${silent.join(', ')}`));
+    return { kind: 'steps', steps: [{ id: 'check', title: `Check that every machine can ${ability}`, run }] };
+  }
+
   const problems = nodes.filter(answerOf).map((node) => `  ${node.metadata.name}: ${answerOf(node)?.replace(/[^ -~]/g, ' ')}`);
-  if (silent.length === 0 && problems.length > 0)
-    return refuse(`nothing was changed, because these machines cannot run WireGuard:\n${problems.join('\n')}`, 'fix them first');
-  const run = () => publish({ [wireguardKeys.check]: id }).then(() => wait(`the answers of ${silent.join(', ')}`));
-  const steps = silent.length > 0 ? [{ id: 'check', title: 'Check that every machine can run WireGuard', run }] : [];
-  return olderMachine(nodes) ?? { kind: 'steps', steps };
+  if (problems.length === 0) return noSteps;
+  // A problem can end with a command to paste, so nothing may follow it on its line.
+  return refuse(`nothing was changed, because these machines cannot ${ability}`, `fix them first:\n${problems.join('\n')}`);
 }
 
 function missingTunnel(nodes: readonly Node[]): string | undefined {

@@ -1,7 +1,10 @@
+import { isIPv4 } from 'node:net';
 import type { Machine } from '@flotilla/cluster';
 import { type FirewallReport, inspectFirewall, requiredTrafficOf } from '@flotilla/supervisor';
 import { vxlan } from '@flotilla/system';
 import type { Check } from './preflight.js';
+
+const kubeletPort = 10_250;
 
 /** Direct routing uses the tunnel's port only between subnets, so a cluster may work without it. */
 export function isEssentialPort(port: number, machine: Machine | undefined): boolean {
@@ -21,4 +24,20 @@ export async function firewallCheck(machine: Machine, isJoining: boolean): Promi
     warning: !(isJoining && blocksJoining(report, machine)),
     problem: () => report.cause && `${report.cause}; run: ${report.fix}`,
   };
+}
+
+/**
+ * @param peers the addresses that the nodes report. They become part of a command, so any other text is dropped
+ * @returns the problem and its fix, if ufw or firewalld would cut off this machine's pods or kubelet once WireGuard is off
+ */
+export async function blockedWithoutWireguard(
+  machine: Machine,
+  peers: readonly string[],
+  inspect: typeof inspectFirewall = inspectFirewall,
+): Promise<string | undefined> {
+  const { wireguard: _, ...settings } = machine.settings;
+  const { cause, fix, certainlyBlocks } = await inspect(requiredTrafficOf({ ...machine, settings }, peers.filter(isIPv4)));
+
+  const needed = [vxlan.port, kubeletPort].filter((port) => isEssentialPort(port, machine));
+  return needed.some((port) => certainlyBlocks.ports.includes(port)) ? `${cause}; run: ${fix}` : undefined;
 }
