@@ -239,3 +239,14 @@ test('an init container that was removed before any status was written shows as 
   });
   assert.equal(rig.status('p', 'init')?.state?.terminated?.reason, 'Completed');
 });
+
+test("a restarted kubelet refreshes a running pod's volumes immediately, and only once", async (t) => {
+  const rig = new WorkerRig(t);
+  await rig.add('p');
+  await rig.run(1_000);
+  assert.deepEqual(rig.refreshed, []);
+  await rig.restartKubelet();
+  assert.deepEqual(rig.refreshed, ['p']);
+  await rig.exit('main', 1);
+  assert.deepEqual(rig.refreshed, ['p']);
+});

@@ -29,6 +29,8 @@ export class WorkerRig {
   readonly written: Pod[] = [];
   /** The `reason` of each event that the pod workers recorded. */
   readonly events: string[] = [];
+  /** The pod's name for each refresh of volumes. */
+  readonly refreshed: string[] = [];
   /** IDs of the containers whose liveness probe has failed. */
   readonly unhealthy = new Set<string>();
   /** Names of the containers whose image pull hangs. */
@@ -206,7 +208,7 @@ export class WorkerRig {
       volumes: {
         podDir: (pod: Pod) => join(this.#dir, podUid(pod)),
         logDir: () => '',
-        refresh: async () => {},
+        refresh: async (pod: Pod) => void this.refreshed.push(podUid(pod)),
         release: async (pod: Pod) => runtime.call('release', podUid(pod)),
         remove: async (pod: Pod) => runtime.call('remove', podUid(pod)),
       },
