@@ -56,6 +56,8 @@ export const preemptionWaitMsMin = 10_000;
 export const statusRetry = { baseMs: 1_000, maxMs: 10_000 } as const;
 /** Termination grace period of orphaned pods, which are not in the API. */
 export const orphanGraceSeconds = 1;
+/** How often a pod with a claim checks whether the pod that it replaces has stopped. Flotilla-specific. */
+export const predecessorPollMs = 1_000;
 export const gracePeriodSecondsDefault = 30;
 /** The debounce delay before a changed static pod manifest is read. Flotilla-specific. */
 export const manifestSettleMs = 200;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Pod } from '@flotilla/api';
 import { WorkerRig } from '../testing/worker-rig.js';
 
 const eviction = { reason: 'Evicted', message: 'low on memory', graceSeconds: 5 };
@@ -172,6 +173,26 @@ test('a static pod waits for an old pod of the same name that has several sandbo
   rig.runtime.addSandbox(pod('old'));
   await rig.workers.removeSameNamePods(pod('new'));
   assert.deepEqual(rig.runtime.sandboxes, []);
+});
+
+test('a pod with a claim starts only once the previous pod with its name has stopped', async (t) => {
+  const rig = new WorkerRig(t);
+  const spec = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] };
+  rig.isWatching = false;
+  await rig.add('db', spec);
+  await rig.add('other', spec, { name: 'other' });
+  const inShop = (pod: Pod, uid: string): Pod => ({ ...pod, metadata: { ...pod.metadata, namespace: 'shop', uid } });
+  const previous = inShop(rig.pod('db'), 'previous');
+  rig.runtime.addSandbox(previous);
+
+  rig.isWatching = true;
+  for (const name of ['db', 'other']) await rig.put(inShop(rig.pod(name), name));
+  await rig.run(5_000);
+  assert.deepEqual(rig.take('start'), ['start other']);
+
+  await rig.workers.removeSameNamePods(rig.pod('db'));
+  await rig.run(2_000);
+  assert.deepEqual(rig.take('start'), ['start main']);
 });
 
 test('an eviction stops waiting for a pod that cannot be stopped, and records an event', async (t) => {

@@ -1,7 +1,7 @@
 import { durationMs, equalJson, type Pod, type PodSpec } from '@flotilla/api';
 import type { Cancel } from '@flotilla/base';
 import { StopDeadline } from '@flotilla/runtimes';
-import { replacementReportMs, slowStartMs, slowStartReportMs } from '../limits.js';
+import { predecessorPollMs, replacementReportMs, slowStartMs, slowStartReportMs } from '../limits.js';
 import { type Restarts, withHistory } from '../pod-model/history.js';
 import {
   activeMsLeft,
@@ -233,6 +233,18 @@ export class PodRun {
 
   async #start(pod: Pod, next: Plan, runtime: RuntimePod): Promise<NextSync> {
     const { clock, events, limit, starter } = this.#deps;
+    // After a restored snapshot or a forced deletion, two instances of a database would otherwise write to one volume.
+    const hasClaim = pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
+    if (next.createSandbox && hasClaim && (await this.#deps.hasRunningPredecessor(pod))) {
+      events.record(
+        pod,
+        'Warning',
+        'FailedMount',
+        'Waiting for the previous pod with this name to stop, because it may use the same volumes',
+      );
+      return { atMs: clock.monotonicMs() + predecessorPollMs };
+    }
+
     await this.#reportExits(next, runtime);
     if (this.#isInterrupted) return {};
 

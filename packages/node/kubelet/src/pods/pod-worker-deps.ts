@@ -67,6 +67,8 @@ export interface PodWorkerDeps {
   /** Deletes the pod from the API, with a zero grace period and a UID precondition. */
   deletePod(pod: Pod): Promise<void>;
   runtimePod(uid: string): Promise<RuntimePod>;
+  /** Whether a pod with the same name, which has left the API, still runs. */
+  hasRunningPredecessor(pod: Pod): Promise<boolean>;
   /** Runs work within the node's limit on concurrent container starts. */
   limit<T>(work: () => Promise<T>): Promise<T>;
   /** Called once the pod is gone from the API, the runtime and the disk. */

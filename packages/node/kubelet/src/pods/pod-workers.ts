@@ -12,7 +12,15 @@ import type { PodWorkerDeps } from './pod-worker-deps.js';
 import { preempted, victimsOf } from './preemption.js';
 import type { TerminatingPod } from './termination-progress.js';
 
-type Provided = 'limit' | 'finished' | 'runtimePod' | 'nodeFor' | 'admit' | 'resizeRefusal' | 'released';
+type Provided =
+  | 'limit'
+  | 'finished'
+  | 'runtimePod'
+  | 'nodeFor'
+  | 'admit'
+  | 'resizeRefusal'
+  | 'released'
+  | 'hasRunningPredecessor';
 
 export interface PodWorkersDeps extends Omit<PodWorkerDeps, Provided> {
   /** This node, as the API shows it. */
@@ -99,20 +107,24 @@ export class PodWorkers {
    * Removes other pods with the same name, and resolves when they are gone. They remain when a
    * static pod's manifest changes while the kubelet is down.
    */
-  async removeSameNamePods({ metadata }: Pod): Promise<void> {
-    const others = (await this.#deps.runtime.listPodSandboxes()).filter(
-      ({ podUid: uid, namespace, name }) =>
-        uid !== metadata.uid &&
-        namespace === metadata.namespace &&
-        name === metadata.name &&
-        this.#workers.get(uid)?.gone !== false,
-    );
+  async removeSameNamePods(pod: Pod): Promise<void> {
+    const others = await this.#predecessorsOf(pod);
     // Append to the UID's callbacks, because a pod with several sandboxes appears more than once.
     const ends = others.map(
       ({ podUid: uid }) => new Promise<void>((resolve) => this.#ends.set(uid, [...(this.#ends.get(uid) ?? []), resolve])),
     );
     for (const sandbox of others) this.#removeOrphan(sandbox, 'removing a pod that was replaced by another');
     await Promise.all(ends);
+  }
+
+  async #predecessorsOf({ metadata }: Pod): Promise<readonly PodSandbox[]> {
+    return (await this.#deps.runtime.listPodSandboxes()).filter(
+      ({ podUid: uid, namespace, name }) =>
+        uid !== metadata.uid &&
+        namespace === metadata.namespace &&
+        name === metadata.name &&
+        this.#workers.get(uid)?.gone !== false,
+    );
   }
 
   #removeOrphan(sandbox: Orphan, why: string): void {
@@ -201,6 +213,7 @@ export class PodWorkers {
       released: () => this.#retryResizes(),
       resizeRefusal: (pod) => this.#resizeRefusal(pod),
       runtimePod: (uid) => runtimePodOf(this.#deps.runtime, uid),
+      hasRunningPredecessor: async (pod) => (await this.#predecessorsOf(pod)).some(({ state }) => state === 'SANDBOX_READY'),
       limit: (work) => this.#limit(work),
       finished: (uid) => {
         this.#workers.delete(uid);
