@@ -4,15 +4,27 @@ import { certificateNames, type StateDir, storeOf } from '@flotilla/cluster';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { type KeyValueStore, openDetected } from '@flotilla/store-client';
 
-/** Calls `use` with a client of the cluster's store. Each connection reads the TLS files again, as a rotation changes them. */
-export async function withStoreClient<T>(state: StateDir, use: (store: KeyValueStore) => Promise<T>): Promise<T> {
+/**
+ * Calls `use` with a client of the cluster's store. Each connection reads the TLS files again, as a rotation changes them.
+ * @param members the addresses to connect to, instead of those that the API server uses
+ */
+export async function withStoreClient<T>(
+  state: StateDir,
+  use: (store: KeyValueStore) => Promise<T>,
+  members?: readonly string[],
+): Promise<T> {
   const { cluster } = defined(state.load(), 'the state directory has a cluster');
   const {
     endpoints,
     caFile: ca,
     certFile: cert,
     keyFile: key,
-  } = storeOf(cluster, state, certificateNames.storeClient, 'outside');
+  } = storeOf(
+    members === undefined ? cluster : { ...cluster, storeAddresses: members },
+    state,
+    certificateNames.storeClient,
+    'outside',
+  );
   const tls = () =>
     Object.fromEntries(
       Object.entries({ ca, cert, key }).flatMap(([name, path]) => (path === undefined ? [] : [[name, readFileSync(path)]])),

@@ -4,7 +4,7 @@ import { errorMessage } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import { flagOf, keyFileNames, type StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { prefixEnd } from '@flotilla/store-client';
+import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
 import { pathExists } from '@flotilla/system';
 import { refuseStopped } from '../steps/preconditions.js';
 import { apiServersOf, readEncryptionKeys } from './install-keys.js';
@@ -32,11 +32,27 @@ const overlapBytes = 1_024;
 
 /** Reads from the store which key encrypts each Secret. */
 export async function storedSecrets(state: StateDir): Promise<readonly StoredSecret[]> {
-  const [apiServer] = apiServersOf(state);
-  if (apiServer === undefined) throw new ConfigError(`${state.root} contains no control plane; run this command on one`);
+  if (apiServersOf(state).length === 0) throw new ConfigError(`${state.root} contains no control plane; run this command on one`);
   await refuseStopped(state);
+  return readSecrets(state);
+}
+
+/** The names of the keys that Flotilla created, that the members' Secrets use, and that this machine's API server lacks. */
+export async function missingKeys(state: StateDir, members: readonly string[]): Promise<readonly string[]> {
+  const config = readConfig(state);
+  const used = new Set((await readSecrets(state, members)).flatMap(({ keyName }) => keyName ?? []));
+  return [...used].filter((name) => name.startsWith('flotilla-') && !config.includes(name));
+}
+
+function readConfig(state: StateDir): string {
+  const path = flagOf(apiServersOf(state)[0], 'encryption-provider-config') ?? '';
+  return pathExists(path) ? readFileSync(path, 'utf8') : '';
+}
+
+function readSecrets(state: StateDir, members?: readonly string[]): Promise<readonly StoredSecret[]> {
+  const [apiServer] = apiServersOf(state);
   const prefix = Buffer.from(`/${flagOf(apiServer, 'etcd-prefix') ?? 'registry'}/secrets/`.replaceAll(/\/+/g, '/'));
-  return withStoreClient(state, async (store) => {
+  const read = async (store: KeyValueStore) => {
     const secrets: StoredSecret[] = [];
     for (let start = prefix; ; ) {
       const { kvs, more } = await store.range({ key: start, rangeEnd: prefixEnd(prefix), limit: pageItems });
@@ -48,7 +64,8 @@ export async function storedSecrets(state: StateDir): Promise<readonly StoredSec
       }
       if (!more) return secrets;
     }
-  });
+  };
+  return withStoreClient(state, read, members);
 }
 
 /**
@@ -78,10 +95,8 @@ export async function reencryptSecrets(state: StateDir): Promise<void> {
 
 /** @throws ConfigError if a store snapshot has Secrets whose key this machine's API server lacks */
 export async function refuseUnreadableSnapshot(state: StateDir, snapshot: string): Promise<void> {
-  const [apiServer] = apiServersOf(state);
-  if (apiServer === undefined) return;
-  const path = flagOf(apiServer, 'encryption-provider-config') ?? '';
-  const config = pathExists(path) ? readFileSync(path, 'utf8') : '';
+  if (apiServersOf(state).length === 0) return;
+  const config = readConfig(state);
   let text = '';
   for await (const chunk of createReadStream(snapshot, 'latin1')) {
     text = text.slice(-overlapBytes) + chunk;

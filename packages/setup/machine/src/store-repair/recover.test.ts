@@ -1,11 +1,22 @@
 // @test bundle
 
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type StateDir, storePeerUrl } from '@flotilla/cluster';
+import { ManualClock, seededRandom } from '@flotilla/base';
+import {
+  createEncryptionKey,
+  encryptionConfigText,
+  keyFileNames,
+  type StateDir,
+  storePeerUrl,
+  writePrivate,
+} from '@flotilla/cluster';
+import { openLocal } from '@flotilla/store-client';
 import { ControlClient } from '@flotilla/supervisor';
 import { StoreMembers } from '../bootstrap/store-members.js';
 import { LocalMember } from '../identity/local-member.js';
+import { withStoreClient } from '../keys/store-access.js';
 import { savedControlPlane } from '../testing/saved-control-plane.js';
 import { recoverStore } from './recover.js';
 import { rejoinStore } from './rejoin.js';
@@ -45,3 +56,25 @@ for (const [code, isUntrusted] of [
       isUntrusted ? /may have a quorum/ : /run "flotilla recover"/,
     );
   });
+
+test('a control plane that has missed a key rotation rejoins only once it has the key', async (t) => {
+  const initialCluster = [1, 2].map((n) => `cp${n}=${storePeerUrl(`192.0.2.${n}`)}`).join();
+  const state = savedControlPlane(t, { member: { name: 'cp1', initialCluster, state: 'existing' } });
+  t.mock.method(StoreMembers.prototype, 'list', async () => []);
+  t.mock.method(StoreMembers.prototype, 'check', async (path: string) => assert.notEqual(path, 'readyz'));
+  const setAside = t.mock.method(LocalMember.prototype, 'setAside', () => undefined);
+
+  const key = createEncryptionKey();
+  const store = openLocal({ clock: new ManualClock(), random: seededRandom(1) });
+  await store.put({ key: Buffer.from('/registry/secrets/shop/db'), value: Buffer.from(`k8s:enc:secretbox:v1:${key.name}:`) });
+  const clients: typeof store = await withStoreClient(state, async (client) => Object.getPrototypeOf(client));
+  t.mock.method(clients, 'range', store.range.bind(store));
+
+  const rejoin = () => rejoinStore(state, undefined, (line) => assert.doesNotMatch(line, /Warning/));
+  await assert.rejects(rejoin(), /which this machine lacks.*copy .*encryption-config\.yaml/);
+  assert.equal(setAside.mock.callCount(), 0);
+
+  writePrivate(join(state.pki, keyFileNames.encryptionConfig), encryptionConfigText({ keys: [key], active: key.name }));
+  await rejoin();
+  assert.equal(setAside.mock.callCount(), 1);
+});

@@ -1,7 +1,9 @@
-import { ConfigError, unlessAborted } from '@flotilla/base';
-import type { StateDir } from '@flotilla/cluster';
+import { join } from 'node:path';
+import { ConfigError, errorMessage, unlessAborted } from '@flotilla/base';
+import { keyFileNames, type StateDir } from '@flotilla/cluster';
 import type { LocalMember } from '../identity/local-member.js';
 import { refuseReplaced } from '../identity/replaced-machine.js';
+import { missingKeys } from '../keys/stored-secrets.js';
 import { rejoinCheckMs } from '../limits.js';
 import { refuseRetired } from '../steps/preconditions.js';
 import { RepairSite } from './repair-site.js';
@@ -11,7 +13,7 @@ import { RepairSite } from './repair-site.js';
  * replaces itself, as after the loss of its disk.
  * @param name the name of the member or of its process; may be omitted on a host with one member
  * @param signal ends the command, after it has started the member again
- * @throws ConfigError before it changes anything, if this machine was replaced or retired, or the others have no quorum
+ * @throws ConfigError before it changes anything, if this machine was replaced or retired, lacks a key, or the others have no quorum
  */
 export async function rejoinStore(
   state: StateDir,
@@ -28,17 +30,34 @@ export async function rejoinStore(
     return;
   }
   await site.whileStopped([member], async () => {
-    if ((await site.survey(member.peerAddresses, (store) => store.check('readyz/linearizable_read'))).size === 0)
+    const working = await site.survey(member.peerAddresses, (store) => store.check('readyz/linearizable_read'));
+    if (working.size === 0)
       throw new ConfigError(
         (await site.untrustedPeersText()) ??
           `the other members have no quorum, so the data of ${member.name} may be needed, and was not changed; start them, or run "flotilla recover" on the host with the newest data`,
       );
+    if (state.load()?.kind === 'machine') await refuseMissingKeys(state, [...working.keys()], print);
     signal.throwIfAborted();
     const aside = member.setAside();
     if (aside !== undefined) print(`[rejoin] Moved the data of ${member.name} to ${aside}; delete it when you do not need it`);
   });
   await unlessAborted(site.finish([member], print), signal);
   print(`[rejoin] ${member.name} takes its data from the other members`);
+}
+
+/** A control plane that has missed a rotation could read no Secret. A failed check only warns, because the store may need this repair. */
+async function refuseMissingKeys(state: StateDir, peers: readonly string[], print: (line: string) => void): Promise<void> {
+  const missing = await missingKeys(state, peers).catch((error: unknown) => {
+    print(
+      `[rejoin] Warning: failed to check this machine's encryption keys: ${errorMessage(error)}; if it has missed a rotation, run "flotilla secrets-encrypt enable" on another control plane`,
+    );
+    return [];
+  });
+  if (missing.length === 0) return;
+  throw new ConfigError(
+    `the cluster's Secrets are encrypted with ${missing.join(', ')}, which this machine lacks, so nothing was changed; if it was replaced or retired, run "flotilla reset" here. ` +
+      `Otherwise, copy ${join(state.pki, keyFileNames.encryptionConfig)} here from the control plane at ${peers[0]}, and run this command again`,
+  );
 }
 
 function choose(members: readonly LocalMember[], name: string | undefined): LocalMember {
