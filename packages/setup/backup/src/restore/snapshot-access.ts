@@ -1,5 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
-import type { KubernetesObject, Persisted, RoleBinding } from '@flotilla/api';
+import { alertNames, type KubernetesObject, type Persisted, type RoleBinding } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { backupFiles, writePrivate } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
@@ -111,7 +111,7 @@ export async function reviewRestoredStore({ state, registry }: Plane): Promise<v
   const withdraws = !before.restoresAccess && !isOtherObject(clusterKey, comparison);
   if (withdraws) for (const access of lost) await withdraw(registry, access);
 
-  const lines = [...reportLines(lost, withdraws, comparison), ...volumeLines];
+  const lines = [...reportLines(lost, withdraws, comparison), ...volumeLines, ...lostSettingsLines(comparison)];
   writePrivate(files.restoreReport, lines.map((line) => `${line}\n`).join(''));
   rmSync(files.beforeRestore);
 }
@@ -176,6 +176,19 @@ function reportLines(lost: readonly LostAccess[], isWithdrawn: boolean, { before
       .filter(isUnchecked)
       .map((key) => `Restored ${key} unchecked, because it could not be read; review the access that it gives`),
   ];
+}
+
+/** Backups and alerts that were turned on after the snapshot would otherwise stop unnoticed. */
+function lostSettingsLines({ before, restored }: Comparison): readonly string[] {
+  const lostKeys = Object.keys(before.objects).filter((key) => !restored.has(key));
+  const owners = lostKeys.flatMap((key) => /^configmaps\/kube-system\/flotilla-backup-(.+)/.exec(key)?.[1] ?? []);
+  const lines = owners.map(
+    (owner) =>
+      `Warning: the snapshot lacks the backup schedule of ${owner}; unless that machine is still a control plane, run "flotilla backup schedule" again`,
+  );
+  if (lostKeys.includes(`secrets/${alertNames.namespace}/${alertNames.settings}`))
+    lines.push('Warning: alerts are off, because the snapshot lacks their settings; run "flotilla alerts set" again');
+  return lines;
 }
 
 function listByResource(keys: readonly string[]): readonly string[] {

@@ -91,3 +91,12 @@ test('a restored volume is not bound to a claim that the snapshot is about to de
     assert.deepEqual(volumes, [volumeOn('a')]);
   }
 });
+
+test('the report warns of a backup schedule and of alerts that the snapshot lacks', async (t) => {
+  const now = {
+    'configmaps/kube-system/flotilla-backup-vm1': { metadata: {} },
+    'secrets/kube-system/flotilla-alerts': { metadata: {} },
+  };
+  assert.match((await restore(t, {}, now)).report, /backup schedule of vm1.*\n.*alerts are off/);
+  assert.doesNotMatch((await restore(t, now, now)).report, /Warning/);
+});
