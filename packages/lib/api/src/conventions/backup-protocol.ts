@@ -13,6 +13,8 @@ export const backupAnnotations = {
   restorePending: 'backup.flotilla.local/restore-pending',
   /** PersistentVolume annotation: the node to which a pending restore writes the data. */
   restoreTo: 'backup.flotilla.local/restore-to',
+  /** PersistentVolume annotation: the control plane that has the data of a pending restore. */
+  restoreFrom: 'backup.flotilla.local/restore-from',
   /** PersistentVolume annotation: what its restore left out or changed. */
   restoreChanges: 'backup.flotilla.local/restore-changes',
   /** Annotation on a backup schedule's ConfigMap in `kube-system`: the host on which the schedule was set. */

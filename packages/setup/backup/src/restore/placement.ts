@@ -84,6 +84,7 @@ export function placedVolume(volume: PersistentVolume, { metadata }: Persisted<N
   const annotations = { ...volume.metadata.annotations };
   delete annotations[backupAnnotations.restorePending];
   delete annotations[backupAnnotations.restoreTo];
+  delete annotations[backupAnnotations.restoreFrom];
   return {
     ...volume,
     metadata: { ...volume.metadata, annotations },

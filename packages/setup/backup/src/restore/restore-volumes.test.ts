@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { PersistentVolume } from '@flotilla/api';
+import { backupAnnotations, type PersistentVolume } from '@flotilla/api';
 import { StateDir } from '@flotilla/cluster';
 import { planVolumes } from '../create/plan-volumes.js';
 import { findLastCopy } from '../find-backups.js';
@@ -21,8 +21,10 @@ async function restore(t: TestContext, volume: PersistentVolume) {
   const ticks = setInterval(() => client.clock.advance(1_000), 1);
   t.after(() => clearInterval(ticks));
   const saved = { machine: {}, cluster: { controlPlanes: [{ name: 'cp1' }] } };
+  const encode = t.mock.method(registry, 'encode');
   await restoreVolumes({ state, registry, client, saved, host: 'cp1' } as never, silentReporter);
-  return { outline, volume: (await registry.get<PersistentVolume>('persistentvolumes/pv'))! };
+  const written = encode.mock.calls.map((call) => call.arguments[1]);
+  return { outline, written, volume: (await registry.get<PersistentVolume>('persistentvolumes/pv'))! };
 }
 
 test('a restore that is still running leaves a volume alone that a retirement holds', async (t) => {
@@ -43,4 +45,10 @@ test('after the restore of an older backup, a lost volume does not get the data 
   assert.equal(await found(volume, undone), 'undone', 'any copy is better than none');
   const again = await restore(t, pendingVolume(volume, 'Waiting.'));
   assert.equal(await found(again.volume, later, undone, source), 'source');
+});
+
+test('a volume names the control plane that has its data, until it is restored', async (t) => {
+  const { written } = await restore(t, waiting());
+  const sources = written.map((volume) => volume?.metadata.annotations?.[backupAnnotations.restoreFrom]);
+  assert.deepEqual(sources, ['cp1', undefined]);
 });

@@ -133,8 +133,10 @@ function withOrigin(volume: PersistentVolume, sha256: string): PersistentVolume 
   return { ...volume, metadata: { ...volume.metadata, annotations } };
 }
 
-function setReason({ registry }: ControlPlane, { name }: SavedVolume, reason: string): Promise<void> {
-  return registry.update<PersistentVolume>(`persistentvolumes/${name}`, (stored) =>
-    stored.metadata.annotations?.[backupAnnotations.restorePending] === undefined ? stored : pendingVolume(stored, reason),
-  );
+function setReason({ registry, host }: ControlPlane, { name }: SavedVolume, reason: string): Promise<void> {
+  return registry.update<PersistentVolume>(`persistentvolumes/${name}`, (stored) => {
+    if (stored.metadata.annotations?.[backupAnnotations.restorePending] === undefined) return stored;
+    const annotations = { ...stored.metadata.annotations, [backupAnnotations.restoreFrom]: host };
+    return pendingVolume({ ...stored, metadata: { ...stored.metadata, annotations } }, reason);
+  });
 }

@@ -28,6 +28,7 @@ export interface StoredVolume {
 const dataAnnotations: readonly string[] = [
   backupAnnotations.restorePending,
   backupAnnotations.restoreTo,
+  backupAnnotations.restoreFrom,
   backupAnnotations.restoreChanges,
   operationAnnotations.move,
   operationAnnotations.movedFrom,

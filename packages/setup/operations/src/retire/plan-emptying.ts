@@ -1,4 +1,13 @@
-import { isReady, jsonAnnotation, moveOf, type Node, type Persisted, type Pod, podIsTerminal } from '@flotilla/api';
+import {
+  backupAnnotations,
+  isReady,
+  jsonAnnotation,
+  moveOf,
+  type Node,
+  type Persisted,
+  type Pod,
+  podIsTerminal,
+} from '@flotilla/api';
 import { volumesPerMoveMax } from '../limits.js';
 import { isRetired, retirement } from '../node-state.js';
 import { firstWithRoom } from '../room.js';
@@ -33,6 +42,9 @@ export function planEmptying(
   facts: RetireFacts,
   act: RetireActions,
 ): Plan {
+  const unrestored = unrestoredVolumes(node, facts);
+  if (unrestored.length > 0 && isRunning(node) && !request.force) return refuseDuringRestore(node, unrestored);
+
   const losses = findLosses(node, facts);
   if (losses.length > 0 && !request.force) return refuseToLose(node, losses);
   if (!isRunning(node)) return { kind: 'steps', steps: [], warnings: losses };
@@ -46,6 +58,18 @@ export function planEmptying(
 
   const steps = [...cordon, ...precopySteps(move, facts, act), ...drain, ...moveSteps(move, facts, act)];
   return { kind: 'steps', steps, warnings: losses };
+}
+
+/** The volumes whose data still waits in the backup that was unpacked on the node. */
+function unrestoredVolumes(node: Persisted<Node>, { volumes }: Inventory): readonly Volume[] {
+  return volumes.filter(({ metadata }) => metadata.annotations?.[backupAnnotations.restoreFrom] === node.metadata.name);
+}
+
+function refuseDuringRestore(node: Persisted<Node>, volumes: readonly Volume[]): Refusal {
+  return refuse(
+    `cannot retire ${node.metadata.name}: it has yet to restore ${titles(volumes)} from a backup`,
+    'finish the restore as "flotilla why" advises, or give these volumes up with --force',
+  );
 }
 
 function findLosses(node: Persisted<Node>, facts: RetireFacts): readonly string[] {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Node, operationAnnotations, type Persisted } from '@flotilla/api';
+import { backupAnnotations, type Node, operationAnnotations, type Persisted } from '@flotilla/api';
 import { volumesPerMoveMax } from '../limits.js';
 import { retirement } from '../node-state.js';
 import { changed, finished, node, ofDaemonSet, onlyOn, pod, volume, withKubelet, withoutController } from '../testing/objects.js';
@@ -54,6 +54,14 @@ const moving: Scene = { old: cordoned(marked('idle')), volumes: [held(v), held(w
 test('an empty node is cordoned, stopped and deleted, without a warning', () => {
   const { ids, warnings } = plan({ run: { hasBegun: false } });
   assert.deepEqual([ids, warnings], [`cordon ${ending}`, []]);
+});
+
+test('a running machine does not retire while it has the backup of a volume that waits for a node', () => {
+  const waitingAt = (host: string) => [releasedVolume(volume('v', 'none'), { [backupAnnotations.restoreFrom]: host })];
+  assert.match(plan({ volumes: waitingAt('old') }).refusal, /has yet to restore v /);
+  assert.equal(plan({ volumes: waitingAt('old') }, { force: true }).refusal, '');
+  assert.equal(plan({ volumes: waitingAt('old'), old: node('old', 'Unknown') }).refusal, '');
+  assert.equal(plan({ volumes: waitingAt('cp') }).refusal, '');
 });
 
 test('a missing node is an error, unless the retirement has removed it', () => {
