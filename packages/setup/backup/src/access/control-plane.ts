@@ -30,11 +30,12 @@ export async function withControlPlane<T>(state: StateDir, work: (plane: Control
   const servers = apiServers.map(({ address }) => `https://${address}`);
   const connection = await loadKubeconfig(join(state.pki, kubeconfigNames.admin), { servers });
   const { endpoints, caFile, certFile, keyFile } = storeOf(saved.cluster, state, certificateNames.storeClient, 'outside');
-  const tls = {
+  // Each connection reads the files again, because a task can outlast a CA rotation.
+  const tls = () => ({
     ...(caFile !== undefined && { ca: readFileSync(caFile) }),
     ...(certFile !== undefined && { cert: readFileSync(certFile) }),
     ...(keyFile !== undefined && { key: readFileSync(keyFile) }),
-  };
+  });
   const prefix = flagOf(first, 'etcd-prefix') ?? defaultPrefix;
   const config = encryptionConfigOf(saved);
   const cipher =
