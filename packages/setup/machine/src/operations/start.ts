@@ -5,6 +5,7 @@ import { ConnectionError } from '@flotilla/client';
 import { kubeconfigNames, type Machine, placeOf, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { internalAddress } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
+import { ControlClient, type ProcessStatus } from '@flotilla/supervisor';
 import { followAddress, hasAddress, missingAddressText } from '../bootstrap/address-change.js';
 import { asAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
 import { stopDaemons } from '../bootstrap/configure-machine.js';
@@ -39,6 +40,16 @@ export async function startMachine(state: StateDir, saved: SavedCluster, waits: 
   await waitForMachine(state, console.error);
 }
 
+/** The member is not started here, because a repair in another terminal may be about to replace its data. */
+function refuseStoppedStore(processes: readonly ProcessStatus[]): void {
+  // A member that is still exiting may be part of a restart.
+  const stopped = processes.find(({ isStopped, pid }) => isStopped === true && pid === 0);
+  if (stopped === undefined) return;
+  throw new ConfigError(
+    `the store was stopped by "flotilla stop", "flotilla recover" or "flotilla rejoin"; once that command has ended, run "flotilla start ${stopped.name}"`,
+  );
+}
+
 /** What keeps this machine from working until its owner acts, with the fix. */
 export function machineProblem(state: StateDir, nowMs: number = systemClock.wallMs()): string | undefined {
   const saved = state.load();
@@ -61,6 +72,7 @@ export async function waitForMachine(state: StateDir, warn: Print): Promise<void
   const problem = machineProblem(state);
   if (problem !== undefined) throw new ConfigError(problem);
   const saved = state.load();
+  refuseStoppedStore((await new ControlClient(state).processesOf('store')) ?? []);
   await withProcessDiagnostics(state, () =>
     waitFor('this machine to work', nodeWaitMs, async (reached) => {
       refuseRetired(state.load()?.machine);
