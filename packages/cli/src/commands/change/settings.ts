@@ -1,7 +1,7 @@
 import { text } from 'node:stream/consumers';
-import { defined } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
 import { withRemoteCluster } from '@flotilla/machine';
+import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
 import { changeSettings, readRequest, type SettingsRequest } from '@flotilla/machine/internal/settings.js';
 import { listFlag } from '@flotilla/process';
 import { Option } from 'commander';
@@ -36,8 +36,8 @@ export const settings = defineCommand<Flags>({
       return 0;
     }
     const args = ['change', 'settings', '--forwarded', ...forwardedFlags({ 'dry-run': dryRun })];
-    await withRemoteCluster(filename, print, ({ file, flotilla }) =>
-      flotilla(defined(file.controlPlanes[0], 'a cluster file has a control plane'), args, JSON.stringify(request)),
+    await withRemoteCluster(filename, print, async (cluster) =>
+      cluster.flotilla(await chooseControlPlane(cluster), args, JSON.stringify(request)),
     );
     return 0;
   },

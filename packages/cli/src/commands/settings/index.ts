@@ -1,6 +1,6 @@
-import { defined } from '@flotilla/base';
 import { StateDir } from '@flotilla/cluster';
 import { withRemoteCluster } from '@flotilla/machine';
+import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
 import { readSettingsText } from '@flotilla/machine/internal/settings.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { addFilenameFlag, forwardedFlags } from '../operation-flags.js';
@@ -16,11 +16,8 @@ export const settings = defineCommand<Flags>({
     const text =
       filename === undefined
         ? await readSettingsText(new StateDir(stateDir), fileOf)
-        : await withRemoteCluster(filename, console.error, ({ file, flotilla }) =>
-            flotilla(defined(file.controlPlanes[0], 'a cluster file has a control plane'), [
-              'settings',
-              ...forwardedFlags({ 'file-of': fileOf }),
-            ]),
+        : await withRemoteCluster(filename, console.error, async (cluster) =>
+            cluster.flotilla(await chooseControlPlane(cluster), ['settings', ...forwardedFlags({ 'file-of': fileOf })]),
           );
     process.stdout.write(text);
     return 0;

@@ -5,16 +5,28 @@ import { localDomain } from './create-cluster.js';
 import { allOrEveryError } from './remote-machines.js';
 import type { RemoteCluster } from './run-on-machines.js';
 
-/** Runs a command on the first control plane that is not `except`. */
-export async function runOnControlPlane(
-  { file, flotilla }: RemoteCluster,
-  args: readonly string[],
-  except?: string,
-): Promise<void> {
-  const host = file.controlPlanes.find(({ name }) => name !== except);
-  if (host === undefined)
+/** Runs a command on the host of `chooseControlPlane`. A failed command is not repeated on another. */
+export async function runOnControlPlane(cluster: RemoteCluster, args: readonly string[], except?: string): Promise<void> {
+  await cluster.flotilla(await chooseControlPlane(cluster, except), args);
+}
+
+/** The first control plane that is reachable and is not `except`. The last one needs no check, because its command reports the error. */
+export async function chooseControlPlane({ file, machines }: RemoteCluster, except?: string): Promise<RemoteHost> {
+  const hosts = file.controlPlanes.filter(({ name }) => name !== except);
+  const last = hosts.at(-1);
+  if (last === undefined)
     throw new ConfigError(`the file lists no control plane other than ${except}; add one with "flotilla create cluster"`);
-  await flotilla(host, args);
+
+  for (const host of hosts.slice(0, -1)) {
+    try {
+      await machines.output(host, 'true');
+      return host;
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      machines.warn(host.name, `Warning: trying the next control plane after this error: ${error.message}`);
+    }
+  }
+  return last;
 }
 
 /** Moves every machine to its `internalAddress` in the file. Those that have it already keep running. */
