@@ -2,8 +2,10 @@ import type { TestContext } from 'node:test';
 import type { TutorialCluster } from '../tutorial-cluster.js';
 import { chooseGatewayNodes, disableAddOns } from './add-ons.js';
 import { backUpToFile, restoreEverything } from './backups.js';
+import { changeAddress, switchWireguard } from './between-machines.js';
 import { renewCertificates, revokeUser, rotateCas, rotateEncryptionKey } from './credentials.js';
 import { replicateDatabase } from './database.js';
+import { applyManifestsAtStart, deployFromCi } from './deploying.js';
 import { changeRuntime, loadAndRemoveImage, pullFromRegistries, useProxy } from './images.js';
 import { patchAndReboot, replaceMachine, retireMachine } from './machines.js';
 import {
@@ -18,7 +20,9 @@ import {
   useVirtualIp,
 } from './network.js';
 import { readMetrics, searchLogs, setAlerts, tracePod, turnOnAuditLog } from './observing.js';
+import { replaceOwnCa } from './own-ca.js';
 import { raiseQuota, recoverQuorum, replaceDataDisk, replaceStateDisk, restoreSnapshot } from './store.js';
+import { listVisitors } from './visitors.js';
 
 /**
  * Follows a part of the manual on a healthy cluster, and checks its result. It leaves three machines, on which
@@ -31,6 +35,9 @@ type Recipe = (cluster: TutorialCluster, t: TestContext) => Promise<void>;
 export const recipes: Readonly<Record<string, Recipe>> = {
   'a revoked user is locked out': revokeUser,
   'the log of a deleted pod is found': searchLogs,
+  "a day's visitors are listed": listVisitors,
+  'CI deploys and rolls back, and can do nothing else': deployFromCi,
+  "the site's manifest is applied when it changes, and at a start": applyManifestsAtStart,
   'a pod can read the metrics of every component': readMetrics,
   'alerts get a heartbeat': setAlerts,
   'another hostname gets a certificate': addHttpsHost,
@@ -55,6 +62,8 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   'the CAs are rotated': rotateCas,
   'the endpoint moves to a load balancer and back': useApiLoadBalancer,
   'the endpoint moves to a virtual IP and back': useVirtualIp,
+  'WireGuard is turned off and on': switchWireguard,
+  'a machine moves to a new address and back': changeAddress,
   'pods get IPv6': addIpv6ToPods,
   'a snapshot is restored': restoreSnapshot,
   'a lost quorum is recovered': recoverQuorum,
@@ -62,6 +71,7 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   'a machine returns without its state directory': replaceStateDisk,
   "the database's machine retires": retireMachine,
   "the database's machine is lost, and replaced": replaceMachine,
+  "the CA is replaced by the owner's": replaceOwnCa,
   'the database is replicated': replicateDatabase,
   'everything is restored on new machines': restoreEverything,
 };
