@@ -23,7 +23,7 @@ function node(number: number, answer?: string, kubeletVersion = `v1.36.0+flotill
     addresses: [{ type: 'InternalIP', address: `192.0.2.${number}` }],
     nodeInfo: { kubeletVersion },
   };
-  return { metadata: { name: `vm${number}`, annotations }, status } as Node;
+  return { metadata: { name: `vm${number}`, annotations }, status } as object as Node;
 }
 
 /** @returns the refusal, or what the first step publishes */

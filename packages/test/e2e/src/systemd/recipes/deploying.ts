@@ -6,7 +6,7 @@ import { block, soon, span } from './owner.js';
 
 /** Sends the workstation's API requests to the first VM from an address that no firewall knows, until the test ends. */
 async function actAsRunner(cluster: TutorialCluster, t: TestContext, address: string): Promise<void> {
-  const rule = `ip daddr ${cluster.vm(0).address} tcp dport 6443 snat to ${address}`;
+  const rule = `ip saddr ${bridge.address} ip daddr ${cluster.vm(0).address} tcp dport 6443 snat to ${address}`;
   await cluster.onWorkstation(`ip address replace ${address}/32 dev ${bridge.name}
     nft 'table ip runner { chain out { type nat hook postrouting priority 100; ${rule}; }; }'`);
   t.after(() => cluster.onWorkstation(`nft delete table ip runner; ip address delete ${address}/32 dev ${bridge.name}`));
