@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TutorialCluster } from '../tutorial-cluster.js';
 import { backUpToS3 } from './backups.js';
-import { answering, applyClusterFile, block, renewKubeconfig, siteIsHealthy, span } from './owner.js';
+import { answering, applyClusterFile, block, renewKubeconfig, siteIsHealthy, soon, span } from './owner.js';
 
 /** Afterwards, `rotateCas` no longer applies to the cluster. */
 export async function replaceOwnCa(cluster: TutorialCluster): Promise<void> {
@@ -18,5 +18,7 @@ export async function replaceOwnCa(cluster: TutorialCluster): Promise<void> {
   for (const vm of cluster.vms) await cluster.onWorkstation(`curl -fsS --cacert company.crt https://${vm.address}:6443/livez`);
   assert.equal(await cluster.inRootShell('flotilla settings'), settings);
   await siteIsHealthy(cluster);
-  await backUpToS3(cluster);
+
+  await cluster.inRootShell(cluster.withS3(block('production', 'backup schedule')));
+  await soon(cluster, 'flotilla why', /^No problems found\.\s*$/);
 }
