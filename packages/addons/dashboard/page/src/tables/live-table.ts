@@ -6,6 +6,8 @@ import { readTable } from './table-pages.js';
 import type { Column, Row, ShownTable, TableEvent } from './table-rows.js';
 
 const retryMs = { first: 500, last: 15_000 } as const;
+/** A table stays live for this long after its last view has closed, so that going back to a long list does not load it again. */
+const lingerMs = 30_000;
 
 /**
  * A live server-side Table of one kind: a paginated list, then a watch. Views of the same kind
@@ -23,7 +25,8 @@ export class LiveTable implements ShownTable {
   #users = 0;
   #revision = '';
   #socket: WebSocket | undefined;
-  #stop = new AbortController();
+  #stop: AbortController | undefined;
+  #linger: ReturnType<typeof setTimeout> | undefined;
   #frame = 0;
   #failures = 0;
 
@@ -37,15 +40,29 @@ export class LiveTable implements ShownTable {
    * @returns a function that unsubscribes
    */
   use(): () => void {
-    if (this.#users++ === 0) {
+    this.#users++;
+    clearTimeout(this.#linger);
+    if (this.#stop === undefined) {
       this.#stop = new AbortController();
       void this.#run(this.#stop.signal);
     }
     return () => {
       if (--this.#users > 0) return;
-      this.#stop.abort();
-      this.#socket?.close();
+      if (this.error.peek() === undefined) this.#linger = setTimeout(() => this.#forget(), lingerMs);
+      else this.#forget();
     };
+  }
+
+  /** Drops the rows with the watch. Stale rows would look current, and move under the pointer once a new watch catches up. */
+  #forget(): void {
+    this.#stop?.abort();
+    this.#stop = undefined;
+    this.#socket?.close();
+    this.#revision = '';
+    this.rows.clear();
+    this.loaded.value = false;
+    this.error.value = undefined;
+    this.#changed();
   }
 
   async #run(signal: AbortSignal): Promise<void> {

@@ -1,0 +1,53 @@
+import '../testing/browser-globals.js';
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { Resource } from '../api/resources.js';
+import { LiveTable } from './live-table.js';
+
+const pods = { group: '', version: 'v1', plural: 'pods', kind: 'Pod', namespaced: true } as Resource;
+const tableOf = (...names: string[]) => ({
+  metadata: { resourceVersion: '1' },
+  rows: names.map((name) => ({ cells: [name], object: { metadata: { name, uid: name } } })),
+});
+
+class FakeSocket {
+  static opened = (_: FakeSocket) => {};
+  isClosed = false;
+  onmessage = (_: { data: string }) => {};
+  constructor() {
+    FakeSocket.opened(this);
+  }
+  close() {
+    this.isClosed = true;
+  }
+}
+Object.assign(globalThis, { WebSocket: FakeSocket, requestAnimationFrame: () => 0 });
+
+/** Opens a view while the API has these pods, and closes it once the watch has started. */
+async function visit(t: TestContext, table: LiveTable, ...names: string[]): Promise<FakeSocket> {
+  t.mock.method(globalThis, 'fetch', async () => Response.json(tableOf(...names)));
+  const watch = new Promise<FakeSocket>((resolve) => Object.assign(FakeSocket, { opened: resolve }));
+  return watch.finally(table.use());
+}
+
+test('a list that is reopened soon has followed the changes, and stays live', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const table = new LiveTable(pods, '');
+  const socket = await visit(t, table, 'gone', 'web');
+  socket.onmessage({ data: JSON.stringify({ type: 'DELETED', object: tableOf('gone') }) });
+
+  table.use();
+  t.mock.timers.tick(60_000);
+  assert.deepEqual([socket.isClosed, ...table.rows.keys()], [false, 'web']);
+});
+
+test('a list that is reopened later shows no row until it is loaded again', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const table = new LiveTable(pods, '');
+  const socket = await visit(t, table, 'gone', 'web');
+  t.mock.timers.tick(60_000);
+  assert.deepEqual([socket.isClosed, table.loaded.value, table.rows.size], [true, false, 0]);
+
+  await visit(t, table, 'web');
+  assert.deepEqual([...table.rows.keys()], ['web']);
+});
