@@ -46,7 +46,10 @@ export async function startPebble(address: string, validitySeconds: number, http
   return {
     settings: { acceptTerms: 'true', email: 'owner@shop.test', server: `https://${pebble.listenAddress}/dir`, caBundle },
     root: await curl('--cacert', authority.pair.certFile, `https://${pebble.managementListenAddress}/roots/0`),
-    resolve: (host, target) => curl('-d', JSON.stringify({ host, addresses: [target] }), 'http://127.0.0.1:8055/add-a'),
+    async resolve(host, target) {
+      await curl('-d', JSON.stringify({ host }), 'http://127.0.0.1:8055/clear-a');
+      return curl('-d', JSON.stringify({ host, addresses: [target] }), 'http://127.0.0.1:8055/add-a');
+    },
     stop() {
       for (const child of children) child.kill('SIGKILL');
       rmSync(directory, { recursive: true });

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { onHostNetwork, probe, type Requirement } from '@flotilla/testing';
 import { checkout } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
@@ -97,6 +97,13 @@ export async function releasedPackage(release: string): Promise<string> {
     rmSync(source, { recursive: true });
   });
   return join(built, 'flotilla.tgz');
+}
+
+/** A built clone of a release, with that release's archives in `dist`. They contain this machine's Node.js. */
+export function releasedClone(release: string): Promise<string> {
+  const script = 'git clone -q -n "$0" .; git checkout -q "$1"; HOME=~root scripts/pnpm dist --node "$2"';
+  const args = ['-ec', script, checkout, release, dirname(dirname(process.execPath))];
+  return cached(`clone-${release}-${process.version}`, (cwd) => output(...onHostNetwork('sh', args), { cwd, timeoutMs }));
 }
 
 /**

@@ -26,6 +26,11 @@ export class Fleet {
   readonly kubeconfig = join(this.#directory, 'kubeconfig');
   /** The package of this checkout. */
   readonly package = join(this.#directory, 'flotilla.tgz');
+  readonly #dataDiskMebibytes: number | undefined;
+
+  constructor(dataDiskMebibytes?: number) {
+    this.#dataDiskMebibytes = dataDiskMebibytes;
+  }
 
   async start(): Promise<void> {
     await pack(checkout, this.#directory);
@@ -46,6 +51,7 @@ export class Fleet {
       number: this.#nextNumber++,
       directory: join(this.#directory, name),
       sshKey: this.sshKey,
+      dataDiskMebibytes: this.#dataDiskMebibytes,
     });
     this.#hosts.push(host);
     await host.create(software);
@@ -78,10 +84,7 @@ export class Fleet {
 
   /** Removes all hosts and deletes their disks, so that later hosts can reuse their names. */
   async removeHosts(): Promise<void> {
-    for (const host of this.#hosts.splice(0)) {
-      await host.cutPower();
-      rmSync(join(this.#directory, host.name), { recursive: true, force: true });
-    }
+    for (const host of this.#hosts.splice(0)) await host.destroy();
   }
 
   async end(): Promise<void> {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@flotilla/testing';
@@ -29,6 +30,8 @@ export interface HostSettings {
   /** The shared root file system; never written. */
   readonly baseRoot: string;
   readonly sshKey: string;
+  /** Gives a container a file system of this size for /var/lib/flotilla, which a test can fill. */
+  readonly dataDiskMebibytes: number | undefined;
 }
 
 export const bridge = { name: 'machines0', network: '10.78.0', address: '10.78.0.1' } as const;
@@ -48,6 +51,7 @@ export class SystemdHost {
   readonly #root: string;
   #machine: ChildProcess | undefined;
   #cgroup: string | undefined;
+  #dataDisk: string | undefined;
 
   constructor(settings: HostSettings) {
     this.name = settings.name;
@@ -79,7 +83,7 @@ export class SystemdHost {
       await output(join(checkout, 'packages/test/e2e/scripts/copy-node'), [process.execPath, this.#root]);
       await this.install(software);
     } else if (software !== null) cpSync(software.release, join(this.#root, 'root/release'), { recursive: true });
-    if (this.#isContainer) return;
+    if (this.#isContainer) return this.#mountDataDisk();
     await output('mkfs.ext4', ['-q', '-d', this.#root, join(directory, 'disk'), '12G'], { timeoutMs: slowMs });
     await output('ip', ['-batch', '-'], {
       stdin: `tuntap add ${this.name} mode tap\nlink set ${this.name} master ${bridge.name} up\n`,
@@ -159,6 +163,31 @@ export class SystemdHost {
     await eventually('its processes are gone', () => output('find', [cgroup, '-depth', '-type', 'd', '-delete']));
     // delete the host's veth link, which the kernel may not have removed yet
     await run('ip', ['link', 'delete', `vb-${this.name}`]);
+  }
+
+  /** Switches the host off, and deletes its disks. */
+  async destroy(): Promise<void> {
+    await this.cutPower();
+    if (this.#dataDisk !== undefined) await output('umount', ['--lazy', this.#dataDisk]);
+    this.#dataDisk = undefined;
+    await rm(this.#settings.directory, { recursive: true, force: true });
+  }
+
+  /** Takes a container off the bridge, or puts it back. Its link stays up, as in an outage of a provider's network. */
+  async setConnected(isConnected: boolean): Promise<void> {
+    await output('ip', ['link', 'set', `vb-${this.name}`, ...(isConnected ? ['master', bridge.name] : ['nomaster'])]);
+  }
+
+  async #mountDataDisk(): Promise<void> {
+    const { dataDiskMebibytes } = this.#settings;
+    if (dataDiskMebibytes === undefined) return;
+    const path = join(this.#root, 'var/lib/flotilla');
+    mkdirSync(path);
+    const image = join(this.#settings.directory, 'data-disk');
+    await output('mkfs.ext4', ['-q', '-m0', image, `${dataDiskMebibytes}M`]);
+    // A container's power cut loses no cached writes, so barriers would only slow the test down.
+    await output('mount', ['-o', 'loop,nobarrier', image, path]);
+    this.#dataDisk = path;
   }
 
   get #isContainer(): boolean {

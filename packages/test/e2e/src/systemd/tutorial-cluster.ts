@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -12,7 +12,7 @@ import { checkout } from '../harness/checkout.js';
 import { output } from '../harness/command.js';
 import { docsBlock } from '../harness/readme.js';
 import { startS3 } from '../harness/s3-server.js';
-import { buildRelease } from './artifacts.js';
+import { buildRelease, releasedClone } from './artifacts.js';
 import { addCloudVm, cloudUser } from './cloud-vm.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { bridge, type SystemdHost, slowMs } from './host.js';
@@ -47,23 +47,41 @@ interface OutsideServices {
   readonly s3Host: SystemdHost;
 }
 
+interface TutorialOptions {
+  /** The commit of an earlier release to start from, instead of this checkout. */
+  readonly release?: string | undefined;
+  readonly dataDiskMebibytes?: number;
+  /** The lifetime of the site's certificates. */
+  readonly certificateSeconds?: number;
+}
+
 /** What the reader of the production tutorial has: a workstation, which is this machine, three VMs, and outside services. */
 export class TutorialCluster {
-  readonly fleet: Fleet = new Fleet();
+  readonly fleet: Fleet;
   /** The reader's clone on the workstation. */
   readonly clone: string = mkdtempSync(join(tmpdir(), 'workstation-'));
   /** The path and body of each request to the receiver of alerts. */
   readonly alerts: string[] = [];
+  /** The same requests with their times. Unlike `alerts`, tests do not clear it. */
+  readonly alertLog: { readonly request: string; readonly atMs: number }[] = [];
   /** The cluster's machines, in the order of the cluster file. The owner works on the first. */
   vms: readonly SystemdHost[] = [];
   /** Whether the site's data has moved to the replicated database. */
   isReplicated = false;
   #services: OutsideServices | undefined;
   #vmCount = 0;
+  readonly #options: TutorialOptions;
   readonly #alertReceiver = createServer(async (request, response) => {
-    this.alerts.push(`${request.url} ${await readText(request).catch(String)}`);
+    const text = `${request.url} ${await readText(request).catch(String)}`;
+    this.alerts.push(text);
+    this.alertLog.push({ request: text, atMs: Date.now() });
     response.end();
   });
+
+  constructor(options: TutorialOptions = {}) {
+    this.#options = options;
+    this.fleet = new Fleet(options.dataDiskMebibytes);
+  }
 
   /** Boots empty VMs, one with firewalld and one with ufw. `TutorialSteps` makes a cluster of them. */
   async start(): Promise<void> {
@@ -99,9 +117,23 @@ export class TutorialCluster {
     writeFileSync(join(this.clone, name), text, { mode: 0o755 });
   }
 
+  /** Puts a release in the clone, as `git pull` and `scripts/pnpm dist` do. The default is this checkout. */
+  async pullRelease(release?: string): Promise<void> {
+    const source = release === undefined ? checkout : await releasedClone(release);
+    for (const name of ['scripts', 'packages', 'dist']) rmSync(join(this.clone, name), { recursive: true, force: true });
+    for (const name of ['scripts', 'packages']) symlinkSync(join(source, name), join(this.clone, name));
+
+    // The release gets this machine's Node.js, because the test cannot download the official one.
+    if (release === undefined) await buildRelease(dirname(dirname(process.execPath)), join(this.clone, 'dist'));
+    else cpSync(join(source, 'dist'), join(this.clone, 'dist'), { recursive: true });
+  }
+
+  get workstationEnvironment(): Readonly<Record<string, string>> {
+    return { PATH: `${this.clone}/bin:${process.env['PATH']}`, CURL_HOME: this.clone };
+  }
+
   onWorkstation(script: string, stdin = ''): Promise<string> {
-    const env = { PATH: `${this.clone}/bin:${process.env['PATH']}`, CURL_HOME: this.clone };
-    return output('bash', ['-ec', script], { cwd: this.clone, env, stdin, timeoutMs: slowMs });
+    return output('bash', ['-ec', script], { cwd: this.clone, env: this.workstationEnvironment, stdin, timeoutMs: slowMs });
   }
 
   /** Runs commands in the root shell that the tutorial opens. The braces keep a command from reading the later ones as its input. */
@@ -154,16 +186,14 @@ export class TutorialCluster {
     const createBucket = `printf 's3.bucket.create -name backups\\ns3.bucket.list\\n' | weed shell -master ${s3Host.address}:9333`;
     await prints(() => s3Host.output(createBucket), /backups\s+size/);
 
-    const pebble = await startPebble(bridge.address, 86_400);
+    const pebble = await startPebble(bridge.address, this.#options.certificateSeconds ?? 86_400);
     this.#services = { pebble, s3, s3Host };
     await pebble.resolve('site.example.com', this.vm(1).address);
   }
 
   async #prepareWorkstation(): Promise<void> {
     const { clone, fleet } = this;
-    // The release gets this machine's Node.js, because the test cannot download the official one.
-    await buildRelease(dirname(dirname(process.execPath)), join(clone, 'dist'));
-    for (const name of ['scripts', 'packages']) symlinkSync(join(checkout, name), join(clone, name));
+    await this.pullRelease(this.#options.release);
 
     // OpenSSH ignores $HOME, so wrappers give it the reader's key. Its default key exchange takes much more CPU time.
     const flags = `-F none -oKexAlgorithms=curve25519-sha256 -i ${fleet.sshKey} -oUserKnownHostsFile=${clone}/known_hosts -oStrictHostKeyChecking=accept-new`;

@@ -1,16 +1,26 @@
 import assert from 'node:assert/strict';
+import { shellWords } from '@flotilla/base';
 import { buildPostgresImage } from '../harness/postgres-image.js';
 import { docsBlock } from '../harness/readme.js';
 import { bridge, type SystemdHost } from './host.js';
 import { alertsUrl, pathOf, prints, type TutorialCluster, tutorialPage } from './tutorial-cluster.js';
 
-/** Substitutes that read the same variables as the public images. The application is healthy once it has reached the database. */
+/** Stores the number in the query, and acknowledges it. A repeated request stores it once. */
+const storeRow = `#!/bin/sh
+said=$(echo "insert into visits values (:'row') on conflict do nothing" | psql "$DATABASE_URL" -v ON_ERROR_STOP=1 -v "row=$QUERY_STRING" 2>&1) && said=stored
+printf 'Content-Type: text/plain\\r\\nConnection: close\\r\\n\\r\\n%s' "$said"`;
+
+/**
+ * Substitutes that read the same variables as the public images. The application is healthy once it has reached the
+ * database, and finishes its open requests on SIGTERM.
+ */
 const images = {
   'postgres:17': `export PGDATA=/var/lib/postgresql/data/pg; echo "$POSTGRES_PASSWORD" >/tmp/password
     [ -d $PGDATA ] || initdb --no-sync --pwfile=/tmp/password
     printf 'local all all trust\\nhost all all all scram-sha-256\\n' >$PGDATA/pg_hba.conf; exec postgres -h 0.0.0.0`,
-  'miniflux/miniflux:2.2.19': `until psql "$DATABASE_URL" -Atc "select 'OK'" >/tmp/healthcheck; do sleep 2; done
-    trap exit TERM; httpd -f -p 8080 -h /tmp & wait`,
+  'miniflux/miniflux:2.2.19': `until psql "$DATABASE_URL" -c 'create table if not exists visits (number int primary key)'; do sleep 2; done
+    echo OK >/tmp/healthcheck; mkdir /tmp/cgi-bin; printf %s ${shellWords(storeRow)} >/tmp/cgi-bin/visit; chmod +x /tmp/cgi-bin/visit
+    trap 'while pidof visit; do sleep 1; done; exit' TERM; httpd -f -p 8080 -h /tmp & wait`,
 };
 
 /** Follows the tutorial's "Use kubectl" on a VM. */
