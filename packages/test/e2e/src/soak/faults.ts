@@ -1,4 +1,5 @@
-import { defined, type Random, randomInt } from '@flotilla/base';
+import { type Random, randomInt } from '@flotilla/base';
+import { pick } from './pick.js';
 import { controlPlanes, type HostName, hosts, nodes, type SoakCluster } from './soak-cluster.js';
 
 export interface Fault {
@@ -8,10 +9,6 @@ export interface Fault {
   inject(cluster: SoakCluster): Promise<unknown>;
   /** Reverts the fault. Omitted for faults from which the cluster must recover on its own. */
   undo?(cluster: SoakCluster): Promise<unknown>;
-}
-
-function pick<T>(random: Random, choices: readonly T[]): T {
-  return defined(choices[randomInt(random, 0, choices.length)], 'there is a choice');
 }
 
 /** Picks a random host for a fault. A worker node, where the pods run, is as likely as a control plane. */

@@ -1,20 +1,17 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { integerFlag } from '@flotilla/process';
-import { program, requires } from '@flotilla/testing';
+import { program } from '@flotilla/testing';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { machineHosts } from '../harness/requirements.js';
+import { ownerCommand } from './owner/command.js';
+import { exitUnlessMet, log, rerunIsolated } from './program.js';
 import { cleanUp, soak } from './soak.js';
 import { hosts, SoakCluster } from './soak-cluster.js';
 import { Workload } from './workload.js';
 
 const problemsShownMax = 30;
-
-function log(line: string): void {
-  console.log(`${new Date().toISOString()} ${line}`);
-}
 
 async function saveLogs(cluster: SoakCluster): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-soak-logs-'));
@@ -32,32 +29,44 @@ function parseMinutes(text: string): number {
   throw new InvalidArgumentError('must be a number above 0, up to 1440');
 }
 
-const command = new Command('pnpm soak')
-  .description('Inject faults into a cluster of machines and check its guarantees. Requires root; exits with 1 on a violation.')
+interface Flags {
+  readonly seed: number;
+  readonly minutes: number;
+  readonly isolated?: true;
+}
+
+async function injectFaults({ seed, minutes, isolated }: Flags, command: Command): Promise<void> {
+  if (!isolated) {
+    exitUnlessMet(command, [machineHosts, program('containerd')]);
+    rerunIsolated();
+  }
+
+  log(`seed ${seed}: creating the cluster`);
+  const cluster = await SoakCluster.start();
+  const workload = new Workload(cluster, await cluster.client());
+  try {
+    const found = await soak(workload, seed, minutes, log).catch((error: unknown) => [String(error)]);
+    const problems = found.length > 0 ? found : await cleanUp(workload);
+    const writes = [workload.apiWriter, ...workload.ledgers].reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
+    for (const problem of problems.slice(0, problemsShownMax)) log(problem);
+    log(`seed ${seed}: ${workload.version} faults, ${writes} acknowledged writes, ${problems.length} violations`);
+    if (problems.length > 0) await saveLogs(cluster);
+    process.exitCode = problems.length > 0 ? 1 : 0;
+  } finally {
+    await workload.client.close();
+    await cluster.end();
+  }
+}
+
+const faults = new Command('faults')
+  .description('Inject faults into a cluster of machines (the default)')
   .option('--minutes <number>', 'how long to inject faults', parseMinutes, 15)
-  .addOption(new Option('--isolated').hideHelp());
-integerFlag(command, 'seed', 'fixes the sequence of faults', 1);
-const { seed, minutes, isolated } = command.parse().opts<{ seed: number; minutes: number; isolated?: true }>();
-if (!isolated) {
-  const { skip } = requires(machineHosts, program('containerd'));
-  if (skip !== false) command.error(`The soak test ${skip}; "scripts/test all" installs its tools.`, { exitCode: 2 });
-  // Re-run this program in new Linux network, PID and mount namespaces, so that it cannot reach other hosts
-  // and leaves no processes or mounts behind.
-  const namespaces = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', 'ip link set lo up && "$@"; exit $?', 'sh'];
-  process.exit(spawnSync('unshare', [...namespaces, ...process.argv, '--isolated'], { stdio: 'inherit' }).status ?? 1);
-}
-log(`seed ${seed}: creating the cluster`);
-const cluster = await SoakCluster.start();
-const workload = new Workload(cluster, await cluster.client());
-try {
-  const found = await soak(workload, seed, minutes, log).catch((error: unknown) => [String(error)]);
-  const problems = found.length > 0 ? found : await cleanUp(workload);
-  const writes = [workload.apiWriter, ...workload.ledgers].reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
-  for (const problem of problems.slice(0, problemsShownMax)) log(problem);
-  log(`seed ${seed}: ${workload.version} faults, ${writes} acknowledged writes, ${problems.length} violations`);
-  if (problems.length > 0) await saveLogs(cluster);
-  process.exitCode = problems.length > 0 ? 1 : 0;
-} finally {
-  await workload.client.close();
-  await cluster.end();
-}
+  .addOption(new Option('--isolated').hideHelp())
+  .action(injectFaults);
+integerFlag(faults, 'seed', 'fixes the sequence of faults', 1);
+
+await new Command('pnpm soak')
+  .description("Check a cluster's guarantees over a long run. Requires root; exits with 1 on a violation.")
+  .addCommand(faults, { isDefault: true })
+  .addCommand(ownerCommand())
+  .parseAsync();

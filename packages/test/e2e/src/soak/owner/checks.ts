@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { errorMessage } from '@flotilla/base';
+import { eventually } from '@flotilla/testing';
+import type { WhyFinding } from '../../harness/why-rule.js';
+import { readFacts } from './facts.js';
+import { kubectl, type Turn, visitsSucceed } from './site.js';
+import { backupEveryMinutes, shortTokenFile } from './time.js';
+import { changedFacts, failedVisits, lostRows, silentOutages } from './verdicts.js';
+
+/** @returns one line for each violation; an error counts as one too */
+type Check = (turn: Turn) => Promise<readonly string[]>;
+
+const settleMs = 90_000;
+const pollMs = 5_000;
+/** `why` reports a backup that a step has disturbed until the next one is complete. */
+const silenceMs = (backupEveryMinutes + 3) * 60_000;
+/** These describe the test machine, whose disk and cores are shared, or a placement that the owner accepts. */
+const toleratedReasons = ['SlowStoreDisk', 'ReplicasOnOneNode', 'BackupPausedLong'];
+
+const whyIsSilent: Check = async ({ cluster, site }) => {
+  const ask = async () => {
+    const report: Record<'findings' | 'warnings', readonly WhyFinding[]> = JSON.parse(
+      await cluster.inRootShell('flotilla why -o json'),
+    );
+    const said = [...report.findings, ...report.warnings].filter(({ reason }) => !toleratedReasons.includes(reason));
+    for (const { reason, cause, fix } of said) site.transcribe(`why: ${reason}: ${cause} ${JSON.stringify(fix)}`);
+
+    // Evicted pods stay until their owner deletes them.
+    for (const { reason, fix } of said)
+      if (reason === 'Evicted' && fix.command !== undefined) await cluster.inRootShell(fix.command);
+    assert.ok(said.length === 0, said.map(({ cause }) => cause).join('\n'));
+  };
+  await eventually('why is silent', ask, silenceMs, 2 * pollMs);
+  return [];
+};
+
+const factsAreKept: Check = async ({ site, changes }) => {
+  const before = site.facts;
+  const compare = async () => {
+    site.facts = await readFacts(site);
+    const changed = changedFacts(before, site.facts, changes);
+    assert.ok(changed.length === 0, changed.join('\n'));
+  };
+  await eventually('settings, roles and access are as before', compare, settleMs, pollMs);
+  return [];
+};
+
+/** Each pod goes through the scheduler, and needs the site's image, cluster DNS and a Service. */
+const podsStart: Check = async ({ site, cluster, number }) => {
+  const command = ['timeout', '10', 'wget', '-qO-', 'http://web.site.svc.cluster.local/healthcheck'];
+  const items = cluster.vms.map(({ name }) => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: `new-${number}-${name}`, labels: { app: 'new' } },
+    spec: {
+      nodeSelector: { 'kubernetes.io/hostname': name },
+      restartPolicy: 'OnFailure',
+      containers: [{ name: 'new', image: 'miniflux/miniflux:2.2.19', command }],
+    },
+  }));
+  await kubectl(site, 'create --validate=false -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+
+  const finish = async () => assert.doesNotMatch(await kubectl(site, 'get pods -l app=new --no-headers'), /^(?!.*Completed).+/m);
+  await eventually('a new pod has run on every node', finish, settleMs, pollMs).finally(() =>
+    kubectl(site, 'delete pods -l app=new --wait=false'),
+  );
+  return [];
+};
+
+const credentialsAreRight: Check = async ({ site, cluster }) => {
+  const server = `--server=https://${cluster.vm(-1).address}:6443 --cache-dir=cache`;
+  const check = async () => {
+    for (const [name, isValid] of site.users) {
+      // A revoked user may have an earlier CA, and must be refused for the token.
+      const flags = `${server} --kubeconfig=${name}.kubeconfig --insecure-skip-tls-verify=${!isValid}`;
+      const said = await cluster.onWorkstation(`kubectl ${flags} get configmaps`).catch(errorMessage);
+      assert.match(said, isValid ? /kube-root-ca/ : /must be logged in/);
+    }
+
+    const token = await kubectl(site, `-n site exec deployment/web -- cat ${shortTokenFile}`);
+    const review = JSON.stringify({ apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } });
+    assert.match(await kubectl(site, "create --validate=false -f - -o 'jsonpath={.status}'", review), /"authenticated":true/);
+  };
+  await eventually('users and pods have the access that they were given', check, settleMs, pollMs);
+  return [];
+};
+
+function reportsProblem(request: string, atMs: number): boolean {
+  const alerts: readonly { labels: { severity: string }; endsAt?: string }[] = JSON.parse(
+    / (\[.*\])$/s.exec(request)?.[1] ?? '[]',
+  );
+  return alerts.some(
+    ({ labels, endsAt }) => labels.severity !== 'warning' && (endsAt === undefined || Date.parse(endsAt) > atMs),
+  );
+}
+
+const visitorsAreServed: Check = async ({ site, cluster, excused, rolledBack, wasAllDown }) => {
+  await visitsSucceed(site, 0);
+  await site.visitor.settle();
+  const visits = site.visitor.visits.splice(0);
+  const acknowledged = [...site.rows, ...visits.filter(({ error }) => error === undefined)];
+  site.transcribe(`${acknowledged.length - site.rows.length} of ${visits.length} visits succeeded`);
+
+  const stored = new Set((await cluster.sql('table visits')).split('\n').map(Number));
+  site.rows = acknowledged.filter(({ row }) => stored.has(row));
+
+  const alertedMs = cluster.alertLog.filter(({ request, atMs }) => reportsProblem(request, atMs)).map(({ atMs }) => atMs);
+  return [
+    ...lostRows(acknowledged, stored, rolledBack),
+    ...(wasAllDown ? [] : silentOutages(visits, alertedMs)),
+    ...failedVisits(visits, excused),
+  ];
+};
+
+/** @returns the violations after a step */
+export async function checkSite(turn: Turn): Promise<readonly string[]> {
+  const run = (check: Check) => check(turn).catch((error: unknown) => [errorMessage(error)]);
+  const ofCluster = await Promise.all([whyIsSilent, factsAreKept, podsStart, credentialsAreRight].map(run));
+  return [...ofCluster.flat(), ...(await run(visitorsAreServed))];
+}

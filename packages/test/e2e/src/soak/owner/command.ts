@@ -1,0 +1,118 @@
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { errorMessage, seededRandom } from '@flotilla/base';
+import { integerFlag } from '@flotilla/process';
+import { isolatedNetwork } from '@flotilla/testing';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { machineRoot, releasedClone, releaseInHistory } from '../../systemd/artifacts.js';
+import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
+import { exitUnlessMet, log, rerunIsolated } from '../program.js';
+import { drawSteps } from './draw.js';
+import { impossiblePairs, missingPairs, wantedPairs } from './pairs.js';
+import { replay } from './replay.js';
+import { shorten } from './shorten.js';
+import { formatSteps, lastRelease, parseSteps, type Step } from './steps.js';
+
+interface Flags {
+  readonly seed: number;
+  readonly steps: number;
+  readonly replay?: readonly Step[];
+  readonly shorten?: readonly Step[];
+  readonly fromRelease?: true;
+  readonly history?: string;
+  readonly dryRun?: true;
+  readonly isolated?: true;
+}
+
+const violationsShownMax = 20;
+/** The machines' subnet has addresses for the new VMs of about this many steps. */
+const stepsMax = 100;
+
+function stepsOption(name: string, description: string): Option {
+  return new Option(`--${name} <steps>`, description).conflicts(['seed', 'steps']).argParser((text) => {
+    try {
+      return parseSteps(text);
+    } catch (error) {
+      throw new InvalidArgumentError(errorMessage(error));
+    }
+  });
+}
+
+function readHistory(file: string | undefined): readonly (readonly Step[])[] {
+  return file !== undefined && existsSync(file) ? readFileSync(file, 'utf8').split('\n').map(parseSteps) : [];
+}
+
+function printPairs(runs: readonly (readonly Step[])[]): void {
+  const missing = missingPairs(runs);
+  console.log(`${wantedPairs.length - missing.length} of ${wantedPairs.length} pairs have run`);
+  for (const pair of missing) console.log(`  not yet: ${pair}`);
+  for (const [pair, reason] of Object.entries(impossiblePairs)) console.log(`  impossible: ${pair}, because ${reason}`);
+}
+
+/** Each replay is a process of its own, so that it gets a new network. */
+async function printShortened(failing: readonly Step[], { fromRelease }: Flags): Promise<void> {
+  const stillFails = async (steps: readonly Step[]) => {
+    log(`trying: ${formatSteps(steps)}`);
+    const args = [...process.argv.slice(1, 3), '--replay', formatSteps(steps), ...(fromRelease ? ['--from-release'] : [])];
+    const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+    const [, passed] = / (\d+) steps passed$/m.exec(stdout) ?? [];
+    if (passed === undefined) throw new Error(`the replay did not reach its steps:\n${stdout}${stderr}`);
+    return Number(passed) === steps.length - 1;
+  };
+  log(`the shortest list whose last step fails: ${formatSteps(await shorten(failing, stillFails))}`);
+}
+
+async function live(steps: readonly Step[], { fromRelease, history }: Flags): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-soak-logs-'));
+  log(`logs are in ${directory}`);
+  const { passed, violations } = await replay(steps, { release: fromRelease && lastRelease, directory, log });
+  log(`${passed} steps passed`);
+  if (history !== undefined) appendFileSync(history, `${formatSteps(steps.slice(0, passed))}\n`);
+  if (violations.length === 0) return;
+
+  for (const violation of violations.slice(0, violationsShownMax)) log(violation);
+  log(
+    `to repeat: scripts/pnpm soak owner${fromRelease ? ' --from-release' : ''} --replay '${formatSteps(steps.slice(0, passed + 1))}'`,
+  );
+  process.exitCode = 1;
+}
+
+async function run(flags: Flags, command: Command): Promise<void> {
+  if (flags.shorten !== undefined) return printShortened(flags.shorten, flags);
+  const count = flags.replay?.length ?? flags.steps;
+  if (count < 1 || count > stepsMax) command.error(`A run needs 1 to ${stepsMax} steps, not ${count}.`, { exitCode: 2 });
+
+  const history = readHistory(flags.history);
+  const startsOnRelease = flags.fromRelease === true;
+  const steps = flags.replay ?? drawSteps({ random: seededRandom(flags.seed), count, startsOnRelease, history });
+  if (flags.isolated) return live(steps, flags);
+  console.log(formatSteps(steps));
+  if (flags.dryRun) return printPairs(history);
+
+  const requirements = tutorialHosts.filter((requirement) => requirement !== isolatedNetwork);
+  exitUnlessMet(command, [...requirements, ...(startsOnRelease ? [releaseInHistory(lastRelease)] : [])]);
+  // These download packages, which the isolated run cannot.
+  await machineRoot('empty-container');
+  if (startsOnRelease) await releasedClone(lastRelease);
+  rerunIsolated();
+}
+
+export function ownerCommand(): Command {
+  const command = new Command('owner').description(
+    "Follow the manual's recipes in any order, with mishaps, on the tutorial's cluster",
+  );
+  integerFlag(command, 'seed', 'fixes the sequence of steps', 1);
+  integerFlag(command, 'steps', 'how many steps to draw', 25);
+  return command
+    .addOption(stepsOption('replay', 'take these steps instead of drawing'))
+    .addOption(
+      stepsOption('shorten', 'find a shorter list whose last step still fails').conflicts(['replay', 'history', 'dryRun']),
+    )
+    .option('--from-release', `create the cluster with the last release, ${lastRelease}`)
+    .option('--history <file>', 'prefer the pairs of steps that this file lacks, and append the steps that pass')
+    .option('--dry-run', 'print the steps, and the pairs that the history lacks')
+    .addOption(new Option('--isolated').hideHelp())
+    .action(run);
+}

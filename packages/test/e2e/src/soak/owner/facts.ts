@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import type { Namespace, Node, RoleBinding, Secret } from '@flotilla/api';
+import { parse } from 'yaml';
+import { kubectl, type Site } from './site.js';
+import type { Facts } from './verdicts.js';
+
+type Source = Pick<Site, 'cluster' | 'isOnRelease'>;
+type Entry = readonly [name: string, value: string];
+
+function flatten(name: string, value: unknown): readonly Entry[] {
+  if (value === undefined) return [];
+  if (typeof value !== 'object' || value === null) return [[name, String(value)]];
+  return Object.entries(value).flatMap(([key, inner]) => flatten(`${name}.${key}`, inner));
+}
+
+/** All machines have one role, so they share their facts. A successor must then be like its predecessor. */
+function ofAllMachines(name: string, machines: readonly unknown[]): readonly Entry[] {
+  const each = machines.map((machine) => new Map(flatten(name, machine)));
+  const names = new Set(each.flatMap((facts) => [...facts.keys()]));
+  const valuesOf = (fact: string) => [...new Set(each.map((facts) => facts.get(fact) ?? 'nothing'))].sort();
+  return [...names].map((fact) => [fact, valuesOf(fact).join(' or ')]);
+}
+
+async function list<T>(site: Source, what: string): Promise<readonly T[]> {
+  return JSON.parse(await kubectl(site, `get ${what} -o json --request-timeout=20s`)).items;
+}
+
+async function nodeFacts(site: Source): Promise<readonly Entry[]> {
+  const nodes = await list<Node>(site, 'nodes');
+  assert.deepEqual(nodes.map(({ metadata }) => metadata.name).sort(), site.cluster.vms.map(({ name }) => name).sort());
+  const roles = nodes.map(({ metadata, spec, status }) => ({
+    labels: { ...metadata.labels, 'kubernetes.io/hostname': undefined },
+    taints: spec?.taints?.map(({ key }) => key),
+    maxPods: status?.capacity?.['pods'],
+  }));
+  return ofAllMachines('nodes', roles);
+}
+
+/** What the running API servers use, whatever the settings say. */
+async function flagFacts(site: Source): Promise<readonly Entry[]> {
+  const pages = site.cluster.vms.map(({ address }) => kubectl(site, `--server=https://${address}:6443 get --raw /flagz`));
+  const flagsOf = (page: string) => [
+    ...page.matchAll(/^(event-ttl|audit-log-path|authorization-mode|anonymous-auth)[=: ]+(.*)/gm),
+  ];
+  const flags = (await Promise.all(pages)).map((page) => Object.fromEntries(flagsOf(page).map((match) => match.slice(1))));
+  return ofAllMachines('flags', flags);
+}
+
+async function settingFacts({ cluster, isOnRelease }: Source): Promise<readonly Entry[]> {
+  if (isOnRelease) return [];
+  const { machines, ...shared } = parse(await cluster.inRootShell('flotilla settings'));
+  return [...flatten('settings', shared), ...ofAllMachines('settings.machines', Object.values(machines ?? {}))];
+}
+
+async function accessFacts(site: Source): Promise<readonly Entry[]> {
+  const bindings = await list<RoleBinding>(site, 'rolebindings,clusterrolebindings -A');
+  const namespaces = await list<Namespace>(site, 'namespaces default kube-system');
+  const secrets = await list<Secret>(site, '-n site secrets admin database');
+  const grantOf = ({ roleRef, subjects = [] }: RoleBinding) => `${roleRef.name} for ${subjects.map(({ name }) => name).sort()}`;
+  const switchesOf = ({ metadata }: Namespace) =>
+    Object.keys(metadata.annotations ?? {}).filter((key) => key.startsWith('legacy.'));
+  return [
+    ...bindings.map((one): Entry => [`bindings.${one.metadata.namespace ?? ''}/${one.metadata.name}`, grantOf(one)]),
+    ...namespaces.flatMap(({ metadata }) => flatten(`namespaces.${metadata.name}`, metadata.labels)),
+    ...namespaces.flatMap(switchesOf).map((name): Entry => [`switches.${name}`, 'on']),
+    ...secrets.flatMap(({ metadata, data }) => flatten(`secrets.${metadata.name}`, data)),
+  ];
+}
+
+export async function readFacts(site: Source): Promise<Facts> {
+  const parts = await Promise.all([nodeFacts, flagFacts, settingFacts, accessFacts].map((read) => read(site)));
+  return Object.fromEntries(parts.flat());
+}

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { errorMessage } from '@flotilla/base';
+import type { SystemdHost } from '../../systemd/host.js';
+import { TutorialCluster } from '../../systemd/tutorial-cluster.js';
+import { TutorialSteps } from '../../systemd/tutorial-steps.js';
+import { checkSite } from './checks.js';
+import { readFacts } from './facts.js';
+import { mishaps } from './mishaps.js';
+import { recipes } from './recipes/index.js';
+import { chosenVm, type Site, type Turn, tiersOnlyOn, vmsInDns } from './site.js';
+import { formatStep, type Interruption, isRecipe, type Step } from './steps.js';
+import { mountShortToken, shortenIntervals, siteCertificateSeconds } from './time.js';
+import { Visitor } from './visitor.js';
+
+/** @param release the commit of the release that creates the cluster; the default is this checkout */
+export function newCluster(release: string | undefined): TutorialCluster {
+  return new TutorialCluster({ release, dataDiskMebibytes: 2_048, certificateSeconds: siteCertificateSeconds });
+}
+
+/** Follows the production tutorial, and starts the visitor. The caller stops the visitor and ends the cluster. */
+export async function openSite(cluster: TutorialCluster, isOnRelease: boolean, transcribe: Site['transcribe']): Promise<Site> {
+  const tutorial = new TutorialSteps(cluster);
+  await cluster.start();
+  await tutorial.createCluster();
+  await tutorial.startSite();
+  await mountShortToken({ cluster });
+  await tutorial.turnOnBackupsAndAlerts();
+  if (!isOnRelease) await shortenIntervals({ cluster });
+
+  const facts = await readFacts({ cluster, isOnRelease });
+  const outOfDns = new Set<SystemdHost>();
+  const visitor = new Visitor(cluster.services.pebble.root, () => vmsInDns({ cluster, outOfDns }).map(({ address }) => address));
+  return { cluster, visitor, transcribe, outOfDns, users: new Map(), isOnRelease, lostVm: undefined, facts, rows: [] };
+}
+
+function schedule(turn: Turn, { name, afterLines }: Interruption): Turn['pending'] {
+  if (name === 'ctrl-c') return { lines: afterLines, mishap: name };
+  const mishap = async () => {
+    // The owner's terminal is on the first machine.
+    const others = vmsInDns(turn.site).slice(1);
+    const vm = others[turn.variant % others.length] ?? assert.fail(`no other machine runs, so ${name} cannot happen here`);
+    turn.site.transcribe(`${name} (${vm.name})`);
+    await mishaps[name](turn, { vm, tiers: [], isDuringRecipe: true });
+  };
+  return { lines: afterLines, mishap };
+}
+
+async function act(turn: Turn, { name, interruption }: Step): Promise<void> {
+  if (isRecipe(name)) {
+    turn.pending = interruption && schedule(turn, interruption);
+    await recipes[name](turn);
+    if (turn.pending !== undefined) turn.site.transcribe('the recipe ended before its interruption was due');
+  } else {
+    const vm = await chosenVm(turn);
+    turn.site.transcribe(`${name} (${vm.name})`);
+    await mishaps[name](turn, { vm, tiers: await tiersOnlyOn(turn.site, vm), isDuringRecipe: false });
+  }
+}
+
+/** @returns the violations during and after the step */
+export async function takeStep(site: Site, step: Step, number: number): Promise<readonly string[]> {
+  const costs = { excused: [], rolledBack: [], changes: [], wasAllDown: false };
+  const turn: Turn = { site, cluster: site.cluster, number, variant: step.variant, pending: undefined, ...costs };
+  site.transcribe(`== step ${number}: ${formatStep(step)}`);
+  try {
+    await act(turn, step);
+  } catch (error) {
+    return [errorMessage(error)];
+  }
+  return checkSite(turn);
+}

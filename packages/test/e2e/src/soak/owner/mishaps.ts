@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '@flotilla/testing';
+import { bridge, type SystemdHost } from '../../systemd/host.js';
+import { soon } from '../../systemd/recipes/owner.js';
+import { kubectl, setInDns, type Turn, withOutage } from './site.js';
+import type { MishapName } from './steps.js';
+import { perform } from './terminal.js';
+
+export interface Victim {
+  readonly vm: SystemdHost;
+  /** The site's tiers that have no pod elsewhere. */
+  readonly tiers: readonly string[];
+  /** The site may be down for the recipe's own reasons, so the mishap cannot wait for it. */
+  readonly isDuringRecipe: boolean;
+}
+
+/** A mishap ends by itself, or by its owner's repair. */
+type Mishap = (turn: Turn, victim: Victim) => Promise<void>;
+
+/** The manual says 2 s. The rest is for machines that share their cores; `pnpm bench visitors` checks the figure. */
+const reroutingMs = 10_000;
+
+/** Excuses what the manual says that the sudden loss of a machine costs: a moment, or an outage if it has a whole tier. */
+export async function excuseLoss(turn: Turn, tiers: readonly string[], loss: () => Promise<void>): Promise<void> {
+  if (tiers.length > 0) return withOutage(turn, loss);
+  turn.excused.push({ fromMs: Date.now(), toMs: Date.now() + reroutingMs });
+  await loss();
+}
+
+/** Takes the machine out of DNS while it is away, as a DNS service with health checks would. */
+function absence(away: (turn: Turn, vm: SystemdHost) => Promise<void>): Mishap {
+  return async (turn, { vm, tiers, isDuringRecipe }) => {
+    const leaveAndReturn = async () => {
+      await setInDns(turn.site, [vm], false);
+      await away(turn, vm);
+      await perform(turn, 'flotilla start', vm);
+      await setInDns(turn.site, [vm], true);
+    };
+    if (!isDuringRecipe) return excuseLoss(turn, tiers, leaveAndReturn);
+
+    // The recipe may be moving pods, or restarting the other machines. The manual sets no limit for both at once.
+    turn.excused.push({ fromMs: Date.now(), toMs: Number.POSITIVE_INFINITY });
+    await leaveAndReturn();
+  };
+}
+
+function networkOutage(seconds: number): Mishap {
+  return absence(async (_, vm) => {
+    await vm.setConnected(false);
+    await sleep(seconds * 1_000);
+    await vm.setConnected(true);
+  });
+}
+
+async function cutPower(vm: SystemdHost, seconds: number): Promise<void> {
+  await vm.cutPower();
+  await sleep(seconds * 1_000);
+  await vm.boot();
+}
+
+/** The database is stopped for over three minutes by a bad manifest, while two machines restart too briefly to be reported. */
+const twoRestarts: Mishap = (turn, { vm }) =>
+  withOutage(turn, async () => {
+    const { cluster, site } = turn;
+    const setImage = (tag: string) => kubectl(site, `-n site set image statefulset/db postgres=postgres:${tag}`);
+    await setImage('typo');
+    const outage = sleep(190_000);
+    for (const other of cluster.vms.filter((one) => one !== vm).slice(0, 2)) {
+      await sleep(40_000);
+      await cutPower(other, 0);
+      await perform(turn, 'flotilla start', other);
+    }
+
+    await outage;
+    await setImage('17');
+    await kubectl(site, '-n site delete pod db-0 --ignore-not-found');
+  });
+
+const fullDisk = absence(async (_, vm) => {
+  const filler = '/var/lib/flotilla/filler';
+  await vm.output(`fallocate --length 1T ${filler}; ! cat /dev/zero >${filler}.rest`);
+  await sleep(30_000);
+  await vm.output(`rm -f ${filler} ${filler}.rest`);
+});
+
+const fullStore: Mishap = async ({ site }) => {
+  const metadata = { generateName: 'junk-', labels: { app: 'junk' } };
+  for (const bytes of [900_000, 50_000, 3_000, 0]) {
+    const junk = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { text: 'x'.repeat(bytes) } });
+    const fill = () => assert.rejects(kubectl(site, 'create --validate=false -f -', junk.repeat(20)), /database space exceeded/);
+    await eventually('the store is full', fill, 120_000, 1_000);
+  }
+
+  await sleep(20_000);
+  await eventually('the junk is deleted', () => kubectl(site, 'delete configmaps -l app=junk --wait=false'), 120_000, 3_000);
+};
+
+const bucketDown: Mishap = async ({ cluster }) => {
+  await cluster.services.s3Host.setConnected(false);
+  await sleep(70_000);
+  await cluster.services.s3Host.setConnected(true);
+};
+
+/** The owner deploys from a registry that refuses connections, learns that from `why`, and rolls back. */
+const registryDown: Mishap = async (turn) => {
+  const registry = `${bridge.address}:5000`;
+  await perform(turn, `kubectl -n site set image deployment/web web=${registry}/miniflux:${turn.number}`);
+  await soon(turn.cluster, 'flotilla why -n site || true', new RegExp(registry));
+  await perform(turn, 'kubectl -n site rollout undo deployment/web; kubectl -n site rollout status deployment/web');
+};
+
+/** A replaced machine boots with its old disk. It must do no harm, and neither must its reset. */
+const lostVmReturns: Mishap = async (turn) => {
+  const vm = turn.site.lostVm ?? assert.fail('no machine is lost; put "replace" before this step');
+  await vm.boot();
+  await sleep(40_000);
+  await perform(turn, '! flotilla status', vm);
+  assert.equal(await kubectl(turn.site, `get node ${vm.name} --ignore-not-found`), '');
+
+  await perform(turn, 'flotilla reset', vm);
+  await vm.destroy();
+  turn.site.lostVm = undefined;
+};
+
+export const mishaps: Readonly<Record<MishapName, Mishap>> = {
+  blip: networkOutage(5),
+  // Long enough for substitutes, and too short for NotReady.
+  outage: networkOutage(30),
+  'long-outage': networkOutage(200),
+  'power-cut': absence((_, vm) => cutPower(vm, 10)),
+  'two-restarts': twoRestarts,
+  'lost-vm-returns': lostVmReturns,
+  'full-disk': fullDisk,
+  'full-store': fullStore,
+  'bucket-down': bucketDown,
+  'registry-down': registryDown,
+};

@@ -1,0 +1,52 @@
+import { isRecipe, type RecipeName, recipeNames, type Step } from './steps.js';
+
+/** The recipes that touch volumes, keys or members. Each must also run directly after each other one. */
+const stateful: readonly RecipeName[] = [
+  'add-machine',
+  'retire',
+  'replace',
+  'restore-namespace',
+  'restore-cluster',
+  'recover-quorum',
+  'rotate-keys',
+  'rotate-cas',
+];
+
+const later = (first: string, second: string): string => `${second} after ${first}`;
+const next = (first: string, second: string): string => `${second} directly after ${first}`;
+
+/** The pairs that cannot pass, with the reasons. */
+export const impossiblePairs: Readonly<Record<string, string>> = {
+  [later('change-setting', 'upgrade')]: 'the recipe of 0.7.0 taints every machine',
+};
+
+function orderedPairs(names: readonly RecipeName[], describe: typeof later): readonly string[] {
+  return names.flatMap((first) => names.filter((second) => second !== first).map((second) => describe(first, second)));
+}
+
+export const wantedPairs: readonly string[] = [...orderedPairs(recipeNames, later), ...orderedPairs(stateful, next)].filter(
+  (pair) => !(pair in impossiblePairs),
+);
+
+/** The pairs that a step completes when it follows these steps on one cluster. */
+export function pairsEndingIn(
+  before: readonly Step[],
+  name: Step['name'],
+): { later: readonly string[]; next: readonly string[] } {
+  const recipes = new Set(before.map((step) => step.name).filter(isRecipe));
+  return {
+    later: [...recipes].map((first) => later(first, name)),
+    next: before.slice(-1).map((step) => next(step.name, name)),
+  };
+}
+
+/** @param runs the steps that have passed on each cluster */
+export function pairsThatRan(runs: readonly (readonly Step[])[]): ReadonlySet<string> {
+  const pairsOf = (run: readonly Step[]) => run.map(({ name }, index) => pairsEndingIn(run.slice(0, index), name));
+  return new Set(runs.flatMap(pairsOf).flatMap((pairs) => [...pairs.later, ...pairs.next]));
+}
+
+export function missingPairs(runs: readonly (readonly Step[])[]): readonly string[] {
+  const ran = pairsThatRan(runs);
+  return wantedPairs.filter((pair) => !ran.has(pair));
+}

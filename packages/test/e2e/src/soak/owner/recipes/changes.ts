@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { eventually } from '@flotilla/testing';
+import { parse } from 'yaml';
+import { bridge } from '../../../systemd/host.js';
+import { block, editClusterFile, line, onEachVm, renewKubeconfig, span } from '../../../systemd/recipes/owner.js';
+import { readFacts } from '../facts.js';
+import { json, type Turn } from '../site.js';
+import { perform } from '../terminal.js';
+
+export async function deploy(turn: Turn): Promise<void> {
+  await perform(turn, `kubectl -n site set env deployment/web VERSION=${turn.number}`);
+  await perform(turn, line('production', 'rollout status'));
+}
+
+/** The manual of 0.7.0 says to repeat `init` and `join` with their original flags, and this owner has typed none. */
+async function repeatInitAndJoin(turn: Turn): Promise<void> {
+  const apiServer = { extraArgs: [{ name: 'event-ttl', value: '2h' }] };
+  const config = json({ apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'ClusterConfiguration', apiServer });
+  turn.changes.push(/event-ttl/);
+  // Without the endpoint, `init` refuses and asks for it.
+  await perform(
+    turn,
+    `echo ${config} >config.yaml; flotilla init --config config.yaml --control-plane-endpoint api.flotilla.local:6443`,
+  );
+
+  const join = await turn.cluster.inRootShell('flotilla certs upload');
+  for (const vm of turn.cluster.vms.slice(1)) await perform(turn, join, vm);
+}
+
+export async function changeSetting(turn: Turn): Promise<void> {
+  if (turn.site.isOnRelease) return repeatInitAndJoin(turn);
+
+  const set = (setting: string) => line('configuration', 'event-ttl=2h').replace('apiServerArgs.event-ttl=2h', setting);
+  const pods = String(110 + turn.number);
+  const choices = [
+    { command: set(`kubelet.maxPods=${pods}`), changes: /maxPods/, fact: 'nodes.maxPods', value: pods },
+    {
+      command: block('audit', 'kind: Policy'),
+      changes: /audit-/,
+      fact: 'flags.audit-log-path',
+      value: '/var/log/kubernetes/audit.log',
+    },
+    {
+      command: set(`apiServerArgs.event-ttl=${turn.number}h`),
+      changes: /event-ttl/,
+      fact: 'settings.apiServerArgs.event-ttl',
+      value: `${turn.number}h`,
+    },
+  ] as const;
+  const { command, changes, fact, value } = choices[turn.variant] ?? choices[0];
+
+  turn.changes.push(changes);
+  await perform(turn, command);
+  await eventually(`${fact} has changed`, async () => assert.equal((await readFacts(turn.site))[fact], value), 120_000, 5_000);
+}
+
+/** Moves the endpoint from the tutorial's name to a virtual IP, or back. */
+export async function changeEndpoint(turn: Turn): Promise<void> {
+  const { cluster } = turn;
+  const domain = 'api.flotilla.local';
+  const inSubnet = (script: string) => script.replaceAll('10.0.0.', `${bridge.network}.`);
+  turn.changes.push(/^settings\.certSANs/);
+
+  if ((await cluster.onWorkstation('cat cluster.yaml')).includes(domain)) {
+    await cluster.onWorkstation('nft insert rule bridge provider between udp dport 8682 accept');
+    await onEachVm(cluster, inSubnet(block('firewall', '8682')));
+    await perform(turn, inSubnet(line('operations', '--virtual-ip')));
+    editClusterFile(cluster, { controlPlaneEndpoint: parse(inSubnet(span('operations', 'kube-vip'))) });
+  } else {
+    await perform(turn, line('operations', 'api.example.com').replace('api.example.com', domain));
+    editClusterFile(cluster, { controlPlaneEndpoint: { domain } });
+  }
+  await renewKubeconfig(cluster);
+}

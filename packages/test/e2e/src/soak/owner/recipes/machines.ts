@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import type { SystemdHost } from '../../../systemd/host.js';
+import { block, line, renewKubeconfig, setMachines, soon, span } from '../../../systemd/recipes/owner.js';
+import { prints } from '../../../systemd/tutorial-cluster.js';
+import { installKubectl } from '../../../systemd/tutorial-steps.js';
+import { excuseLoss } from '../mishaps.js';
+import { chosenVm, setInDns, type Turn, tiersOnlyOn, withOutage } from '../site.js';
+import { perform } from '../terminal.js';
+import { shortenIntervals } from '../time.js';
+import { lastCompleteBackup } from './repository.js';
+
+export async function createCluster(turn: Turn): Promise<void> {
+  assert.match(await perform(turn, line('upgrade', 'create cluster'), 'workstation'), /^The cluster site is up\.$/m);
+}
+
+export async function upgrade(turn: Turn): Promise<void> {
+  const { cluster, site } = turn;
+  await cluster.pullRelease();
+  await createCluster(turn);
+  if (!site.isOnRelease) return;
+
+  site.isOnRelease = false;
+  turn.changes.push(/^(settings|switches)\./, /^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
+  await shortenIntervals(site);
+}
+
+/** Boots an empty VM, which visitors do not use yet. */
+export async function rentVm({ cluster, site, variant }: Turn): Promise<SystemdHost> {
+  const vm = await cluster.addVm(variant === 1 ? 'ubuntu' : 'debian');
+  await setInDns(site, [vm], false);
+  return vm;
+}
+
+/** Puts a machine in DNS once it serves the site. */
+export async function publishVm({ cluster, site }: Turn, vm: SystemdHost): Promise<void> {
+  await cluster.isServedAt(vm.address);
+  await setInDns(site, [vm], true);
+}
+
+export async function addMachine(turn: Turn): Promise<void> {
+  const { cluster } = turn;
+  const vm = await rentVm(turn);
+  setMachines(cluster, [...cluster.vms, vm]);
+  await createCluster(turn);
+  await installKubectl(cluster, vm);
+  await publishVm(turn, vm);
+}
+
+async function forget({ cluster, site }: Turn, old: SystemdHost): Promise<void> {
+  await setInDns(site, [old], false);
+  setMachines(
+    cluster,
+    cluster.vms.filter((vm) => vm !== old),
+  );
+  await renewKubeconfig(cluster);
+}
+
+/** Without a disruption budget, evicting all pods of a tier takes the site down. */
+async function evicting(turn: Turn, vm: SystemdHost, action: () => Promise<unknown>): Promise<void> {
+  if ((await tiersOnlyOn(turn.site, vm)).length > 0) await withOutage(turn, action);
+  else await action();
+}
+
+export async function patch(turn: Turn): Promise<void> {
+  const vm = await chosenVm(turn);
+  const other = turn.cluster.vms.find((one) => one !== vm);
+  const step = (text: string) => block('maintenance', text).replace('vm2', vm.name);
+  await setInDns(turn.site, [vm], false);
+  await evicting(turn, vm, async () => {
+    assert.match(await perform(turn, step('drain'), other), / drained$/m);
+    await vm.shutDown(step('reboot'));
+    await vm.boot();
+    await perform(turn, step('flotilla start'), vm);
+    assert.match(await perform(turn, step('uncordon'), other), / uncordoned$/m);
+  });
+  await setInDns(turn.site, [vm], true);
+}
+
+export async function retire(turn: Turn): Promise<void> {
+  const old = await chosenVm(turn);
+  await forget(turn, old);
+  await evicting(turn, old, () => perform(turn, line('operations', 'flotilla retire').replace('cp1', old.name)));
+
+  await perform(turn, block('operations', 'reset --dry-run'), old);
+  await old.output('test ! -e /var/lib/flotilla/data');
+  await old.destroy();
+  if (turn.cluster.vms.length < 3) await addMachine(turn);
+}
+
+/** The machine is lost without warning, so only the schedule's backups exist. */
+export async function replace(turn: Turn): Promise<void> {
+  const { cluster, site } = turn;
+  const lost = await chosenVm(turn);
+  const tiers = await tiersOnlyOn(site, lost);
+  if (tiers.includes('db')) turn.rolledBack.push({ fromMs: (await lastCompleteBackup(turn)).atMs, toMs: Date.now() + 5_000 });
+
+  await excuseLoss(turn, tiers, async () => {
+    await lost.cutPower();
+    await forget(turn, lost);
+    await soon(cluster, `kubectl --request-timeout=10s get node ${lost.name}`, /NotReady/);
+    await perform(turn, line('operations', 'flotilla replace').replace('cp1', lost.name));
+  });
+
+  await site.lostVm?.destroy();
+  site.lostVm = lost;
+  if (cluster.vms.length < 3) await addMachine(turn);
+}
+
+/** All machines but one lose their power, and return after the owner has given up on them. */
+export async function recoverQuorum(turn: Turn): Promise<void> {
+  const { cluster, site } = turn;
+  const survivor = await chosenVm(turn);
+  const others = cluster.vms.filter((vm) => vm !== survivor);
+  await withOutage(turn, async () => {
+    await setInDns(site, others, false);
+    await Promise.all(others.map((vm) => vm.cutPower()));
+    await prints(() => cluster.inRootShell(span('recovery', 'recover --dry-run'), survivor), /has no quorum/);
+    await perform(turn, line('recovery', 'flotilla recover'), survivor);
+
+    for (const vm of others) {
+      await vm.boot();
+      await prints(() => cluster.inRootShell('flotilla status 2>&1 || true', vm), /flotilla rejoin/);
+      await perform(turn, line('recovery', 'flotilla rejoin'), vm);
+    }
+    await setInDns(site, others, true);
+  });
+}

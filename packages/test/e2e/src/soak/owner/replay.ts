@@ -1,0 +1,53 @@
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { newCluster, openSite, takeStep } from './life.js';
+import type { Site } from './site.js';
+import { formatStep, type Step } from './steps.js';
+
+export interface ReplayOptions {
+  /** The commit of the release that creates the cluster; the default is this checkout. */
+  readonly release: string | undefined;
+  /** Gets the transcript, and after a violation the machines' journals. */
+  readonly directory: string;
+  readonly log: (line: string) => void;
+}
+
+export interface ReplayResult {
+  /** How many steps had no violation. */
+  readonly passed: number;
+  /** Those of the next step, which ended the run. */
+  readonly violations: readonly string[];
+}
+
+async function saveJournals({ cluster }: Site, directory: string): Promise<void> {
+  for (const vm of cluster.vms) {
+    const { stdout, stderr } = await vm.run('journalctl --unit=flotilla --lines=50000');
+    writeFileSync(join(directory, `${vm.name}.log`), stdout + stderr);
+  }
+}
+
+async function takeSteps(site: Site, steps: readonly Step[], { directory, log }: ReplayOptions): Promise<ReplayResult> {
+  for (const [index, step] of steps.entries()) {
+    log(`step ${index + 1} of ${steps.length}: ${formatStep(step)}`);
+    const violations = await takeStep(site, step, index + 1);
+    if (violations.length === 0) continue;
+    await saveJournals(site, directory);
+    return { passed: index, violations };
+  }
+  return { passed: steps.length, violations: [] };
+}
+
+/** Takes the steps on a new cluster, until one has a violation. The process must be in its own network namespace. */
+export async function replay(steps: readonly Step[], options: ReplayOptions): Promise<ReplayResult> {
+  const { release, directory, log } = options;
+  const transcribe = (text: string) =>
+    appendFileSync(join(directory, 'transcript'), `${new Date().toISOString()} ${text.trim()}\n`);
+  const cluster = newCluster(release);
+  try {
+    log('following the tutorial');
+    const site = await openSite(cluster, release !== undefined, transcribe);
+    return await takeSteps(site, steps, options).finally(() => site.visitor.stop());
+  } finally {
+    await cluster.end();
+  }
+}
