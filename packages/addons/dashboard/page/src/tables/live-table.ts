@@ -40,16 +40,15 @@ export class LiveTable implements ShownTable {
    * @returns a function that unsubscribes
    */
   use(): () => void {
-    this.#users++;
+    // A refusal ends the retries, so the next view starts over.
+    if (this.#users++ === 0 && this.error.peek() !== undefined) this.#forget();
     clearTimeout(this.#linger);
     if (this.#stop === undefined) {
       this.#stop = new AbortController();
       void this.#run(this.#stop.signal);
     }
     return () => {
-      if (--this.#users > 0) return;
-      if (this.error.peek() === undefined) this.#linger = setTimeout(() => this.#forget(), lingerMs);
-      else this.#forget();
+      if (--this.#users === 0) this.#linger = setTimeout(() => this.#forget(), lingerMs);
     };
   }
 
@@ -59,6 +58,7 @@ export class LiveTable implements ShownTable {
     this.#stop = undefined;
     this.#socket?.close();
     this.#revision = '';
+    this.#failures = 0;
     this.rows.clear();
     this.loaded.value = false;
     this.error.value = undefined;
