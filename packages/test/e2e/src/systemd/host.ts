@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@flotilla/testing';
 import { checkout } from '../harness/checkout.js';
@@ -205,7 +205,7 @@ export class SystemdHost {
   async #nspawn(): Promise<readonly string[]> {
     const unified = (await output('findmnt', ['--noheadings', '--first-only', '--output=TARGET', '--types=cgroup2'])).trim();
     const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1] ?? '/';
-    this.#cgroup = join(unified, own, `flotilla-e2e-${process.pid}-${this.name}`);
+    this.#cgroup = join(unified, own, `flotilla-e2e-${process.pid}-${basename(dirname(this.#settings.directory))}-${this.name}`);
     mkdirSync(this.#cgroup, { recursive: true });
     const mounts = 'mount -t sysfs sysfs /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run; exec "$@"';
     return [

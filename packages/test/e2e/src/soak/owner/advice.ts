@@ -7,3 +7,8 @@ export function advisedCommand(printed: string): { readonly command: string; rea
   const advice = [...error.matchAll(/\b[Rr]un "(flotilla [^"]+)"(?: on (vm\d+))?/g)];
   return advice.map(([, command = '', host]) => ({ command, host })).find(({ command }) => !unhelpful.test(command));
 }
+
+/** Whether a repeated command refuses because the interrupted one had already done its work. */
+export function saysItIsDone(printed: string): boolean {
+  return /nothing to recover/.test(printed);
+}

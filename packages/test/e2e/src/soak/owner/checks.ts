@@ -60,7 +60,10 @@ const podsStart: Check = async ({ site, cluster, number }) => {
   }));
   await kubectl(site, 'create --validate=false -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
 
-  const finish = async () => assert.doesNotMatch(await kubectl(site, 'get pods -l app=new --no-headers'), /^(?!.*Completed).+/m);
+  const finish = async () => {
+    const table = await kubectl(site, 'get pods -l app=new');
+    assert.equal(table.match(new RegExp(`^new-${number}-.* Completed `, 'gm'))?.length, items.length, table);
+  };
   await eventually('a new pod has run on every node', finish, settleMs, pollMs).finally(() =>
     kubectl(site, 'delete pods -l app=new --wait=false'),
   );

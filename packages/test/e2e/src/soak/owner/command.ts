@@ -13,7 +13,7 @@ import { drawSteps } from './draw.js';
 import { impossiblePairs, missingPairs, wantedPairs } from './pairs.js';
 import { replay } from './replay.js';
 import { shorten } from './shorten.js';
-import { formatSteps, lastRelease, parseSteps, type Step } from './steps.js';
+import { formatStep, formatSteps, lastRelease, parseSteps, type Step } from './steps.js';
 
 interface Flags {
   readonly seed: number;
@@ -67,9 +67,11 @@ async function printShortened(failing: readonly Step[], { fromRelease }: Flags):
 async function live(steps: readonly Step[], { fromRelease, history }: Flags): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-soak-logs-'));
   log(`logs are in ${directory}`);
-  const { passed, violations } = await replay(steps, { release: fromRelease && lastRelease, directory, log });
+  const record = (text: string) => history !== undefined && appendFileSync(history, text);
+  record('\n');
+  const onPass = (step: Step) => record(`${formatStep(step)} `);
+  const { passed, violations } = await replay(steps, { release: fromRelease && lastRelease, directory, log, onPass });
   log(`${passed} steps passed`);
-  if (history !== undefined) appendFileSync(history, `${formatSteps(steps.slice(0, passed))}\n`);
   if (violations.length === 0) return;
 
   for (const violation of violations.slice(0, violationsShownMax)) log(violation);
@@ -80,9 +82,9 @@ async function live(steps: readonly Step[], { fromRelease, history }: Flags): Pr
 }
 
 async function run(flags: Flags, command: Command): Promise<void> {
-  if (flags.shorten !== undefined) return printShortened(flags.shorten, flags);
-  const count = flags.replay?.length ?? flags.steps;
+  const count = (flags.replay ?? flags.shorten)?.length ?? flags.steps;
   if (count < 1 || count > stepsMax) command.error(`A run needs 1 to ${stepsMax} steps, not ${count}.`, { exitCode: 2 });
+  if (flags.shorten !== undefined) return printShortened(flags.shorten, flags);
 
   const history = readHistory(flags.history);
   const startsOnRelease = flags.fromRelease === true;

@@ -51,3 +51,8 @@ test('shortening keeps only the steps and interruptions that the failure needs',
   const shortest = await shorten(failing, async (steps) => /restore-namespace\+ctrl-c.* replace/.test(formatSteps(steps)));
   assert.equal(formatSteps(shortest), 'restore-namespace+ctrl-c@2 replace');
 });
+
+test('shortening keeps the steps without which the last one is impossible', async () => {
+  const shortest = await shorten(parseSteps('deploy upgrade replace blip lost-vm-returns'), async () => true);
+  assert.equal(formatSteps(shortest), 'upgrade replace lost-vm-returns');
+});

@@ -68,6 +68,14 @@ function isPossible(name: Step['name'], before: readonly Step[], isOnRelease: bo
   }
 }
 
+/** Whether a list has what each of its steps needs, so that its last step does not fail only for the lack of an earlier one. */
+export function isSelfContained(steps: readonly Step[], original: readonly Step[]): boolean {
+  const lacksLostVm = steps.some(
+    ({ name }, index) => name === 'lost-vm-returns' && !isPossible(name, steps.slice(0, index), false),
+  );
+  return !lacksLostVm && has(steps, 'upgrade') === has(original, 'upgrade');
+}
+
 /** Prefers the name that completes most missing pairs, then one that begins them, and then a new successor of the last step. */
 function chooseName({ random, history }: Draw, names: readonly Step['name'][], before: readonly Step[]): Step['name'] {
   const ran = pairsThatRan([...history, before]);

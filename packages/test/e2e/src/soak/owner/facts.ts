@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Namespace, Node, RoleBinding, Secret } from '@flotilla/api';
+import { backupAnnotations, type Namespace, type Node, type RoleBinding, type Secret } from '@flotilla/api';
 import { parse } from 'yaml';
 import { kubectl, type Site } from './site.js';
 import type { Facts } from './verdicts.js';
@@ -56,7 +56,12 @@ async function accessFacts(site: Source): Promise<readonly Entry[]> {
   const bindings = await list<RoleBinding>(site, 'rolebindings,clusterrolebindings -A');
   const namespaces = await list<Namespace>(site, 'namespaces default kube-system');
   const secrets = await list<Secret>(site, '-n site secrets admin database');
-  const grantOf = ({ roleRef, subjects = [] }: RoleBinding) => `${roleRef.name} for ${subjects.map(({ name }) => name).sort()}`;
+  // Some grants follow the machines. One for a machine that has left keeps its name, and so counts as a change.
+  const ofMachine = new RegExp(`:(${site.cluster.vms.map(({ name }) => name).join('|')})$`);
+  const grantOf = ({ roleRef, subjects = [] }: RoleBinding) => {
+    const names = new Set(subjects.map(({ name }) => name.replace(ofMachine, ':MACHINE')));
+    return `${roleRef.name} for ${[...names].sort()}`;
+  };
   const switchesOf = ({ metadata }: Namespace) =>
     Object.keys(metadata.annotations ?? {}).filter((key) => key.startsWith('legacy.'));
   return [
@@ -67,7 +72,16 @@ async function accessFacts(site: Source): Promise<readonly Entry[]> {
   ];
 }
 
+/** `why` cannot miss a schedule or a receiver that is gone without a trace. */
+async function safeguardFacts(site: Source): Promise<readonly Entry[]> {
+  const objects = await list<Secret>(site, '-n kube-system configmaps,secrets');
+  const hasSchedule = objects.some(({ metadata }) => metadata.annotations?.[backupAnnotations.host] !== undefined);
+  const alerts = objects.find(({ kind, metadata }) => kind === 'Secret' && metadata.name === 'flotilla-alerts');
+  assert.ok(hasSchedule, 'the cluster has no backup schedule');
+  return flatten('alerts', alerts?.data);
+}
+
 export async function readFacts(site: Source): Promise<Facts> {
-  const parts = await Promise.all([nodeFacts, flagFacts, settingFacts, accessFacts].map((read) => read(site)));
+  const parts = await Promise.all([nodeFacts, flagFacts, settingFacts, accessFacts, safeguardFacts].map((read) => read(site)));
   return Object.fromEntries(parts.flat());
 }

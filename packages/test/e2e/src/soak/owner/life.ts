@@ -7,7 +7,7 @@ import { checkSite } from './checks.js';
 import { readFacts } from './facts.js';
 import { mishaps } from './mishaps.js';
 import { recipes } from './recipes/index.js';
-import { chosenVm, type Site, type Turn, tiersOnlyOn, vmsInDns } from './site.js';
+import { chosenVm, type Site, type Turn, tiersOnlyOn, visitsSucceed, vmsInDns } from './site.js';
 import { formatStep, type Interruption, isRecipe, type Step } from './steps.js';
 import { mountShortToken, shortenIntervals, siteCertificateSeconds } from './time.js';
 import { Visitor } from './visitor.js';
@@ -50,6 +50,11 @@ async function act(turn: Turn, { name, interruption }: Step): Promise<void> {
     turn.pending = interruption && schedule(turn, interruption);
     await recipes[name](turn);
     if (turn.pending !== undefined) turn.site.transcribe('the recipe ended before its interruption was due');
+    if (turn.disturbedMs === undefined) return;
+
+    // A machine went away while the recipe moved pods or restarted the others. The manual sets no limit for both at once.
+    await visitsSucceed(turn.site);
+    turn.excused.push({ fromMs: turn.disturbedMs, toMs: Date.now() });
   } else {
     const vm = await chosenVm(turn);
     turn.site.transcribe(`${name} (${vm.name})`);

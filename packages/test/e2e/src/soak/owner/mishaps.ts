@@ -20,11 +20,13 @@ type Mishap = (turn: Turn, victim: Victim) => Promise<void>;
 
 /** The manual says 2 s. The rest is for machines that share their cores; `pnpm bench visitors` checks the figure. */
 const reroutingMs = 10_000;
+/** The manual says about half a minute, and up to 20 s more if the machine also led the controllers. */
+const substitutesMs = 90_000;
 
-/** Excuses what the manual says that the sudden loss of a machine costs: a moment, or an outage if it has a whole tier. */
+/** Excuses what the manual says that the sudden loss of a machine costs, given the tiers that only it runs. */
 export async function excuseLoss(turn: Turn, tiers: readonly string[], loss: () => Promise<void>): Promise<void> {
-  if (tiers.length > 0) return withOutage(turn, loss);
-  turn.excused.push({ fromMs: Date.now(), toMs: Date.now() + reroutingMs });
+  if (tiers.includes('db')) return withOutage(turn, loss);
+  turn.excused.push({ fromMs: Date.now(), toMs: Date.now() + (tiers.length > 0 ? substitutesMs : reroutingMs) });
   await loss();
 }
 
@@ -39,8 +41,7 @@ function absence(away: (turn: Turn, vm: SystemdHost) => Promise<void>): Mishap {
     };
     if (!isDuringRecipe) return excuseLoss(turn, tiers, leaveAndReturn);
 
-    // The recipe may be moving pods, or restarting the other machines. The manual sets no limit for both at once.
-    turn.excused.push({ fromMs: Date.now(), toMs: Number.POSITIVE_INFINITY });
+    turn.disturbedMs = Date.now();
     await leaveAndReturn();
   };
 }
@@ -52,6 +53,13 @@ function networkOutage(seconds: number): Mishap {
     await vm.setConnected(true);
   });
 }
+
+const longOutage: Mishap = async (turn, victim) => {
+  const { alerts } = turn.cluster;
+  alerts.length = 0;
+  await networkOutage(190)(turn, victim);
+  assert.match(alerts.join('\n'), new RegExp(`"summary":"[^"]*${victim.vm.name}\\b`), 'no alert has named the machine');
+};
 
 async function cutPower(vm: SystemdHost, seconds: number): Promise<void> {
   await vm.cutPower();
@@ -77,6 +85,7 @@ const twoRestarts: Mishap = (turn, { vm }) =>
     await kubectl(site, '-n site delete pod db-0 --ignore-not-found');
   });
 
+/** The database cannot write on a full disk, and is not evicted to another machine. */
 const fullDisk = absence(async (_, vm) => {
   const filler = '/var/lib/flotilla/filler';
   await vm.output(`fallocate --length 1T ${filler}; ! cat /dev/zero >${filler}.rest`);
@@ -115,7 +124,7 @@ const lostVmReturns: Mishap = async (turn) => {
   const vm = turn.site.lostVm ?? assert.fail('no machine is lost; put "replace" before this step');
   await vm.boot();
   await sleep(40_000);
-  await perform(turn, '! flotilla status', vm);
+  assert.match(await perform(turn, '! flotilla status', vm), /flotilla reset/);
   assert.equal(await kubectl(turn.site, `get node ${vm.name} --ignore-not-found`), '');
 
   await perform(turn, 'flotilla reset', vm);
@@ -127,7 +136,7 @@ export const mishaps: Readonly<Record<MishapName, Mishap>> = {
   blip: networkOutage(5),
   // Long enough for substitutes, and too short for NotReady.
   outage: networkOutage(30),
-  'long-outage': networkOutage(200),
+  'long-outage': longOutage,
   'power-cut': absence((_, vm) => cutPower(vm, 10)),
   'two-restarts': twoRestarts,
   'lost-vm-returns': lostVmReturns,

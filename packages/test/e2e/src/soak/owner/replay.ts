@@ -10,6 +10,7 @@ export interface ReplayOptions {
   /** Gets the transcript, and after a violation the machines' journals. */
   readonly directory: string;
   readonly log: (line: string) => void;
+  readonly onPass?: (step: Step) => unknown;
 }
 
 export interface ReplayResult {
@@ -26,13 +27,16 @@ async function saveJournals({ cluster }: Site, directory: string): Promise<void>
   }
 }
 
-async function takeSteps(site: Site, steps: readonly Step[], { directory, log }: ReplayOptions): Promise<ReplayResult> {
+async function takeSteps(site: Site, steps: readonly Step[], { directory, log, onPass }: ReplayOptions): Promise<ReplayResult> {
   for (const [index, step] of steps.entries()) {
     log(`step ${index + 1} of ${steps.length}: ${formatStep(step)}`);
     const violations = await takeStep(site, step, index + 1);
-    if (violations.length === 0) continue;
-    await saveJournals(site, directory);
-    return { passed: index, violations };
+    if (violations.length > 0) {
+      site.transcribe(violations.join('\n'));
+      await saveJournals(site, directory);
+      return { passed: index, violations };
+    }
+    onPass?.(step);
   }
   return { passed: steps.length, violations: [] };
 }

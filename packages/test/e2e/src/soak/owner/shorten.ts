@@ -1,3 +1,4 @@
+import { isSelfContained } from './draw.js';
 import type { Step } from './steps.js';
 
 /**
@@ -13,7 +14,7 @@ export async function shorten(
   for (let size = steps.length - 1; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let start = 0; start + size < steps.length; ) {
       const candidate = steps.toSpliced(start, size);
-      if (await stillFails(candidate)) steps = candidate;
+      if (isSelfContained(candidate, failing) && (await stillFails(candidate))) steps = candidate;
       else start += size;
     }
   }

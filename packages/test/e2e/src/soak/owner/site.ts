@@ -38,6 +38,8 @@ export interface Turn {
   readonly changes: RegExp[];
   /** A cluster that is entirely down cannot send an alert. */
   wasAllDown: boolean;
+  /** When a machine went away during the recipe. */
+  disturbedMs?: number;
   /** What happens once the step's commands have printed this many more lines. */
   pending: { lines: number; readonly mishap: 'ctrl-c' | (() => Promise<void>) } | undefined;
 }

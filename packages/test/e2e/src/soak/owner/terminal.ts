@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { shellWords } from '@flotilla/base';
 import { cloudUser } from '../../systemd/cloud-vm.js';
 import { type SystemdHost, slowMs } from '../../systemd/host.js';
-import { advisedCommand } from './advice.js';
+import { advisedCommand, saysItIsDone } from './advice.js';
 import type { Turn } from './site.js';
 
 type Place = SystemdHost | 'workstation';
@@ -70,7 +70,7 @@ export async function perform(turn: Turn, script: string, place: Place = turn.cl
     const { succeeded, printed, wasInterrupted } = await type(turn, script, place);
     all += printed;
     const openedFirewall = (await turn.cluster.followFirewallAdvice(printed)).length > 0;
-    if (succeeded) return all;
+    if (succeeded || (attempt > 1 && saysItIsDone(printed))) return all;
 
     const advice = advisedCommand(printed);
     const knowsWhatToDo = wasInterrupted || openedFirewall || advice !== undefined;

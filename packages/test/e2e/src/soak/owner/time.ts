@@ -20,7 +20,7 @@ const settings = [
 export async function shortenIntervals({ cluster }: Pick<Site, 'cluster'>): Promise<void> {
   await cluster.inRootShell(`flotilla change settings ${settings.map((setting) => `--set ${setting}`).join(' ')}`);
   await cluster.inRootShell(
-    cluster.withS3(block('production', 'backup schedule')).replace('24h --keep 7', `${backupEveryMinutes}m --keep 2`),
+    cluster.withS3(block('production', 'backup schedule')).replace('24h --keep 7', `${backupEveryMinutes}m --keep 3`),
   );
 }
 

@@ -26,9 +26,9 @@ test('a visit may fail only in an excused period', () => {
   assert.deepEqual(failedVisits(visits('.xx.x'), [{ fromMs: 1_050, toMs: 3_000 }]), ['a visit at 00:00:04 failed: reset']);
 });
 
-test('an outage of three minutes needs an alert while it lasts', () => {
+test('an outage of three minutes needs an alert by then', () => {
   const outage = visits(`..${'x'.repeat(190)}..`).reverse();
-  assert.deepEqual(silentOutages(outage, [1_000, 200_000]), ['the outage from 00:00:02 to 00:03:11 sent no alert']);
+  assert.deepEqual(silentOutages(outage, [1_000, 220_000]), ['the outage from 00:00:02 to 00:03:11 sent no alert in time']);
   assert.deepEqual(silentOutages(outage, [150_000]), []);
   assert.deepEqual(silentOutages(visits(`${'x'.repeat(170)}.${'x'.repeat(170)}`), []), []);
 });
@@ -38,6 +38,10 @@ test('a fact may appear, change or go only if the step intends it', () => {
     'audit changed from on to nothing',
     'taint changed from nothing to x',
   ]);
+});
+
+test('an intended change must reach every machine', () => {
+  assert.deepEqual(changedFacts({ pods: '110' }, { pods: '110 or 50' }, [/pods/]), ['pods changed from 110 to 110 or 50']);
 });
 
 test("the owner follows an error's advice, unless that only looks or gives up data", () => {

@@ -14,6 +14,8 @@ export interface Visit extends Period {
 export type Facts = Readonly<Record<string, string>>;
 
 const alertedOutageMs = 180_000;
+/** For the rounds of a sender that shares its cores. */
+const alertSlackMs = 30_000;
 
 const overlaps = (one: Period, others: readonly Period[]): boolean =>
   others.some(({ fromMs, toMs }) => one.fromMs <= toMs && one.toMs >= fromMs);
@@ -54,13 +56,18 @@ function outagesOf(visits: readonly Visit[]): readonly Period[] {
 /** @param alertedMs when the receiver got alerts about problems */
 export function silentOutages(visits: readonly Visit[], alertedMs: readonly number[]): string[] {
   return outagesOf(visits)
-    .filter(({ fromMs, toMs }) => toMs - fromMs >= alertedOutageMs && !alertedMs.some((ms) => ms >= fromMs && ms <= toMs))
-    .map(({ fromMs, toMs }) => `the outage from ${timeOf(fromMs)} to ${timeOf(toMs)} sent no alert`);
+    .filter(
+      ({ fromMs, toMs }) =>
+        toMs - fromMs >= alertedOutageMs &&
+        !alertedMs.some((ms) => ms >= fromMs && ms <= fromMs + alertedOutageMs + alertSlackMs),
+    )
+    .map(({ fromMs, toMs }) => `the outage from ${timeOf(fromMs)} to ${timeOf(toMs)} sent no alert in time`);
 }
 
-/** @param intended matches the names of the facts that the step is meant to change */
+/** @param intended matches the names of the facts that the step is meant to change. Machines must still agree on them */
 export function changedFacts(before: Facts, after: Facts, intended: readonly RegExp[]): string[] {
+  const isIntended = (name: string) => intended.some((pattern) => pattern.test(name)) && !after[name]?.includes(' or ');
   return Object.keys({ ...before, ...after })
-    .filter((name) => before[name] !== after[name] && !intended.some((pattern) => pattern.test(name)))
+    .filter((name) => before[name] !== after[name] && !isIntended(name))
     .map((name) => `${name} changed from ${before[name] ?? 'nothing'} to ${after[name] ?? 'nothing'}`);
 }

@@ -43,8 +43,8 @@ export async function changeSetting(turn: Turn): Promise<void> {
     {
       command: set(`apiServerArgs.event-ttl=${turn.number}h`),
       changes: /event-ttl/,
-      fact: 'settings.apiServerArgs.event-ttl',
-      value: `${turn.number}h`,
+      fact: 'flags.event-ttl',
+      value: `${turn.number * 3_600}s`,
     },
   ] as const;
   const { command, changes, fact, value } = choices[turn.variant] ?? choices[0];
@@ -61,7 +61,8 @@ export async function changeEndpoint(turn: Turn): Promise<void> {
   const inSubnet = (script: string) => script.replaceAll('10.0.0.', `${bridge.network}.`);
   turn.changes.push(/^settings\.certSANs/);
 
-  if ((await cluster.onWorkstation('cat cluster.yaml')).includes(domain)) {
+  const movesToAddress = (await cluster.onWorkstation('cat cluster.yaml')).includes(domain);
+  if (movesToAddress) {
     await cluster.onWorkstation('nft insert rule bridge provider between udp dport 8682 accept');
     await onEachVm(cluster, inSubnet(block('firewall', '8682')));
     await perform(turn, inSubnet(line('operations', '--virtual-ip')));
@@ -70,5 +71,7 @@ export async function changeEndpoint(turn: Turn): Promise<void> {
     await perform(turn, line('operations', 'api.example.com').replace('api.example.com', domain));
     editClusterFile(cluster, { controlPlaneEndpoint: { domain } });
   }
+
+  await onEachVm(cluster, `kubectl cluster-info | grep -F https://${movesToAddress ? inSubnet('10.0.0.100') : domain}:6443`);
   await renewKubeconfig(cluster);
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { block, line, renewKubeconfig } from '../../../systemd/recipes/owner.js';
+import { line, renewKubeconfig } from '../../../systemd/recipes/owner.js';
 import { prints } from '../../../systemd/tutorial-cluster.js';
 import type { Turn } from '../site.js';
 import { perform } from '../terminal.js';
@@ -19,7 +19,8 @@ export async function addUser(turn: Turn): Promise<void> {
   const { users } = turn.site;
   const leaving = validUsers(turn);
   const name = `user${turn.number}`;
-  turn.changes.push(new RegExp(`^bindings\\..*\\b(${[name, ...leaving].join('|')})\\b`), /^namespaces\.default\.pod-security/);
+  turn.changes.push(new RegExp(`^bindings\\..*\\b(${[name, ...leaving].join('|')})\\b`));
+  if (users.size === 0) turn.changes.push(/^namespaces\.default\.pod-security/);
 
   await issueKubeconfig(turn, name);
   users.set(name, true);
@@ -35,7 +36,7 @@ export async function rotateKeys(turn: Turn): Promise<void> {
   const keys = async () =>
     (await turn.cluster.inRootShell(line('encryption', 'secrets-encrypt status'))).match(/^\S+(?= +\d+$)/gm);
   const before = await keys();
-  assert.match(await perform(turn, block('encryption', 'rotate-keys')), /All Secrets are encrypted/);
+  assert.match(await perform(turn, line('encryption', 'rotate-keys')), /All Secrets are encrypted/);
 
   const after = await keys();
   assert.equal(after?.length, 1);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { SystemdHost } from '../../../systemd/host.js';
-import { block, line, renewKubeconfig, setMachines, soon, span } from '../../../systemd/recipes/owner.js';
+import { block, line, onEachVm, renewKubeconfig, setMachines, soon, span } from '../../../systemd/recipes/owner.js';
 import { prints } from '../../../systemd/tutorial-cluster.js';
 import { installKubectl } from '../../../systemd/tutorial-steps.js';
 import { excuseLoss } from '../mishaps.js';
@@ -17,6 +17,7 @@ export async function upgrade(turn: Turn): Promise<void> {
   const { cluster, site } = turn;
   await cluster.pullRelease();
   await createCluster(turn);
+  await onEachVm(cluster, 'flotilla settings'); // the last release lacks this command
   if (!site.isOnRelease) return;
 
   site.isOnRelease = false;

@@ -33,7 +33,7 @@ export async function restoreCluster(turn: Turn): Promise<void> {
 
     await inClone(cluster, block('backup', 'install.sh'));
     const printed = await perform(turn, withRepository(turn, line('backup', 'restore latest')));
-    const init = /flotilla init .*/.exec(printed)?.[0] ?? assert.fail(`restore printed no init command:\n${printed}`);
+    const init = printed.match(/flotilla init --.*/g)?.at(-1) ?? assert.fail(`restore printed no init command:\n${printed}`);
     await perform(turn, `${init} --node-name ${cluster.vm(0).name}`);
     await createCluster(turn);
 
