@@ -42,6 +42,12 @@ test('a recovery that is interrupted at its question starts the member again', {
   assert.deepEqual(actions, ['stop', 'start']);
 });
 
+test("a host's data is described by its revision, and not by the time of its last restart", async (t) => {
+  const lines: string[] = [];
+  await recoverStore(withoutQuorum(t, 'ECONNREFUSED').state, { print: (line) => lines.push(line), confirm: async () => false });
+  assert.deepEqual(lines, ['[recover] The store has no quorum. cp1 has its data up to revision 1.']);
+});
+
 for (const [code, isUntrusted] of [
   ['ECONNREFUSED', false],
   ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', true],

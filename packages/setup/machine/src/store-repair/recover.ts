@@ -92,16 +92,15 @@ const faultWarnings: Readonly<Record<string, string>> = {
 
 /** @throws ConfigError if a member that still runs has newer data */
 async function describeLoss(site: RepairSite, { member, position }: Candidate, print: (line: string) => void): Promise<void> {
-  const { revision, writtenAt, fault = '' } = position;
+  const { revision, fault = '' } = position;
   const remote = position.members.filter((other) => !site.members.some(({ address }) => address === addressOf(other)));
   for (const [address, other] of await site.survey(remote.map(addressOf), (store) => store.revision()))
     if (other > revision)
       throw new ConfigError(
         `the member at ${address} runs and has newer data (revision ${other}, here ${revision}); run "flotilla recover" there, or stop it`,
       );
-  print(
-    `[recover] The store has no quorum. ${member.name} has its data up to revision ${revision}, last written at ${writtenAt}.`,
-  );
+  // The log's time is not printed: it changes when a member restarts, so a host that was off for weeks would look current.
+  print(`[recover] The store has no quorum. ${member.name} has its data up to revision ${revision}.`);
   if (fault in faultWarnings) print(`[recover] Warning: prefer another member or a snapshot, because ${faultWarnings[fault]}.`);
   const others = position.members.filter((other) => addressOf(other) !== member.address);
   if (others.length === 0) return;

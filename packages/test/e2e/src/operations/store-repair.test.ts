@@ -120,7 +120,7 @@ describe('three control planes lose no acknowledged write beyond what the manual
     await eventually(async () => assert.notEqual((await machines.run('cp2', ['flotilla', 'status'])).code, 0));
     assert.match((await machines.run('cp2', ['flotilla', 'rejoin'])).stderr, /no quorum.*was not changed/);
     const { stdout, stderr } = await machines.run('cp2', ['flotilla', 'recover']);
-    assert.match(stdout, /up to revision \d+, last written at .*\n.*only cp\d \(.*\), cp\d \(.*\) may have, will be lost/);
+    assert.match(stdout, /up to revision \d+\.\n.*only cp\d \(.*\), cp\d \(.*\) may have, will be lost/);
     assert.match(stderr, /--force is required.*nothing was changed/);
     await flotilla('cp2', 'recover', '--force');
     await writer.writesSince(Date.now());
