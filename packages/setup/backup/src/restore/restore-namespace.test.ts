@@ -150,7 +150,7 @@ test("the backup's notes are shown, except those on other namespaces' volumes", 
   ] as const;
   const { restore, warnings } = await setUp(t, { notes });
   await restore();
-  assert.deepEqual(warnings, ['general', 'own']);
+  assert.deepEqual(warnings, ['the backup noted: general', 'the backup noted: own']);
 });
 
 test('the report says what became of each object and volume', async (t) => {

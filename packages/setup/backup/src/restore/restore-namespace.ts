@@ -61,7 +61,7 @@ type Restore = ExtractedBackup & Options;
 async function restoreExtracted(restore: Restore): Promise<void> {
   const { client, manifest, namespace, notes, reporter } = restore;
   for (const { volume, message } of notes)
-    if (volume === undefined || volume.claim?.namespace === namespace) reporter.warn(message);
+    if (volume === undefined || volume.claim?.namespace === namespace) reporter.warn(`the backup noted: ${message}`);
 
   const report = new NamespaceReport();
   const errors: string[] = [];
