@@ -15,7 +15,7 @@ const pollMs = 5_000;
 /** `why` reports a backup that a step has disturbed until the next one is complete. */
 const silenceMs = (backupEveryMinutes + 3) * 60_000;
 /** These describe the test machine, whose disk and cores are shared, or a placement that the owner accepts. */
-const toleratedReasons = ['SlowStoreDisk', 'ReplicasOnOneNode', 'BackupPausedLong'];
+const toleratedReasons = ['SlowStoreDisk', 'ReplicasOnOneNode'];
 
 const whyIsSilent: Check = async ({ cluster, site }) => {
   const ask = async () => {
