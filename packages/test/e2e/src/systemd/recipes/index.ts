@@ -3,11 +3,10 @@ import type { TutorialCluster } from '../tutorial-cluster.js';
 import { chooseGatewayNodes, disableAddOns } from './add-ons.js';
 import { backUpToFile, restoreEverything } from './backups.js';
 import { changeAddress, switchWireguard } from './between-machines.js';
-import { renewCertificates, revokeUser, rotateCas, rotateEncryptionKey } from './credentials.js';
+import { renewCertificates } from './credentials.js';
 import { replicateDatabase } from './database.js';
 import { applyManifestsAtStart, deployFromCi } from './deploying.js';
 import { changeRuntime, loadAndRemoveImage, pullFromRegistries, useProxy } from './images.js';
-import { patchAndReboot, replaceMachine, retireMachine } from './machines.js';
 import {
   addHttpsHost,
   addIpv6ToPods,
@@ -21,7 +20,7 @@ import {
 } from './network.js';
 import { readMetrics, searchLogs, setAlerts, tracePod, turnOnAuditLog } from './observing.js';
 import { replaceOwnCa } from './own-ca.js';
-import { raiseQuota, recoverQuorum, replaceDataDisk, replaceStateDisk, restoreSnapshot } from './store.js';
+import { raiseQuota, replaceDataDisk, replaceStateDisk, restoreSnapshot } from './store.js';
 import { listVisitors } from './visitors.js';
 
 /**
@@ -31,9 +30,8 @@ import { listVisitors } from './visitors.js';
  */
 type Recipe = (cluster: TutorialCluster, t: TestContext) => Promise<void>;
 
-/** The recipes by their results. Those that replace data or machines come last. */
+/** The recipes by their results. Those that replace data or machines come last. The soak test's owner has the others. */
 export const recipes: Readonly<Record<string, Recipe>> = {
-  'a revoked user is locked out': revokeUser,
   'the log of a deleted pod is found': searchLogs,
   "a day's visitors are listed": listVisitors,
   'CI deploys and rolls back, and can do nothing else': deployFromCi,
@@ -44,7 +42,6 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   'a LoadBalancer Service is served on every machine': publishPortOfService,
   'an image is loaded from the workstation, and removed': loadAndRemoveImage,
   'a backup file is verified, unpacked and encrypted': backUpToFile,
-  'Secrets get a new key': rotateEncryptionKey,
   'certificates are renewed': renewCertificates,
   'every API server writes an audit log': turnOnAuditLog,
   'nodes pull from a mirror and from private registries': pullFromRegistries,
@@ -57,20 +54,15 @@ export const recipes: Readonly<Record<string, Recipe>> = {
   'add-ons are disabled and enabled': disableAddOns,
   'the site is served over IPv6': serveOverIpv6,
   'a machine changes to containerd and back': changeRuntime,
-  'a machine is patched and rebooted': patchAndReboot,
   "the store's quota is raised": raiseQuota,
-  'the CAs are rotated': rotateCas,
   'the endpoint moves to a load balancer and back': useApiLoadBalancer,
   'the endpoint moves to a virtual IP and back': useVirtualIp,
   'WireGuard is turned off and on': switchWireguard,
   'a machine moves to a new address and back': changeAddress,
   'pods get IPv6': addIpv6ToPods,
   'a snapshot is restored': restoreSnapshot,
-  'a lost quorum is recovered': recoverQuorum,
   'a machine returns without its data directory': replaceDataDisk,
   'a machine returns without its state directory': replaceStateDisk,
-  "the database's machine retires": retireMachine,
-  "the database's machine is lost, and replaced": replaceMachine,
   "the CA is replaced by the owner's": replaceOwnCa,
   'the database is replicated': replicateDatabase,
   'everything is restored on new machines': restoreEverything,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { SystemdHost } from '../host.js';
-import { prints, type TutorialCluster } from '../tutorial-cluster.js';
-import { answering, applyClusterFile, block, line, soon, span, vmWithData } from './owner.js';
+import type { TutorialCluster } from '../tutorial-cluster.js';
+import { applyClusterFile, block, line, span, vmWithData } from './owner.js';
 
 async function rejoinOthers(cluster: TutorialCluster): Promise<void> {
   for (const vm of cluster.vms.slice(1)) await cluster.inRootShell(`${line('recovery', 'flotilla rejoin')}; flotilla start`, vm);
@@ -27,20 +27,6 @@ export async function restoreSnapshot(cluster: TutorialCluster): Promise<void> {
   await rejoinOthers(cluster);
   for (const vm of cluster.vms)
     assert.equal(await cluster.inRootShell('kubectl get configmap mistake --ignore-not-found', vm), '');
-}
-
-export async function recoverQuorum(cluster: TutorialCluster): Promise<void> {
-  const others = cluster.vms.slice(1);
-  for (const vm of others) await vm.cutPower();
-  await soon(cluster, span('recovery', 'recover --dry-run'), /has no quorum/);
-  await cluster.inRootShell(answering(line('recovery', 'flotilla recover')));
-  await soon(cluster, 'kubectl create configmap written; kubectl delete configmap written', /deleted/);
-
-  for (const vm of others) {
-    await vm.boot();
-    await prints(() => cluster.inRootShell('flotilla status 2>&1 || true', vm), /flotilla rejoin/);
-    await cluster.inRootShell(line('recovery', 'flotilla rejoin'), vm);
-  }
 }
 
 export async function replaceDataDisk(cluster: TutorialCluster): Promise<void> {

@@ -1,0 +1,26 @@
+// @test tier=release cluster=large timeout=120m
+// @test reads=packages/docs/*.md
+
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileRequires } from '@flotilla/testing';
+import { releaseInHistory } from '../../systemd/artifacts.js';
+import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
+import { replay } from './replay.js';
+import { formatSteps, lastRelease, parseSteps } from './steps.js';
+
+const { test } = fileRequires(...tutorialHosts, releaseInHistory(lastRelease));
+
+/** The recipes that `owner-recipes.test.ts` leaves out, with the orders that 0.7.0 fails. `pnpm soak owner` draws others. */
+const steps = parseSteps(`add-user upgrade restore-namespace replace rotate-keys+ctrl-c@2 retire+ctrl-c@3 rotate-cas+power-cut@4
+  recover-quorum:1 add-user change-setting patch restore-namespace+ctrl-c@1`);
+
+test("a site of the last release loses nothing in its owner's life", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'owner-'));
+  const { passed, violations } = await replay(steps, { release: lastRelease, directory, log: (line) => t.diagnostic(line) });
+
+  const lastLines = readFileSync(join(directory, 'transcript'), 'utf8').slice(-10_000);
+  assert.deepEqual(violations, [], `a violation after ${formatSteps(steps.slice(0, passed + 1))}:\n${lastLines}`);
+});
