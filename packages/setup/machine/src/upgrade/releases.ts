@@ -39,6 +39,8 @@ export const releases: readonly Release[] = [
       'No backup found after a restore': ['volumes'],
       'Settings that a repeated command removes': [],
       'An open resolver': [],
+      'Backups around a key rotation': [],
+      "Volumes after a snapshot's restore": ['volumes'],
       'Access that a restore gives back': [],
       "A front proxy's second user header": [],
     },
