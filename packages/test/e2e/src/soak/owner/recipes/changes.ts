@@ -63,7 +63,9 @@ export async function changeEndpoint(turn: Turn): Promise<void> {
 
   const movesToAddress = (await cluster.onWorkstation('cat cluster.yaml')).includes(domain);
   if (movesToAddress) {
-    await cluster.onWorkstation('nft insert rule bridge provider between udp dport 8682 accept');
+    // A provider's firewall also admits the replies.
+    for (const side of ['dport', 'sport'])
+      await cluster.onWorkstation(`nft insert rule bridge provider between udp ${side} 8682 accept`);
     await onEachVm(cluster, inSubnet(block('firewall', '8682')));
     await perform(turn, inSubnet(line('operations', '--virtual-ip')));
     editClusterFile(cluster, { controlPlaneEndpoint: parse(inSubnet(span('operations', 'kube-vip'))) });
