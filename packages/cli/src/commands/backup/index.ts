@@ -169,7 +169,7 @@ const restore = defineCommand<RestoreFlags>({
         : repositorySettings(flags.repository, flags.passwordFile, process.env),
     );
 
-    for (const { kind, message } of contents.notes) if (kind === 'warning') reporter.warn(message);
+    for (const { kind, message } of contents.notes) if (kind === 'warning') reporter.warn(`the backup noted: ${message}`);
     const pressure = contents.setup?.machine === undefined ? undefined : await pressureWarning(state.root);
     if (pressure !== undefined) reporter.warn(pressure);
     const credentials = await preparedCredentials(state);
