@@ -21,5 +21,5 @@ test('a join does not use the keys that a failed attempt has left, which may hav
 
   const [certificates] = joinControlPlaneSteps(state, testMachine('cp1'), { bootstrap, key: Buffer.alloc(32) }, () => {});
 
-  await assert.rejects(async () => certificates?.run(t.signal), /run "flotilla certs upload"/);
+  await assert.rejects(async () => certificates?.run(), /run "flotilla certs upload"/);
 });
