@@ -16,6 +16,8 @@ const pollMs = 5_000;
 const silenceMs = (backupEveryMinutes + 3) * 60_000;
 /** These describe the test machine, whose disk and cores are shared, or a placement that the owner accepts. */
 const toleratedReasons = ['SlowStoreDisk', 'ReplicasOnOneNode'];
+/** These outlast a repair until the owner follows their advice: evicted pods stay, and a failed ACME order waits. */
+const reasonsToAct = ['Evicted', 'CertificateNotIssued'];
 
 const whyIsSilent: Check = async ({ cluster, site }) => {
   const ask = async () => {
@@ -25,9 +27,8 @@ const whyIsSilent: Check = async ({ cluster, site }) => {
     const said = [...report.findings, ...report.warnings].filter(({ reason }) => !toleratedReasons.includes(reason));
     for (const { reason, cause, fix } of said) site.transcribe(`why: ${reason}: ${cause} ${JSON.stringify(fix)}`);
 
-    // Evicted pods stay until their owner deletes them.
     for (const { reason, fix } of said)
-      if (reason === 'Evicted' && fix.command !== undefined) await cluster.inRootShell(fix.command);
+      if (reasonsToAct.includes(reason) && fix.command !== undefined) await cluster.inRootShell(fix.command);
     assert.ok(said.length === 0, said.map(({ cause }) => cause).join('\n'));
   };
   await eventually('why is silent', ask, silenceMs, 2 * pollMs);

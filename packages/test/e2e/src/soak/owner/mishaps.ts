@@ -7,7 +7,7 @@ import { kubectl, setInDns, type Turn, withOutage } from './site.js';
 import type { MishapName } from './steps.js';
 import { perform } from './terminal.js';
 
-export interface Victim {
+interface Victim {
   readonly vm: SystemdHost;
   /** The site's tiers that have no pod elsewhere. */
   readonly tiers: readonly string[];

@@ -21,7 +21,9 @@ export class Visitor {
     this.#timer = setInterval(() => {
       const row = ++this.#row;
       const addresses = resolve();
-      const visit = this.#visit(ca, addresses[row % addresses.length], row).then(() => this.#open.delete(visit));
+      const visit: Promise<unknown> = this.#visit(ca, addresses[row % addresses.length], row).then(() =>
+        this.#open.delete(visit),
+      );
       this.#open.add(visit);
     }, everyMs);
   }

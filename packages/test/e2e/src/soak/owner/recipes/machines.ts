@@ -33,7 +33,7 @@ export async function rentVm({ cluster, site, variant }: Turn): Promise<SystemdH
 }
 
 /** Puts a machine in DNS once it serves the site. */
-export async function publishVm({ cluster, site }: Turn, vm: SystemdHost): Promise<void> {
+async function publishVm({ cluster, site }: Turn, vm: SystemdHost): Promise<void> {
   await cluster.isServedAt(vm.address);
   await setInDns(site, [vm], true);
 }
