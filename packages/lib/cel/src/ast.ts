@@ -3,16 +3,7 @@ import type { ObjectType } from './types.js';
 
 /** An AST node. `offset` is its position in the source for error messages, in UTF-16 code units. */
 export type Expression =
-  | Literal
-  | Identifier
-  | Select
-  | Call
-  | ListLiteral
-  | MapLiteral
-  | ObjectLiteral
-  | Comprehension
-  | OptionalBinding
-  | Binding;
+  Literal | Identifier | Select | Call | ListLiteral | MapLiteral | ObjectLiteral | Comprehension | OptionalBinding | Binding;
 
 interface Located {
   readonly offset: number;
@@ -99,15 +90,7 @@ export interface Comprehension extends Located {
 
 /** With a `dyn` entry, the static type of `transformMapEntry` is `dyn`, and in cel-go a map. */
 export type ComprehensionMacro =
-  | 'all'
-  | 'exists'
-  | 'existsOne'
-  | 'filter'
-  | 'map'
-  | 'sortBy'
-  | 'transformList'
-  | 'transformMap'
-  | 'transformMapEntry';
+  'all' | 'exists' | 'existsOne' | 'filter' | 'map' | 'sortBy' | 'transformList' | 'transformMap' | 'transformMapEntry';
 
 /**
  * A call of the macro `operand.optMap(name, result)` or `optFlatMap`, which binds an optional's value to

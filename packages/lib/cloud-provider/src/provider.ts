@@ -44,8 +44,7 @@ export interface Routes {
 
 /** A Service's new status, or why it has no load balancer. */
 export type Assignment =
-  | { readonly ingress: readonly LoadBalancerIngress[]; readonly warning?: string }
-  | { readonly error: string };
+  { readonly ingress: readonly LoadBalancerIngress[]; readonly warning?: string } | { readonly error: string };
 
 export interface LoadBalancers {
   /**

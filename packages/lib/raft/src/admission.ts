@@ -8,13 +8,7 @@ import { type Entry, entryBytes } from './types.js';
  * - Any other result: not proposed, so it is safe to retry.
  */
 export type ProposeResult =
-  | 'appended'
-  | 'forwarded'
-  | 'no-leader'
-  | 'transferring'
-  | 'too-large'
-  | 'overloaded'
-  | 'conf-change-pending';
+  'appended' | 'forwarded' | 'no-leader' | 'transferring' | 'too-large' | 'overloaded' | 'conf-change-pending';
 
 /** Decides whether a leader's log can take another proposal. */
 export class Admission {

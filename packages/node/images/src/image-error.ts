@@ -2,13 +2,7 @@ import { ConfigError } from '@flotilla/base';
 
 /** The gRPC status codes that a CRI runtime would return for image errors. */
 export type ImageErrorCode =
-  | 'InvalidArgument'
-  | 'NotFound'
-  | 'PermissionDenied'
-  | 'Unavailable'
-  | 'FailedPrecondition'
-  | 'ResourceExhausted'
-  | 'DataLoss';
+  'InvalidArgument' | 'NotFound' | 'PermissionDenied' | 'Unavailable' | 'FailedPrecondition' | 'ResourceExhausted' | 'DataLoss';
 
 /** An expected image failure. `message` matches containerd's where it has an equivalent. */
 export class ImageError extends ConfigError {

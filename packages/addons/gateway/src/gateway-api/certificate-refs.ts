@@ -19,8 +19,7 @@ interface Referrer {
 
 /** The `namespace/name` of a referenced object, or the `ResolvedRefs` condition that says why it is unusable. */
 export type ResolvedRef =
-  | { readonly key: string; readonly problem?: never }
-  | { readonly key?: never; readonly problem: ConditionDraft };
+  { readonly key: string; readonly problem?: never } | { readonly key?: never; readonly problem: ConditionDraft };
 
 interface CaBundle {
   /** The certificates of the valid references, in PEM; '' if there are none. */

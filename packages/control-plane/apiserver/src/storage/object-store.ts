@@ -27,8 +27,7 @@ export const noExtraTxnOps: ExtraTxnOps = { compare: [], operations: [] };
  * caller expected, another compare in the transaction failed, such as that of an IP allocation.
  */
 export type WriteResult =
-  | { readonly written: StoredObject }
-  | { readonly conflict: { readonly current: StoredObject | undefined } };
+  { readonly written: StoredObject } | { readonly conflict: { readonly current: StoredObject | undefined } };
 
 /** One replacement in a multi-object transaction. */
 export interface Change {

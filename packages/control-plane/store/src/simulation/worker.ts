@@ -10,8 +10,7 @@ export interface SimulationRequest extends Pick<SimulationOptions, 'seed' | 'mem
 }
 
 export type SimulationReply =
-  | Pick<SimulationResult, 'commands' | 'answered' | 'terms'>
-  | { readonly failure: string; readonly details: string };
+  Pick<SimulationResult, 'commands' | 'answered' | 'terms'> | { readonly failure: string; readonly details: string };
 
 async function answer({ seed, members, scenario, mutation }: SimulationRequest): Promise<SimulationReply> {
   const bug = mutations.find(({ name }) => name === mutation);

@@ -1,16 +1,7 @@
 import type { Definition } from '../definition.js';
 
 export type Action =
-  | 'list'
-  | 'post'
-  | 'deletecollection'
-  | 'get'
-  | 'put'
-  | 'patch'
-  | 'delete'
-  | 'connect'
-  | 'watch'
-  | 'watchlist';
+  'list' | 'post' | 'deletecollection' | 'get' | 'put' | 'patch' | 'delete' | 'connect' | 'watch' | 'watchlist';
 
 /**
  * The information that OpenAPI needs about a resource. Every Definition provides it, and so do the

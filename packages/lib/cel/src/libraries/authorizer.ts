@@ -6,8 +6,7 @@ import { libraryTypes } from './opaque-types.js';
 
 /** An authorization check requested by an expression, for a resource or a non-resource path. */
 export type AuthorizationQuery =
-  | ResourceAttributes
-  | { readonly path: string; readonly verb: string; readonly serviceAccount: ServiceAccountName | undefined };
+  ResourceAttributes | { readonly path: string; readonly verb: string; readonly serviceAccount: ServiceAccountName | undefined };
 
 interface ResourceAttributes {
   readonly group: string;

@@ -20,11 +20,7 @@ import type { FakeStorage } from './fake-storage.js';
  * after it ('lose'), or in the middle of the response ('cut'). An object is sent as an error.
  */
 export type Fault =
-  | 'drop'
-  | 'lose'
-  | 'cut'
-  | { readonly code: number; readonly reason: string; readonly message?: string }
-  | undefined;
+  'drop' | 'lose' | 'cut' | { readonly code: number; readonly reason: string; readonly message?: string } | undefined;
 
 interface Target {
   readonly definition: Definition;

@@ -13,14 +13,7 @@ import { preempted, victimsOf } from './preemption.js';
 import type { TerminatingPod } from './termination-progress.js';
 
 type Provided =
-  | 'limit'
-  | 'finished'
-  | 'runtimePod'
-  | 'nodeFor'
-  | 'admit'
-  | 'resizeRefusal'
-  | 'released'
-  | 'hasRunningPredecessor';
+  'limit' | 'finished' | 'runtimePod' | 'nodeFor' | 'admit' | 'resizeRefusal' | 'released' | 'hasRunningPredecessor';
 
 export interface PodWorkersDeps extends Omit<PodWorkerDeps, Provided> {
   /** This node, as the API shows it. */

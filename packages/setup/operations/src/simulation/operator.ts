@@ -15,13 +15,7 @@ import type { SimMachine, World } from './world.js';
 
 /** Faults that the checks must find. The first two are release 0.5's own behavior, and `no room checks` and `no machine identity` are that of 0.6. */
 export type Sabotage =
-  | 'released retire'
-  | 'released reset'
-  | 'no lock'
-  | 'no undo'
-  | 'no room checks'
-  | 'late room checks'
-  | 'no machine identity';
+  'released retire' | 'released reset' | 'no lock' | 'no undo' | 'no room checks' | 'late room checks' | 'no machine identity';
 
 /** Runs commands, and changes the cluster in the ordinary ways. */
 export class Operator {

@@ -14,8 +14,7 @@ export interface CreateDeps {
 }
 
 export type CreateResult =
-  | { readonly resource: Resource; readonly object: KubeObject; readonly warnings: readonly string[] }
-  | { readonly error: string };
+  { readonly resource: Resource; readonly object: KubeObject; readonly warnings: readonly string[] } | { readonly error: string };
 
 /**
  * Creates a manifest's objects in order. As with `kubectl create`, one that fails does not stop the others.

@@ -78,8 +78,7 @@ function groupByPolicy(bindings: Iterable<KubernetesObject>): ReadonlyMap<string
 
 /** One evaluation of a policy, or a binding that is misconfigured. */
 type BindingMatch =
-  | { readonly binding: Binding; readonly subject: Subject }
-  | { readonly binding: Binding; readonly error: string };
+  { readonly binding: Binding; readonly subject: Subject } | { readonly binding: Binding; readonly error: string };
 
 /**
  * Matches a request against a policy and its bindings. Yields once per binding and params object.
