@@ -82,7 +82,7 @@ const directoryLayers = {
 
   dns: [['wire'], ['cluster', 'forward', 'server'], ['custom']],
 
-  e2e: [['harness'], ['soak', 'systemd']],
+  e2e: [['harness'], ['systemd'], ['soak']],
 
   gateway: [
     ['forward'],
