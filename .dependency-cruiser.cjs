@@ -67,8 +67,8 @@ const directoryLayers = {
     ['distribution', 'joining', 'preflight', 'steps'],
     ['bootstrap'],
     ['identity', 'settings'],
-    ['keys', 'remote', 'store-repair', 'upgrade', 'users'],
-    ['follow'],
+    ['keys', 'remote', 'upgrade', 'users'],
+    ['follow', 'store-repair'],
     ['operations'],
   ],
 
