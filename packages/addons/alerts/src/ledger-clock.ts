@@ -1,5 +1,5 @@
 import type { Clock } from '@flotilla/base';
-import type { Ledger } from './ledger.js';
+import type { Ledger } from './alert.js';
 import { downtimeMsMax, roundMs } from './limits.js';
 
 /** A sender writes its ledger in the next round, and a standby reads it up to a round later. */

@@ -1,4 +1,4 @@
-import type { Alert, Ledger } from './ledger.js';
+import type { Alert, Ledger } from './alert.js';
 import { absenceMs, closedAlerts } from './limits.js';
 
 const isOpen = ({ state }: Alert) => state === 'firing' || state === 'ended';

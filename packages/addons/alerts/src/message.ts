@@ -1,4 +1,5 @@
-import type { Alert, News } from './ledger.js';
+import type { Alert } from './alert.js';
+import type { News } from './ledger.js';
 import { shortCauseBytesMax, similarMax } from './limits.js';
 import { clip } from './plain-text.js';
 import { type Form, formOf } from './rejections.js';

@@ -6,7 +6,7 @@
  * stops the checks too.
  */
 
-import type { Alert, Ledger } from './ledger.js';
+import type { Alert, Ledger } from './alert.js';
 import { patienceMs } from './limits.js';
 import { clusterProblem, type Problem } from './problems.js';
 

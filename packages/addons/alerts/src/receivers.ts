@@ -1,5 +1,6 @@
+import type { Alert, Ledger } from './alert.js';
 import type { HttpCall } from './http-caller.js';
-import { type Alert, type Ledger, type News, newsOf } from './ledger.js';
+import { type News, newsOf } from './ledger.js';
 import { alertmanagerTimes, messageBytesMax, repeatedUpdatesMax } from './limits.js';
 import { compose, type Message, testMessage, wordingOf } from './message.js';
 import { formOf, nextInTurn } from './rejections.js';

@@ -1,4 +1,5 @@
-import { type Alert, isSame, type Ledger } from './ledger.js';
+import type { Alert, Ledger } from './alert.js';
+import { isSame } from './ledger.js';
 import { rejectionKeptMs } from './limits.js';
 
 /**

@@ -1,6 +1,7 @@
 import { alertAnnotations, alertNames, ignoreNotFound, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { emptyLedger, type Ledger } from './ledger.js';
+import type { Ledger } from './alert.js';
+import { emptyLedger } from './ledger.js';
 import type { Problem } from './problems.js';
 import type { SettingsData } from './settings.js';
 
