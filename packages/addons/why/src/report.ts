@@ -32,7 +32,7 @@ export interface Report extends Analysis {
   readonly placement?: readonly NodePlacement[];
 }
 
-interface ClusterOptions extends Omit<SnapshotOptions, 'allNamespaces'> {
+interface ClusterOptions {
   readonly namespace?: string | undefined;
   /** For a caller that checks the whole cluster repeatedly, and so can tell an outage from a restart. */
   readonly listsDownServices?: boolean;
@@ -74,7 +74,7 @@ export async function diagnose(
  */
 export async function diagnoseCluster(
   client: ApiClient,
-  { namespace, listsDownServices = false, ...options }: ClusterOptions = {},
+  { namespace, listsDownServices = false, ...options }: Omit<SnapshotOptions, 'allNamespaces'> & ClusterOptions = {},
 ): Promise<Report> {
   const snapshot = new Snapshot(client, { ...options, allNamespaces: namespace === undefined });
   const warn = (view: View) => [
