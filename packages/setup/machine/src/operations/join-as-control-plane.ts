@@ -59,8 +59,10 @@ export function joinControlPlaneSteps(
       id: 'certificates',
       title: 'Create the certificates',
       async run() {
-        if (![keyFileNames.encryptionConfig, `${certificateNames.storeCa}.key`].every((name) => pathExists(join(pki, name))))
-          await downloadCertificates(bootstrap, pki, key, machine.settings.externalStore);
+        const lastFiles = [keyFileNames.encryptionConfig, `${certificateNames.storeCa}.key`];
+        // Rotations reach only configured machines, so the keys that a failed attempt has left may be outdated.
+        const hasCurrentKeys = state.load() !== undefined && lastFiles.every((name) => pathExists(join(pki, name)));
+        if (!hasCurrentKeys) await downloadCertificates(bootstrap, pki, key, machine.settings.externalStore);
         say(`[download-certs] Saved the cluster's CAs to "${pki}"`);
         const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
         const written = await ensureStatePki(state, clusterOf(machine), systemClock.wallMs());
