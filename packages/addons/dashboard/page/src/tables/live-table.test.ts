@@ -1,3 +1,5 @@
+// @test process=own
+
 import '../testing/browser-globals.js';
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
