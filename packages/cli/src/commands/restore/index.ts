@@ -1,15 +1,12 @@
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { recordBeforeRestore, withControlPlane } from '@flotilla/backup';
-import { errorMessage } from '@flotilla/base';
 import { backupFiles, type SavedCluster, StateDir } from '@flotilla/cluster';
 import { restoreSteps, runSteps } from '@flotilla/machine';
-import { systemClock } from '@flotilla/process';
-import { ControlClient } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { forceHelp } from '../down/index.js';
 import { refuseBackup } from '../wrong-restore.js';
+import { withRecord } from './record.js';
 
 const nextSteps: Readonly<Record<SavedCluster['kind'], string>> = {
   machine: '[restore] The cluster is restored. On each other control plane, run "flotilla rejoin", then "flotilla start".',
@@ -38,13 +35,8 @@ export const restore = defineCommand<Flags>({
     const state = new StateDir(options.stateDir);
     const print = console.log;
     const { dryRun } = options;
-    const record = {
-      id: 'record',
-      title: 'Record which objects, users and roles exist now',
-      run: () => recordCluster(state, options.restoreAccess),
-    };
     const steps = await restoreSteps(state, resolve(file), options.force, print);
-    await runSteps(state, 'restore', [record, ...steps], { print, dryRun });
+    await runSteps(state, 'restore', withRecord(steps, state, options.restoreAccess), { print, dryRun });
     if (dryRun) return 0;
     print(
       '[restore] A snapshot has only the store: volumes keep their current data, and images that were loaded or removed since must be loaded again',
@@ -60,21 +52,3 @@ export const restore = defineCommand<Flags>({
     return 0;
   },
 });
-
-/** The store is often broken when it has to be restored, so a failure only warns. */
-async function recordCluster(state: StateDir, restoresAccess: boolean): Promise<void> {
-  const { beforeRestore, restoreReport } = backupFiles(state);
-  rmSync(restoreReport, { force: true });
-  try {
-    if ((await new ControlClient(state).supervisor()) === undefined) throw new Error('it is stopped');
-    await withControlPlane(state, (plane) => recordBeforeRestore(plane, restoresAccess, systemClock.wallMs()));
-  } catch (error) {
-    // An interrupted restore may have left its record, which still applies.
-    if (!existsSync(beforeRestore))
-      console.log(
-        `[restore] Warning: cannot read the current cluster (${errorMessage(error)}), so access that was withdrawn after the snapshot ` +
-          'comes back; check "flotilla user list" and "flotilla token list" afterwards. Volumes that have moved since point to their former nodes',
-      );
-    else if (restoresAccess) rmSync(beforeRestore);
-  }
-}

@@ -26,12 +26,29 @@ export interface MemberPosition {
   readonly fault: string | undefined;
 }
 
+interface StoppedMember {
+  readonly store: MvccStore;
+  readonly position: MemberPosition;
+  readonly origin: Parameters<typeof encodeState>[1];
+}
+
 /**
- * Saves a stopped member's data as a snapshot file. Entries that are not known to be committed are included, because
+ * Saves a stopped member's data as a snapshot file.
+ * @throws ConfigError if the directory has no usable data
+ */
+export function extractSnapshot(dataDir: string, path: string): Promise<MemberPosition> {
+  return withStoppedMember(dataDir, async ({ store, position, origin }) => {
+    await writeSnapshotFile(path, (await encodeState(store, origin)).blobs);
+    return position;
+  });
+}
+
+/**
+ * Opens a stopped member's data. Entries that are not known to be committed are included, because
  * they may have been acknowledged.
  * @throws ConfigError if the directory has no usable data
  */
-export async function extractSnapshot(dataDir: string, path: string): Promise<MemberPosition> {
+export async function withStoppedMember<T>(dataDir: string, use: (member: StoppedMember) => Promise<T>): Promise<T> {
   const walDir = join(dataDir, 'member', 'wal');
   const noData = new ConfigError(`data directory ${dataDir} has no usable data`);
   if (!pathExists(walDir)) throw noData;
@@ -54,9 +71,8 @@ export async function extractSnapshot(dataDir: string, path: string): Promise<Me
     const store = await MvccStore.open(storage.state, { defer: (work) => void setImmediate(work) });
     for (const entry of restored.entries) if (entry.index > restored.applied) applyCommand(store, entry);
     const members = storage.membership.list();
-    await writeSnapshotFile(path, (await encodeState(store, { ...storage.identity, applied: { index, term }, members })).blobs);
 
-    return {
+    const position = {
       revision: store.revision,
       term,
       index,
@@ -64,6 +80,7 @@ export async function extractSnapshot(dataDir: string, path: string): Promise<Me
       members: members.map(({ name, peerUrls }) => ({ name, peerURLs: peerUrls })),
       fault: restored.fence === undefined ? (await PeerRecords.open(files)).stored?.fault : 'damaged',
     };
+    return await use({ store, position, origin: { ...storage.identity, applied: { index, term }, members } });
   } catch (error) {
     throw error instanceof DamagedValueError ? new ConfigError(`${noData.message}: ${error.message}`) : error;
   } finally {

@@ -5,6 +5,7 @@ import { clustersIn } from '../bootstrap/describe-cluster.js';
 import { readMembersFile } from '../bootstrap/members-file.js';
 import { type NewClusterFlags, newClusterBootstrap } from '../config.js';
 import { formatId } from '../membership/ids.js';
+import { dumpKeys } from './dump-keys.js';
 import { extractSnapshot } from './extract-snapshot.js';
 import { type EndpointFlags, fetchSnapshot } from './fetch-snapshot.js';
 import { restoreSnapshot } from './restore-snapshot.js';
@@ -20,6 +21,7 @@ export function addSnapshotCommands(store: Command): void {
   addStatus(snapshot);
   addRestore(snapshot);
   addExtract(snapshot);
+  addDump(snapshot);
 }
 
 function addSave(snapshot: Command): void {
@@ -99,6 +101,17 @@ function addExtract(snapshot: Command): void {
     .action((filename: string, { dataDir }: { dataDir: string }) =>
       printResult(async () => `${JSON.stringify(await extractSnapshot(dataDir, filename))}\n`),
     );
+}
+
+function addDump(snapshot: Command): void {
+  snapshot
+    .command('dump <prefix> <data-dirs...>', { hidden: true })
+    .description('used by "flotilla restore": print the keys of the stopped member with the newest data')
+    .action(async (prefix: string, dataDirs: readonly string[]) => {
+      await dumpKeys(dataDirs, prefix, process.stdout);
+      // The process exits next, which would drop the output that is still queued.
+      await new Promise((resolve) => process.stdout.write('', resolve));
+    });
 }
 
 /** @throws ConfigError */

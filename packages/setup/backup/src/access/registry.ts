@@ -20,6 +20,8 @@ export interface SavedEntry {
   readonly base64: string;
 }
 
+export type RegistryReader = Pick<Registry, 'entries' | 'decode'>;
+
 /** Reads and writes API objects directly in the store, bypassing the API server. */
 export class Registry {
   readonly store: KeyValueStore;

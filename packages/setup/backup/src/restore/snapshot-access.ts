@@ -3,7 +3,8 @@ import { alertNames, type KubernetesObject, type Persisted, type RoleBinding } f
 import { ConfigError } from '@flotilla/base';
 import { backupFiles, writePrivate } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
-import type { Registry } from '../access/registry.js';
+import type { Registry, RegistryReader } from '../access/registry.js';
+import { stoppedRegistry } from '../access/stopped-registry.js';
 import { namesListedMax } from '../limits.js';
 import { credentialText, isCredential, type Subject, subjectsOf, subjectText, usersNamespace } from './access.js';
 import { keepCurrentData, readLocalVolumes, type StoredVolume } from './snapshot-volumes.js';
@@ -54,7 +55,7 @@ function grantId(binding: KubernetesObject, subject: Subject): string {
 }
 
 /** Reads from one member, because the others are stopped for a restore. */
-async function* objectsIn(registry: Registry): AsyncGenerator<{ readonly key: string; readonly object?: Persisted }> {
+async function* objectsIn(registry: RegistryReader): AsyncGenerator<{ readonly key: string; readonly object?: Persisted }> {
   const serializable = true;
   for await (const entry of registry.entries('', 0, serializable)) {
     if (!mattersForAccess(entry.key)) yield entry;
@@ -71,12 +72,18 @@ async function* objectsIn(registry: Registry): AsyncGenerator<{ readonly key: st
 }
 
 /** Saves what the cluster has now, for `reviewRestoredStore`. */
-export async function recordBeforeRestore({ state, registry }: Plane, restoresAccess: boolean, nowMs: number): Promise<void> {
+export async function recordBeforeRestore(
+  { state, registry }: Plane,
+  restoresAccess: boolean,
+  nowMs: number,
+  store: 'running' | 'stopped' = 'running',
+): Promise<void> {
+  const reader = store === 'running' ? registry : stoppedRegistry(state, registry);
   const objects: Record<string, string> = {};
   const grants: string[] = [];
   const grantIds: string[] = [];
   let timeMs = nowMs;
-  for await (const { key, object } of objectsIn(registry)) {
+  for await (const { key, object } of objectsIn(reader)) {
     // With a clock that is behind, everything in the snapshot would look too new to have been revoked.
     timeMs = Math.max(timeMs, Date.parse(object?.metadata.creationTimestamp ?? '') || 0);
     objects[key] = object?.metadata.uid ?? '';
@@ -86,7 +93,7 @@ export async function recordBeforeRestore({ state, registry }: Plane, restoresAc
       grantIds.push(grantId(object, subject));
     }
   }
-  const volumes = await readLocalVolumes(registry);
+  const volumes = await readLocalVolumes(reader);
   writePrivate(
     backupFiles(state).beforeRestore,
     JSON.stringify({ timeMs, restoresAccess, objects, grants, grantIds, volumes } satisfies Before),

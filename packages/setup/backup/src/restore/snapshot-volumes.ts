@@ -11,7 +11,7 @@ import {
 } from '@flotilla/api';
 import { ConfigError, defined } from '@flotilla/base';
 import { usingReserve } from '@flotilla/store-client';
-import type { Registry } from '../access/registry.js';
+import type { Registry, RegistryReader } from '../access/registry.js';
 import { restoreIdAnnotation, restoreIdOf } from '../archive/restore-id.js';
 import { sourceAnnotation } from './placement.js';
 import { isRecreated, unscheduled } from './pods.js';
@@ -43,7 +43,7 @@ const nodesOf = ({ spec }: Volume) => spec?.nodeAffinity?.required?.nodeSelector
 const placeOf = (volume: Volume) => [volume.spec?.local, volume.spec?.nodeAffinity, restoreIdOf(volume)];
 
 /** The local volumes that can be read. It needs no quorum. */
-export async function readLocalVolumes(registry: Registry): Promise<readonly StoredVolume[]> {
+export async function readLocalVolumes(registry: RegistryReader): Promise<readonly StoredVolume[]> {
   const serializable = true;
   const volumes: StoredVolume[] = [];
   for await (const entry of registry.entries('persistentvolumes/', 0, serializable)) {
