@@ -46,6 +46,8 @@ export const resticPollMs = 5_000;
 /** How long restic gets to remove its lock after SIGINT. */
 export const resticStopMs = 15_000;
 export const lockRetry = { baseMs: 2_000, maxMs: 60_000 } as const;
+/** How long a restore waits for an exclusive lock, whose holder may be the machine that was lost. */
+export const readLockWaitMs = 20_000;
 /** The age at which a result without an archive is deleted. */
 export const orphanedResultMs = 24 * 3_600_000;
 /** How many of each kind of object the report of a restored snapshot names. */

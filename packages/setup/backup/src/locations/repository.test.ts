@@ -17,7 +17,7 @@ import { failing, sampleBackup, silentReporter, temporaryDirectory, writing } fr
 import type { Output } from './files.js';
 import { Repository } from './repository.js';
 import { repositorySettings } from './repository-settings.js';
-import { Restic } from './restic.js';
+import { LockedError, Restic } from './restic.js';
 
 // These tests are slow, because each restic call spends half a second of CPU time on key derivation.
 const { test } = fileRequires(program('restic'));
@@ -106,6 +106,21 @@ test("a backup finishes beside another process's backup, for which retention wai
   other.stdin.end('data');
   await retained;
   assert.deepEqual(await contents(), ['new']);
+});
+
+test('retention spares a backup that is being read, and a reader that gives up leaves no lock', async (t) => {
+  const { repository, files } = await setUp(t);
+  await repository.save(writing('x'.repeat(4 * 2 ** 20)), 'own');
+  const reader = repository.read('latest');
+  t.after(() => reader.return(undefined));
+  await reader.next();
+  await repository.save(writing('new'), 'own');
+  await assert.rejects(
+    repository.retain('own', 1, () => false),
+    LockedError,
+  );
+  await reader.return(undefined);
+  assert.deepEqual(files('locks'), []);
 });
 
 test('a backup waits for an exclusive lock before it reads the cluster, and removes that lock once it is stale', async (t) => {

@@ -6,7 +6,7 @@ import { backoffMs, type Clock, ConfigError, errorMessage, sleep } from '@flotil
 import { systemClock, systemRandom } from '@flotilla/process';
 import { type BackupOutline, errorsOf, isPartial } from '../archive/format.js';
 import { readOutline } from '../archive/read-archive.js';
-import { clockSkewMs, lockRetry, resticStallMs } from '../limits.js';
+import { clockSkewMs, lockRetry, readLockWaitMs, resticStallMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import type { Destination, Output } from './files.js';
 import { directoryOf, type RepositorySettings } from './repository-settings.js';
@@ -24,7 +24,7 @@ import {
 
 const fileNames = { archive: 'flotilla-backup.tar', result: 'flotilla-result.json' } as const;
 
-type RunOptions = Partial<Pick<ResticOptions, 'stallMs' | 'signal'>>;
+type RunOptions = Partial<Pick<ResticOptions, 'stallMs' | 'signal' | 'isLockOptional'>>;
 
 interface Listing {
   readonly snapshots: readonly Snapshot[];
@@ -141,12 +141,34 @@ export class Repository implements Destination {
   }
 
   /**
-   * Streams a backup from the repository.
+   * Streams a backup from the repository. A shared lock keeps `prune` from deleting or repacking its data meanwhile.
+   * A repository that is read-only, full or stays locked is read without one.
    * @param name `latest`, or a prefix of a snapshot ID
    * @param isForRestore rejects a `latest` that is partial, so that the user chooses between lacking data and older data
    */
   async *read(name: string, isForRestore = false): AsyncGenerator<Buffer> {
-    yield* this.#dump((await this.#find(name, isForRestore)).id, fileNames.archive);
+    const { id } = await this.#find(name, isForRestore);
+    const endMs = this.#clock.monotonicMs() + readLockWaitMs;
+    const open = async (isLocked: boolean) => {
+      const chunks = this.#dump(id, fileNames.archive, isLocked);
+      return { chunks, first: await chunks.next() };
+    };
+
+    const keepsWaiting = () => this.#clock.monotonicMs() < endMs;
+    const { chunks, first } = await this.#whenUnlocked(() => open(true), undefined, keepsWaiting).catch((error: unknown) => {
+      if (!(error instanceof ConfigError)) throw error;
+      this.#reporter.warn(
+        `reading the backup without a lock (${error.message}); if the deletion of old backups interrupts this command, run it again`,
+      );
+      return open(false);
+    });
+
+    try {
+      if (!first.done) yield first.value;
+      yield* chunks;
+    } finally {
+      await chunks.return(undefined);
+    }
   }
 
   /** Reads what a backup contains, without downloading it. */
@@ -192,8 +214,8 @@ export class Repository implements Destination {
     return backup ?? snapshot;
   }
 
-  async *#dump(id: string, file: string): AsyncGenerator<Buffer> {
-    const restic = this.#start(['dump', '--no-lock', id, `/${file}`]);
+  async *#dump(id: string, file: string, isLocked = false): AsyncGenerator<Buffer> {
+    const restic = this.#start(['dump', ...(isLocked ? [] : ['--no-lock']), id, `/${file}`], { isLockOptional: true });
     try {
       yield* restic.output();
       await restic.finish();

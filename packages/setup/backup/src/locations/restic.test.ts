@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { ManualClock } from '@flotilla/base';
+import { lockRetry } from '../limits.js';
 import { silentReporter, temporaryDirectory } from '../testing/fixtures.js';
 import { Repository } from './repository.js';
 import { LockedError } from './restic.js';
@@ -11,7 +14,10 @@ function scripted(t: TestContext, script: string) {
   const directory = temporaryDirectory(t);
   writeFileSync(join(directory, 'restic'), `#!/bin/sh\ncd "$PATH"\n${script}`, { mode: 0o755 });
   const warnings: string[] = [];
-  const repository = new Repository({ PATH: directory }, { ...silentReporter, warn: (text) => void warnings.push(text) });
+  const clock = new ManualClock();
+  const skipWait = () => void setImmediate(() => clock.advance(lockRetry.maxMs));
+  const reporter = { ...silentReporter, progress: skipWait, warn: (line: string) => void warnings.push(line) };
+  const repository = new Repository({ PATH: directory }, reporter, clock);
   return { directory, repository, warnings };
 }
 
@@ -31,4 +37,33 @@ test('a listing that skipped a snapshot warns', async (t) => {
     await repository.list();
     assert.equal(warnings.length, count);
   }
+});
+
+/** A repository with one backup, which runs the script to read it with a lock. */
+function withBackup(t: TestContext, script: string) {
+  return scripted(
+    t,
+    `case "$2 $3" in
+      snapshots*) echo '[{"id":"a","tags":["flotilla"]}]';;
+      unlock*) : >unlocked;;
+      'dump --no-lock') printf 'without a lock';;
+      *) ${script}; printf 'with a lock';;
+    esac`,
+  );
+}
+
+for (const [what, script, expected] of [
+  ['an idle repository', ':', 'with a lock'],
+  ['a repository with a stale lock', 'test -e unlocked || exit 11', 'with a lock'],
+  ['a repository that a lost machine has locked', 'exit 11', 'without a lock'],
+  ['a read-only repository', 'echo "Save(<lock/1>) returned error, retrying after 1s: denied" >&2; read x', 'without a lock'],
+] as const)
+  test(`a backup in ${what} is read ${expected}`, { timeout: 20_000 }, async (t) => {
+    const { repository, warnings } = withBackup(t, script);
+    assert.equal(await text(repository.read('a')), expected);
+    assert.equal(warnings.length, expected === 'with a lock' ? 0 : 1);
+  });
+
+test('a read that fails halfway does not start over', async (t) => {
+  await assert.rejects(text(withBackup(t, 'printf half; exit 1').repository.read('a')), /restic dump failed/);
 });

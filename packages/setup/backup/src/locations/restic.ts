@@ -11,6 +11,8 @@ export interface ResticOptions {
   /** restic is stopped if it keeps its caller waiting for this long without moving data. */
   readonly stallMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Stops restic if it fails to write its lock before its first output, which it would retry for minutes. */
+  readonly isLockOptional?: boolean;
 }
 
 /** Another process has a conflicting lock. */
@@ -21,6 +23,9 @@ export class NoRepositoryError extends ConfigError {}
 
 /** Before 0.17, restic exits with 1 for these too, and only its text tells them apart. */
 const exitCodes = { noRepository: 10, locked: 11 } as const;
+
+/** restic reports a retry only as text. */
+const lockRetryLine = /^Save\(<lock\/.* retrying after \S+ (.*)\n/m;
 
 /** One run of restic. */
 export class Restic {
@@ -35,6 +40,7 @@ export class Restic {
   #stopReason: unknown;
   #cancelTimer: Cancel;
   #outputBytes = 0;
+  #hasOutput = false;
   #waiters = 0;
   #idleMs = 0;
 
@@ -51,6 +57,8 @@ export class Restic {
     child.stderr.setEncoding('utf8').on('data', (more: string) => {
       this.#outputBytes += more.length;
       this.stderr = (this.stderr + more).slice(-errorTextMax);
+      const lockFailure = options.isLockOptional && !this.#hasOutput ? lockRetryLine.exec(this.stderr)?.[1] : undefined;
+      if (lockFailure !== undefined) void this.stop(new ConfigError(lockFailure));
     });
     child.stdin.on('error', () => {}); // Ignore write errors, because `finish` reports why restic failed.
 
@@ -91,6 +99,7 @@ export class Restic {
         throw error;
       });
       if (done) return;
+      this.#hasOutput = true;
       yield value;
     }
   }
