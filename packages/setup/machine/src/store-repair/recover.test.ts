@@ -84,3 +84,12 @@ test('a control plane that has missed a key rotation rejoins only once it has th
   await rejoin();
   assert.equal(setAside.mock.callCount(), 1);
 });
+
+test('rejoin explains how to return to a cluster of new machines, unless a known peer responds', async (t) => {
+  const { state } = withoutQuorum(t, 'EHOSTUNREACH');
+  const rejoin = () => rejoinStore(state, undefined, () => {});
+  await assert.rejects(rejoin(), /192\.0\.2\.2.*do not recover here.*flotilla reset.*flotilla replace cp1.*certs upload/);
+
+  StoreMembers.prototype.revision = async () => 1; // `withoutQuorum` restores it.
+  await assert.rejects(rejoin(), /with the newest data$/);
+});

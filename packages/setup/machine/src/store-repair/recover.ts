@@ -107,4 +107,5 @@ async function describeLoss(site: RepairSite, { member, position }: Candidate, p
   const names = others.map((other) => `${other.name || 'a learner'} (${addressOf(other)})`).join(', ');
   print(`[recover] Later writes, which only ${names} may have, will be lost.`);
   print('[recover] If a majority of the members can still be started with their data, start them instead.');
+  print('[recover] If other machines have taken their place, do not continue: that would start a second cluster.');
 }

@@ -31,11 +31,7 @@ export async function rejoinStore(
   }
   await site.whileStopped([member], async () => {
     const working = await site.survey(member.peerAddresses, (store) => store.check('readyz/linearizable_read'));
-    if (working.size === 0)
-      throw new ConfigError(
-        (await site.untrustedPeersText()) ??
-          `the other members have no quorum, so the data of ${member.name} may be needed, and was not changed; start them, or run "flotilla recover" on the host with the newest data`,
-      );
+    if (working.size === 0) throw new ConfigError((await site.untrustedPeersText()) ?? (await noQuorumText(site, member)));
     if (state.load()?.kind === 'machine') await refuseMissingKeys(state, [...working.keys()], print);
     signal.throwIfAborted();
     const aside = member.setAside();
@@ -43,6 +39,12 @@ export async function rejoinStore(
   });
   await unlessAborted(site.finish([member], print), signal);
   print(`[rejoin] ${member.name} takes its data from the other members`);
+}
+
+async function noQuorumText(site: RepairSite, { name }: LocalMember): Promise<string> {
+  const text = `the other members have no quorum, so the data of ${name} may be needed, and was not changed; start them, or run "flotilla recover" on the host with the newest data`;
+  const silent = await site.silentPeersText();
+  return silent === undefined ? text : `${text}.\n${silent}`;
 }
 
 /** A control plane that has missed a rotation could read no Secret. A failed check only warns, because the store may need this repair. */

@@ -59,6 +59,18 @@ export class RepairSite {
     return `the members at ${untrusted.join(', ')} run and may have a quorum, but a certificate was rejected; check the clocks, and renew this host's certificates with "flotilla certs renew all". If the CAs were rotated without this host, run "flotilla reset" here, and join it again`;
   }
 
+  /** Explains a control plane that reaches none of its peers. It cannot tell an outage from a cluster that has replaced them all. */
+  async silentPeersText(): Promise<string | undefined> {
+    const [member] = this.members;
+    if (this.#saved.kind !== 'machine' || member === undefined || member.peerAddresses.length === 0) return undefined;
+    if ((await this.survey(member.peerAddresses, (peer) => peer.revision())).size > 0) return undefined;
+    return (
+      `No member that this machine knows responds (${member.peerAddresses.join(', ')}). If other machines have taken their place, do not recover here, which would start a second cluster. ` +
+      `Instead, run "flotilla reset" here, which keeps the volumes. If "kubectl get nodes -o wide" on a current control plane still lists ${member.name} at ${member.address}, ` +
+      `run "flotilla replace ${member.name}" there. Then "flotilla certs upload" there prints the command that joins this machine again`
+    );
+  }
+
   /** Runs `work` while the members' processes are stopped. Every other process continues. */
   async whileStopped<T>(members: readonly LocalMember[], work: () => Promise<T>): Promise<T> {
     const running = (await this.#control.supervisor()) === undefined ? [] : members;
