@@ -21,6 +21,8 @@ const causes: Readonly<Record<MemberFault, string>> = {
 
 export function faultText(fault: MemberFault, addressee: MessageAudience): string {
   if (fault === 'removed' && !addressee.isManaged) return `${removedText}; the data-dir used by this member must be removed`;
+  if (fault === 'removed')
+    return `${removedText}; if this machine was replaced or retired, run "flotilla reset" here; otherwise, run "flotilla rejoin ${addressee.name}"`;
   return `${causes[fault]}; ${rejoinAdvice(addressee)}`;
 }
 
