@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
 import { Command } from 'commander';
 import { type ApiServerFlags, addFlags, checkFlags, firstServiceIp, parseWatchCacheSizes } from './config.js';
+import { derivedFlagValues } from './wiring/derived-flags.js';
 
 function parse(...argv: string[]): ApiServerFlags {
   const command = new Command().exitOverride().configureOutput({ writeErr: () => {} });
@@ -61,4 +62,12 @@ test('parses --watch-cache-sizes by resource and group', () => {
 test('the kubernetes Service has the first address of its range', () => {
   assert.equal(firstServiceIp('10.96.0.0/16'), '10.96.0.1');
   assert.equal(firstServiceIp('127.96.7.200/24'), '127.96.7.1');
+});
+
+test('/flagz shows the defaults that depend on other flags, where they are in effect', () => {
+  const derived = (...argv: string[]) => derivedFlagValues(parse('--service-account-issuer=me', ...argv), '192.0.2.1');
+  const address = { 'advertise-address': '192.0.2.1' };
+  assert.deepEqual(derived(), { ...address, 'api-audiences': '[me]', 'authorization-mode': '[Node,RBAC]' });
+  for (const flag of ['--authorization-mode=RBAC', '--authorization-config=a'])
+    assert.deepEqual(derived(flag, '--api-audiences=a'), address);
 });

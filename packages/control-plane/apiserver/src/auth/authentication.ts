@@ -148,7 +148,7 @@ function tokenIssuer(
   };
 }
 
-function apiAudiences({ apiAudiences: named, serviceAccountIssuer }: AuthenticationFlags): readonly string[] {
+export function apiAudiences({ apiAudiences: named, serviceAccountIssuer }: AuthenticationFlags): readonly string[] {
   return named.length === 0 ? serviceAccountIssuer : named;
 }
 

@@ -21,6 +21,7 @@ export interface AuthorizationFlags {
   readonly authorizationWebhookCacheUnauthorizedTtl: number;
 }
 
+export const defaultModes = ['Node', 'RBAC'] as const;
 const builtInModes = ['Node', 'RBAC', 'AlwaysAllow', 'AlwaysDeny'] as const;
 const defaultTtlMs = { authorized: 300_000, unauthorized: 30_000 };
 const reviewVersions = ['v1', 'v1beta1'];
@@ -81,7 +82,7 @@ export function readAuthorizationModes(
   if (flags.authorizationConfig) return readAuthorizationConfig(flags.authorizationConfig, report, log);
 
   reportDuplicates(report, '--authorization-mode', flags.authorizationMode);
-  if (flags.authorizationMode.length === 0) return ['Node', 'RBAC'];
+  if (flags.authorizationMode.length === 0) return defaultModes;
   return flags.authorizationMode.map((mode) =>
     mode === 'Webhook'
       ? {

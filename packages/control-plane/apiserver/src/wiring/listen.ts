@@ -8,6 +8,7 @@ import { podStreamHandlers } from '../subresources/exec/pod-streams.js';
 import { podLogHandler } from '../subresources/log/pod-log.js';
 import { proxyHandlers } from '../subresources/proxy/proxy.js';
 import type { Api } from './api.js';
+import { derivedFlagValues } from './derived-flags.js';
 import type { Inputs } from './inputs.js';
 
 /** Binds the port and serves requests. */
@@ -17,6 +18,7 @@ export function listen(inputs: Inputs, api: Api): ReturnType<typeof startApiServ
   const { clock, random, log, metrics } = context;
   // Until the store has been read, the cluster may be an upgraded one.
   const keepsAllLogs = async () => late.keepsAuditLogs?.() ?? true;
+  const flagValues = { ...context.flagValues, ...derivedFlagValues(flags, api.advertiseAddress) };
   return startApiServer({
     address: flags.bindAddress,
     port: flags.securePort,
@@ -47,7 +49,7 @@ export function listen(inputs: Inputs, api: Api): ReturnType<typeof startApiServ
     random,
     log,
     metrics,
-    zPages: zPages('apiserver', context, ['/version']),
+    zPages: zPages('apiserver', { ...context, flagValues }, ['/version']),
   });
 }
 
