@@ -20,3 +20,9 @@ test('why and status report failed, partial and overdue backups, and volumes tha
     assert.deepEqual(reasons('PersistentVolume', { [restorePending]: '"flotilla retire n1" is moving it.' }), ['VolumeMoving']);
   }
 });
+
+test('the advice for a long pause covers a full disk and an unsuitable file system', () => {
+  const annotations = { [host]: 'cp1', [longPause]: 'shop/db was paused' };
+  const [finding] = analyseInfrastructure(viewOf([make('ConfigMap', 'name', {}, { annotations })]));
+  assert.match(finding?.fix?.text ?? '', /room for a copy.*file system such as ext4.*backup hook/);
+});
