@@ -13,14 +13,13 @@ import { Site } from '../harness/operations.js';
 import { busyboxLayer } from '../harness/public-images.js';
 import { docsBlocks } from '../harness/readme.js';
 import { machineHosts } from '../harness/requirements.js';
-import { releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
+import { lastRelease, lastReleaseVersion, releasedPackage, releaseInHistory } from '../systemd/artifacts.js';
 
-const release = '97b67288';
 const { after, before, describe, test } = fileRequires(
   machineHosts,
   isolatedNetwork,
   program('busybox', 'curl', 'pgrep'),
-  releaseInHistory(release),
+  releaseInHistory(lastRelease),
 );
 
 /** Replaces /usr/local, which the machines share with this host. */
@@ -52,7 +51,7 @@ async function packVersion(root: string): Promise<Version> {
   };
 }
 
-describe(`a control plane and a node of release ${release} are upgraded`, () => {
+describe(`a control plane and a node of release ${lastRelease} are upgraded`, () => {
   let site: Site;
   let old: Version, current: Version;
   let client: DatabaseClient;
@@ -98,7 +97,7 @@ describe(`a control plane and a node of release ${release} are upgraded`, () => 
     site = await Site.start('cp', 'node', 'restored');
     const { machines, shared } = site;
     await machines.connectThisNetwork();
-    await output('tar', ['-xzf', await releasedPackage(release), '-C', shared], { timeoutMs: slowMs });
+    await output('tar', ['-xzf', await releasedPackage(lastRelease), '-C', shared], { timeoutMs: slowMs });
     old = await packVersion(join(shared, 'package'));
     current = await packVersion(machines.package);
     const image = await writeImageArchive(await busyboxLayer(shared), { 'app:1': { Cmd: ['/bin/sleep', '9999'] } });
@@ -132,7 +131,8 @@ describe(`a control plane and a node of release ${release} are upgraded`, () => 
   });
 
   test('the plan lists the control plane before the node', async () => {
-    assert.match(await runFromManual('cp', 'sh install.sh upgrade plan'), /^cp +control plane +0\.6\.0 *\nnode +node +0\.6\.0/m);
+    const plan = await runFromManual('cp', 'sh install.sh upgrade plan');
+    assert.match(plan, new RegExp(`^cp +control plane +${lastReleaseVersion} *\nnode +node +${lastReleaseVersion}`, 'm'));
   });
 
   test('no request to the site fails while the control plane is upgraded', () => upgrade('cp'));

@@ -9,7 +9,7 @@ import { eventually, fileRequires, requires } from '@flotilla/testing';
 import { AcknowledgedWriter } from '../harness/acknowledged-writer.js';
 import { output } from '../harness/command.js';
 import { docsBlocks } from '../harness/readme.js';
-import { releasedPackage, releaseInHistory } from './artifacts.js';
+import { lastRelease, lastReleaseVersion, releasedPackage, releaseInHistory } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { bridge, type SystemdHost } from './host.js';
 import { createSite, placedOn, type Site } from './site.js';
@@ -33,6 +33,7 @@ interface Release {
 }
 
 const releases: readonly Release[] = [
+  { commit: lastRelease, version: lastReleaseVersion, servesHttps: true, placesGateways: true },
   { commit: '97b67288', version: '0.6.0', servesHttps: true, placesGateways: true },
   { commit: '0817265d', version: '0.5.0', servesHttps: true, placesGateways: true },
   { commit: 'e8d1eb9a', version: '0.4', servesHttps: true },

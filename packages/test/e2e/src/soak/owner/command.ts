@@ -6,14 +6,14 @@ import { errorMessage, seededRandom } from '@flotilla/base';
 import { integerFlag } from '@flotilla/process';
 import { isolatedNetwork } from '@flotilla/testing';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { machineRoot, releasedClone, releaseInHistory } from '../../systemd/artifacts.js';
+import { lastRelease, machineRoot, releasedClone, releaseInHistory } from '../../systemd/artifacts.js';
 import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
 import { exitUnlessMet, log, rerunIsolated } from '../program.js';
 import { drawSteps } from './draw.js';
 import { impossiblePairs, missingPairs, wantedPairs } from './pairs.js';
 import { replay } from './replay.js';
 import { shorten } from './shorten.js';
-import { formatStep, formatSteps, lastRelease, parseSteps, type Step } from './steps.js';
+import { formatStep, formatSteps, parseSteps, type Step } from './steps.js';
 
 interface Flags {
   readonly seed: number;

@@ -6,10 +6,10 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileRequires } from '@flotilla/testing';
-import { releaseInHistory } from '../../systemd/artifacts.js';
+import { lastRelease, releaseInHistory } from '../../systemd/artifacts.js';
 import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
 import { replay } from './replay.js';
-import { formatSteps, lastRelease, parseSteps } from './steps.js';
+import { formatSteps, parseSteps } from './steps.js';
 
 const { test } = fileRequires(...tutorialHosts, releaseInHistory(lastRelease));
 

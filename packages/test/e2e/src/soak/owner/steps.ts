@@ -1,6 +1,3 @@
-/** The commit of 0.7.0, from which `upgrade` starts. */
-export const lastRelease = '67b3e653';
-
 export const recipeNames = [
   'deploy',
   'change-setting',
