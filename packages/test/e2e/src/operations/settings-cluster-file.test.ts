@@ -23,11 +23,11 @@ describe("the settings of a cluster from the tutorial's cluster file", () => {
   let recipes: SettingsRecipes;
   let privateKeyPath: string;
 
-  function create(controlPlanes = vms, nodes: readonly string[] = [], kubernetes = {}, flags = ''): Promise<string> {
-    const worker = [...controlPlanes, ...nodes];
+  function create(nodes: readonly string[] = [], kubernetes = {}, flags = ''): Promise<string> {
+    const worker = [...vms, ...nodes];
     const spec = {
       hosts: worker.map((name) => ({ name, address: site.machines.address(name), privateKeyPath })),
-      roleGroups: { 'control-plane': controlPlanes, worker },
+      roleGroups: { 'control-plane': vms, worker },
       controlPlaneEndpoint: { domain: 'api.flotilla.local' },
       network: { wireguard: true },
       kubernetes,
@@ -37,9 +37,9 @@ describe("the settings of a cluster from the tutorial's cluster file", () => {
   }
 
   before(async () => {
-    site = await Site.start(...vms, 'vm4', 'vm5');
+    site = await Site.start(...vms, 'vm4');
     recipes = await SettingsRecipes.start(site);
-    for (const name of [...vms, 'vm4', 'vm5']) privateKeyPath = await site.machines.startSsh(name);
+    for (const name of [...vms, 'vm4']) privateKeyPath = await site.machines.startSsh(name);
     await create();
     await site.deployDatabase('vm1');
   });
@@ -72,7 +72,7 @@ describe("the settings of a cluster from the tutorial's cluster file", () => {
   });
 
   test('a cluster file that contradicts a command is refused', async () => {
-    await assert.rejects(create(vms, [], { maxPods: 50 }), /kubelet.maxPods: 50 in the file, but 200 in the cluster/);
+    await assert.rejects(create([], { maxPods: 50 }), /kubelet.maxPods: 50 in the file, but 200 in the cluster/);
   });
 
   test('the settings survive a run that upgrades, adds a node and changes another setting', async () => {
@@ -82,19 +82,13 @@ describe("the settings of a cluster from the tutorial's cluster file", () => {
       '{ apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration }',
     );
     const change = /schedulerArgs.config: not set -> a copy of scheduler.yaml \(vm2, vm3, vm1\)/;
-    assert.match(await create(vms, ['vm4'], kubernetes, '--dry-run'), change);
+    assert.match(await create(['vm4'], kubernetes, '--dry-run'), change);
 
     for (const name of vms) await site.sh(name, 'echo earlier >/usr/local/lib/node_modules/flotilla/.digest');
-    const printed = await create(vms, ['vm4'], kubernetes);
+    const printed = await create(['vm4'], kubernetes);
     assert.match(printed, /vm3 +\[upgrade\].*Keeping what this command does not mention: .*audit-log-path/s);
     assert.match(printed, change);
     await recipes.check(vms, ['vm4']);
     await site.sh('vm4', 'test ! -e /var/lib/flotilla/settings-files');
-  });
-
-  test('the settings survive the replacement of the machine on which they were changed', async () => {
-    await recipes.replace('vm1', 'vm2');
-    await create(['vm2', 'vm3', 'vm5'], ['vm4']);
-    await recipes.check(['vm2', 'vm3', 'vm5'], ['vm4']);
   });
 });

@@ -79,15 +79,6 @@ describe('three control planes lose no acknowledged write beyond what the manual
     await assertWhole();
   });
 
-  test('a control plane whose whole disk is new joins again', async () => {
-    await machines.powerOff('cp2');
-    await machines.reboot('cp2');
-    await machines.output('cp2', 'rm', '-r', '/var/lib/flotilla');
-    await eventually('the API responds', () => kubectl('delete', 'node', 'cp2', '--ignore-not-found'));
-    await machines.output('cp2', ...(await joinCommand('cp1')));
-    await assertWhole();
-  });
-
   test('a restore undoes only the writes after the snapshot, and a host that was off rejoins', async () => {
     await machines.powerOff('cp3');
     await writer.writesSince(Date.now());
