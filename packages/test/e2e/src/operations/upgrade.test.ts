@@ -153,7 +153,7 @@ describe(`a control plane and a node of release ${lastRelease} are upgraded`, ()
       old=$(kubelet)
       flotilla upgrade apply &
       until new=$(kubelet) && [ $new != $old ]; do sleep 0.05; done
-      kill -STOP $new; sleep 45; kill -CONT $new
+      kill -STOP $new; sleep 65; kill -CONT $new
       wait $!`,
     );
     assert.deepEqual(await client.takeFailures(), []);
