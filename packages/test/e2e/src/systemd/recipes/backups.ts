@@ -2,14 +2,10 @@ import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import type { TutorialCluster } from '../tutorial-cluster.js';
 import { installKubectl } from '../tutorial-steps.js';
-import { applyClusterFile, block, inClone, line, setMachines, soon, span } from './owner.js';
-
-function withRepository(cluster: TutorialCluster, script: string): Promise<string> {
-  return cluster.inRootShell(cluster.withS3(`${line('backup', 'export AWS')}\n${script}`));
-}
+import { applyClusterFile, block, inClone, line, setMachines, soon, span, withRepository } from './owner.js';
 
 export async function backUpToS3(cluster: TutorialCluster): Promise<void> {
-  await withRepository(cluster, line('backup', 'list --repository').replace('list', 'create'));
+  await cluster.inRootShell(withRepository(cluster, line('backup', 'list --repository').replace('list', 'create')));
 }
 
 export async function backUpToFile(cluster: TutorialCluster): Promise<void> {
@@ -30,7 +26,7 @@ export async function restoreEverything(cluster: TutorialCluster): Promise<void>
   setMachines(cluster, [await cluster.addVm('ubuntu'), await cluster.addVm('debian'), await cluster.addVm('debian')]);
 
   await inClone(cluster, block('backup', 'install.sh'));
-  const printed = await withRepository(cluster, line('backup', 'restore latest'));
+  const printed = await cluster.inRootShell(withRepository(cluster, line('backup', 'restore latest')));
   const init = /flotilla init .*/.exec(printed)?.[0] ?? assert.fail(printed);
   await cluster.inRootShell(`${init} --node-name ${cluster.vm(0).name}`);
   await applyClusterFile(cluster);

@@ -6,10 +6,20 @@ import { parse } from 'yaml';
 import { bridge } from '../host.js';
 import { prints, type TutorialCluster } from '../tutorial-cluster.js';
 import { publishNames } from './outside-servers.js';
-import { applyClusterFile, block, editClusterFile, line, onEachVm, siteIsHealthy, soon, span, unsetSettings } from './owner.js';
+import {
+  applyClusterFile,
+  block,
+  editClusterFile,
+  inSubnet,
+  line,
+  onEachVm,
+  openVirtualIpPort,
+  siteIsHealthy,
+  soon,
+  span,
+  unsetSettings,
+} from './owner.js';
 
-/** Moves the manual's private addresses into the VMs' subnet. */
-const inSubnet = (script: string) => script.replaceAll('10.0.0.', `${bridge.network}.`);
 const get = (cluster: TutorialCluster, host: string) => cluster.onWorkstation(`curl -sS -m 10 http://${host}/healthcheck`);
 
 export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
@@ -115,8 +125,7 @@ export async function useApiLoadBalancer(cluster: TutorialCluster, t: TestContex
 
 export async function useVirtualIp(cluster: TutorialCluster): Promise<void> {
   const address = inSubnet('10.0.0.100');
-  await cluster.onWorkstation('nft insert rule bridge provider between udp dport 8682 accept');
-  await onEachVm(cluster, inSubnet(block('firewall', '8682')));
+  await openVirtualIpPort(cluster);
   await changeEndpoint(cluster, inSubnet(line('operations', '--virtual-ip')), parse(inSubnet(span('operations', 'kube-vip'))));
   const holders = await Promise.all(cluster.vms.map((vm) => vm.output(`ip -brief address show to ${address}`)));
   assert.equal(holders.filter(Boolean).length, 1);

@@ -7,7 +7,7 @@ import { checkout } from '../../harness/checkout.js';
 import { docsBlock } from '../../harness/readme.js';
 import { whyIsRight } from '../../harness/why-rule.js';
 import { cloudUser } from '../cloud-vm.js';
-import type { SystemdHost } from '../host.js';
+import { bridge, type SystemdHost } from '../host.js';
 import { prints, type TutorialCluster } from '../tutorial-cluster.js';
 
 /** @returns the first code block of a page of the manual that contains `text` */
@@ -30,6 +30,16 @@ export function span(page: string, text: string): string {
   return [...spans].find(([code]) => code.includes(text))?.[1] ?? assert.fail(`${page}.md has no code span with "${text}"`);
 }
 
+/** Moves the manual's private addresses into the VMs' subnet. */
+export function inSubnet(script: string): string {
+  return script.replaceAll('10.0.0.', `${bridge.network}.`);
+}
+
+/** Gives a script the backup repository and its credentials. */
+export function withRepository(cluster: TutorialCluster, script: string): string {
+  return cluster.withS3(`${line('backup', 'export AWS')}\n${script}`);
+}
+
 /** @returns a script that runs a command in a terminal, and types each answer once its prompt has appeared */
 export function answering(command: string, answers: Readonly<Record<string, string>> = { 'Continue?': 'y' }): string {
   const typing = Object.entries(answers).map(
@@ -47,6 +57,13 @@ export function inClone(cluster: TutorialCluster, script: string): Promise<strin
 
 export async function onEachVm(cluster: TutorialCluster, script: string): Promise<void> {
   for (const vm of cluster.vms) await cluster.inRootShell(script, vm);
+}
+
+export async function openVirtualIpPort(cluster: TutorialCluster): Promise<void> {
+  // A provider's firewall also admits the replies.
+  for (const side of ['dport', 'sport'])
+    await cluster.onWorkstation(`nft insert rule bridge provider between udp ${side} 8682 accept`);
+  await onEachVm(cluster, inSubnet(block('firewall', '8682')));
 }
 
 /** Repeats commands in the root shell until their output matches. */

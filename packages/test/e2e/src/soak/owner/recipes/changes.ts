@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict';
 import { eventually } from '@flotilla/testing';
 import { parse } from 'yaml';
-import { bridge } from '../../../systemd/host.js';
-import { block, editClusterFile, line, onEachVm, renewKubeconfig, span } from '../../../systemd/recipes/owner.js';
+import {
+  block,
+  editClusterFile,
+  inSubnet,
+  line,
+  onEachVm,
+  openVirtualIpPort,
+  renewKubeconfig,
+  span,
+} from '../../../systemd/recipes/owner.js';
 import { readFacts } from '../facts.js';
 import { json, type Turn } from '../site.js';
 import { perform } from '../terminal.js';
@@ -58,15 +66,11 @@ export async function changeSetting(turn: Turn): Promise<void> {
 export async function changeEndpoint(turn: Turn): Promise<void> {
   const { cluster } = turn;
   const domain = 'api.flotilla.local';
-  const inSubnet = (script: string) => script.replaceAll('10.0.0.', `${bridge.network}.`);
   turn.changes.push(/^settings\.certSANs/);
 
   const movesToAddress = (await cluster.onWorkstation('cat cluster.yaml')).includes(domain);
   if (movesToAddress) {
-    // A provider's firewall also admits the replies.
-    for (const side of ['dport', 'sport'])
-      await cluster.onWorkstation(`nft insert rule bridge provider between udp ${side} 8682 accept`);
-    await onEachVm(cluster, inSubnet(block('firewall', '8682')));
+    await openVirtualIpPort(cluster);
     await perform(turn, inSubnet(line('operations', '--virtual-ip')));
     editClusterFile(cluster, { controlPlaneEndpoint: parse(inSubnet(span('operations', 'kube-vip'))) });
   } else {

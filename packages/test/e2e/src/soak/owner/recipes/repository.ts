@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { line } from '../../../systemd/recipes/owner.js';
+import { line, withRepository } from '../../../systemd/recipes/owner.js';
 import type { Turn } from '../site.js';
 import { perform } from '../terminal.js';
 import { backupEveryMinutes } from '../time.js';
@@ -7,16 +7,12 @@ import { backupEveryMinutes } from '../time.js';
 /** A step can make a backup partial, and a restored cluster waits one interval. */
 const backupAgeMsMax = 4 * backupEveryMinutes * 60_000;
 
-export function withRepository({ cluster }: Turn, script: string): string {
-  return cluster.withS3(`${line('backup', 'export AWS')}\n${script}`);
-}
-
 export async function backUp(turn: Turn): Promise<void> {
-  await perform(turn, withRepository(turn, line('backup', 'list --repository').replace('list', 'create')));
+  await perform(turn, withRepository(turn.cluster, line('backup', 'list --repository').replace('list', 'create')));
 }
 
 export async function lastCompleteBackup(turn: Turn): Promise<{ readonly id: string; readonly atMs: number }> {
-  const table = await turn.cluster.inRootShell(withRepository(turn, line('backup', 'list --repository')));
+  const table = await turn.cluster.inRootShell(withRepository(turn.cluster, line('backup', 'list --repository')));
   turn.site.transcribe(table);
   const backups = [...table.matchAll(/^(\w+) +(\S+Z) .*\bcomplete/gim)].map(([, id = '', time = '']) => ({
     id,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { block, inClone, line, setMachines } from '../../../systemd/recipes/owner.js';
+import { block, inClone, line, setMachines, withRepository } from '../../../systemd/recipes/owner.js';
 import { installKubectl } from '../../../systemd/tutorial-steps.js';
 import { setInDns, type Turn, withOutage } from '../site.js';
 import { perform } from '../terminal.js';
 import { createCluster, rentVm } from './machines.js';
-import { backUp, lastCompleteBackup, withRepository } from './repository.js';
+import { backUp, lastCompleteBackup } from './repository.js';
 
 /** Takes the backup by its ID, because the schedule may save a later one without the deleted namespace. */
 export async function restoreNamespace(turn: Turn): Promise<void> {
@@ -13,7 +13,10 @@ export async function restoreNamespace(turn: Turn): Promise<void> {
     await perform(turn, line('production', 'delete namespace'));
     turn.rolledBack.push({ fromMs: atMs, toMs: Date.now() });
 
-    await perform(turn, withRepository(turn, line('backup', '--namespace shop').replace('ID', id).replace('shop', 'site')));
+    await perform(
+      turn,
+      withRepository(turn.cluster, line('backup', '--namespace shop').replace('ID', id).replace('shop', 'site')),
+    );
     await perform(turn, line('production', 'rollout status'));
   });
 }
@@ -32,7 +35,7 @@ export async function restoreCluster(turn: Turn): Promise<void> {
     setMachines(cluster, await Promise.all([rentVm(turn), rentVm(turn), rentVm(turn)]));
 
     await inClone(cluster, block('backup', 'install.sh'));
-    const printed = await perform(turn, withRepository(turn, line('backup', 'restore latest')));
+    const printed = await perform(turn, withRepository(turn.cluster, line('backup', 'restore latest')));
     const init = printed.match(/flotilla init --.*/g)?.at(-1) ?? assert.fail(`restore printed no init command:\n${printed}`);
     await perform(turn, `${init} --node-name ${cluster.vm(0).name}`);
     await createCluster(turn);
