@@ -22,6 +22,7 @@ export async function upgrade(turn: Turn): Promise<void> {
 
   site.isOnRelease = false;
   turn.changes.push(/^(settings|switches)\./, /^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
+  turn.changes.push(/^flags\.authorization-mode$/); // 0.7.0 does not show the default
   await shortenIntervals(site);
 }
 
