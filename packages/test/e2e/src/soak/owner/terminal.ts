@@ -17,7 +17,8 @@ interface Outcome {
 }
 
 const attemptsMax = 4;
-const progressLine = /^(\S+ +)?\[(?!wait\]|dry-run\])[a-z-]+\] /gm;
+/** Most lines of waiting do not count, because their number varies. Those of a transfer do, so that it can be interrupted. */
+const progressLine = /^(\S+ +)?(\[(?!wait\]|dry-run\])[a-z-]+\]|\[wait\] (Reading|Copying)) /gm;
 
 function loginTo(place: Place, script: string): string {
   if (place === 'workstation') return script;
