@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { depthMax } from './limits.js';
 import { parseYaml } from './parse.js';
 import { stringifyYaml } from './stringify.js';
 
@@ -36,4 +37,14 @@ test('every string is read back unchanged, as a key and as a value', () => {
     const value = { [text]: [text, [text], { key: [text] }], last: text };
     assert.deepEqual(parseYaml(stringifyYaml(value)).value, value, JSON.stringify(text));
   }
+});
+
+test('writes the deepest object that can be read', () => {
+  const deep = JSON.parse(`${'{"a":'.repeat(depthMax)}1${'}'.repeat(depthMax)}`);
+  assert.equal(JSON.stringify(parseYaml(stringifyYaml(deep)).value), JSON.stringify(deep));
+});
+
+test('writes a list of more than 20 MB', () => {
+  const items = Array(21).fill('x'.repeat(1_000_000));
+  assert.equal(stringifyYaml(items).length, 21 * 1_000_003);
 });

@@ -89,11 +89,21 @@ function compareKeys(a: string, b: string): number {
   return Number(digitsA) - Number(digitsB) || digitsA.length - digitsB.length || byCode;
 }
 
+/** js-yaml's defaults would refuse lists and deep objects that the API serves as JSON. Its inputs have their own limits. */
+const unlimited = { maxDepth: Infinity, maxOutputLength: Infinity };
+
 /**
  * Writes JSON values as `kubectl get -o yaml` does, but does not fold long lines. Fields that are
  * undefined are left out.
  * @param options.sortKeys false keeps the order of the objects' keys
  */
 export function stringifyYaml(value: unknown, { sortKeys = true } = {}): string {
-  return dump(value, { schema, sortKeys: sortKeys && compareKeys, noArrayIndent: true, noRefs: true, lineWidth: -1 });
+  return dump(value, {
+    schema,
+    sortKeys: sortKeys && compareKeys,
+    noArrayIndent: true,
+    noRefs: true,
+    lineWidth: -1,
+    ...unlimited,
+  });
 }
