@@ -17,6 +17,12 @@ updates:
       # The types are those of the oldest supported Node.js.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
+      # Version 3 cannot share a process with the version 1 that acme-client loads.
+      - dependency-name: "@peculiar/x509"
+        update-types: ["version-update:semver-major"]
+      # Version 5 rejects indentation that kubectl accepts.
+      - dependency-name: js-yaml
+        update-types: ["version-update:semver-major"]
       # The API's types are generated from it, so it follows the Kubernetes release.
       - dependency-name: "@kubernetes/client-node"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]

@@ -9,6 +9,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
+import { createSigningRequest } from '@flotilla/pki';
 import { systemClock } from '@flotilla/process';
 import { startPebble, TestAuthority } from '@flotilla/process/testing';
 import { isolatedNetwork, program, requires } from '@flotilla/testing';
@@ -43,6 +44,15 @@ test('a 429, a 503 and an untrusted server each fail the order without a retry',
   await assert.rejects(order('/down', ca), { reason: 'ServerUnavailable', retryAtMs: Date.parse(later) });
   await assert.rejects(order('/untrusted'), { reason: 'ServerUnavailable', message: /certificate/ });
   assert.deepEqual(paths, ['/limited', '/down']);
+});
+
+// Their two versions of the X.509 library share one registry of algorithms, so they need the same ASN.1 packages.
+test("the ACME client and the cluster's signer work in one process", async () => {
+  const [, ofAcme] = await acme.crypto.createCsr({ altNames: ['a.test'] }, await acme.crypto.createPrivateEcdsaKey());
+  const ofCluster = await createSigningRequest({ commonName: 'a' });
+
+  assert.match(ofAcme.toString(), /BEGIN CERTIFICATE REQUEST/);
+  assert.match(ofCluster.request, /BEGIN CERTIFICATE REQUEST/);
 });
 
 const withPebble = requires(isolatedNetwork, program('pebble', 'pebble-challtestsrv', 'curl'));
