@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@flotilla/testing';
 import { bridge, type SystemdHost } from '../../systemd/host.js';
 import { soon } from '../../systemd/recipes/owner.js';
+import { backUp } from './recipes/repository.js';
 import { kubectl, setInDns, type Turn, withOutage } from './site.js';
 import type { MishapName } from './steps.js';
 import { perform } from './terminal.js';
@@ -65,6 +66,14 @@ async function cutPower(vm: SystemdHost, seconds: number): Promise<void> {
   await vm.cutPower();
   await sleep(seconds * 1_000);
   await vm.boot();
+}
+
+/** The schedule may have saved a bad manifest, which the next restore would faithfully bring back. */
+function thenBackUp(mishap: Mishap): Mishap {
+  return async (turn, victim) => {
+    await mishap(turn, victim);
+    await backUp(turn);
+  };
 }
 
 /** The database is stopped for over three minutes by a bad manifest, while two machines restart too briefly to be reported. */
@@ -138,10 +147,10 @@ export const mishaps: Readonly<Record<MishapName, Mishap>> = {
   outage: networkOutage(30),
   'long-outage': longOutage,
   'power-cut': absence((_, vm) => cutPower(vm, 10)),
-  'two-restarts': twoRestarts,
+  'two-restarts': thenBackUp(twoRestarts),
   'lost-vm-returns': lostVmReturns,
   'full-disk': fullDisk,
   'full-store': fullStore,
   'bucket-down': bucketDown,
-  'registry-down': registryDown,
+  'registry-down': thenBackUp(registryDown),
 };
