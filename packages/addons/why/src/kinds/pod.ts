@@ -5,6 +5,7 @@ import { failingUnmount, missingVolumeData } from '../infrastructure/volume.js';
 import { containerProblems } from '../pods/containers.js';
 import { excuseQueue, jobOf } from '../pods/job-queue.js';
 import { missingNode } from '../pods/missing-node.js';
+import { withAdviceToReplace } from '../pods/outdated-template.js';
 import { missingReferences } from '../pods/references.js';
 import { preparationProblems } from '../pods/resource-claims.js';
 import { schedulingProblems } from '../pods/scheduling.js';
@@ -21,7 +22,7 @@ export function analysePod(view: View, pod: Persisted<Pod>): Analysis {
   const readiness = phase === 'Running' ? (isReady(pod) ? ' and ready' : ' but not ready') : '';
   return {
     summary: `Pod ${metadata.name} is ${phase}${readiness}${spec.nodeName ? ` on ${spec.nodeName}` : ' and has no node'}.`,
-    findings: problemsOf(view, pod),
+    findings: withAdviceToReplace(view, pod, problemsOf(view, pod)),
   };
 }
 
