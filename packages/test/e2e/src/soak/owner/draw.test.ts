@@ -4,7 +4,7 @@ import { seededRandom } from '@flotilla/base';
 import { drawSteps } from './draw.js';
 import { missingPairs } from './pairs.js';
 import { shorten } from './shorten.js';
-import { formatSteps, interruptionNames, mishapNames, parseSteps, type Step } from './steps.js';
+import { formatSteps, interruptionNames, isRecipe, mishapNames, parseSteps, type Step } from './steps.js';
 
 const draw = (seed: number, count: number, startsOnRelease = false, history: readonly (readonly Step[])[] = []) =>
   drawSteps({ random: seededRandom(seed), count, startsOnRelease, history });
@@ -34,6 +34,18 @@ test('runs that share a history reach every pair and every mishap', () => {
 
   const seen = new Set(history.flat().flatMap(({ name, interruption }) => [name, interruption?.name]));
   for (const name of [...mishapNames, ...interruptionNames]) assert.ok(seen.has(name), name);
+});
+
+test('no mishap parts a direct pair that the history lacks', () => {
+  const history = [draw(1, 20)];
+  const steps = draw(2, 60, false, history);
+  const mishaps = [...steps.keys()].filter((index) => !isRecipe(steps[index]!.name));
+  assert.notEqual(mishaps.length, 0);
+
+  for (const index of mishaps) {
+    const missing = missingPairs([...history, steps.slice(0, index)]);
+    assert.ok(!missing.some((pair) => pair.endsWith(`directly after ${steps[index - 1]?.name}`)), `step ${index + 1}`);
+  }
 });
 
 test('a backup is restored at least every eleventh step, and at the end', () => {

@@ -1,6 +1,6 @@
 import { type Random, randomInt } from '@flotilla/base';
 import { pick } from '../pick.js';
-import { pairsEndingIn, pairsThatRan, wantedPairs } from './pairs.js';
+import { missingPairs, pairsEndingIn, pairsThatRan, wantedPairs } from './pairs.js';
 import {
   concurrentMishapNames,
   type Interruption,
@@ -98,6 +98,13 @@ function chooseName({ random, history }: Draw, names: readonly Step['name'][], b
   return pick(random, best);
 }
 
+/** A mishap would part such a pair, and its first recipe would have to run again. A first run has so many that it would get no mishaps. */
+function beginsMissingPair({ history }: Draw, before: readonly Step[]): boolean {
+  if (history.flat().length === 0) return false;
+  const missing = missingPairs([...history, before]);
+  return recipeNames.some((name) => pairsEndingIn(before, name).next.some((pair) => missing.includes(pair)));
+}
+
 function drawInterruption(random: Random, recipe: RecipeName): Interruption | undefined {
   const lines = progressLines[recipe];
   if (lines === undefined || random.next() >= interruptedShare) return undefined;
@@ -113,7 +120,8 @@ function drawStep(draw: Draw, before: readonly Step[]): Step {
   const isRestoreDue = recent.length === stepsWithoutRestoreMax && !has(recent, 'restore-namespace', 'restore-cluster');
   if (isRestoreDue || before.length === draw.count - 1) return restore;
 
-  const kind: readonly Step['name'][] = !isOnRelease && random.next() < mishapShare ? mishapNames : recipeNames;
+  const allowsMishap = !isOnRelease && !beginsMissingPair(draw, before);
+  const kind: readonly Step['name'][] = allowsMishap && random.next() < mishapShare ? mishapNames : recipeNames;
   const possible = kind.filter((name) => isPossible(name, before, isOnRelease));
   const name = isOnRelease && before.length >= stepsBeforeUpgradeMax ? 'upgrade' : chooseName(draw, possible, before);
 
