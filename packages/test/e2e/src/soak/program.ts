@@ -7,7 +7,10 @@ import type { Command } from 'commander';
  * reach other hosts and leaves no processes or mounts behind.
  */
 export function rerunIsolated(): never {
-  const namespaces = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', 'ip link set lo up && "$@"; exit $?', 'sh'];
+  // Ctrl-C also reaches the isolated program. This process and the shell wait while it cleans up.
+  process.on('SIGINT', () => {});
+  const script = 'trap : INT; ip link set lo up && "$@"; exit $?';
+  const namespaces = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', script, 'sh'];
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(\w+_proxy|KUBECONFIG)$/i.test(name)));
   process.exit(spawnSync('unshare', [...namespaces, ...process.argv, '--isolated'], { env, stdio: 'inherit' }).status ?? 1);
 }

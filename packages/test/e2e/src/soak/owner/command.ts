@@ -70,7 +70,15 @@ async function live(steps: readonly Step[], { fromRelease, history }: Flags): Pr
   const record = (text: string) => history !== undefined && appendFileSync(history, text);
   record('\n');
   const onPass = (step: Step) => record(`${formatStep(step)} `);
-  const { passed, violations } = await replay(steps, { release: fromRelease && lastRelease, directory, log, onPass });
+
+  const interrupt = new AbortController();
+  process.once('SIGINT', () => interrupt.abort());
+  const options = { release: fromRelease && lastRelease, directory, log, onPass, signal: interrupt.signal };
+  const { passed, violations } = await replay(steps, options).catch((error: unknown) => {
+    // The abandoned step would keep the process alive.
+    if (interrupt.signal.aborted) process.exit(130);
+    throw error;
+  });
   log(`${passed} steps passed`);
   if (violations.length === 0) return;
 

@@ -19,7 +19,12 @@ const steps = parseSteps(`add-user upgrade restore-namespace replace rotate-keys
 
 test("a site of the last release loses nothing in its owner's life", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'owner-'));
-  const { passed, violations } = await replay(steps, { release: lastRelease, directory, log: (line) => t.diagnostic(line) });
+  const { passed, violations } = await replay(steps, {
+    release: lastRelease,
+    directory,
+    log: (line) => t.diagnostic(line),
+    signal: t.signal,
+  });
 
   const lastLines = readFileSync(join(directory, 'transcript'), 'utf8').slice(-10_000);
   assert.deepEqual(violations, [], `a violation after ${formatSteps(steps.slice(0, passed + 1))}:\n${lastLines}`);

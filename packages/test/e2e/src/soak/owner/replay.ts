@@ -1,5 +1,6 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { unlessAborted } from '@flotilla/base';
 import { newCluster, openSite, takeStep } from './life.js';
 import type { Site } from './site.js';
 import { formatStep, type Step } from './steps.js';
@@ -11,6 +12,8 @@ export interface ReplayOptions {
   readonly directory: string;
   readonly log: (line: string) => void;
   readonly onPass?: (step: Step) => unknown;
+  /** Abandons the current step, and deletes the cluster. */
+  readonly signal: AbortSignal;
 }
 
 export interface ReplayResult {
@@ -43,14 +46,14 @@ async function takeSteps(site: Site, steps: readonly Step[], { directory, log, o
 
 /** Takes the steps on a new cluster, until one has a violation. The process must be in its own network namespace. */
 export async function replay(steps: readonly Step[], options: ReplayOptions): Promise<ReplayResult> {
-  const { release, directory, log } = options;
+  const { release, directory, log, signal } = options;
   const transcribe = (text: string) =>
     appendFileSync(join(directory, 'transcript'), `${new Date().toISOString()} ${text.trim()}\n`);
   const cluster = newCluster(release);
   try {
     log('following the tutorial');
-    const site = await openSite(cluster, release !== undefined, transcribe);
-    return await takeSteps(site, steps, options).finally(() => site.visitor.stop());
+    const site = await unlessAborted(openSite(cluster, release !== undefined, transcribe), signal);
+    return await unlessAborted(takeSteps(site, steps, options), signal).finally(() => site.visitor.stop());
   } finally {
     await cluster.end();
   }
