@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { analyseCluster } from '../analysers.js';
 import { make, ready, viewOf } from '../testing/objects.js';
 
-function fixFor(updateRevision: string, { partition = 0, nodeIsReady = 'True' } = {}) {
+function fixFor(updateRevision: string, { partition = 0, nodeIsReady = 'True', podManagementPolicy = 'OrderedReady' } = {}) {
   const waiting = { reason: 'ImagePullBackOff', message: 'not found' };
   const pod = make(
     'Pod',
@@ -18,7 +18,7 @@ function fixFor(updateRevision: string, { partition = 0, nodeIsReady = 'True' } 
     },
   );
   const set = make('StatefulSet', 'db', {
-    spec: { updateStrategy: { rollingUpdate: { partition } } },
+    spec: { podManagementPolicy, updateStrategy: { rollingUpdate: { partition } } },
     status: { currentRevision: 'bad', updateRevision },
   });
   const node = make('Node', 'a', { status: { ...ready(nodeIsReady), images: [{ names: ['docker.io/library/postgres:17'] }] } });
@@ -36,6 +36,11 @@ test("advice to correct a StatefulSet's template says to delete its unready pod 
 
 test('once the template has changed, the advice is to delete the pod', () => {
   assert.match(fixFor('corrected').command!, /delete pod.db-0$/);
+  assert.match(fixFor('corrected').text, /Otherwise: .* set image/);
+});
+
+test('a StatefulSet that replaces its unready pods needs no such advice', () => {
+  assert.doesNotMatch(fixFor('bad', { podManagementPolicy: 'Parallel' }).text, /delete/);
 });
 
 test('deleting the pod is not advised if a partition holds it back, or its node is down', () => {

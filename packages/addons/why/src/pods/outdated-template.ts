@@ -10,18 +10,24 @@ export function withAdviceToReplace(view: View, pod: Persisted<Pod>, findings: r
   const blocksRollout = !isReady(pod) && !podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined;
   if (owner?.kind !== 'StatefulSet' || !blocksRollout) return findings;
   const set = view.get(resourceTypes.statefulSets, pod.metadata.namespace, owner.name);
-  if (!set) return findings;
+  if (!set || updatesUnreadyPods(set)) return findings;
 
   const mayBeInTemplate = (found: Finding) => isProblem(found) && !found.chain.some(({ kind }) => kind === 'Node');
   return findings.map((found) => (mayBeInTemplate(found) ? { ...found, fix: completed(found.fix, pod, set) } : found));
 }
 
+function updatesUnreadyPods({ spec }: StatefulSet): boolean {
+  const { type, rollingUpdate } = spec?.updateStrategy ?? {};
+  return spec?.podManagementPolicy === 'Parallel' && type !== 'OnDelete' && rollingUpdate?.maxUnavailable === undefined;
+}
+
 function completed(fix: Fix, pod: Persisted<Pod>, set: Persisted<StatefulSet>): Fix {
   const rule = `StatefulSet ${set.metadata.name} does not update a pod that is not ready`;
   const command = kubectlOn(pod, 'delete');
+  const otherwise = fix.command === undefined ? fix.text : `${fix.text} For that, run: ${fix.command}`;
   if (isOutdated(pod, set) && command !== undefined)
     return {
-      text: `Pod ${pod.metadata.name} has an earlier template, and ${rule}. If the current template corrects this, delete the pod. Otherwise: ${fix.text}`,
+      text: `Pod ${pod.metadata.name} has an earlier template, and ${rule}. If the current template corrects this, delete the pod. Otherwise: ${otherwise}`,
       command,
     };
 
