@@ -84,3 +84,15 @@ test('a store without data warns, and is not recorded as an empty cluster', asyn
   assert.match(String(log.mock.calls[0]?.arguments), /Warning: .*has no usable data/);
   assert.equal(existsSync(backupFiles(state).beforeRestore), false);
 });
+
+test('a member that has been off speaks only for the time until its last heartbeat', async (t) => {
+  const state = await stoppedCluster(t);
+  const renewTime = '2020-01-02T00:00:00.000000Z';
+  await writeAndKill(join(state.data, 'a'), {
+    'leases/kube-node-lease/a': { metadata: { name: 'a' }, spec: { renewTime } },
+    'leases/kube-node-lease/b': { metadata: { name: 'b' }, spec: { renewTime: '2020-01-01T00:00:00.000000Z' } },
+  });
+
+  await record(state, false);
+  assert.equal(JSON.parse(readFileSync(backupFiles(state).beforeRestore, 'utf8')).timeMs, Date.parse(renewTime));
+});

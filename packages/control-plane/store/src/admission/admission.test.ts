@@ -175,6 +175,9 @@ test('the former members of a forced cluster stop, although they are a majority 
   await Promise.all(former.map((member) => exitsWith(member, /the cluster of this member has been replaced/)));
   await stop(survivor);
   await Promise.all(former.map((member) => exitsWith(member, /the cluster of this member has been replaced/)));
+
+  // A restore must not take their data for the cluster's current state.
+  assert.throws(() => store('snapshot', 'dump', 'early', ...former.map(({ dataDir }) => dataDir)), /may lack writes \(former\)/);
 });
 
 test('snapshot extract saves the entries that a killed member has not flushed, and needs data', async (t) => {

@@ -10,7 +10,7 @@ const pageItems = 32;
 
 /**
  * Writes a line of JSON for each key that has the prefix and no lease.
- * @param dataDirs those of stopped members, of which the one with the highest revision is read
+ * @param dataDirs those of stopped members, of which the intact one with the highest revision is read
  * @throws ConfigError if none has usable data
  */
 export async function dumpKeys(dataDirs: readonly string[], prefix: string, output: Writable): Promise<void> {
@@ -24,7 +24,9 @@ async function newestOf(dataDirs: readonly string[]): Promise<string> {
   const failures: string[] = [];
   for (const dataDir of dataDirs) {
     try {
-      usable.push({ dataDir, revision: await withStoppedMember(dataDir, async ({ store }) => store.revision) });
+      const { revision, fault } = await withStoppedMember(dataDir, async ({ position }) => position);
+      if (fault === undefined) usable.push({ dataDir, revision });
+      else failures.push(`data directory ${dataDir} may lack writes (${fault})`);
     } catch (error) {
       failures.push(errorMessage(error));
     }

@@ -1,5 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
-import { alertNames, type KubernetesObject, type Persisted, type RoleBinding } from '@flotilla/api';
+import { alertNames, type KubernetesObject, type Lease, type Persisted, type RoleBinding } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { backupFiles, writePrivate } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
@@ -7,7 +7,7 @@ import type { Registry, RegistryReader } from '../access/registry.js';
 import { stoppedRegistry } from '../access/stopped-registry.js';
 import { namesListedMax } from '../limits.js';
 import { credentialText, isCredential, type Subject, subjectsOf, subjectText, usersNamespace } from './access.js';
-import { keepCurrentData, readLocalVolumes, type StoredVolume } from './snapshot-volumes.js';
+import { ignoreUnreadable, keepCurrentData, readLocalVolumes, type StoredVolume } from './snapshot-volumes.js';
 
 type Plane = Pick<ControlPlane, 'state' | 'registry'>;
 
@@ -71,6 +71,16 @@ async function* objectsIn(registry: RegistryReader): AsyncGenerator<{ readonly k
   }
 }
 
+/** When a stopped member last heard from its cluster. Access that is newer is unknown to it, not withdrawn. */
+async function lastHeartbeatMs(registry: RegistryReader): Promise<number | undefined> {
+  let lastMs = 0;
+  for await (const entry of registry.entries('leases/', 0)) {
+    const lease = await registry.decode<Lease>(entry).catch(ignoreUnreadable);
+    lastMs = Math.max(lastMs, Date.parse(lease?.spec?.renewTime ?? '') || 0);
+  }
+  return lastMs === 0 ? undefined : lastMs;
+}
+
 /** Saves what the cluster has now, for `reviewRestoredStore`. */
 export async function recordBeforeRestore(
   { state, registry }: Plane,
@@ -82,7 +92,7 @@ export async function recordBeforeRestore(
   const objects: Record<string, string> = {};
   const grants: string[] = [];
   const grantIds: string[] = [];
-  let timeMs = nowMs;
+  let timeMs = store === 'running' ? nowMs : ((await lastHeartbeatMs(reader)) ?? nowMs);
   for await (const { key, object } of objectsIn(reader)) {
     // With a clock that is behind, everything in the snapshot would look too new to have been revoked.
     timeMs = Math.max(timeMs, Date.parse(object?.metadata.creationTimestamp ?? '') || 0);

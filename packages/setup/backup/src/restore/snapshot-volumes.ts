@@ -155,6 +155,6 @@ async function reschedulePods(registry: Registry, { spec }: Volume, nodes: reado
   }
 }
 
-function ignoreUnreadable(error: unknown): undefined {
+export function ignoreUnreadable(error: unknown): undefined {
   if (!(error instanceof ConfigError)) throw error;
 }
