@@ -4,7 +4,7 @@ import { eventually } from '@flotilla/testing';
 import type { WhyFinding } from '../../harness/why-rule.js';
 import { readFacts } from './facts.js';
 import { kubectl, type Turn, visitsSucceed } from './site.js';
-import { backupEveryMinutes, shortTokenFile } from './time.js';
+import { backupEveryMinutes, scheduleBackups, shortTokenFile } from './time.js';
 import { changedFacts, failedVisits, lostRows, silentOutages } from './verdicts.js';
 
 /** @returns one line for each violation; an error counts as one too */
@@ -20,6 +20,7 @@ const toleratedReasons = ['SlowStoreDisk', 'ReplicasOnOneNode'];
 const reasonsToAct = ['Evicted', 'CertificateNotIssued'];
 
 const whyIsSilent: Check = async ({ cluster, site }) => {
+  let hasRescheduled = false;
   const ask = async () => {
     const report: Record<'findings' | 'warnings', readonly WhyFinding[]> = JSON.parse(
       await cluster.inRootShell('flotilla why -o json'),
@@ -29,6 +30,15 @@ const whyIsSilent: Check = async ({ cluster, site }) => {
 
     for (const { reason, fix } of said)
       if (reasonsToAct.includes(reason) && fix.command !== undefined) await cluster.inRootShell(fix.command);
+
+    // The advice for a partial backup is to set the schedule again. A failed one must recover by itself.
+    const partial = said.find(({ reason }) => reason === 'BackupPartial');
+    const host = cluster.vms.find(({ name }) => partial?.cause.includes(` of ${name} `));
+    if (host !== undefined && !hasRescheduled) {
+      hasRescheduled = true;
+      await scheduleBackups(cluster, host);
+    }
+
     assert.ok(said.length === 0, said.map(({ cause }) => cause).join('\n'));
   };
   await eventually('why is silent', ask, silenceMs, 2 * pollMs);
