@@ -48,7 +48,8 @@ export function storeQuorumProblems(view: View): readonly Finding[] {
       reason: 'NoQuorum',
       cause: 'The store has no quorum: the API server can read from none of its members',
       evidence: [...members.map(({ title, error }) => `${title}: ${error}`), 'Pods keep running, but nothing can change.'],
-      fix: 'If the API works on another control plane, only this one is cut off or removed. Otherwise start or reconnect a majority of the members. Only if they are gone for good, run "flotilla recover" on the host that is left, which can lose writes.',
+      // A removed member never learns of it if its peers are gone or no longer trust its CA.
+      fix: 'If the API works on another control plane, only this one is cut off: reconnect it, or run "flotilla reset" on it if it was replaced or retired. If the API works on none, start or reconnect a majority of the members. Only if they are gone for good, run "flotilla recover" on the host that is left, which can lose writes.',
       command: 'flotilla status',
     }),
   ];
