@@ -68,6 +68,8 @@ test('reports a store without quorum when other requests fail', async () => {
   };
   const { findings } = await diagnoseCluster({ clock: { wallMs: () => 0 }, request } as unknown as ApiClient);
   assert.match(findings[0]?.cause ?? '', /^The store has no quorum/);
+  // A replaced machine that returns after a CA rotation gets this report, and must not start a second cluster.
+  assert.match(findings[0]?.fix.text ?? '', /"flotilla reset" on it if it was replaced.*If the API works on none.*recover/);
 });
 
 test('the finding for a lost node names the last remaining node', () => {
