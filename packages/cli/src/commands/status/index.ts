@@ -1,5 +1,6 @@
 import { hasAdminKubeconfig, isMachine, openCluster, StateDir } from '@flotilla/cluster';
 import { machineProblem, replacedProblem } from '@flotilla/machine';
+import { lostTrustText } from '@flotilla/machine/internal/lost-trust.js';
 import { flotillaVersion, systemClock, unnumberedVersion } from '@flotilla/process';
 import { ControlClient, lastProblem, type ProcessStatus, warningText, wasPlaced } from '@flotilla/supervisor';
 import { withSelectedCluster } from '../../cluster-name.js';
@@ -17,11 +18,12 @@ export const status = defineCommand<Flags>({
     const state = new StateDir(options.stateDir);
     const hint = (text: string) => withSelectedCluster(text, options.selection);
     const control = new ControlClient(state);
-    const [running, checks, supervisor, replaced] = await Promise.all([
+    const [running, checks, supervisor, replaced, lostTrust] = await Promise.all([
       control.processes(),
       control.checks(),
       control.supervisor(),
       replacedProblem(state),
+      options.output === 'json' ? undefined : lostTrustText(state),
     ]);
     const version = running && (supervisor?.version ?? unnumberedVersion);
     const processes = running ?? stopped(state);
@@ -57,6 +59,7 @@ export const status = defineCommand<Flags>({
 
     const problem = machineProblem(state);
     if (problem !== undefined) console.error(`\nError: ${problem}`);
+    else if (lostTrust !== undefined) console.error(`\nWarning: ${lostTrust}`);
     return problem === undefined && running !== undefined && processes.every(({ healthy }) => healthy) ? 0 : 1;
   },
 });

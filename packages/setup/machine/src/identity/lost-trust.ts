@@ -1,0 +1,34 @@
+import { ConnectionError } from '@flotilla/client';
+import { hasAdminKubeconfig, placeOf, type StateDir } from '@flotilla/cluster';
+import { successorCheckMs } from '../limits.js';
+import { readNode, readStore } from './cluster-queries.js';
+import { identityOf } from './find-successor.js';
+import { storeMemberOf } from './local-member.js';
+
+/**
+ * Explains a node or store host that no server trusts, or that trusts none, as after a CA rotation that it missed.
+ * Such a machine cannot learn that it was replaced. A control plane gets its advice from `why`.
+ */
+export async function lostTrustText(state: StateDir): Promise<string | undefined> {
+  const saved = state.load();
+  const host = placeOf(saved)?.host;
+  if (saved === undefined || host === undefined || hasAdminKubeconfig(saved)) return undefined;
+
+  const { machine } = saved;
+  const [outcome] = await Promise.allSettled([
+    machine === undefined
+      ? readStore(state, identityOf(saved, host), storeMemberOf(saved)?.peerAddresses ?? [], successorCheckMs)
+      : readNode(state, saved, machine, successorCheckMs),
+  ]);
+  const errors = outcome.status === 'rejected' && outcome.reason instanceof AggregateError ? outcome.reason.errors : [];
+  if (!errors.some(isCertificateError)) return undefined;
+
+  return (
+    'this machine cannot connect to its cluster, because a certificate was rejected. The CAs may have been rotated while it was off, or its clock may be wrong. ' +
+    `If it was replaced or retired, run "flotilla reset" here; otherwise, "flotilla ${machine === undefined ? 'rejoin' : 'start'}" says how to bring it back`
+  );
+}
+
+function isCertificateError(error: unknown): boolean {
+  return (error instanceof ConnectionError ? error : new ConnectionError('', false, error)).isCertificateError;
+}
