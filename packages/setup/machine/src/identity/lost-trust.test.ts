@@ -13,9 +13,10 @@ import { savedControlPlane } from '../testing/saved-control-plane.js';
 import { testMachine } from '../testing/test-machine.js';
 import { lostTrustText } from './lost-trust.js';
 
-test('a node that does not trust its API server is told to reset or how to return', async (t) => {
+test('a node that has missed one or two CA rotations is told to reset or how to return', async (t) => {
   const [current, former] = await Promise.all([selfSignedPair(['127.0.0.1']), selfSignedPair(['127.0.0.1'])]);
-  const api = createSecureServer({ ...current, allowHTTP1: true }, (_, response) => response.end('{}'));
+  let code = 200;
+  const api = createSecureServer({ ...current, allowHTTP1: true }, (_, response) => response.writeHead(code).end('{}'));
   await once(api.listen(0, '127.0.0.1'), 'listening');
   t.after(() => api.close());
   const server = `https://127.0.0.1:${(api.address() as AddressInfo).port}`;
@@ -34,6 +35,8 @@ test('a node that does not trust its API server is told to reset or how to retur
 
   assert.match((await textWith(former.ca)) ?? '', /replaced or retired, run "flotilla reset" here; otherwise, "flotilla start"/);
   assert.equal(await textWith(current.ca), undefined);
+  code = 401;
+  assert.match((await textWith(current.ca)) ?? '', /a certificate was rejected/);
 });
 
 /** @param codes the error code of each of two peers, or undefined for one that responds */
@@ -51,7 +54,7 @@ function textOfStoreHost(t: TestContext, ...codes: (string | undefined)[]) {
 }
 
 test('a store host whose only running peer has another CA is told to reset or how to return', async (t) => {
-  const text = await textOfStoreHost(t, 'UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'ECONNREFUSED');
+  const text = await textOfStoreHost(t, 'UND_ERR_SOCKET', 'ECONNREFUSED');
   assert.match(text ?? '', /"flotilla reset" here; otherwise, "flotilla rejoin"/);
 });
 

@@ -1,5 +1,7 @@
+import { hasReason } from '@flotilla/api';
 import { ConnectionError } from '@flotilla/client';
 import { hasAdminKubeconfig, placeOf, type StateDir } from '@flotilla/cluster';
+import { looksLikeRejectedCertificate } from '../bootstrap/rejected-certificate.js';
 import { successorCheckMs } from '../limits.js';
 import { readNode, readStore } from './cluster-queries.js';
 import { identityOf } from './find-successor.js';
@@ -21,7 +23,7 @@ export async function lostTrustText(state: StateDir): Promise<string | undefined
       : readNode(state, saved, machine, successorCheckMs),
   ]);
   const errors = outcome.status === 'rejected' && outcome.reason instanceof AggregateError ? outcome.reason.errors : [];
-  if (!errors.some(isCertificateError)) return undefined;
+  if (!errors.some(machine === undefined ? looksLikeRejectedCertificate : isApiRejection)) return undefined;
 
   return (
     'this machine cannot connect to its cluster, because a certificate was rejected. The CAs may have been rotated while it was off, or its clock may be wrong. ' +
@@ -29,6 +31,7 @@ export async function lostTrustText(state: StateDir): Promise<string | undefined
   );
 }
 
-function isCertificateError(error: unknown): boolean {
-  return (error instanceof ConnectionError ? error : new ConnectionError('', false, error)).isCertificateError;
+/** After one rotation, a node still trusts the API server, whose CA is cross-signed, and gets a 401. */
+function isApiRejection(error: unknown): boolean {
+  return hasReason(error, 'Unauthorized') || (error instanceof ConnectionError && error.isCertificateError);
 }

@@ -1,8 +1,8 @@
 import { ConfigError } from '@flotilla/base';
-import { ConnectionError } from '@flotilla/client';
 import { flagOf, isMachine, outsideAddress, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
 import { withProcessDiagnostics } from '../bootstrap/readiness.js';
+import { looksLikeRejectedCertificate } from '../bootstrap/rejected-certificate.js';
 import { StoreMembers } from '../bootstrap/store-members.js';
 import { type LocalMember, localMembers } from '../identity/local-member.js';
 import { promotionWaitMs } from '../limits.js';
@@ -54,7 +54,7 @@ export class RepairSite {
   async untrustedPeersText(): Promise<string | undefined> {
     const peers = this.addresses.filter((address) => !this.members.some((member) => member.address === address));
     const outcomes = await this.survey(peers, (member) => member.revision().catch((error: unknown) => error));
-    const untrusted = peers.filter((address) => new ConnectionError(address, false, outcomes.get(address)).isCertificateError);
+    const untrusted = peers.filter((address) => looksLikeRejectedCertificate(outcomes.get(address)));
     if (untrusted.length === 0) return undefined;
     return `the members at ${untrusted.join(', ')} run and may have a quorum, but a certificate was rejected; check the clocks, and renew this host's certificates with "flotilla certs renew all". If the CAs were rotated without this host, run "flotilla reset" here, and join it again`;
   }

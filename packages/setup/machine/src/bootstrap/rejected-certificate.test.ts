@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createSecureServer } from 'node:http2';
+import type { AddressInfo } from 'node:net';
+import { test } from 'node:test';
+import { selfSignedPair } from '@flotilla/process';
+import { Agent, request } from 'undici';
+import { looksLikeRejectedCertificate } from './rejected-certificate.js';
+
+test('a rejected certificate of either side is told from a member that is off', async (t) => {
+  const [current, former] = await Promise.all([selfSignedPair(['127.0.0.1']), selfSignedPair(['127.0.0.1'])]);
+  const member = createSecureServer({ ...current, allowHTTP1: true, requestCert: true, rejectUnauthorized: true });
+  await once(member.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => member.close());
+  const url = `https://127.0.0.1:${(member.address() as AddressInfo).port}`;
+  const failureWith = (ca: string) => {
+    const dispatcher = new Agent({ connect: { ...former, ca } });
+    t.after(() => dispatcher.destroy());
+    return request(url, { dispatcher }).catch((error: unknown) => error);
+  };
+
+  assert.ok(looksLikeRejectedCertificate(await failureWith(former.ca)));
+  // After one rotation, the client still trusts the member, whose CA is cross-signed.
+  assert.ok(looksLikeRejectedCertificate(await failureWith(current.ca)));
+
+  member.close();
+  assert.ok(!looksLikeRejectedCertificate(await failureWith(current.ca)));
+});
