@@ -68,6 +68,16 @@ export function withoutLocalDomain(url: string, hosts: string = readHosts()): st
   return `${parsed.protocol}//${address}:${parsed.port || 443}`;
 }
 
+/**
+ * Warns of a new endpoint that may resolve only on this machine. The others add Flotilla's own entry for a name below `.local` themselves.
+ * @param hosts the contents of /etc/hosts
+ */
+export function localNameWarnings(name: string, hosts: string = readHosts()): readonly string[] {
+  const isAddedEverywhere = name.endsWith('.local') && findHostsEntry(hosts)?.domain === name;
+  if (isIP(name) !== 0 || !listsName(hosts, name) || isAddedEverywhere) return [];
+  return [`this machine finds ${name} in ${hostsFile}; unless DNS has that name too, add it to that file on every other machine`];
+}
+
 /** Undoes `hostsEntryScript`. */
 export function removeHostsEntry(): void {
   editEntry(() => []);

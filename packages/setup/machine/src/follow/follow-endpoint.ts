@@ -11,6 +11,7 @@ import { knownApiServers, recordApiServers } from '../bootstrap/known-api-server
 import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
 import { waitForControlPlane } from '../bootstrap/readiness.js';
 import { retryWhileBusy } from '../wait-for.js';
+import { HostsEntryKeeper } from './keep-hosts-entry.js';
 
 /**
  * Brings this machine and its cluster to the latest endpoint that either has. A control plane is ahead of the
@@ -31,6 +32,7 @@ export async function followEndpoint(
   if (!isBehind && adoptedRevision(node) >= own) return;
   if (isBehind && controlPlane && !(await hasTurn(client, host.name, published))) return;
   const settings = isBehind ? withEndpoint(machine.settings, await downloadSettings(client)) : machine.settings;
+  await new HostsEntryKeeper(state, machine).prepareFor(settings);
   saveMachine(state, { ...machine, settings });
   if (controlPlane) await runRenewal(state);
   else pointNodeAt(state, settings.controlPlaneEndpoint);

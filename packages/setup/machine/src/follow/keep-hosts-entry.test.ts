@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { apiServersFile, type Machine, StateDir } from '@flotilla/cluster';
+import { localNameWarnings } from '../bootstrap/hosts-entry.js';
 import { recordApiServers } from '../bootstrap/known-api-servers.js';
 import { standardCidrs } from '../standard-cidrs.js';
 import { HostsEntryKeeper } from './keep-hosts-entry.js';
@@ -21,15 +22,17 @@ const machine: Machine = {
 };
 
 /** @returns a function that starts a machine with the given /etc/hosts, and returns what the file then contains */
-function newHost(t: TestContext) {
+function newHost(t: TestContext, endpoint = settings.controlPlaneEndpoint) {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'hosts-entry-')));
   t.after(() => rmSync(state.root, { recursive: true }));
   mkdirSync(dirname(apiServersFile(state)), { recursive: true });
-  recordApiServers(state, settings.controlPlaneEndpoint, ['10.0.0.7:6443']);
+  recordApiServers(state, endpoint, ['10.0.0.7:6443']);
   const file = join(state.root, 'hosts');
-  return async (hosts: string, changes: Partial<Machine> = {}, resolves = false) => {
+  return async (hosts: string, changes: Partial<Machine> = {}, resolves = false, next?: Machine['settings']) => {
     writeFileSync(file, hosts, 'latin1');
-    await new HostsEntryKeeper(state, { ...machine, ...changes }, file, async () => resolves).sync();
+    const keeper = new HostsEntryKeeper(state, { ...machine, ...changes }, file, async () => resolves);
+    await keeper.sync();
+    if (next !== undefined) await keeper.prepareFor(next);
     return readFileSync(file, 'latin1');
   };
 }
@@ -74,3 +77,27 @@ for (const [title, changes, added] of [
   test(`if the entry was lost before it was saved, ${title}`, async (t) => {
     assert.equal(await newHost(t)(template, changes), template + added);
   });
+
+const onVirtualIp = { ...settings, controlPlaneEndpoint: '10.0.0.100:6443', virtualIp: '10.0.0.100' };
+const disabled = `#${line('10.0.0.2')}`;
+
+for (const [title, hosts, controlPlane, resolves, expected] of [
+  ['a control plane points it at itself', '', true, false, line('10.0.0.1')],
+  ['a worker does not point it at the former virtual IP', '', false, false, line('10.0.0.7')],
+  ['DNS is not overridden', '', true, true, ''],
+  ['an entry that was commented out stays away', disabled, true, false, disabled],
+] as const)
+  test(`if the endpoint changes to a name that the machine never had, ${title}`, async (t) => {
+    const boot = newHost(t, onVirtualIp.controlPlaneEndpoint);
+    assert.equal(await boot(hosts, { controlPlane, settings: onVirtualIp }, resolves, settings), expected);
+    assert.equal(await boot(hosts, { controlPlane }), expected);
+  });
+
+test('a new endpoint from /etc/hosts gets a warning, unless every machine adds it', () => {
+  const hosts = `${line('10.0.0.1')}10.0.0.9 lb.example.com lb.local\n`;
+  const names = ['lb.example.com', 'lb.local', 'api.flotilla.local', 'dns.example.com', '10.0.0.9'];
+  assert.deepEqual(
+    names.filter((name) => localNameWarnings(name, hosts).length > 0),
+    ['lb.example.com', 'lb.local'],
+  );
+});

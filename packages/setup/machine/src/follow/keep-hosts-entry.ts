@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { type Logger, sleep } from '@flotilla/base';
-import { clusterOf, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
+import { type ClusterSettings, clusterOf, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { pathExists, readUnlessMissing, writeFileAtomic } from '@flotilla/system';
 import {
@@ -58,7 +58,7 @@ export class HostsEntryKeeper {
   /** @returns the entry, if it had to be restored */
   async sync(): Promise<HostsEntry | undefined> {
     if (!pathExists(this.#savedPath))
-      this.#save(findHostsEntry(readUnlessMissing(this.#hostsPath)) ?? (await this.#deriveLostEntry()));
+      this.#save(findHostsEntry(readUnlessMissing(this.#hostsPath)) ?? (await this.#deriveEntry(this.#machine.settings)));
 
     const hosts = readUnlessMissing(this.#hostsPath);
     const present = findHostsEntry(hosts);
@@ -75,18 +75,29 @@ export class HostsEntryKeeper {
     return saved;
   }
 
+  /** Adds the entry for a new endpoint, which a machine lacks if it joined while the cluster had another one. */
+  async prepareFor(next: ClusterSettings): Promise<void> {
+    if (next.controlPlaneEndpoint === this.#machine.settings.controlPlaneEndpoint) return;
+    const entry = await this.#deriveEntry(next);
+    if (entry === undefined) return;
+    this.#save(entry);
+    await this.sync().catch(() => {}); // `keepHostsEntry` retries, and logs the failure.
+  }
+
   /**
-   * Finds the entry of a machine that lost it under a release that saved no copy. Only a name below `.local` qualifies (RFC 6762):
+   * Finds the entry of a machine that has no copy of it. Only a name below `.local` qualifies (RFC 6762):
    * any other may belong to a DNS server that is down, which an entry would override for good.
    */
-  async #deriveLostEntry(): Promise<HostsEntry | undefined> {
-    const { host, controlPlane, settings } = this.#machine;
+  async #deriveEntry(settings: ClusterSettings): Promise<HostsEntry | undefined> {
+    const { host, controlPlane } = this.#machine;
     const { host: domain, port } = splitEndpoint(settings.controlPlaneEndpoint);
     if (!domain.toLowerCase().endsWith('.local') || (await this.#resolves(domain))) return undefined;
 
     const servers = controlPlane
       ? [{ host: host.address, port: clusterOf(this.#machine).apiPort }]
-      : knownApiServers(this.#state).map((server) => splitEndpoint(server));
+      : knownApiServers(this.#state)
+          .map((server) => splitEndpoint(server))
+          .filter((server) => server.host !== this.#machine.settings.virtualIp);
     const address = settings.virtualIp ?? servers.find((server) => isIPv4(server.host) && server.port === port)?.host;
     return address === undefined ? undefined : { address, domain };
   }

@@ -16,6 +16,7 @@ import { ConfigError } from '@flotilla/process';
 import { findInterface } from '@flotilla/system';
 import { connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
 import { withEndpoint } from '../bootstrap/endpoint-settings.js';
+import { localNameWarnings } from '../bootstrap/hosts-entry.js';
 import { recordApiServers } from '../bootstrap/known-api-servers.js';
 import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
 import { startService } from '../bootstrap/service.js';
@@ -66,7 +67,10 @@ function ofCluster(state: StateDir, request: EndpointRequest): Operation {
     ...rollout,
     name: 'endpoint',
     command: `flotilla change endpoint ${endpoint}${virtualIp === undefined ? '' : ` --virtual-ip ${virtualIp}`}`,
-    next: async () => planEndpointChange(request, await observe(), publisher(state)),
+    async next() {
+      const plan = planEndpointChange(request, await observe(), publisher(state));
+      return plan.kind === 'steps' ? { ...plan, warnings: [...(plan.warnings ?? []), ...localNameWarnings(host)] } : plan;
+    },
   };
 }
 
