@@ -26,7 +26,7 @@ export async function lostTrustText(state: StateDir): Promise<string | undefined
   if (!errors.some(machine === undefined ? looksLikeRejectedCertificate : isApiRejection)) return undefined;
 
   return (
-    'this machine cannot connect to its cluster, because a certificate was rejected. The CAs may have been rotated while it was off, or its clock may be wrong. ' +
+    'this machine cannot connect to its cluster, probably because a certificate was rejected. The CAs may have been rotated while it was off, or its clock may be wrong. ' +
     `If it was replaced or retired, run "flotilla reset" here; otherwise, "flotilla ${machine === undefined ? 'rejoin' : 'start'}" says how to bring it back`
   );
 }

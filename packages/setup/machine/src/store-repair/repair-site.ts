@@ -56,7 +56,7 @@ export class RepairSite {
     const outcomes = await this.survey(peers, (member) => member.revision().catch((error: unknown) => error));
     const untrusted = peers.filter((address) => looksLikeRejectedCertificate(outcomes.get(address)));
     if (untrusted.length === 0) return undefined;
-    return `the members at ${untrusted.join(', ')} run and may have a quorum, but a certificate was rejected; check the clocks, and renew this host's certificates with "flotilla certs renew all". If the CAs were rotated without this host, run "flotilla reset" here, and join it again`;
+    return `the members at ${untrusted.join(', ')} run and may have a quorum, but a certificate seems to have been rejected; if they are restarting, try again. Otherwise check the clocks, and renew this host's certificates with "flotilla certs renew all". If the CAs were rotated without this host, run "flotilla reset" here, and join it again`;
   }
 
   /** Explains a control plane that reaches none of its peers. It cannot tell an outage from a cluster that has replaced them all. */
