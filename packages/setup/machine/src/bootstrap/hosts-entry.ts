@@ -79,25 +79,25 @@ export function localNameWarnings(name: string, hosts: string = readHosts()): re
 }
 
 /** Undoes `hostsEntryScript`. */
-export function removeHostsEntry(): void {
-  editEntry(() => []);
+export function removeHostsEntry(path: string = hostsFile): void {
+  editEntry(() => [], path);
 }
 
 export function moveHostsEntry(from: string, to: string): void {
   editEntry((line) => [line.startsWith(`${from} `) ? line.replace(from, to) : line]);
 }
 
-function readHosts(): string {
+function readHosts(path = hostsFile): string {
   // Latin-1 preserves the bytes of the other lines, whatever their encoding.
-  return pathExists(hostsFile) ? readFileSync(hostsFile, 'latin1') : '';
+  return pathExists(path) ? readFileSync(path, 'latin1') : '';
 }
 
-function editEntry(edit: (line: string) => readonly string[]): void {
-  const text = readHosts();
+function editEntry(edit: (line: string) => readonly string[], path = hostsFile): void {
+  const text = readHosts(path);
   const kept = text.split('\n').flatMap((line) => (line.endsWith(marker) ? edit(line) : line));
   if (kept.join('\n') === text) return;
   // Overwrite /etc/hosts in place, then truncate it. That needs no free space, so a full disk cannot leave the file empty.
   const bytes = Buffer.from(kept.join('\n'), 'latin1');
-  writeFileSync(hostsFile, bytes, { flag: 'r+' });
-  truncateSync(hostsFile, bytes.length);
+  writeFileSync(path, bytes, { flag: 'r+' });
+  truncateSync(path, bytes.length);
 }

@@ -32,8 +32,8 @@ export async function followEndpoint(
   if (!isBehind && adoptedRevision(node) >= own) return;
   if (isBehind && controlPlane && !(await hasTurn(client, host.name, published))) return;
   const settings = isBehind ? withEndpoint(machine.settings, await downloadSettings(client)) : machine.settings;
-  await new HostsEntryKeeper(state, machine).prepareFor(settings);
   saveMachine(state, { ...machine, settings });
+  await new HostsEntryKeeper(state, machine).adopt(settings);
   if (controlPlane) await runRenewal(state);
   else pointNodeAt(state, settings.controlPlaneEndpoint);
   await new ControlClient(state).reload();

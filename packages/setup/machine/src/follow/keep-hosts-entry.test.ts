@@ -32,7 +32,7 @@ function newHost(t: TestContext, endpoint = settings.controlPlaneEndpoint) {
     writeFileSync(file, hosts, 'latin1');
     const keeper = new HostsEntryKeeper(state, { ...machine, ...changes }, file, async () => resolves);
     await keeper.sync();
-    if (next !== undefined) await keeper.prepareFor(next);
+    if (next !== undefined) await keeper.adopt(next);
     return readFileSync(file, 'latin1');
   };
 }
@@ -84,10 +84,12 @@ const disabled = `#${line('10.0.0.2')}`;
 for (const [title, hosts, controlPlane, resolves, expected] of [
   ['a control plane points it at itself', '', true, false, line('10.0.0.1')],
   ['a worker does not point it at the former virtual IP', '', false, false, line('10.0.0.7')],
+  ['an entry for that address is moved', line('10.0.0.100'), true, true, line('10.0.0.1')],
+  ['an entry for another name is replaced', line('10.0.0.2').replace('api', 'old'), true, false, line('10.0.0.1')],
   ['DNS is not overridden', '', true, true, ''],
   ['an entry that was commented out stays away', disabled, true, false, disabled],
 ] as const)
-  test(`if the endpoint changes to a name that the machine never had, ${title}`, async (t) => {
+  test(`if the endpoint changes from a virtual IP to a name, ${title}`, async (t) => {
     const boot = newHost(t, onVirtualIp.controlPlaneEndpoint);
     assert.equal(await boot(hosts, { controlPlane, settings: onVirtualIp }, resolves, settings), expected);
     assert.equal(await boot(hosts, { controlPlane }), expected);

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { appendFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
-import { type Logger, sleep } from '@flotilla/base';
+import { ignoreCodes, type Logger, sleep } from '@flotilla/base';
 import { type ClusterSettings, clusterOf, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { pathExists, readUnlessMissing, writeFileAtomic } from '@flotilla/system';
@@ -13,6 +13,7 @@ import {
   hostsFile,
   isEntryDisabled,
   listsName,
+  removeHostsEntry,
 } from '../bootstrap/hosts-entry.js';
 import { knownApiServers } from '../bootstrap/known-api-servers.js';
 
@@ -75,13 +76,25 @@ export class HostsEntryKeeper {
     return saved;
   }
 
-  /** Adds the entry for a new endpoint, which a machine lacks if it joined while the cluster had another one. */
-  async prepareFor(next: ClusterSettings): Promise<void> {
-    if (next.controlPlaneEndpoint === this.#machine.settings.controlPlaneEndpoint) return;
-    const entry = await this.#deriveEntry(next);
-    if (entry === undefined) return;
+  /** Adds the name of a new endpoint if this machine lacks it, and moves an entry off a virtual IP that is gone. */
+  async adopt(next: ClusterSettings): Promise<void> {
+    const entry = (await this.#deriveEntry(next)) ?? this.#movedEntry(next);
+    if (entry === undefined || isEntryDisabled(readUnlessMissing(this.#hostsPath))) return;
     this.#save(entry);
-    await this.sync().catch(() => {}); // `keepHostsEntry` retries, and logs the failure.
+    try {
+      removeHostsEntry(this.#hostsPath);
+      await this.sync();
+    } catch (error) {
+      // The daemons do not need the name, so a protected file must not hold up the rollout.
+      ignoreCodes('EROFS', 'EPERM', 'EACCES')(error);
+    }
+  }
+
+  #movedEntry(next: ClusterSettings): HostsEntry | undefined {
+    const saved = this.#load();
+    if (saved === undefined || saved.address !== this.#machine.settings.virtualIp) return undefined;
+    const address = this.#apiAddress(next);
+    return address === undefined || address === saved.address ? undefined : { ...saved, address };
   }
 
   /**
@@ -89,17 +102,21 @@ export class HostsEntryKeeper {
    * any other may belong to a DNS server that is down, which an entry would override for good.
    */
   async #deriveEntry(settings: ClusterSettings): Promise<HostsEntry | undefined> {
-    const { host, controlPlane } = this.#machine;
-    const { host: domain, port } = splitEndpoint(settings.controlPlaneEndpoint);
+    const { host: domain } = splitEndpoint(settings.controlPlaneEndpoint);
     if (!domain.toLowerCase().endsWith('.local') || (await this.#resolves(domain))) return undefined;
+    const address = this.#apiAddress(settings);
+    return address === undefined ? undefined : { address, domain };
+  }
 
+  #apiAddress(settings: ClusterSettings): string | undefined {
+    const { host, controlPlane } = this.#machine;
+    const { port } = splitEndpoint(settings.controlPlaneEndpoint);
     const servers = controlPlane
       ? [{ host: host.address, port: clusterOf(this.#machine).apiPort }]
       : knownApiServers(this.#state)
           .map((server) => splitEndpoint(server))
           .filter((server) => server.host !== this.#machine.settings.virtualIp);
-    const address = settings.virtualIp ?? servers.find((server) => isIPv4(server.host) && server.port === port)?.host;
-    return address === undefined ? undefined : { address, domain };
+    return settings.virtualIp ?? servers.find((server) => isIPv4(server.host) && server.port === port)?.host;
   }
 
   #save(entry: HostsEntry | undefined): void {
