@@ -105,7 +105,7 @@ async function followOnce(
     if (node === undefined) return;
 
     const settings = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
-    await followEndpoint(state, machine, client, node, settings);
+    await followEndpoint(state, machine, client, node, settings, log);
     await followWireguard(state, client, node, settings);
     await followNetwork(state, client, node, settings);
     if (hasStoreMember(machine) && !expectedMembersOf(settings).includes(machine.host.name))

@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { type ConfigMap, isReady, type Node, resourceTypes } from '@flotilla/api';
+import type { Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { type Machine, type StateDir, valueInKubeconfig, writePrivate } from '@flotilla/cluster';
 import { adoptedRevision, controlPlaneLabel, revisionAnnotation } from '@flotilla/operations';
@@ -23,6 +25,7 @@ export async function followEndpoint(
   client: ApiClient,
   node: Node,
   { data }: ConfigMap,
+  log: Logger,
 ): Promise<void> {
   const { host, controlPlane } = machine;
   const published = Number(data?.['EndpointRevision'] ?? 0);
@@ -32,8 +35,10 @@ export async function followEndpoint(
   if (!isBehind && adoptedRevision(node) >= own) return;
   if (isBehind && controlPlane && !(await hasTurn(client, host.name, published))) return;
   const settings = isBehind ? withEndpoint(machine.settings, await downloadSettings(client)) : machine.settings;
+  await new HostsEntryKeeper(state, machine).adopt(settings, log);
+  // A lookup can take seconds. If a command has saved this machine meanwhile, the next round starts from that.
+  if (!isDeepStrictEqual(state.load()?.machine, machine)) return;
   saveMachine(state, { ...machine, settings });
-  await new HostsEntryKeeper(state, machine).adopt(settings);
   if (controlPlane) await runRenewal(state);
   else pointNodeAt(state, settings.controlPlaneEndpoint);
   await new ControlClient(state).reload();

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { silentLogger } from '@flotilla/base';
 import { apiServersFile, type Machine, StateDir } from '@flotilla/cluster';
 import { localNameWarnings } from '../bootstrap/hosts-entry.js';
 import { recordApiServers } from '../bootstrap/known-api-servers.js';
@@ -32,7 +33,7 @@ function newHost(t: TestContext, endpoint = settings.controlPlaneEndpoint) {
     writeFileSync(file, hosts, 'latin1');
     const keeper = new HostsEntryKeeper(state, { ...machine, ...changes }, file, async () => resolves);
     await keeper.sync();
-    if (next !== undefined) await keeper.adopt(next);
+    if (next !== undefined) await keeper.adopt(next, silentLogger);
     return readFileSync(file, 'latin1');
   };
 }
@@ -64,7 +65,7 @@ test('an entry that was commented out stays away', async (t) => {
 
 test('a name that DNS has resolved gets no entry during an outage of DNS', async (t) => {
   const boot = newHost(t);
-  for (const resolves of [true, false]) assert.equal(await boot(template, {}, resolves), template);
+  for (const resolves of [true, false]) assert.equal(await boot(template, {}, resolves, settings), template);
 });
 
 for (const [title, changes, added] of [
@@ -92,7 +93,7 @@ for (const [title, hosts, controlPlane, resolves, expected] of [
   test(`if the endpoint changes from a virtual IP to a name, ${title}`, async (t) => {
     const boot = newHost(t, onVirtualIp.controlPlaneEndpoint);
     assert.equal(await boot(hosts, { controlPlane, settings: onVirtualIp }, resolves, settings), expected);
-    assert.equal(await boot(hosts, { controlPlane }), expected);
+    assert.equal(await boot('', { controlPlane }), hosts === disabled ? '' : expected, 'after a rewrite of the file');
   });
 
 test('a new endpoint from /etc/hosts gets a warning, unless every machine adds it', () => {

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { appendFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
-import { ignoreCodes, type Logger, sleep } from '@flotilla/base';
+import { type Logger, sleep } from '@flotilla/base';
 import { type ClusterSettings, clusterOf, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { pathExists, readUnlessMissing, writeFileAtomic } from '@flotilla/system';
@@ -77,16 +77,17 @@ export class HostsEntryKeeper {
   }
 
   /** Adds the name of a new endpoint if this machine lacks it, and moves an entry off a virtual IP that is gone. */
-  async adopt(next: ClusterSettings): Promise<void> {
-    const entry = (await this.#deriveEntry(next)) ?? this.#movedEntry(next);
+  async adopt(next: ClusterSettings, log: Logger): Promise<void> {
+    const isNew = next.controlPlaneEndpoint !== this.#machine.settings.controlPlaneEndpoint;
+    const entry = (isNew ? await this.#deriveEntry(next) : undefined) ?? this.#movedEntry(next);
     if (entry === undefined || isEntryDisabled(readUnlessMissing(this.#hostsPath))) return;
     this.#save(entry);
     try {
       removeHostsEntry(this.#hostsPath);
       await this.sync();
-    } catch (error) {
+    } catch (err) {
       // The daemons do not need the name, so a protected file must not hold up the rollout.
-      ignoreCodes('EROFS', 'EPERM', 'EACCES')(error);
+      log.warn({ err }, `failed to update the API's line in ${hostsFile}; change it to "${hostsEntryLine(entry)}"`);
     }
   }
 
