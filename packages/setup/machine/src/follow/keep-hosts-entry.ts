@@ -76,10 +76,15 @@ export class HostsEntryKeeper {
     return saved;
   }
 
+  /** @returns the entry that `adopt` would add, because this machine cannot resolve the name of a new endpoint */
+  async entryToAdd(next: ClusterSettings): Promise<HostsEntry | undefined> {
+    const isNew = next.controlPlaneEndpoint !== this.#machine.settings.controlPlaneEndpoint;
+    return isNew && !isEntryDisabled(readUnlessMissing(this.#hostsPath)) ? this.#deriveEntry(next) : undefined;
+  }
+
   /** Adds the name of a new endpoint if this machine lacks it, and moves an entry off a virtual IP that is gone. */
   async adopt(next: ClusterSettings, log: Logger): Promise<void> {
-    const isNew = next.controlPlaneEndpoint !== this.#machine.settings.controlPlaneEndpoint;
-    const entry = (isNew ? await this.#deriveEntry(next) : undefined) ?? this.#movedEntry(next);
+    const entry = (await this.entryToAdd(next)) ?? this.#movedEntry(next);
     if (entry === undefined || isEntryDisabled(readUnlessMissing(this.#hostsPath))) return;
     this.#save(entry);
     try {

@@ -1,7 +1,5 @@
-import { lookup } from 'node:dns/promises';
 import { isIPv4 } from 'node:net';
 import { isReady, type Node, resourceTypes } from '@flotilla/api';
-import { errorMessage } from '@flotilla/base';
 import { cert, certificateNames, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
 import {
   adoptedRevision,
@@ -20,12 +18,14 @@ import { localNameWarnings } from '../bootstrap/hosts-entry.js';
 import { recordApiServers } from '../bootstrap/known-api-servers.js';
 import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
 import { startService } from '../bootstrap/service.js';
+import { HostsEntryKeeper } from '../follow/keep-hosts-entry.js';
 import { checkEndpoint, checkPool } from '../joining/cluster-settings.js';
 import { nodeWaitMs } from '../limits.js';
 import { identityProblem, probePort } from '../preflight/probe-server.js';
 import type { Operation, RunOptions } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { waitFor } from '../wait-for.js';
+import { locateEndpoint } from './locate-endpoint.js';
 import { observeRollout, publisher, rollout } from './rollout.js';
 import { runOperation } from './run-operation.js';
 
@@ -41,46 +41,41 @@ export function changeEndpoint(
   if (virtualIp !== undefined && !isIPv4(virtualIp)) throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
   const machine = loadMachine(state);
   const endpoint = checkEndpoint(given, 'endpoint', machine.bindPort);
-  if (machine.controlPlane) return runOperation(state, ofCluster(state, { endpoint, virtualIp }), options);
+  if (machine.controlPlane) return runOperation(state, ofCluster(state, machine, { endpoint, virtualIp }), options);
   if (virtualIp !== undefined)
     throw new ConfigError('--virtual-ip changes the whole cluster; run this command on a control plane');
   return runOperation(state, ofNode(state, machine, endpoint), options);
 }
 
-function ofCluster(state: StateDir, request: EndpointRequest): Operation {
+function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest): Operation {
   const { endpoint, virtualIp } = request;
   const { host } = splitEndpoint(endpoint);
-  async function observe(): Promise<EndpointFacts> {
+  async function observe(): Promise<EndpointFacts & { readonly warnings?: readonly string[] }> {
     const facts = await observeRollout(state);
     const current = facts.settings;
     if (current.controlPlaneEndpoint === endpoint && current.virtualIp === virtualIp)
       return { ...facts, problem: await identityProblem(endpoint, isIPv4(host) ? '' : host, cert(state, certificateNames.ca)) };
-    checkPool(withEndpoint(current, planEndpoint(current, endpoint, virtualIp, [], 0)), '');
-    const addresses = await resolveEndpoint(endpoint);
+
+    const next = withEndpoint(current, planEndpoint(current, endpoint, virtualIp, [], 0));
+    checkPool(next, '');
+    const { addresses, server, warnings } = await locateEndpoint(next, new HostsEntryKeeper(state, machine));
     if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
       throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`);
     if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, facts.nodes);
-    if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, endpoint);
-    return { ...facts, problem: 'it is not published' };
+    if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, server);
+    return { ...facts, warnings, problem: 'it is not published' };
   }
   return {
     ...rollout,
     name: 'endpoint',
     command: `flotilla change endpoint ${endpoint}${virtualIp === undefined ? '' : ` --virtual-ip ${virtualIp}`}`,
     async next() {
-      const plan = planEndpointChange(request, await observe(), publisher(state));
-      return plan.kind === 'steps' ? { ...plan, warnings: [...(plan.warnings ?? []), ...localNameWarnings(host)] } : plan;
+      const { warnings = [], ...facts } = await observe();
+      const plan = planEndpointChange(request, facts, publisher(state));
+      if (plan.kind === 'refuse') return plan;
+      return { ...plan, warnings: [...(plan.warnings ?? []), ...warnings, ...localNameWarnings(host)] };
     },
   };
-}
-
-export async function resolveEndpoint(endpoint: string): Promise<readonly string[]> {
-  const { host } = splitEndpoint(endpoint);
-  try {
-    return (await lookup(host, { all: true, family: 4 })).map(({ address }) => address);
-  } catch (error) {
-    throw new ConfigError(`cannot resolve the endpoint ${host} (${errorMessage(error)}); create its DNS record first`);
-  }
 }
 
 async function checkVirtualIp(virtualIp: string, nodes: readonly Node[]): Promise<void> {

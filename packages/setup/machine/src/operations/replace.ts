@@ -7,7 +7,7 @@ import { isSchedulable } from '../settings/schedulable.js';
 import { addVacancy } from '../settings/vacancies.js';
 import type { Operation } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
-import { resolveEndpoint } from './change-endpoint.js';
+import { resolveEndpoint } from './locate-endpoint.js';
 import { memberAccess } from './retire.js';
 import { observeRollout, publisher, rollout } from './rollout.js';
 

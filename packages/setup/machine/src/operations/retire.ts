@@ -16,7 +16,7 @@ import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { readyMembers, type StoreMembers, withStore } from '../bootstrap/store-members.js';
 import type { Operation, Print } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
-import { resolveEndpoint } from './change-endpoint.js';
+import { resolveEndpoint } from './locate-endpoint.js';
 import { type OperationWithSteps, withSteps } from './with-steps.js';
 
 /** Takes a machine out of the cluster. It deletes no data there. */
