@@ -76,7 +76,7 @@ export function isSelfContained(steps: readonly Step[], original: readonly Step[
   return !lacksLostVm && has(steps, 'upgrade') === has(original, 'upgrade');
 }
 
-/** Prefers the name that completes most missing pairs, then one that begins them, and then a new successor of the last step. */
+/** Prefers the name that completes most missing pairs, then one that begins them or has never run, and then a new successor of the last step. */
 function chooseName({ random, history }: Draw, names: readonly Step['name'][], before: readonly Step[]): Step['name'] {
   const ran = pairsThatRan([...history, before]);
   const missing = new Set(wantedPairs.filter((pair) => !ran.has(pair)));
@@ -90,8 +90,9 @@ function chooseName({ random, history }: Draw, names: readonly Step['name'][], b
     const isNewSuccessor = next.some((pair) => !ran.has(pair));
     // A cluster has one upgrade, so as many recipes as possible go before it.
     if (name === 'upgrade') return 1;
+    const novelty = [...history, before].some((run) => has(run, name)) ? Number(isNewSuccessor) : 2;
     // A direct pair weighs most, because a step can complete only one.
-    return 20 * countMissing(next) + 4 * countMissing(later) + 3 * beginsLater + 2 * beginsNext + Number(isNewSuccessor);
+    return 20 * countMissing(next) + 4 * countMissing(later) + 3 * beginsLater + 2 * beginsNext + novelty;
   });
 
   const best = names.filter((_, index) => scores[index] === Math.max(...scores));
