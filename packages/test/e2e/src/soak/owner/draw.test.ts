@@ -27,6 +27,12 @@ test('a pair counts only in its order and on one cluster, and as direct only wit
     assert.ok(missing.includes(pair), pair);
 });
 
+test('a pair counts only if it ends on this release', () => {
+  const missing = missingPairs([parseSteps('retire replace upgrade rotate-cas')]);
+  for (const pair of ['upgrade after retire', 'rotate-cas after retire']) assert.ok(!missing.includes(pair), pair);
+  for (const pair of ['replace after retire', 'replace directly after retire']) assert.ok(missing.includes(pair), pair);
+});
+
 test('runs that share a history reach every pair and every mishap', () => {
   const history: (readonly Step[])[] = [];
   for (let seed = 1; seed <= 5; seed++) history.push(draw(seed, 35, true, history));

@@ -88,8 +88,6 @@ function chooseName({ random, history }: Draw, names: readonly Step['name'][], b
     const beginsLater = has(before, name) ? 0 : countMissing(begun.flatMap((pairs) => pairs.later));
     const beginsNext = Math.min(1, countMissing(begun.flatMap((pairs) => pairs.next)));
     const isNewSuccessor = next.some((pair) => !ran.has(pair));
-    // A cluster has one upgrade, so as many recipes as possible go before it.
-    if (name === 'upgrade') return 1;
     const novelty = [...history, before].some((run) => has(run, name)) ? Number(isNewSuccessor) : 2;
     // A direct pair weighs most, because a step can complete only one.
     return 20 * countMissing(next) + 4 * countMissing(later) + 3 * beginsLater + 2 * beginsNext + novelty;
@@ -97,6 +95,19 @@ function chooseName({ random, history }: Draw, names: readonly Step['name'][], b
 
   const best = names.filter((_, index) => scores[index] === Math.max(...scores));
   return pick(random, best);
+}
+
+/** A cluster has one upgrade, so the recipes that no upgrade has followed yet go before it. */
+function chooseOnRelease({ random, history }: Draw, names: readonly Step['name'][], before: readonly Step[]): Step['name'] {
+  if (before.length >= stepsBeforeUpgradeMax) return 'upgrade';
+
+  const missing = missingPairs(history);
+  const isWanted = (name: Step['name']) => {
+    const { later } = pairsEndingIn([{ name, variant: 0 }], 'upgrade');
+    return !has(before, name) && later.some((pair) => missing.includes(pair));
+  };
+  const wanted = names.filter(isWanted);
+  return pick(random, wanted.length > 0 ? wanted : names);
 }
 
 /** A mishap would part such a pair, and its first recipe would have to run again. A first run has so many that it would get no mishaps. */
@@ -124,7 +135,7 @@ function drawStep(draw: Draw, before: readonly Step[]): Step {
   const allowsMishap = !isOnRelease && !beginsMissingPair(draw, before);
   const kind: readonly Step['name'][] = allowsMishap && random.next() < mishapShare ? mishapNames : recipeNames;
   const possible = kind.filter((name) => isPossible(name, before, isOnRelease));
-  const name = isOnRelease && before.length >= stepsBeforeUpgradeMax ? 'upgrade' : chooseName(draw, possible, before);
+  const name = (isOnRelease ? chooseOnRelease : chooseName)(draw, possible, before);
 
   // Half of the steps hit the database's machine.
   const variant = pick(random, [0, 0, 1, 2]);

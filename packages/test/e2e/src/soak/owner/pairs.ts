@@ -40,10 +40,19 @@ export function pairsEndingIn(
   };
 }
 
+/** A pair that ends before the upgrade has tested only the last release, so it does not count. */
+function pairsOf(run: readonly Step[]): readonly string[] {
+  const upgradeIndex = run.findIndex(({ name }) => name === 'upgrade');
+  return run.flatMap(({ name }, index) => {
+    if (index < upgradeIndex) return [];
+    const pairs = pairsEndingIn(run.slice(0, index), name);
+    return [...pairs.later, ...pairs.next];
+  });
+}
+
 /** @param runs the steps that have passed on each cluster */
 export function pairsThatRan(runs: readonly (readonly Step[])[]): ReadonlySet<string> {
-  const pairsOf = (run: readonly Step[]) => run.map(({ name }, index) => pairsEndingIn(run.slice(0, index), name));
-  return new Set(runs.flatMap(pairsOf).flatMap((pairs) => [...pairs.later, ...pairs.next]));
+  return new Set(runs.flatMap(pairsOf));
 }
 
 export function missingPairs(runs: readonly (readonly Step[])[]): readonly string[] {
