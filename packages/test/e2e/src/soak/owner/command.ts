@@ -1,19 +1,22 @@
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage, seededRandom } from '@flotilla/base';
 import { integerFlag } from '@flotilla/process';
 import { isolatedNetwork } from '@flotilla/testing';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { checkout } from '../../harness/checkout.js';
+import { output } from '../../harness/command.js';
 import { lastRelease, machineRoot, releasedClone, releaseInHistory } from '../../systemd/artifacts.js';
 import { tutorialHosts } from '../../systemd/tutorial-cluster.js';
 import { exitUnlessMet, log, rerunIsolated } from '../program.js';
 import { drawSteps } from './draw.js';
+import { readHistory, startRecord } from './history.js';
 import { impossiblePairs, missingPairs, wantedPairs } from './pairs.js';
 import { replay } from './replay.js';
 import { shorten } from './shorten.js';
-import { formatStep, formatSteps, parseSteps, type Step } from './steps.js';
+import { formatSteps, parseSteps, type Step } from './steps.js';
 
 interface Flags {
   readonly seed: number;
@@ -40,10 +43,6 @@ function stepsOption(name: string, description: string): Option {
   });
 }
 
-function readHistory(file: string | undefined): readonly (readonly Step[])[] {
-  return file !== undefined && existsSync(file) ? readFileSync(file, 'utf8').split('\n').map(parseSteps) : [];
-}
-
 function printPairs(runs: readonly (readonly Step[])[]): void {
   const missing = missingPairs(runs);
   console.log(`${wantedPairs.length - missing.length} of ${wantedPairs.length} pairs have run`);
@@ -64,12 +63,15 @@ async function printShortened(failing: readonly Step[], { fromRelease }: Flags):
   log(`the shortest list whose last step fails: ${formatSteps(await shorten(failing, stillFails))}`);
 }
 
+async function describeCommit(): Promise<string> {
+  return (await output('git', ['-C', checkout, 'describe', '--always', '--dirty', '--exclude=*'])).trim();
+}
+
 async function live(steps: readonly Step[], { fromRelease, history }: Flags): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-soak-logs-'));
   log(`logs are in ${directory}`);
-  const record = (text: string) => history !== undefined && appendFileSync(history, text);
-  record('\n');
-  const onPass = (step: Step) => record(`${formatStep(step)} `);
+  const record = history === undefined ? undefined : startRecord(history, await describeCommit(), fromRelease === true);
+  const onPass = (step: Step) => record?.passed(step);
 
   const interrupt = new AbortController();
   process.once('SIGINT', () => interrupt.abort());
@@ -80,8 +82,10 @@ async function live(steps: readonly Step[], { fromRelease, history }: Flags): Pr
     throw error;
   });
   log(`${passed} steps passed`);
-  if (violations.length === 0) return;
+  const failed = steps[passed];
+  if (failed === undefined) return;
 
+  record?.failed(failed);
   for (const violation of violations.slice(0, violationsShownMax)) log(violation);
   log(
     `to repeat: scripts/pnpm soak owner${fromRelease ? ' --from-release' : ''} --replay '${formatSteps(steps.slice(0, passed + 1))}'`,
@@ -94,7 +98,7 @@ async function run(flags: Flags, command: Command): Promise<void> {
   if (count < 1 || count > stepsMax) command.error(`A run needs 1 to ${stepsMax} steps, not ${count}.`, { exitCode: 2 });
   if (flags.shorten !== undefined) return printShortened(flags.shorten, flags);
 
-  const history = readHistory(flags.history);
+  const history = flags.history === undefined ? [] : readHistory(flags.history);
   const startsOnRelease = flags.fromRelease === true;
   const steps = flags.replay ?? drawSteps({ random: seededRandom(flags.seed), count, startsOnRelease, history });
   if (flags.isolated) return live(steps, flags);
