@@ -50,7 +50,7 @@ export function changeEndpoint(
 function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest): Operation {
   const { endpoint, virtualIp } = request;
   const { host } = splitEndpoint(endpoint);
-  async function observe(): Promise<EndpointFacts & { readonly warnings?: readonly string[] }> {
+  async function observe(): Promise<EndpointFacts> {
     const facts = await observeRollout(state);
     const current = facts.settings;
     if (current.controlPlaneEndpoint === endpoint && current.virtualIp === virtualIp)
@@ -58,22 +58,20 @@ function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest):
 
     const next = withEndpoint(current, planEndpoint(current, endpoint, virtualIp, [], 0));
     checkPool(next, '');
-    const { addresses, server, warnings } = await locateEndpoint(next, new HostsEntryKeeper(state, machine));
+    const { addresses, server } = await locateEndpoint(next, new HostsEntryKeeper(state, machine));
     if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
       throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`);
     if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, facts.nodes);
     if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, server);
-    return { ...facts, warnings, problem: 'it is not published' };
+    return { ...facts, problem: 'it is not published' };
   }
   return {
     ...rollout,
     name: 'endpoint',
     command: `flotilla change endpoint ${endpoint}${virtualIp === undefined ? '' : ` --virtual-ip ${virtualIp}`}`,
     async next() {
-      const { warnings = [], ...facts } = await observe();
-      const plan = planEndpointChange(request, facts, publisher(state));
-      if (plan.kind === 'refuse') return plan;
-      return { ...plan, warnings: [...(plan.warnings ?? []), ...warnings, ...localNameWarnings(host)] };
+      const plan = planEndpointChange(request, await observe(), publisher(state));
+      return plan.kind === 'steps' ? { ...plan, warnings: [...(plan.warnings ?? []), ...localNameWarnings(host)] } : plan;
     },
   };
 }

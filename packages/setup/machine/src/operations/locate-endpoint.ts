@@ -9,7 +9,6 @@ export interface EndpointLocation {
   readonly addresses: readonly string[];
   /** The `HOST:PORT` at which this machine can already try the endpoint. */
   readonly server: string;
-  readonly warnings: readonly string[];
 }
 
 export async function resolveEndpoint(endpoint: string): Promise<readonly string[]> {
@@ -17,19 +16,21 @@ export async function resolveEndpoint(endpoint: string): Promise<readonly string
   try {
     return (await lookup(host, { all: true, family: 4 })).map(({ address }) => address);
   } catch (error) {
-    throw new ConfigError(`cannot resolve the endpoint ${host} (${errorMessage(error)}); create its DNS record first`);
+    throw new ConfigError(
+      `cannot resolve the endpoint ${host} (${errorMessage(error)}); first create its DNS record, or add it to ${hostsFile} on every machine`,
+    );
   }
 }
 
 /**
- * Finds where a new endpoint will lead. A name that the machines add to /etc/hosts need not resolve yet.
+ * Finds where a new endpoint will lead. A name that the machines add to /etc/hosts need not resolve yet, if it is already in the
+ * API servers' certificates, as a former endpoint is. Any other name may be a typo.
  * @throws ConfigError if any other name does not resolve
  */
 export async function locateEndpoint(next: ClusterSettings, keeper: HostsEntryKeeper): Promise<EndpointLocation> {
   const endpoint = next.controlPlaneEndpoint;
-  const entry = await keeper.entryToAdd(next);
-  if (entry === undefined) return { addresses: await resolveEndpoint(endpoint), server: endpoint, warnings: [] };
-
-  const warning = `${entry.domain} does not resolve here, so each machine that lacks the name points it at an API server in ${hostsFile}; outside the cluster, use a control plane's address`;
-  return { addresses: [entry.address], server: `${entry.address}:${splitEndpoint(endpoint).port}`, warnings: [warning] };
+  const { host, port } = splitEndpoint(endpoint);
+  const entry = next.certSANs.includes(host) ? await keeper.entryToAdd(next) : undefined;
+  if (entry === undefined) return { addresses: await resolveEndpoint(endpoint), server: endpoint };
+  return { addresses: [entry.address], server: `${entry.address}:${port}` };
 }
