@@ -37,12 +37,14 @@ export function planEndpointChange(
     ...followers.steps,
     ...waitStep('await-api', `Check that the API responds at ${endpoint}`, problem && `the API at ${endpoint}: ${problem}`),
   ];
+  const isLocal = splitEndpoint(endpoint).host.toLowerCase().endsWith('.local');
+  const otherwise = isLocal ? ", or a control plane's address where that name does not resolve" : '';
   const notes = [
     ...followers.notes,
     ...behind.flatMap((node) =>
       runsFlotilla(node) ? [] : `Warning: ${node.metadata.name} runs another kubelet; change the server in its kubeconfigs`,
     ),
-    `The control planes' kubeconfigs now use https://${endpoint}; set that server in other kubeconfigs`,
+    `The control planes' kubeconfigs now use https://${endpoint}; set that server in other kubeconfigs${otherwise}`,
   ];
   const restarts = (virtualIp === undefined) !== (settings.virtualIp === undefined);
   const warnings = restarts ? [...restartWarnings(nodes)] : [];

@@ -62,7 +62,7 @@ function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest):
     if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
       throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`);
     if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, facts.nodes);
-    if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, server);
+    if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, server, 'point it at the control planes first');
     return { ...facts, problem: 'it is not published' };
   }
   return {
@@ -89,12 +89,10 @@ async function checkVirtualIp(virtualIp: string, nodes: readonly Node[]): Promis
 }
 
 /** Asks for a name that every API server has, because the endpoint's own may not be in their certificates yet. */
-async function checkApiAt(state: StateDir, endpoint: string): Promise<void> {
+async function checkApiAt(state: StateDir, endpoint: string, fix: string): Promise<void> {
   const problem = await identityProblem(endpoint, 'kubernetes.default.svc', cert(state, certificateNames.ca));
   if (problem !== undefined)
-    throw new ConfigError(
-      `${endpoint} does not lead to an API server of this cluster (${problem}); point it at the control planes first`,
-    );
+    throw new ConfigError(`${endpoint} does not lead to an API server of this cluster (${problem}); ${fix}`);
 }
 
 function ofNode(state: StateDir, machine: Machine, endpoint: string): Operation {
@@ -102,7 +100,7 @@ function ofNode(state: StateDir, machine: Machine, endpoint: string): Operation 
     name: 'endpoint',
     command: `flotilla change endpoint ${endpoint}`,
     needsFollower: true,
-    prepare: () => checkApiAt(state, endpoint),
+    prepare: () => checkApiAt(state, endpoint, "give a running control plane's address instead"),
     steps: () => [
       { id: 'add', title: `Add ${endpoint} to the API servers of this node`, run: () => recordApiServers(state, endpoint, []) },
       {

@@ -41,6 +41,16 @@ test('a control plane takes its endpoint along, also to the former address of a 
   assert.equal(moved.member?.initialCluster, 'a=https://10.0.0.2:2380');
 });
 
+test('an endpoint below .local comes with advice for computers that cannot resolve it', () => {
+  const lastNote = (endpoint: string) => {
+    const facts = { nodes: [], settings, nowMs: 5, problem: undefined };
+    const plan = planEndpointChange({ endpoint, virtualIp: undefined }, facts, () => assert.fail());
+    return (plan.kind === 'steps' && plan.notes?.at(-1)) || '';
+  };
+  assert.match(lastNote('api.flotilla.local:6443'), /other kubeconfigs, or a control plane's address where/);
+  assert.match(lastNote('api.example.com:6443'), /other kubeconfigs$/);
+});
+
 test("only a cluster's first virtual IP gets a warning about the port of its election", () => {
   const warns = (from: ClusterSettings, virtualIp?: string) => {
     const facts = { nodes: [], settings: from, nowMs: 5, problem: undefined };

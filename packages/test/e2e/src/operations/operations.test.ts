@@ -43,6 +43,7 @@ describe('operations complete although they are killed at each step', { timeout:
       ['--virtual-ip 10.78.0.1', /must be in one subnet/],
     ] as const)
       await assert.rejects(site.sh('cp1', `flotilla change endpoint ${args}`), message);
+    await assert.rejects(site.sh('n1', 'flotilla change endpoint 10.77.0.13'), /give a running control plane's address/);
     await site.sh('cp2', await site.joinCommand('cp1', 'control plane'));
     await assert.rejects(site.sh('cp2', 'flotilla retire cp1'), /it is the API endpoint/);
   });
