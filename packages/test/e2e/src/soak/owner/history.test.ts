@@ -29,4 +29,5 @@ test('steps on the last release count only once their upgrade has passed', () =>
   run(file, true, 'retire replace', 'upgrade');
   run(file, true, 'patch upgrade deploy');
   assert.deepEqual(readHistory(file).map(formatSteps), ['patch upgrade deploy']);
+  assert.match(readFileSync(file, 'utf8'), /^# violation in upgrade, on the last release after: retire replace$/m);
 });

@@ -29,7 +29,8 @@ export function startRecord(file: string, commit: string, startsOnRelease: boole
       if (!awaitsUpgrade) appendFileSync(file, `${formatSteps(unwritten.splice(0))} `);
     },
     failed(step) {
-      appendFileSync(file, `# violation in ${formatStep(step)}`);
+      const where = awaitsUpgrade ? `, on the last release after: ${formatSteps(unwritten)}` : '';
+      appendFileSync(file, `# violation in ${formatStep(step)}${where}`);
     },
   };
 }
