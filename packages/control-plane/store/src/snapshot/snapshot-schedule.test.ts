@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { type Logger, ManualClock, silentLogger } from '@flotilla/base';
-import type { StoredContents } from '@flotilla/mvcc';
+import { encodeCommand, type StoredContents, StoreError } from '@flotilla/mvcc';
 import { until } from '@flotilla/testing';
 import { FakeMember } from '../server/lone-member.js';
 import { planSnapshots, snapshotName } from './schedule-plan.js';
@@ -68,12 +68,20 @@ test('the first snapshot waits for no turn', () => {
   for (const turn of [0, 1 / 2]) assert.equal(planSnapshots([], { ...options, turn }, now).waitMs, 0);
 });
 
+const write = (member: FakeMember) => member.propose(encodeCommand({ put: { key: Buffer.from('k'), value: Buffer.from('v') } }));
+
+function memberWithData() {
+  const member = new FakeMember();
+  void write(member);
+  return member;
+}
+
 function start(t: TestContext, schedule: { dir?: string; log?: Logger; member?: FakeMember; clock?: ManualClock } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-schedule-'));
   const {
     dir = join(folder, 'made', 'by', 'it'),
     log = silentLogger,
-    member = new FakeMember(),
+    member = memberWithData(),
     clock = new ManualClock(),
   } = schedule;
   const stop = startSnapshotSchedule(member, { dir, intervalMs: 60_000, retention: 2 }, clock, log);
@@ -99,6 +107,34 @@ test('snapshots are saved at each interval, and the newest are kept', async (t) 
   const kept = readdirSync(dir).sort();
   assert.equal(kept.length, 2);
   assert.ok(!kept.includes(first));
+});
+
+test('a member that is cut off saves no snapshot until it has caught up, and then has the later writes', async (t) => {
+  const member = memberWithData();
+  member.linearizable = () => Promise.reject(new StoreError('unavailable', 'etcdserver: no leader'));
+  const { dir, clock, idle } = start(t, { member });
+  await idle();
+  assert.deepEqual(readdirSync(dir), []);
+
+  member.linearizable = async () => void (await write(member));
+  clock.advance(60_000);
+  await idle();
+  const statuses = await Promise.all(readdirSync(dir).map((name) => snapshotStatus(join(dir, name))));
+  assert.deepEqual(
+    statuses.map(({ revision }) => revision),
+    [3],
+  );
+});
+
+test("a new store's first snapshot waits for its first write", async (t) => {
+  const { dir, clock, idle, member } = start(t, { member: new FakeMember() });
+  await idle();
+  assert.deepEqual(readdirSync(dir), []);
+
+  await write(member);
+  clock.advance(60_000);
+  await idle();
+  assert.equal(readdirSync(dir).length, 1);
 });
 
 test('a member skips its snapshot if another member saved a recent one in the shared directory', async (t) => {
@@ -129,7 +165,7 @@ test('logs a failure to write to the directory and retries later', async (t) => 
 });
 
 test('a snapshot that fails half-way leaves nothing behind', async (t) => {
-  const member = new FakeMember();
+  const member = memberWithData();
   const { contents } = member.store;
   member.store.contents = (): StoredContents => ({
     ...contents.call(member.store),

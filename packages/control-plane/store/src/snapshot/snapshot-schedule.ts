@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
-import type { MvccStore } from '@flotilla/mvcc';
+import { isStoreError, type MvccStore } from '@flotilla/mvcc';
 import { snapshotRetryMs } from '../limits.js';
 import type { Member } from '../member.js';
 import { formatId } from '../membership/ids.js';
@@ -54,12 +54,34 @@ async function saveIfDue(member: Member<MvccStore>, schedule: SnapshotSchedule, 
   await mkdir(dir, { recursive: true, mode: 0o700 });
   const { waitMs } = await pruneSnapshots(dir, options, clock);
   if (waitMs > 0) return waitMs;
+
+  const obstacle = await findObstacle(member);
+  if (obstacle !== undefined) {
+    log.info({ reason: obstacle }, 'postponed scheduled snapshot');
+    return Math.min(snapshotRetryMs, intervalMs);
+  }
+
   const path = join(dir, snapshotName(options, clock.wallMs()));
   const beganMs = clock.monotonicMs();
   const { contentBytes, blobs } = await encodeSnapshot(member);
   await writeSnapshotFile(path, blobs);
   log.info({ path, bytes: contentBytes, tookMs: Math.round(clock.monotonicMs() - beganMs) }, 'saved scheduled snapshot');
   return (await pruneSnapshots(dir, options, clock)).waitMs;
+}
+
+/**
+ * A member that has just joined has no data yet, and one that is cut off has old data. Its snapshot would pass for the newest,
+ * and displace a good one.
+ * @returns why the member must not save a snapshot now
+ */
+async function findObstacle(member: Member<MvccStore>): Promise<string | undefined> {
+  try {
+    await member.linearizable();
+  } catch (error) {
+    if (!isStoreError(error, 'unavailable')) throw error;
+    return 'this member has not caught up with a quorum';
+  }
+  return member.store.revision > 1 ? undefined : 'the store is empty';
 }
 
 async function pruneSnapshots(dir: string, options: SchedulePlanOptions, clock: Clock): Promise<{ readonly waitMs: number }> {
