@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import type { StateDir } from '@flotilla/cluster';
-import { systemClock } from '@flotilla/process';
+import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
 import { asAdmin, connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { stopDaemons } from '../bootstrap/configure-machine.js';
@@ -17,7 +17,7 @@ import { stopCluster } from './stop-cluster.js';
 /**
  * Replaces the store's data with a snapshot's.
  * @param force skips the grace periods of a local cluster's pods
- * @throws ConfigError if the snapshot is invalid, cannot be decrypted or has no room, or another host's member runs
+ * @throws ConfigError if the snapshot is invalid or empty, cannot be decrypted or has no room, or another host's member runs
  */
 export async function restoreSteps(
   state: StateDir,
@@ -28,7 +28,7 @@ export async function restoreSteps(
   const { saved, members } = localMembers(state, 'restore');
   const isControlPlane = saved.kind === 'machine';
 
-  runStoreCommand('snapshot', 'status', snapshot);
+  refuseEmptySnapshot(snapshot);
   await refuseUnreadableSnapshot(state, snapshot);
   for (const member of members) await refuseRunningPeers(saved, member, state.pki);
   requireRoomForStore(pathExists(state.data) ? state.data : state.root, members.length * statSync(snapshot).size, isControlPlane);
@@ -64,4 +64,13 @@ export async function restoreSteps(
       },
     },
   ];
+}
+
+/** Up to release 0.7.0, each new store member saved a snapshot before it had any data. */
+function refuseEmptySnapshot(snapshot: string): void {
+  const { totalKey }: { readonly totalKey: number } = JSON.parse(runStoreCommand('snapshot', 'status', snapshot, '-w', 'json'));
+  if (totalKey > 0) return;
+  throw new ConfigError(
+    `${snapshot} is empty, so its restore would delete every object; use another snapshot, which may be on another control plane, or a backup`,
+  );
 }
