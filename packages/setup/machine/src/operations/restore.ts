@@ -66,7 +66,7 @@ export async function restoreSteps(
   ];
 }
 
-/** Up to release 0.7.0, each new store member saved a snapshot before it had any data. */
+/** A machine may still have an empty scheduled snapshot from an earlier release. */
 function refuseEmptySnapshot(snapshot: string): void {
   const { totalKey }: { readonly totalKey: number } = JSON.parse(runStoreCommand('snapshot', 'status', snapshot, '-w', 'json'));
   if (totalKey > 0) return;
