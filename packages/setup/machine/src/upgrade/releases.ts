@@ -41,6 +41,7 @@ export const releases: readonly Release[] = [
       'An open resolver': [],
       'Backups around a key rotation': [],
       "Volumes after a snapshot's restore": ['volumes'],
+      'Empty scheduled snapshots': [],
       'Access that a restore gives back': [],
       "A front proxy's second user header": [],
     },
