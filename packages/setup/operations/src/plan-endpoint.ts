@@ -1,5 +1,6 @@
 import type { Node } from '@flotilla/api';
 import { type ClusterSettings, splitEndpoint } from '@flotilla/cluster';
+import { isLocalName } from '@flotilla/cluster/internal/local-name.js';
 import { internalAddress, olderMachine, runsFlotilla } from './node-state.js';
 import { awaitFollowers, type RolloutFacts, restartWarnings, waitStep } from './rollout.js';
 import type { Plan } from './runner.js';
@@ -37,7 +38,7 @@ export function planEndpointChange(
     ...followers.steps,
     ...waitStep('await-api', `Check that the API responds at ${endpoint}`, problem && `the API at ${endpoint}: ${problem}`),
   ];
-  const isLocal = splitEndpoint(endpoint).host.toLowerCase().endsWith('.local');
+  const isLocal = isLocalName(splitEndpoint(endpoint).host);
   const otherwise = isLocal ? ", or a control plane's address where that name does not resolve" : '';
   const notes = [
     ...followers.notes,

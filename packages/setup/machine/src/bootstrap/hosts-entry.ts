@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { shellQuote } from '@flotilla/cluster';
+import { isLocalName } from '@flotilla/cluster/internal/local-name.js';
 import { pathExists } from '@flotilla/system';
 
 export const hostsFile = '/etc/hosts';
@@ -73,7 +74,7 @@ export function withoutLocalDomain(url: string, hosts: string = readHosts()): st
  * @param hosts the contents of /etc/hosts
  */
 export function localNameWarnings(name: string, hosts: string = readHosts()): readonly string[] {
-  const isAddedEverywhere = name.endsWith('.local') && findHostsEntry(hosts)?.domain === name;
+  const isAddedEverywhere = isLocalName(name) && findHostsEntry(hosts)?.domain === name;
   if (isIP(name) !== 0 || !listsName(hosts, name) || isAddedEverywhere) return [];
   return [`this machine finds ${name} in ${hostsFile}; unless DNS has that name too, add it to that file on every other machine`];
 }

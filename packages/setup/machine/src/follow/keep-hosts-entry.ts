@@ -4,6 +4,7 @@ import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { type Logger, sleep } from '@flotilla/base';
 import { type ClusterSettings, clusterOf, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
+import { isLocalName } from '@flotilla/cluster/internal/local-name.js';
 import { systemClock } from '@flotilla/process';
 import { pathExists, readUnlessMissing, writeFileAtomic } from '@flotilla/system';
 import {
@@ -109,7 +110,7 @@ export class HostsEntryKeeper {
    */
   async #deriveEntry(settings: ClusterSettings): Promise<HostsEntry | undefined> {
     const { host: domain } = splitEndpoint(settings.controlPlaneEndpoint);
-    if (!domain.toLowerCase().endsWith('.local') || (await this.#resolves(domain))) return undefined;
+    if (!isLocalName(domain) || (await this.#resolves(domain))) return undefined;
     const address = this.#apiAddress(settings);
     return address === undefined ? undefined : { address, domain };
   }
