@@ -79,7 +79,7 @@ async function findObstacle(member: Member<MvccStore>): Promise<string | undefin
     await member.linearizable();
   } catch (error) {
     if (!isStoreError(error, 'unavailable')) throw error;
-    return 'this member has not caught up with a quorum';
+    return 'no quorum has confirmed that this member is up to date';
   }
   return member.store.revision > 1 ? undefined : 'the store is empty';
 }
