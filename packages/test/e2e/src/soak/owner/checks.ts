@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { errorMessage } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import type { WhyFinding } from '../../harness/why-rule.js';
+import type { SystemdHost } from '../../systemd/host.js';
 import { readFacts } from './facts.js';
 import { kubectl, type Turn, visitsSucceed } from './site.js';
 import { backupEveryMinutes, scheduleBackups, shortTokenFile } from './time.js';
@@ -10,6 +11,7 @@ import { changedFacts, failedVisits, lostRows, silentOutages } from './verdicts.
 /** @returns one line for each violation; an error counts as one too */
 type Check = (turn: Turn) => Promise<readonly string[]>;
 
+const snapshotDirectory = '/var/lib/flotilla/data/snapshots';
 const settleMs = 90_000;
 const pollMs = 5_000;
 /** `why` reports a backup that a step has disturbed until the next one is complete. */
@@ -99,6 +101,17 @@ const credentialsAreRight: Check = async ({ site, cluster }) => {
   return [];
 };
 
+/** A snapshot of an empty store has about 500 bytes. Members of the last release are known to save such files, so they are not checked. */
+const snapshotsHaveData: Check = async ({ site, cluster, startMs }) => {
+  if (site.isOnRelease) return [];
+  const isNewAndEmpty = `-name '*.snapshot' -newermt @${Math.floor(startMs / 1_000)} -size -4096c`;
+  const find = (vm: SystemdHost) =>
+    vm.output(
+      `find ${snapshotDirectory} -ignore_readdir_race ${isNewAndEmpty} -printf '${vm.name} has saved an empty snapshot: %p\\n'`,
+    );
+  return (await Promise.all(cluster.vms.map(find))).flatMap((text) => text.match(/.+/g) ?? []);
+};
+
 function reportsProblem(request: string, atMs: number): boolean {
   const alerts: readonly { labels: { severity: string }; endsAt?: string }[] = JSON.parse(
     / (\[.*\])$/s.exec(request)?.[1] ?? '[]',
@@ -130,5 +143,5 @@ const visitorsAreServed: Check = async ({ site, cluster, excused, rolledBack, wa
 export async function checkSite(turn: Turn): Promise<readonly string[]> {
   const run = (check: Check) => check(turn).catch((error: unknown) => [errorMessage(error)]);
   const ofCluster = await Promise.all([whyIsSilent, factsAreKept, podsStart, credentialsAreRight].map(run));
-  return [...ofCluster.flat(), ...(await run(visitorsAreServed))];
+  return [...ofCluster.flat(), ...(await run(visitorsAreServed)), ...(await run(snapshotsHaveData))];
 }

@@ -65,7 +65,15 @@ async function act(turn: Turn, { name, interruption }: Step): Promise<void> {
 /** @returns the violations during and after the step */
 export async function takeStep(site: Site, step: Step, number: number): Promise<readonly string[]> {
   const costs = { excused: [], rolledBack: [], changes: [], wasAllDown: false };
-  const turn: Turn = { site, cluster: site.cluster, number, variant: step.variant, pending: undefined, ...costs };
+  const turn: Turn = {
+    site,
+    cluster: site.cluster,
+    number,
+    variant: step.variant,
+    startMs: Date.now(),
+    pending: undefined,
+    ...costs,
+  };
   site.transcribe(`== step ${number}: ${formatStep(step)}`);
   try {
     await act(turn, step);

@@ -32,6 +32,7 @@ export interface Turn {
   /** Counts the steps on this site. */
   readonly number: number;
   readonly variant: number;
+  readonly startMs: number;
   readonly excused: Period[];
   readonly rolledBack: Period[];
   /** Match the names of the facts that the step changes. */
