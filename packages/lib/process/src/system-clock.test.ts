@@ -25,3 +25,9 @@ test('a timer beyond the setTimeout limit fires on time, and can be cancelled du
   for (let day = 60; day < 63; day++) t.mock.timers.tick(days(1));
   assert.deepEqual(due, ['kept']);
 });
+
+test('a timer that is overdue fires without passing a negative delay to Node.js', async (t) => {
+  const { mock } = t.mock.method(globalThis, 'setTimeout');
+  await new Promise<void>((resolve) => systemClock.after(-0.002, resolve));
+  assert.equal(mock.calls[0]?.arguments[1], 0);
+});
