@@ -60,7 +60,8 @@ const factsAreKept: Check = async ({ site, changes }) => {
 
 /** Each pod goes through the scheduler, and needs the site's image, cluster DNS and a Service. */
 const podsStart: Check = async ({ site, cluster, number }) => {
-  const command = ['timeout', '10', 'wget', '-qO-', 'http://web.site.svc.cluster.local/healthcheck'];
+  // busybox's timeout replaces itself with its command, which would ignore SIGTERM as PID 1. So the shell has to stay.
+  const command = ['sh', '-c', 'timeout 10 wget -qO- http://web.site.svc.cluster.local/healthcheck; exit $?'];
   const items = cluster.vms.map(({ name }) => ({
     apiVersion: 'v1',
     kind: 'Pod',
