@@ -1,9 +1,10 @@
-import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { ArchiveBlobs, extractArchive, openArchive, parseReference } from '@flotilla/images';
+import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import { exitOnSignals } from '../backup/signals.js';
 import { findEngineImage } from './engine-image.js';
 import { loadIntoCatalog } from './load-into-catalog.js';
@@ -61,7 +62,6 @@ async function withTemporaryDirectory<T>(work: (folder: string) => Promise<T>): 
   // /tmp is often in memory.
   const parent = process.env['TMPDIR'] === undefined && existsSync('/var/tmp') ? '/var/tmp' : tmpdir();
   const folder = mkdtempSync(join(parent, 'flotilla-image-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   exitOnSignals();
-  return work(folder);
+  return withTemporary(folder, () => work(folder));
 }

@@ -3,6 +3,7 @@ import { open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { ConfigError, hasCode, ignoreCodes } from '@flotilla/base';
 import { pathExists } from '@flotilla/system';
+import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import { type Sink, sinkOf } from '../archive/archive-writer.js';
 import { type BackupOutline, isPartial } from '../archive/format.js';
 import { fileReadBytes } from '../limits.js';
@@ -86,18 +87,6 @@ function namesIn(directory: string): readonly string[] {
 export async function* fileSource(path: string): AsyncGenerator<Buffer> {
   if (path === '-' && process.stdin.isTTY) throw new ConfigError('standard input is a terminal; redirect it from a backup');
   yield* path === '-' ? process.stdin : createReadStream(path, { highWaterMark: fileReadBytes });
-}
-
-/** Deletes a path when the work has settled, or the process exits. */
-export async function withTemporary<T>(path: string, work: () => Promise<T>): Promise<T> {
-  const remove = () => rmSync(path, { recursive: true, force: true });
-  process.once('exit', remove);
-  try {
-    return await work();
-  } finally {
-    process.off('exit', remove);
-    remove();
-  }
 }
 
 export async function renameDurably(from: string, to: string): Promise<void> {

@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, stat, statfs } from 'node:fs/promises';
 import { type DiskSpace, defaultReserve, missingSpace, noSpace, StatusError, spareSpace } from '@flotilla/api';
 import { isTransientError } from '@flotilla/client';
 import { removeAbandonedArchives, transitPrefix } from '@flotilla/cluster';
+import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import type { ControlPlane } from '../access/control-plane.js';
-import { withTemporary } from '../locations/files.js';
 import { guardWrites, type WriteGuard } from '../write-guard.js';
 import { nodeRoom } from './node-room.js';
 
