@@ -1,10 +1,11 @@
 import { volumeAccess, withControlPlane } from '@flotilla/backup';
 import { StateDir } from '@flotilla/cluster';
-import { cancelOperations, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
+import { cancelOperations, runOnControlPlane } from '@flotilla/machine';
 import { consoleReporter } from '../backup/output.js';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { addFilenameFlag } from '../operation-flags.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 
 const print = (line: string) => console.log(line);
 
@@ -16,7 +17,7 @@ export const cancel = defineCommand<Flags>({
   options: (command) => void addFilenameFlag(command),
   async run(_, { stateDir, filename }) {
     if (filename !== undefined) {
-      await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, ['cancel']));
+      await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, ['cancel']));
       return 0;
     }
     const state = new StateDir(stateDir);

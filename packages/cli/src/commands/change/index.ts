@@ -7,7 +7,6 @@ import {
   changeStoreHosts,
   runOnControlPlane,
   runOperation,
-  withRemoteCluster,
 } from '@flotilla/machine';
 import { ConfigError, listFlag } from '@flotilla/process';
 import { interruptible } from '../backup/signals.js';
@@ -21,6 +20,7 @@ import {
   type OperationFlags,
   runInterruptibly,
 } from '../operation-flags.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 import { network } from './network.js';
 import { settings } from './settings.js';
 import { wireguard } from './wireguard.js';
@@ -47,7 +47,7 @@ const endpoint = defineCommand<EndpointFlags>({
     ];
     if (filename === undefined)
       await interruptible((signal) => changeEndpoint(new StateDir(stateDir), text, virtualIp, { print, dryRun, signal }));
-    else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args));
+    else await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, args));
     return 0;
   },
 });
@@ -69,7 +69,7 @@ const address = defineCommand<AddressFlags>({
       await runOperation(state, changeAddress(state, request, print), { print, dryRun });
     } else if (wanted !== undefined || peers.length > 0 || !wait)
       throw new ConfigError('--filename takes every address from the file; omit the address, --peers and --no-wait');
-    else await withRemoteCluster(filename, print, (cluster) => changeAddresses(cluster, dryRun));
+    else await connectOverSsh(filename, print, (cluster) => changeAddresses(cluster, dryRun));
     return 0;
   },
 });
@@ -92,7 +92,7 @@ const cidrs = defineCommand<CidrsFlags>({
     });
     const state = new StateDir(stateDir);
     if (filename === undefined) await runInterruptibly(state, changeCidrs(state, wanted), { dryRun });
-    else await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, ['change', 'cidrs', ...flags]));
+    else await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, ['change', 'cidrs', ...flags]));
     return 0;
   },
 });

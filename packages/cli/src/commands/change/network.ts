@@ -1,15 +1,9 @@
 import { StateDir } from '@flotilla/cluster';
-import {
-  changeNetwork,
-  defaultNetwork,
-  type NetworkFlags,
-  readNetworkFlags,
-  runOnControlPlane,
-  withRemoteCluster,
-} from '@flotilla/machine';
+import { changeNetwork, defaultNetwork, type NetworkFlags, readNetworkFlags, runOnControlPlane } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 
 export const network = defineCommand<OperationFlags & NetworkFlags>({
   name: 'network',
@@ -30,7 +24,7 @@ export const network = defineCommand<OperationFlags & NetworkFlags>({
     );
     const flags = forwardedFlags({ 'pod-routing': podRouting, 'dns-port': dnsPort, 'dry-run': dryRun });
     if (filename === undefined) await runInterruptibly(state, changeNetwork(state, wanted), { dryRun });
-    else await withRemoteCluster(filename, console.log, (cluster) => runOnControlPlane(cluster, ['change', 'network', ...flags]));
+    else await connectOverSsh(filename, console.log, (cluster) => runOnControlPlane(cluster, ['change', 'network', ...flags]));
     return 0;
   },
 });

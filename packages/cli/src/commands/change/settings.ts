@@ -1,6 +1,5 @@
 import { text } from 'node:stream/consumers';
 import { StateDir } from '@flotilla/cluster';
-import { withRemoteCluster } from '@flotilla/machine';
 import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
 import { changeSettings, readRequest, type SettingsRequest } from '@flotilla/machine/internal/settings.js';
 import { listFlag } from '@flotilla/process';
@@ -8,6 +7,7 @@ import { Option } from 'commander';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 
 type Flags = OperationFlags & {
   readonly set?: readonly string[];
@@ -36,7 +36,7 @@ export const settings = defineCommand<Flags>({
       return 0;
     }
     const args = ['change', 'settings', '--forwarded', ...forwardedFlags({ 'dry-run': dryRun })];
-    await withRemoteCluster(filename, print, async (cluster) =>
+    await connectOverSsh(filename, print, async (cluster) =>
       cluster.flotilla(await chooseControlPlane(cluster), args, JSON.stringify(request)),
     );
     return 0;

@@ -1,9 +1,10 @@
 import { StateDir } from '@flotilla/cluster';
-import { changeWireguard, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
+import { changeWireguard, runOnControlPlane } from '@flotilla/machine';
 import { ConfigError, integerFlag } from '@flotilla/process';
 import { wireguard as tunnel } from '@flotilla/system';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 
 const print = (line: string) => console.log(line);
 
@@ -29,7 +30,7 @@ export const wireguard = defineCommand<Flags>({
       await runInterruptibly(state, changeWireguard(state, word === 'on', mtu), { dryRun });
     } else {
       const args = ['change', 'wireguard', word, ...forwardedFlags({ mtu: mtu?.toString(), 'dry-run': dryRun })];
-      await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args));
+      await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, args));
     }
     return 0;
   },

@@ -9,11 +9,12 @@ import {
   readClusterFile,
   sampleConfig,
   verifiedArchives,
-  withRemoteCluster,
 } from '@flotilla/machine';
 import { previewCluster } from '@flotilla/machine/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
+import { exitOnSignals } from '../backup/signals.js';
 import { defineCommand, type SubcommandGroup } from '../command.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 
 interface CreateClusterFlags {
   readonly filename: string;
@@ -39,13 +40,14 @@ const cluster = defineCommand<CreateClusterFlags>({
   },
   async run(_, options) {
     if (options.dryRun) {
-      await withRemoteCluster(options.filename, console.log, previewCluster);
+      await connectOverSsh(options.filename, console.log, previewCluster);
       return 0;
     }
     const file = readClusterFile(options.filename);
     const archives = (options.archive ?? []).flatMap((path) => verifiedArchives(path));
     const width = Math.max(...[...file.stores, ...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));
     const ignored = options.ignorePreflightErrors;
+    exitOnSignals();
     const kubeconfig = await createCluster(
       file,
       (host, line) => console.log(`${host.padEnd(width)}  ${line}`),

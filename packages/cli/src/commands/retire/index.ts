@@ -1,9 +1,10 @@
 import { volumeAccess, withControlPlane } from '@flotilla/backup';
 import { StateDir } from '@flotilla/cluster';
-import { retireNode, runOnControlPlane, withRemoteCluster } from '@flotilla/machine';
+import { retireNode, runOnControlPlane } from '@flotilla/machine';
 import { consoleReporter } from '../backup/output.js';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 
 type Flags = OperationFlags & { readonly to?: string; readonly force: boolean };
 
@@ -20,7 +21,7 @@ export const retire = defineCommand<Flags>({
   async run([node = ''], { stateDir, filename, to, force, dryRun }) {
     if (filename !== undefined) {
       const args = ['retire', node, ...forwardedFlags({ to, force, 'dry-run': dryRun })];
-      await withRemoteCluster(filename, print, (cluster) => runOnControlPlane(cluster, args, node));
+      await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, args, node));
       return 0;
     }
     const state = new StateDir(stateDir);

@@ -1,9 +1,9 @@
 import { StateDir } from '@flotilla/cluster';
-import { withRemoteCluster } from '@flotilla/machine';
 import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
 import { readSettingsText } from '@flotilla/machine/internal/settings.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
 import { addFilenameFlag, forwardedFlags } from '../operation-flags.js';
+import { connectOverSsh } from '../run-over-ssh.js';
 
 type Flags = SelectionFlags & { readonly filename?: string; readonly fileOf?: string };
 
@@ -16,7 +16,7 @@ export const settings = defineCommand<Flags>({
     const text =
       filename === undefined
         ? await readSettingsText(new StateDir(stateDir), fileOf)
-        : await withRemoteCluster(filename, console.error, async (cluster) =>
+        : await connectOverSsh(filename, console.error, async (cluster) =>
             cluster.flotilla(await chooseControlPlane(cluster), ['settings', ...forwardedFlags({ 'file-of': fileOf })]),
           );
     process.stdout.write(text);

@@ -1,10 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { refuseDowngrade, shellQuote } from '@flotilla/cluster';
 import { ConfigError, flotillaVersion } from '@flotilla/process';
+import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import { hostsEntryScript } from '../bootstrap/hosts-entry.js';
 import { joinConfiguration } from '../bootstrap/join-command.js';
 import { type Archive, installedArchive } from '../distribution/archive.js';
@@ -190,7 +191,7 @@ async function installEverywhere(
 ): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-package-'));
   const running: RemoteShell[] = [];
-  try {
+  await withTemporary(folder, async () => {
     const archives = given.length > 0 ? given : [installedArchive()].filter((own) => own !== undefined);
     const versions = archives.length > 0 ? archives.flatMap(({ version }) => version ?? []) : [flotillaVersion];
     await allOrEveryError(
@@ -216,7 +217,5 @@ async function installEverywhere(
 
     await check();
     for (const shell of machines.shells.filter((candidate) => running.includes(candidate))) await installer.upgrade(shell);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  });
 }

@@ -18,12 +18,14 @@ export function printSavedCluster(dir: string): string {
 export class RemoteMachines {
   readonly #shells: ReadonlyMap<RemoteHost, RemoteShell>;
   readonly #warned = new Set<string>();
+  readonly #closeOnExit = () => this.close();
   /** Receives a line for each step of each machine. */
   readonly report: (host: string, line: string) => void;
 
   constructor(hosts: readonly RemoteHost[], report: (host: string, line: string) => void) {
     this.#shells = new Map(hosts.map((host) => [host, new RemoteShell(host)]));
     this.report = report;
+    process.once('exit', this.#closeOnExit);
   }
 
   get shells(): readonly RemoteShell[] {
@@ -72,6 +74,7 @@ export class RemoteMachines {
   }
 
   close(): void {
+    process.off('exit', this.#closeOnExit);
     for (const shell of this.shells) shell.close();
   }
 

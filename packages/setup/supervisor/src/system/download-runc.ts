@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeFileAtomic } from '@flotilla/system';
+import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import { isInstalled } from './unshare-flags.js';
 
 const stepTimeoutMs = 120_000;
@@ -17,15 +18,13 @@ const failFastOptions = ['Acquire::Retries=0', 'Acquire::http::Timeout=5', 'Acqu
 export async function downloadRunc(target: string): Promise<void> {
   if (!isInstalled('apt-get')) throw new Error('this machine has no apt-get');
   const dir = mkdtempSync(join(tmpdir(), 'flotilla-runc-'));
-  try {
+  await withTemporary(dir, async () => {
     await downloadPackage(dir);
     await run(dir, 'dpkg-deb', '--extract', readdirSync(dir).find((name) => name.endsWith('.deb')) ?? '', 'files');
     const program = ['usr/sbin/runc', 'usr/bin/runc'].map((path) => join(dir, 'files', path)).find(existsSync);
     if (program === undefined) throw new Error('the package contains no runc');
     writeFileAtomic(target, readFileSync(program), { mode: 0o755, directoryMode: 0o755 });
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  });
 }
 
 async function downloadPackage(dir: string): Promise<void> {
