@@ -215,7 +215,9 @@ export class Repository implements Destination {
   }
 
   async *#dump(id: string, file: string, isLocked = false): AsyncGenerator<Buffer> {
-    const restic = this.#start(['dump', ...(isLocked ? [] : ['--no-lock']), id, `/${file}`], { isLockOptional: true });
+    // Without --quiet, restic 0.16 and later report a conflicting lock on standard output, which would be read as the file.
+    const args = ['dump', ...(isLocked ? [] : ['--no-lock']), '--quiet', id, `/${file}`];
+    const restic = this.#start(args, { isLockOptional: true });
     try {
       yield* restic.output();
       await restic.finish();

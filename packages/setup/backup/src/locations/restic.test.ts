@@ -56,6 +56,7 @@ for (const [what, script, expected] of [
   ['an idle repository', ':', 'with a lock'],
   ['a repository with a stale lock', 'test -e unlocked || exit 11', 'with a lock'],
   ['a repository that a lost machine has locked', 'exit 11', 'without a lock'],
+  ['a repository whose lock restic prints', 'test "$3" = --quiet || echo locked; exit 11', 'without a lock'],
   ['a read-only repository', 'echo "Save(<lock/1>) returned error, retrying after 1s: denied" >&2; read x', 'without a lock'],
 ] as const)
   test(`a backup in ${what} is read ${expected}`, { timeout: 20_000 }, async (t) => {
