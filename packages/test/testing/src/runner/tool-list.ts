@@ -81,9 +81,10 @@ export const releaseTools: { readonly system: Packages; readonly conda: Packages
   conda: { actionlint: 'actionlint', ntfy: 'ntfy', weed: 'seaweedfs' },
 };
 
-/** The conda-forge packages of which `scripts/test release` installs several versions. Each is on PATH as PROGRAM-VERSION. */
+/** The conda-forge packages of which `scripts/test release` installs further versions. Each is on PATH as PROGRAM-VERSION. */
 export const condaVersions: Readonly<Record<string, readonly string[]>> = {
   'docker-compose': ['2.26', '2.40', '5.1', '5.5'],
+  restic: ['0.18'],
 };
 
 /** A program of a given Debian release, which is on PATH as PROGRAM-SUITE. */
