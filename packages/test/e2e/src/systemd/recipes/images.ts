@@ -98,4 +98,7 @@ export async function changeRuntime(cluster: TutorialCluster): Promise<void> {
   await cluster.inRootShell(steps.join('\n').replace('/run/containerd/containerd.sock', 'builtin://'));
   await soon(cluster, runtime, /^(?!containerd:)\w/);
   await runsImage(cluster, 'miniflux/miniflux:2.2.19', 'IfNotPresent');
+
+  // A later recipe joins the machine again. It would then choose containerd, which cannot run pods here.
+  await cluster.inRootShell('systemctl disable --now containerd', vm);
 }
