@@ -29,10 +29,12 @@ export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
 
   // The name has no DNS record yet, so the first order fails.
   const why = `${forSite(line('https', 'flotilla why'))} || true`;
-  const retry = /kubectl .*/;
+  // Until the order is recorded, `why` prints another kubectl command, which creates the Secret.
+  const retry = /kubectl .*delete configmap .*/;
   await soon(cluster, why, retry);
   await cluster.services.pebble.resolve(`${name}.example.com`, cluster.vm(0).address);
-  await cluster.inRootShell(retry.exec(await cluster.inRootShell(why))?.[0] ?? 'false');
+  const advice = await cluster.inRootShell(why);
+  await cluster.inRootShell(retry.exec(advice)?.[0] ?? assert.fail(`why printed no command that retries:\n${advice}`));
 
   for (const vm of cluster.vms) await cluster.isServedAt(vm.address, `${name}.example.com`);
   await cluster.inRootShell(forSite('kubectl delete ingress/shop secret/shop-tls'));
