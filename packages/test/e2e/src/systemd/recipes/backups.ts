@@ -34,5 +34,5 @@ export async function restoreEverything(cluster: TutorialCluster): Promise<void>
   if (cluster.isReplicated) await cluster.inRootShell(block('replicated-database', 'delete endpoints'));
 
   assert.deepEqual(await sharedSettings(), before);
-  await soon(cluster, 'flotilla status 2>&1', /Next backup/);
+  await soon(cluster, 'flotilla status 2>&1', /Next backup: (\d|running on)/);
 }
