@@ -12,7 +12,7 @@ import { Command } from 'commander';
 import { addedNames, brokenSignatures, exportedSignatures, type Signatures } from './testing/exported-signatures.js';
 import { apiResources, entryPoints, routes, routesIn, usages, usagesOf } from './testing/public-surface.js';
 
-const release = '67b3e653';
+const release = '73f31c7e9';
 const testdata = (name: string) => join(checkoutRoot, 'packages/cli/testdata', name);
 const linesOf = (file: string) =>
   readFileSync(file, 'utf8')
