@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { ConfigError } from '@flotilla/base';
 import { parseReference } from '@flotilla/images';
 
-const engines = ['docker', 'podman'] as const;
+export const engines = ['docker', 'podman'] as const;
 
 export interface EngineImage {
   /** The qualified reference, unless the image was selected by its ID. */
@@ -27,15 +27,17 @@ export function findEngineImage(argument: string): EngineImage | undefined {
   const problems: string[] = [];
   for (const engine of engines) {
     const { status, stderr, error } = spawnSync(engine, ['image', 'inspect', '--format={{.Id}}', image], { encoding: 'utf8' });
-    if (status === 0) return { name: reference?.name, archive: save(engine, image) };
+    if (status === 0) return { name: reference?.name, archive: saveImage(engine, image) };
     problems.push(error === undefined ? `${engine}: ${stderr.trim().split('\n').at(-1)}` : `${engine} is not installed`);
   }
   throw new ConfigError(`"${argument}" is neither a file nor an image of Docker or Podman (${problems.join('; ')})`);
 }
 
-async function* save(engine: string, image: string): AsyncGenerator<Buffer> {
-  const child = spawn(engine, ['save', image], { stdio: ['ignore', 'pipe', 'pipe'] });
+/** Streams the archive of `docker save` or `podman save`. */
+export async function* saveImage(engine: string, image: string, signal?: AbortSignal): AsyncGenerator<Buffer> {
+  const child = spawn(engine, ['save', image], { stdio: ['ignore', 'pipe', 'pipe'], signal });
   const ended = Promise.all([text(child.stderr), once(child, 'close')]);
+  ended.catch(() => {}); // An abort rejects it before it is awaited.
   yield* child.stdout;
   const [errors, [code]] = await ended;
   if (code !== 0) throw new ConfigError(`${engine} save ${image} failed: ${errors.trim()}`);

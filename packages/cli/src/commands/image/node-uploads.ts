@@ -30,9 +30,12 @@ function storePath(node: string): string {
   return `/api/v1/nodes/${encodeURIComponent(node)}/proxy/imageStore`;
 }
 
-/** Asks every kubelet whether it can load images, and into which store. */
-export async function planUploads(client: ApiClient): Promise<UploadPlan> {
-  const { items } = await client.resource(resourceTypes.nodes).list();
+/**
+ * Asks every kubelet whether it can load images, and into which store.
+ * @param nodes all nodes by default
+ */
+export async function planUploads(client: ApiClient, nodes?: readonly Node[]): Promise<UploadPlan> {
+  const items = nodes ?? (await client.resource(resourceTypes.nodes).list()).items;
   const stores = new Map<string, string[]>();
   const problems: NodeProblem[] = [];
   const withCatalog = new Set<string>();

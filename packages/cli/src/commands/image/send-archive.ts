@@ -58,10 +58,15 @@ function rejectUnusedTag({ tag, mayBeCluster }: ArchiveSource): void {
   console.error(`Warning: the name ${tag} is not used, because the archive names its images`);
 }
 
-async function withTemporaryDirectory<T>(work: (folder: string) => Promise<T>): Promise<T> {
+/** Creates a temporary directory for an unpacked archive. */
+export function createArchiveDirectory(): string {
   // /tmp is often in memory.
   const parent = process.env['TMPDIR'] === undefined && existsSync('/var/tmp') ? '/var/tmp' : tmpdir();
-  const folder = mkdtempSync(join(parent, 'flotilla-image-'));
+  return mkdtempSync(join(parent, 'flotilla-image-'));
+}
+
+async function withTemporaryDirectory<T>(work: (folder: string) => Promise<T>): Promise<T> {
+  const folder = createArchiveDirectory();
   exitOnSignals();
   return withTemporary(folder, () => work(folder));
 }

@@ -31,6 +31,8 @@ export interface LoadedImage {
   readonly loadedAt: string;
   /** True if it came through the cluster's registry, so that the catalog stands in for a pull. */
   readonly isPushed?: boolean;
+  /** Set by `flotilla deploy`, which recognizes a local image by this ID without exporting it. */
+  readonly build?: { readonly id: string; readonly architectures: readonly string[] };
 }
 
 export interface ImageCatalog {

@@ -1,0 +1,113 @@
+import { rmSync } from 'node:fs';
+import type { KubernetesObject } from '@flotilla/api';
+import { unlessAborted } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { parseReference } from '@flotilla/images';
+import { withProgress } from '@flotilla/process';
+import { createArchiveDirectory } from '../../image/send-archive.js';
+import { type Choice, type ChoiceContext, chooseImage } from './choose-image.js';
+import { type ClusterImages, clusterImages } from './cluster-images.js';
+import { findLocalImages } from './engines.js';
+import { exportImage } from './export-image.js';
+import { isOfficialImage } from './origin.js';
+import { imageReferences, type Pin, pinImages } from './workloads.js';
+
+export interface ImagePlan {
+  /** Returns a workload with its loaded images named by digest, and any other object as it is. */
+  pin<T extends KubernetesObject>(object: T): T;
+  /** One line per image. */
+  readonly lines: readonly string[];
+  /** What could not be checked, each as "whether ...". */
+  readonly unchecked: readonly string[];
+  /** Sends the new builds to the nodes. Nothing else changes the cluster. */
+  load(signal?: AbortSignal): Promise<void>;
+  /** Deletes the exported images. */
+  dispose(): void;
+}
+
+/**
+ * Decides where each image of a release comes from. It exports a new build to a temporary directory, to learn its digest.
+ * @param objects with their namespaces
+ * @throws ConfigError if an image cannot be released
+ */
+export function planImages(client: ApiClient, objects: readonly KubernetesObject[], signal?: AbortSignal): Promise<ImagePlan> {
+  return planImagesFor(clusterImages(client, signal), objects, signal);
+}
+
+export async function planImagesFor(
+  cluster: ClusterImages,
+  objects: readonly KubernetesObject[],
+  signal?: AbortSignal,
+): Promise<ImagePlan> {
+  const folders: string[] = [];
+  const dispose = () => {
+    process.off('exit', dispose);
+    for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
+  };
+  const exportToFolder: ChoiceContext['export'] = (reference, image) => {
+    const folder = createArchiveDirectory();
+    folders.push(folder);
+    return withProgress(() => `Exporting ${reference} from ${image.engine}`, exportImage(image, folder, signal));
+  };
+
+  process.once('exit', dispose);
+  try {
+    return { ...planOf(await chooseImages(cluster, objects, exportToFolder, signal)), dispose };
+  } catch (error) {
+    dispose();
+    throw error;
+  }
+}
+
+async function chooseImages(
+  cluster: ClusterImages,
+  objects: readonly KubernetesObject[],
+  exportToFolder: ChoiceContext['export'],
+  signal: AbortSignal | undefined,
+): Promise<ReadonlyMap<string, Choice>> {
+  const choices = new Map<string, Choice>();
+  const references = [...new Set(objects.flatMap(imageReferences))].filter(isTag);
+  if (references.length === 0) return choices;
+
+  const ownReferences = references.filter((reference) => !isOfficialImage(reference));
+  const search = ownReferences.length === 0 ? { found: new Map(), failures: [] } : findLocalImages(ownReferences, signal);
+  const [catalog, local] = await withProgress(() => 'Looking up the images', Promise.all([cluster.catalog(), search]));
+
+  for (const reference of references) {
+    const workloads = objects.filter((object) => imageReferences(object).includes(reference));
+    choices.set(reference, await chooseImage(reference, workloads, { cluster, catalog, local, export: exportToFolder }));
+  }
+  return choices;
+}
+
+function planOf(choices: ReadonlyMap<string, Choice>): Omit<ImagePlan, 'dispose'> {
+  const pins = new Map<string, Pin>();
+  const lines: string[] = [];
+  for (const [reference, { pin, summary }] of choices) {
+    if (pin !== undefined) pins.set(reference, pin);
+    const name = pin === undefined ? reference : `${reference} (${pin.digest.slice(0, 'sha256:'.length + 12)})`;
+    lines.push(`${name}: ${summary}`);
+  }
+
+  return {
+    pin: (object) => pinImages(object, pins),
+    lines,
+    unchecked: [...choices.values()].flatMap(({ unchecked = [] }) => unchecked),
+    async load(signal) {
+      for (const [reference, { load }] of choices) {
+        if (load === undefined) continue;
+        signal?.throwIfAborted();
+        await withProgress(() => `Loading ${reference}`, signal === undefined ? load() : unlessAborted(load(), signal));
+      }
+    },
+  };
+}
+
+/** False for a digest, and for what is no image name, such as a program of the process:// runtime. */
+function isTag(reference: string): boolean {
+  try {
+    return parseReference(reference).digest === undefined;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * Decides whether an engine built an image. Only Docker's newest versions record that, so the other rules infer it.
+ * In doubt an image counts as not built: the plan then says so, whereas a stale copy would silently replace a registry's image.
+ */
+
+import { imageRepository, qualifiedImageName } from '@flotilla/api';
+import { digestOf } from '@flotilla/images';
+import type { Inspection } from './engines.js';
+
+/** A build tags its image at the latest this long after its last step. */
+const tagDelayMsMax = 10 * 60_000;
+/** The index of a build for two platforms has about 1,600 bytes. Those of Docker Hub's official images are larger. */
+const builtIndexBytesMax = 2_000;
+
+/** Popular official images. A copy that was loaded from a file and then tagged looks like a cached build, except for its name. */
+const officialImages = new Set(
+  `adminer almalinux alpine amazonlinux bash busybox caddy cassandra centos clickhouse consul couchdb debian docker drupal
+  eclipse-mosquitto eclipse-temurin elasticsearch fedora fluentd ghost golang haproxy hello-world httpd influxdb kibana kong
+  logstash mariadb matomo mediawiki memcached mongo mongo-express mysql nats neo4j nextcloud nginx node openjdk perl php
+  phpmyadmin postgres python rabbitmq redis redmine registry rockylinux ruby rust solr sonarqube telegraf tomcat traefik ubuntu
+  varnish vault wordpress zookeeper`.split(/\s+/),
+);
+
+const library = 'docker.io/library/';
+
+function repositoryOf(reference: string): string {
+  return imageRepository(qualifiedImageName(reference));
+}
+
+export function isOfficialImage(reference: string): boolean {
+  const repository = repositoryOf(reference);
+  return repository.startsWith(library) && officialImages.has(repository.slice(library.length));
+}
+
+/** False for names such as `myapp` and `localhost/myapp`, to which a user cannot push. */
+export function canBePushed(reference: string): boolean {
+  const repository = repositoryOf(reference);
+  return !repository.startsWith(library) && !repository.startsWith('localhost/');
+}
+
+/** In Docker's containerd image store, the ID is the digest of a manifest or index, and every image has `RepoDigests`. */
+export function isInContainerdStore({ Id, RepoDigests }: Inspection): boolean {
+  return (RepoDigests ?? []).some((name) => name.endsWith(`@${Id}`));
+}
+
+export function isBuiltLocally(reference: string, image: Inspection): boolean {
+  if (isOfficialImage(reference)) return false;
+  // No registry has such a name, so nothing can be shadowed.
+  if (repositoryOf(reference).startsWith('localhost/')) return true;
+  // Podman adds localhost/ to the short name of a build, and a registry to that of a pull.
+  if (image.ManifestType !== undefined)
+    return (image.RepoTags ?? []).some((tag) => tag === qualifiedImageName(`localhost/${reference}`));
+
+  const { Build = [], Pull = [] } = image.Identity ?? {};
+  if (Build.length > 0) return true;
+  // Only the builder that preceded BuildKit records a parent.
+  if (image.Parent) return true;
+  if (Pull.length > 0) return false;
+
+  const taggedMs = Date.parse(image.Metadata?.LastTagTime ?? '');
+  if (Math.abs(taggedMs - Date.parse(image.Created ?? '')) <= tagDelayMsMax) return true;
+
+  // What remains is a build from the cache, which keeps its earlier creation time, or an image from elsewhere.
+  const repositories = (image.RepoDigests ?? []).map(repositoryOf);
+  if (isInContainerdStore(image))
+    return !repositories.some(canBePushedOrPulled) && (image.Descriptor?.size ?? 0) <= builtIndexBytesMax;
+  // The classic store records a digest on a pull or push, and no tag time on a pull or `docker load`.
+  return repositories.length === 0 && taggedMs > 0;
+}
+
+function canBePushedOrPulled(repository: string): boolean {
+  return canBePushed(repository) || isOfficialImage(repository);
+}
+
+/** The digest that the image has in the registry of the reference, if the engine knows that it is there. */
+export function pushedDigest(reference: string, image: Inspection): string | undefined {
+  const repository = repositoryOf(reference);
+  if (image.ManifestType !== undefined) return undefined;
+  if (isInContainerdStore(image))
+    return image.Identity?.Pull?.some(({ Repository }) => Repository === repository) ? image.Id : undefined;
+  return image.RepoDigests?.find((name) => repositoryOf(name) === repository)?.split('@')[1];
+}
+
+/** Identifies what an image runs. In the containerd image store, the ID also covers an attestation, which every build changes. */
+export function contentId({ Created, Architecture, Config, RootFS }: Inspection): string {
+  return digestOf(Buffer.from(JSON.stringify([Created, Architecture, Config, RootFS])));
+}
+
+/** Podman omits the algorithm. */
+export function imageId({ Id }: Inspection): string {
+  return Id.includes(':') ? Id : `sha256:${Id}`;
+}

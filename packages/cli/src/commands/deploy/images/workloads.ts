@@ -1,0 +1,68 @@
+import { type KubernetesObject, type PodSpec, type ResourceType, workloadTypes } from '@flotilla/api';
+
+/** How a release names an image. */
+export interface Pin {
+  readonly digest: string;
+  /** False if no registry has the digest, so that a node must not try to pull it. */
+  readonly canBePulled: boolean;
+}
+
+/** A field that names an image. The manifest is not validated yet, so every field may have any type. */
+interface ImageField {
+  readonly owner: Record<string, unknown>;
+  readonly imageKey: 'image' | 'reference';
+  readonly policyKey: 'imagePullPolicy' | 'pullPolicy';
+  readonly reference: string;
+}
+
+interface NestedSpec extends PodSpec {
+  readonly template?: { readonly spec?: NestedSpec };
+  readonly jobTemplate?: { readonly spec?: NestedSpec };
+}
+
+/** Only these kinds keep a loaded image from being garbage-collected, so the images of custom resources stay as written. */
+export function workloadTypeOf({ apiVersion, kind }: KubernetesObject): ResourceType<KubernetesObject> | undefined {
+  return workloadTypes.find((type) => type.kind === kind && [type.group, type.version].filter(Boolean).join('/') === apiVersion);
+}
+
+export function podSpecOf(object: KubernetesObject): PodSpec | undefined {
+  if (workloadTypeOf(object) === undefined) return undefined;
+  const { spec } = object as { readonly spec?: NestedSpec }; // Each workload kind has this shape.
+  return (spec?.jobTemplate?.spec ?? spec)?.template?.spec ?? spec;
+}
+
+function imageFields(object: KubernetesObject): readonly ImageField[] {
+  const spec = podSpecOf(object);
+  const fields: ImageField[] = [];
+  const add = (value: object | undefined, imageKey: ImageField['imageKey'], policyKey: ImageField['policyKey']) => {
+    const owner = (value ?? {}) as ImageField['owner'];
+    const reference = owner[imageKey];
+    if (typeof reference === 'string' && reference !== '') fields.push({ owner, imageKey, policyKey, reference });
+  };
+
+  for (const container of [spec?.initContainers, spec?.containers].flat()) add(container, 'image', 'imagePullPolicy');
+  for (const volume of [spec?.volumes].flat()) add(volume?.image, 'reference', 'pullPolicy');
+  return fields;
+}
+
+/** The images of a workload, as written. */
+export function imageReferences(object: KubernetesObject): readonly string[] {
+  return imageFields(object).map(({ reference }) => reference);
+}
+
+/** Adds the digests to a copy of the object. The tags stay for the reader, and runtimes ignore them. */
+export function pinImages<T extends KubernetesObject>(object: T, pins: ReadonlyMap<string, Pin>): T {
+  if (!imageReferences(object).some((reference) => pins.has(reference))) return object;
+
+  // Not `structuredClone`, which would keep the objects that YAML aliases share.
+  const copy: T = JSON.parse(JSON.stringify(object));
+  for (const { owner, imageKey, policyKey, reference } of imageFields(copy)) {
+    const pin = pins.get(reference);
+    if (pin === undefined) continue;
+    owner[imageKey] = `${reference}@${pin.digest}`;
+    // An omitted policy is Always for the tag `latest`, and stays Always in an object that once had that tag.
+    const mayPull = (owner[policyKey] ?? 'Always') === 'Always';
+    if (mayPull && !pin.canBePulled) owner[policyKey] = 'IfNotPresent';
+  }
+  return copy;
+}
