@@ -8,6 +8,7 @@ import { ConnectionError } from './transport/connection-error.js';
 import type { RawRequest, RawResponse } from './transport/raw-request.js';
 import { statusErrorOf } from './transport/status.js';
 import { type Attempt, Transport } from './transport/transport.js';
+import { warningsOf } from './transport/warnings.js';
 
 export interface ApiClientOptions {
   readonly connection: ConnectionConfig;
@@ -89,6 +90,7 @@ export class ApiClient {
 
   async #answer(request: RawRequest): Promise<RawResponse> {
     const response = await this.transport.request(request);
+    if (request.onWarning !== undefined) for (const text of warningsOf(response.headers['warning'])) request.onWarning(text);
     if (response.code >= 400) throw statusErrorOf(response.code, await this.#text(response, request));
     return response;
   }

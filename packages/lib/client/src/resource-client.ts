@@ -17,6 +17,8 @@ import { openWatch, type WatchEvent, type WatchOptions } from './watch/watch.js'
 export interface CallOptions {
   readonly namespace?: string | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Called with each of the API server's warnings. */
+  readonly onWarning?: ((text: string) => void) | undefined;
 }
 
 export interface GetOptions extends CallOptions {
@@ -101,7 +103,8 @@ export class ResourceClient<T extends KubernetesObject> {
     const { labelSelector, fieldSelector, limit, resourceVersion, resourceVersionMatch } = options;
     const query = { labelSelector, fieldSelector, limit, continue: options.continue, resourceVersion, resourceVersionMatch };
     const headers = options.metadataOnly === true ? { accept: acceptMetadata('PartialObjectMetadataList') } : {};
-    const request = { method: 'GET', path: this.#path(options), query, headers, signal: options.signal } as const;
+    const { signal, onWarning } = options;
+    const request = { method: 'GET', path: this.#path(options), query, headers, signal, onWarning } as const;
     const list = await this.client.request<ListResponse<T> | undefined>(request);
     // An aggregated API server may encode an empty list's items as null, or omit them.
     const items = list?.items ?? (list?.kind?.endsWith('List') ? [] : undefined);
@@ -184,11 +187,12 @@ export class ResourceClient<T extends KubernetesObject> {
     method: RawRequest['method'],
     path: string,
     query: Query,
-    { signal }: CallOptions,
+    { signal, onWarning }: CallOptions,
     body?: unknown,
     contentType?: string,
   ): Promise<R> {
-    return this.client.request<R>({ method, path, query, body, signal, ...(contentType !== undefined && { contentType }) });
+    const request = { method, path, query, body, signal, onWarning };
+    return this.client.request<R>({ ...request, ...(contentType !== undefined && { contentType }) });
   }
 
   #at(object: T, options: CallOptions): CallOptions {

@@ -14,6 +14,8 @@ export interface RawRequest {
   readonly signal?: AbortSignal | undefined;
   /** Disables the timeout between body chunks, for unbounded responses such as followed logs. */
   readonly streaming?: boolean;
+  /** Called with each warning of the response, also of an error. */
+  readonly onWarning?: ((text: string) => void) | undefined;
 }
 
 export interface RawResponse {
