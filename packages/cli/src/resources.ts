@@ -37,6 +37,6 @@ function isNamed({ group, version, kind, plural, singular, shortNames = [] }: Na
 }
 
 /** As kubectl prints it: `pod`, `deployment.apps`. */
-export function displayName({ kind, group }: ServedResource): string {
+export function displayName({ kind, group }: ResourceNames): string {
   return group === '' ? kind.toLowerCase() : `${kind.toLowerCase()}.${group}`;
 }

@@ -1,31 +1,26 @@
-import { hasReason, type KubernetesObject } from '@flotilla/api';
-import type { ApiClient, ServedResource } from '@flotilla/client';
-import { checkAppliedName, openCluster, readManifests, resourceMapper } from '@flotilla/cluster';
+import { openCluster, resourceMapper } from '@flotilla/cluster';
+import { applyTarget, readManifestFiles, targetOf } from '@flotilla/cluster/internal/apply.js';
 import { ConfigError } from '@flotilla/process';
 import { displayName } from '../../resources.js';
 import { defineCommand } from '../command.js';
-import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
+import { addManifestFlags, type ManifestFlags, printWarning } from '../manifest-flags.js';
 
-type Flags = KubeconfigFlags & { readonly filename: string };
-
-export const apply = defineCommand<Flags>({
+export const apply = defineCommand<ManifestFlags>({
   name: 'apply',
   description: 'Create or update the objects of a manifest; removes fields that an earlier apply set and the manifest omits',
-  options(command) {
-    addKubeconfigFlag(command);
-    command.requiredOption('-f, --filename <file>', 'YAML or JSON; - for standard input');
-  },
-  async run(_, options) {
-    const client = await openCluster(options);
+  options: addManifestFlags,
+  async run(_, flags) {
+    const client = await openCluster(flags);
     try {
-      const { filename: path } = options;
-      const objects = readManifests(path, (warning) => console.error(`Warning: ${warning}`));
-      if (objects.length === 0) throw new ConfigError('no objects passed to apply');
+      const manifests = readManifestFiles(flags, printWarning);
+      if (manifests.length === 0) throw new ConfigError('no objects passed to apply');
       const resourceOf = resourceMapper(client);
-      for (const object of objects) {
-        const type = await resourceOf(object);
-        checkAppliedName(object, type, client.defaultNamespace, path);
-        console.log(`${displayName(type)}/${object.metadata.name} ${await applyOnServer(client, type, object)}`);
+      const selection = { namespace: flags.namespace, defaultNamespace: client.defaultNamespace };
+      for (const manifest of manifests) {
+        const target = targetOf(manifest, await resourceOf(manifest.object), selection);
+        const { outcome, warnings } = await applyTarget(client, target);
+        for (const warning of warnings) printWarning(warning);
+        console.log(`${displayName(target.type)}/${target.name} ${outcome}`);
       }
       return 0;
     } finally {
@@ -33,20 +28,3 @@ export const apply = defineCommand<Flags>({
     }
   },
 });
-
-/** Server-side apply. The manifest wins over other field managers, as with `kubectl apply`. */
-async function applyOnServer(
-  client: ApiClient,
-  type: ServedResource,
-  object: KubernetesObject,
-): Promise<'created' | 'configured'> {
-  const resource = client.resource<KubernetesObject>(type);
-  // Drop managedFields, which a manifest saved from "get -o yaml" contains and server-side apply rejects.
-  const { managedFields: _, ...metadata } = object.metadata;
-  const { name = '', namespace = client.defaultNamespace } = metadata;
-  const existing = await resource.get(name, { namespace }).catch((error: unknown) => {
-    if (!hasReason(error, 'NotFound')) throw error;
-  });
-  await resource.patch(name, { ...object, metadata }, { type: 'apply', namespace, fieldManager: 'flotilla', force: true });
-  return existing === undefined ? 'created' : 'configured';
-}

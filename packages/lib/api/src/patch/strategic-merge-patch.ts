@@ -112,11 +112,11 @@ function mergeObject({ before, schema, rule }: Member, value: Record<string, unk
   return mergeMaps(isRecord(before) ? before : {}, value, schema);
 }
 
-function itemsOf(schema: Schema | undefined): Schema | undefined {
+export function itemsOf(schema: Schema | undefined): Schema | undefined {
   return schema?.type === 'list' ? schema.of : undefined;
 }
 
-function memberOf(schema: Schema | undefined, field: string): Schema | undefined {
+export function memberOf(schema: Schema | undefined, field: string): Schema | undefined {
   if (schema?.type === 'ref') return modelSchema(schema.model).fields.get(field);
   return schema?.type === 'map' ? schema.of : undefined;
 }

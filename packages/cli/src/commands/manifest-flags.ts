@@ -1,0 +1,21 @@
+import type { FileSelection } from '@flotilla/cluster/internal/apply.js';
+import { type Command, Option } from 'commander';
+import { addKubeconfigFlag, type KubeconfigFlags } from './kubeconfig-flag.js';
+
+export type ManifestFlags = KubeconfigFlags & FileSelection & { readonly namespace?: string };
+
+/** The flags of a command that reads manifests. `filename` is undefined if it is optional and not given. */
+export function addManifestFlags(command: Command, { isOptional = false } = {}): void {
+  addKubeconfigFlag(command);
+  const filename = new Option('-f, --filename <file>', 'YAML or JSON file, directory, or - for standard input; repeatable')
+    .argParser((value, earlier: readonly string[] = []) => [...earlier, ...value.split(',')])
+    .makeOptionMandatory(!isOptional);
+  command
+    .addOption(filename)
+    .option('-R, --recursive', 'also read subdirectories')
+    .option('-n, --namespace <name>', "namespace (default: the context's)");
+}
+
+export function printWarning(text: string): void {
+  console.error(`Warning: ${text}`);
+}

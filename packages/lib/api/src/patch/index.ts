@@ -1,0 +1,2 @@
+export { withoutNulls, withSortedKeys } from '../json.js';
+export { threeWayPatch } from './three-way-patch.js';

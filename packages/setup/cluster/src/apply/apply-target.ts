@@ -1,0 +1,70 @@
+import { definitions, equalJson, hasReason, isRecord, type KubernetesObject, type Persisted } from '@flotilla/api';
+import { threeWayPatch, withoutNulls } from '@flotilla/api/internal/apply.js';
+import type { ApiClient } from '@flotilla/client';
+import { appliedEarlier, lastAppliedAnnotation, withLastApplied } from './last-applied.js';
+import type { Target } from './target.js';
+
+/** kubectl's own, because `kubectl apply --server-side` takes over the fields of only one client-side manager. */
+const fieldManager = 'kubectl-client-side-apply';
+
+export interface ApplyOptions {
+  /** The server checks the request and returns its result, but stores nothing. */
+  readonly dryRun?: boolean | undefined;
+  /** Leaves `spec.replicas` of an existing object alone, as an autoscaler needs. */
+  readonly keepsReplicas?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface AppliedObject {
+  readonly before: Persisted | undefined;
+  readonly after: Persisted;
+  readonly outcome: 'created' | 'configured' | 'unchanged';
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Creates or updates an object as `kubectl apply` does by default, with one write. Unknown fields are errors.
+ * @throws StatusError, ConnectionError
+ */
+export async function applyTarget(client: ApiClient, target: Target, options: ApplyOptions = {}): Promise<AppliedObject> {
+  const { type, name, namespace, object } = target;
+  const { dryRun = false, signal } = options;
+  const resource = client.resource<KubernetesObject>(type);
+  const before = await resource.get(name, { namespace, signal }).catch((error: unknown) => {
+    if (hasReason(error, 'NotFound')) return undefined;
+    throw error;
+  });
+
+  const warnings: string[] = [];
+  const onWarning = (text: string) => warnings.push(text);
+  const write = { namespace, signal, dryRun, fieldManager, fieldValidation: 'Strict', onWarning } as const;
+  // A manifest that was saved from a cluster has managedFields, which would overwrite the server's.
+  const { managedFields: _, ...metadata } = object.metadata;
+  const desired = withLastApplied({ ...object, metadata });
+  if (before === undefined) {
+    const { resourceVersion: _version, ...newMetadata } = desired.metadata;
+    // The cast is safe, because only fields whose value is null are removed.
+    const after = await resource.create(withoutNulls({ ...desired, metadata: newMetadata }) as KubernetesObject, write);
+    return { before, after, outcome: 'created', warnings };
+  }
+
+  // Only built-in kinds take a strategic merge patch.
+  const model = definitions.find(
+    ({ group, version, kind }) => group === type.group && version === type.version && kind === type.kind,
+  )?.model;
+  const patch = threeWayPatch(model, { earlier: appliedEarlier(before), desired: { ...desired }, live: before });
+  if (options.keepsReplicas && isRecord(patch['spec'])) delete patch['spec']['replicas'];
+  const after = await resource.patch(name, patch, { ...write, type: model === undefined ? 'merge' : 'strategic' });
+
+  if (after.metadata.deletionTimestamp !== undefined)
+    warnings.push(`${object.kind} "${name}" is currently being deleted; apply it again when it is gone`);
+  return { before, after, outcome: equalJson(contentOf(before), contentOf(after)) ? 'unchanged' : 'configured', warnings };
+}
+
+/** Omits the status, which controllers change at any time, and the records of who wrote what. */
+function contentOf(object: Persisted & { readonly status?: unknown }): unknown {
+  const { status: _status, metadata, ...content } = object;
+  const { managedFields: _fields, resourceVersion: _version, generation: _generation, ...kept } = metadata;
+  const { [lastAppliedAnnotation]: _record, ...annotations } = metadata.annotations ?? {};
+  return { ...content, metadata: { ...kept, annotations } };
+}

@@ -1,0 +1,3 @@
+export { type AppliedObject, type ApplyOptions, applyTarget } from './apply-target.js';
+export { type FileSelection, type Manifest, manifestFiles, readManifestFiles } from './manifest-files.js';
+export { type NamespaceSelection, type Target, targetOf } from './target.js';
