@@ -22,6 +22,7 @@ export interface ChoiceContext {
   /** Undefined if the user may not read it. */
   readonly catalog: ImageCatalog | undefined;
   readonly local: LocalImages;
+  readonly nowMs: number;
   export(reference: string, image: LocalImage): Promise<ExportedImage>;
 }
 
@@ -47,10 +48,10 @@ export async function chooseImage(
   workloads: readonly KubernetesObject[],
   context: ChoiceContext,
 ): Promise<Choice> {
-  const { catalog, local } = context;
+  const { catalog, local, nowMs } = context;
   const copies = local.found.get(reference) ?? [];
   const wasReleased = (copy: LocalImage) => findCopy(reference, copy, catalog)?.build !== undefined;
-  const builds = copies.filter((copy) => isBuiltLocally(reference, copy.inspection) || wasReleased(copy));
+  const builds = copies.filter((copy) => isBuiltLocally(reference, copy.inspection, nowMs) || wasReleased(copy));
   const [newest] = builds.sort((a, b) => createdMs(b) - createdMs(a));
   if (newest !== undefined) return chooseBuild(reference, newest, workloads, context);
 

@@ -11,7 +11,6 @@ export interface Inspection {
   readonly Parent?: string;
   readonly Created?: string;
   readonly Architecture?: string;
-  readonly Os?: string;
   readonly Config?: unknown;
   readonly RootFS?: unknown;
   readonly Metadata?: { readonly LastTagTime?: string };
@@ -21,6 +20,7 @@ export interface Inspection {
   readonly Identity?: { readonly Build?: readonly unknown[]; readonly Pull?: readonly { readonly Repository?: string }[] };
   /** Only from Podman, which may also be installed as `docker`. */
   readonly ManifestType?: string;
+  readonly Labels?: Readonly<Record<string, string>> | null;
 }
 
 export interface LocalImage {
@@ -36,15 +36,22 @@ export interface LocalImages {
   readonly failures: readonly string[];
 }
 
+interface SearchOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly programs?: readonly string[];
+  readonly timeoutMs?: number;
+}
+
 /** Docker Desktop needs up to ten seconds to wake its idle VM. */
 const engineTimeoutMs = 15_000;
 
 /** Looks up images in each installed engine. */
 export async function findLocalImages(
   references: readonly string[],
-  signal?: AbortSignal,
-  timeoutMs = engineTimeoutMs,
+  { signal, programs = engines, timeoutMs = engineTimeoutMs }: SearchOptions,
 ): Promise<LocalImages> {
+  if (references.length === 0) return { found: new Map(), failures: [] };
+
   const run = async (engine: string, ...args: readonly string[]) =>
     (await promisify(execFile)(engine, args, { signal, timeout: timeoutMs, killSignal: 'SIGKILL' })).stdout;
   const found = new Map<string, LocalImage[]>(references.map((reference) => [reference, []]));
@@ -66,7 +73,7 @@ export async function findLocalImages(
       },
     );
 
-  await Promise.all(engines.map(search));
+  await Promise.all(programs.map(search));
   signal?.throwIfAborted();
   return { found, failures: failures.sort() };
 }

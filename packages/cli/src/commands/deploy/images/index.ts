@@ -6,7 +6,7 @@ import { parseReference } from '@flotilla/images';
 import { withProgress } from '@flotilla/process';
 import { createArchiveDirectory } from '../../image/send-archive.js';
 import { type Choice, type ChoiceContext, chooseImage } from './choose-image.js';
-import { type ClusterImages, clusterImages } from './cluster-images.js';
+import { clusterImages } from './cluster-images.js';
 import { findLocalImages } from './engines.js';
 import { exportImage } from './export-image.js';
 import { isOfficialImage } from './origin.js';
@@ -30,12 +30,8 @@ export interface ImagePlan {
  * @param objects with their namespaces
  * @throws ConfigError if an image cannot be released
  */
-export function planImages(client: ApiClient, objects: readonly KubernetesObject[], signal?: AbortSignal): Promise<ImagePlan> {
-  return planImagesFor(clusterImages(client, signal), objects, signal);
-}
-
-export async function planImagesFor(
-  cluster: ClusterImages,
+export async function planImages(
+  client: ApiClient,
   objects: readonly KubernetesObject[],
   signal?: AbortSignal,
 ): Promise<ImagePlan> {
@@ -52,7 +48,7 @@ export async function planImagesFor(
 
   process.once('exit', dispose);
   try {
-    return { ...planOf(await chooseImages(cluster, objects, exportToFolder, signal)), dispose };
+    return { ...planOf(await chooseImages(client, objects, exportToFolder, signal)), dispose };
   } catch (error) {
     dispose();
     throw error;
@@ -60,7 +56,7 @@ export async function planImagesFor(
 }
 
 async function chooseImages(
-  cluster: ClusterImages,
+  client: ApiClient,
   objects: readonly KubernetesObject[],
   exportToFolder: ChoiceContext['export'],
   signal: AbortSignal | undefined,
@@ -70,12 +66,14 @@ async function chooseImages(
   if (references.length === 0) return choices;
 
   const ownReferences = references.filter((reference) => !isOfficialImage(reference));
-  const search = ownReferences.length === 0 ? { found: new Map(), failures: [] } : findLocalImages(ownReferences, signal);
+  const search = findLocalImages(ownReferences, { signal });
+  const cluster = clusterImages(client, signal);
   const [catalog, local] = await withProgress(() => 'Looking up the images', Promise.all([cluster.catalog(), search]));
 
+  const context = { cluster, catalog, local, nowMs: client.clock.wallMs(), export: exportToFolder };
   for (const reference of references) {
     const workloads = objects.filter((object) => imageReferences(object).includes(reference));
-    choices.set(reference, await chooseImage(reference, workloads, { cluster, catalog, local, export: exportToFolder }));
+    choices.set(reference, await chooseImage(reference, workloads, context));
   }
   return choices;
 }

@@ -7,8 +7,10 @@ import { imageRepository, qualifiedImageName } from '@flotilla/api';
 import { digestOf } from '@flotilla/images';
 import type { Inspection } from './engines.js';
 
-/** A build tags its image at the latest this long after its last step. */
-const tagDelayMsMax = 10 * 60_000;
+/** A build tags its image within this time of its last step. A push and a pull would take longer. */
+const tagDelayMsMax = 60_000;
+/** An image that is this new and has seen no registry is a build, and not an old copy. */
+const recentMsMax = 24 * 60 * 60_000;
 /** The index of a build for two platforms has about 1,600 bytes. Those of Docker Hub's official images are larger. */
 const builtIndexBytesMax = 2_000;
 
@@ -43,33 +45,39 @@ export function isInContainerdStore({ Id, RepoDigests }: Inspection): boolean {
   return (RepoDigests ?? []).some((name) => name.endsWith(`@${Id}`));
 }
 
-export function isBuiltLocally(reference: string, image: Inspection): boolean {
+export function isBuiltLocally(reference: string, image: Inspection, nowMs: number): boolean {
   if (isOfficialImage(reference)) return false;
   // No registry has such a name, so nothing can be shadowed.
   if (repositoryOf(reference).startsWith('localhost/')) return true;
-  // Podman adds localhost/ to the short name of a build, and a registry to that of a pull.
-  if (image.ManifestType !== undefined)
-    return (image.RepoTags ?? []).some((tag) => tag === qualifiedImageName(`localhost/${reference}`));
+  if (image.ManifestType !== undefined) return isBuiltByPodman(reference, image);
 
   const { Build = [], Pull = [] } = image.Identity ?? {};
-  if (Build.length > 0) return true;
   // Only the builder that preceded BuildKit records a parent.
-  if (image.Parent) return true;
+  if (Build.length > 0 || image.Parent) return true;
   if (Pull.length > 0) return false;
 
+  const createdMs = Date.parse(image.Created ?? '');
   const taggedMs = Date.parse(image.Metadata?.LastTagTime ?? '');
-  if (Math.abs(taggedMs - Date.parse(image.Created ?? '')) <= tagDelayMsMax) return true;
+  if (Math.abs(taggedMs - createdMs) <= tagDelayMsMax) return true;
 
-  // What remains is a build from the cache, which keeps its earlier creation time, or an image from elsewhere.
+  // It may still be a build from the cache, which keeps its earlier creation time.
   const repositories = (image.RepoDigests ?? []).map(repositoryOf);
-  if (isInContainerdStore(image))
-    return !repositories.some(canBePushedOrPulled) && (image.Descriptor?.size ?? 0) <= builtIndexBytesMax;
-  // The classic store records a digest on a pull or push, and no tag time on a pull or `docker load`.
-  return repositories.length === 0 && taggedMs > 0;
+  if (isInContainerdStore(image)) {
+    const hasRegistryName = repositories.some((name) => canBePushed(name) || isOfficialImage(name));
+    return !hasRegistryName && (image.Descriptor?.size ?? 0) <= builtIndexBytesMax;
+  }
+
+  // The classic store records a digest on every pull or push.
+  if (repositories.length > 0) return false;
+  // `docker load` records no tag time, and neither do `buildx --load` and the BuildKit of Docker 20.10.
+  return taggedMs > 0 || !canBePushed(reference) || nowMs - createdMs <= recentMsMax;
 }
 
-function canBePushedOrPulled(repository: string): boolean {
-  return canBePushed(repository) || isOfficialImage(repository);
+function isBuiltByPodman(reference: string, { RepoTags, Parent, Labels }: Inspection): boolean {
+  // Podman adds localhost/ to the short name of a build, and a registry to that of a pull.
+  if (RepoTags?.includes(qualifiedImageName(`localhost/${reference}`))) return true;
+  // The parent is the image before the last step, which only the machine that ran that step has.
+  return Boolean(Parent) && Labels?.['io.buildah.version'] !== undefined;
 }
 
 /** The digest that the image has in the registry of the reference, if the engine knows that it is there. */
