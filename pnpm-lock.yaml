@@ -313,6 +313,9 @@ importers:
       '@flotilla/dashboard':
         specifier: workspace:*
         version: link:../addons/dashboard
+      '@flotilla/deploy':
+        specifier: workspace:*
+        version: link:../setup/deploy
       '@flotilla/dns':
         specifier: workspace:*
         version: link:../addons/dns
@@ -1311,6 +1314,28 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+
+  packages/setup/deploy:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../../lib/api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../../lib/base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../../lib/client
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@flotilla/why':
+        specifier: workspace:*
+        version: link:../../addons/why
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
 
   packages/setup/machine:
     dependencies:

@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { errorMessage } from '@flotilla/base';
+import { type FileSelection, readManifestFiles } from '@flotilla/cluster/internal/apply.js';
+import { type EnvSecret, type Input, parseEnvFile } from '@flotilla/deploy/internal/index.js';
+import { ConfigError } from '@flotilla/process';
+import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
+import { printWarning } from '../manifest-flags.js';
+
+/** @throws ConfigError */
+export function readInput(flags: FileSelection & { readonly envFile?: readonly string[] }): Omit<Input, 'namespace'> {
+  const envSecrets = (flags.envFile ?? []).map(readEnvSecret);
+  const manifests = readManifestFiles(flags, printWarning);
+  if (manifests.length === 0) throw new ConfigError(`there are no objects in ${flags.filename.join(', ')}`);
+  return { manifests, envSecrets };
+}
+
+function readEnvSecret(argument: string): EnvSecret {
+  const [, name, source] = /^([^=]+)=(.+)$/.exec(argument) ?? [];
+  if (name === undefined || source === undefined)
+    throw new ConfigError(
+      `--env-file: name the Secret that the file becomes, as in --env-file myapp=${argument.replace('=', '') || '.env'}`,
+    );
+
+  let text: string;
+  try {
+    // This also decodes UTF-16, which Windows PowerShell writes.
+    text = decodeText(readFileSync(source), { isDamaged: isDamagedOutsideComments });
+  } catch (error) {
+    throw new ConfigError(`--env-file: cannot read ${source}: ${errorMessage(error)}`);
+  }
+  return { name, source, values: parseEnvFile(text, source, process.env) };
+}

@@ -1,0 +1,72 @@
+import { ConfigError } from '@flotilla/base';
+import { interpolate } from './interpolate.js';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+const assignment = /(?:export[ \t]+)?([-.\w]+)[ \t]*(?:([=:])[ \t]*|(?=\r?\n|$))/y;
+const gap = /(?:\s|#[^\n]*)*/y;
+const quotedValue = /"((?:[^"\\]|\\[\s\S])*)"|'((?:[^'\\]|\\[\s\S])*)'/y;
+const restOfLine = /[^\n]*/y;
+const escapes: Readonly<Record<string, string>> = {
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  '"': '"',
+  '\\': '\\',
+  $: '$$',
+};
+
+/**
+ * Parses a `.env` file with the syntax of Docker Compose's `env_file`. Where Compose would drop part of a value, as for a
+ * variable that is not set, this fails instead.
+ * @throws ConfigError, which quotes nothing from the file, since any part of it may be a password
+ */
+export function parseEnvFile(text: string, source: string, environment: Environment): ReadonlyMap<string, string> {
+  const values = new Map<string, string>();
+  const fromEnvironment = (name: string) => (Object.hasOwn(environment, name) ? environment[name] : undefined);
+  let position = 0;
+  const take = (pattern: RegExp) => {
+    pattern.lastIndex = position;
+    const match = pattern.exec(text);
+    if (match !== null) position = pattern.lastIndex;
+    return match ?? undefined;
+  };
+
+  for (take(gap); position < text.length; take(gap)) {
+    const start = position;
+    const fail = (problem: string): never => {
+      throw new ConfigError(`${source}, line ${text.slice(0, start).split('\n').length}: ${problem}`);
+    };
+    const expand = (value: string) => interpolate(value, (name) => fromEnvironment(name) ?? values.get(name), fail);
+
+    const [, key = '', separator] = take(assignment) ?? fail('want KEY=VALUE, with letters, digits, "_", "-" and "." in the key');
+    if (separator === undefined) {
+      values.set(
+        key,
+        fromEnvironment(key) ?? fail('the key has no "=", and is not set in the environment; add a value, or remove the line'),
+      );
+      continue;
+    }
+
+    if (text[position] !== '"' && text[position] !== "'") {
+      const [value = ''] = (take(restOfLine)?.[0] ?? '').split(' #');
+      if (/\r(?!$)/.test(value)) fail('the line ends with a carriage return alone; save the file with LF or CRLF line endings');
+      values.set(key, expand(value.trimEnd()));
+      continue;
+    }
+
+    const [, double, single = ''] = take(quotedValue) ?? fail('the quote that begins the value is not closed');
+    values.set(key, double === undefined ? single.replaceAll("\\'", "'") : expand(unescaped(double)));
+    if (!/^\s*(#|$)/.test(take(restOfLine)?.[0] ?? ''))
+      fail('text follows the closing quote; write a quote within a value as \\" or \\\'');
+  }
+  return values;
+}
+
+function unescaped(value: string): string {
+  return value.replace(/\\([\s\S])/g, (sequence, character: string) => escapes[character] ?? sequence);
+}

@@ -1,0 +1,55 @@
+import { equalJson, isRecord, type KubernetesObject } from '@flotilla/api';
+import { fieldAt, recordAt } from '../objects.js';
+import { earlierRevisionAnnotation } from '../wait/revisions.js';
+import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
+
+export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
+
+type Path = readonly string[];
+
+const bookkeeping: readonly string[] = [checksumKeyAnnotation, checksumsAnnotation, earlierRevisionAnnotation];
+/** Fields that only lead to others, and say nothing to a reader. */
+const wrappers: readonly string[] = ['spec', 'metadata', 'template', 'jobTemplate', 'containers', 'data', 'binaryData'];
+const detailsMax = 5;
+
+/** The paths of the fields that differ, apart from those that the server or an apply maintains. */
+export function changedPaths(before: KubernetesObject, after: KubernetesObject): readonly Path[] {
+  return differences(declared(before), declared(after), []).filter((path) => path.at(-1) !== lastAppliedAnnotation);
+}
+
+function declared(object: KubernetesObject): unknown {
+  const { managedFields, resourceVersion, generation, ...metadata } = object.metadata;
+  return { ...object, metadata, status: undefined };
+}
+
+function differences(before: unknown, after: unknown, path: Path): readonly Path[] {
+  if (equalJson(before, after)) return [];
+
+  if (isRecord(before ?? {}) && isRecord(after ?? {})) {
+    const keys = new Set([...Object.keys(recordAt(before)), ...Object.keys(recordAt(after))]);
+    // An empty object can have a meaning, as `emptyDir: {}` has.
+    if (keys.size === 0) return ['data', 'annotations', 'labels'].includes(path.at(-1) ?? '') ? [] : [path];
+    return [...keys].flatMap((key) => differences(fieldAt(before, key), fieldAt(after, key), [...path, key]));
+  }
+
+  if (path.at(-1) === 'containers' && Array.isArray(before) && Array.isArray(after) && before.length === after.length)
+    return before.flatMap((container, index) => differences(container, after[index], path));
+  return [path];
+}
+
+/** Names each change by its field, such as `image`, or by its key in a Secret. It shows no value but the replicas. */
+export function describeChanges(paths: readonly Path[], before: KubernetesObject, after: KubernetesObject): readonly string[] {
+  const visible = paths.filter((path) => !bookkeeping.includes(path.at(-1) ?? ''));
+  const names = new Set(
+    visible.map((path) => {
+      if (path.join('.') === 'spec.replicas') return `replicas ${fieldAt(before, ...path)} → ${fieldAt(after, ...path)}`;
+      return path.find((key) => !wrappers.includes(key)) ?? path.at(-1) ?? '';
+    }),
+  );
+  if (names.size <= detailsMax) return [...names];
+  return [...[...names].slice(0, detailsMax - 1), `${names.size - detailsMax + 1} more`];
+}
+
+export function changesUnder(paths: readonly Path[], ...prefix: Path): boolean {
+  return paths.some((path) => prefix.every((key, index) => path[index] === key));
+}

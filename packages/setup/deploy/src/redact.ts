@@ -1,0 +1,56 @@
+import type { KubernetesObject } from '@flotilla/api';
+import { recordAt } from './objects.js';
+
+const mask = '***';
+/** A shorter value, such as `true` or `shop`, is also a part of ordinary words. */
+const wholeWordBelow = 8;
+/** In a message of the cluster, a shorter value is a number or a word of the message itself, as in "exits with code 1". */
+const messageValueMin = 4;
+
+/** Removes the values of Secrets from the text of others: logs, events and the API's errors. */
+export class Redactor {
+  readonly #values = new Set<string>();
+
+  addSecret(secret: KubernetesObject | undefined): void {
+    for (const encoded of Object.values(recordAt(secret, 'data'))) {
+      if (typeof encoded !== 'string') continue;
+      for (const form of [encoded, ...formsOf(Buffer.from(encoded, 'base64').toString())]) this.#values.add(form);
+    }
+  }
+
+  log(text: string): string {
+    return this.#redact(text, 1);
+  }
+
+  message(text: string): string {
+    return this.#redact(text, messageValueMin);
+  }
+
+  #redact(text: string, lengthMin: number): string {
+    const isHidden = new Uint8Array(text.length);
+    for (const value of this.#values) {
+      if (value.length < lengthMin) continue;
+      for (let start = text.indexOf(value); start >= 0; start = text.indexOf(value, start + 1)) {
+        const end = start + value.length;
+        const isInWord = /[\w-]/.test(`${text[start - 1] ?? ''}${text[end] ?? ''}`);
+        if (value.length >= wholeWordBelow || !isInWord) isHidden.fill(1, start, end);
+      }
+    }
+
+    // Mark first and replace afterwards, so that nothing remains of two values that overlap.
+    let result = '';
+    for (let index = 0; index < text.length; index++) {
+      if (isHidden[index] === 0) result += text[index];
+      else if (isHidden[index - 1] !== 1) result += mask;
+    }
+    return result;
+  }
+}
+
+/** The ways in which programs print a value, or the confidential part of it. */
+function formsOf(value: string): readonly string[] {
+  const passwords = [...value.matchAll(/:\/\/[^\s:/@]*:([^\s/]+)@/g)].map(([, password = '']) => password);
+  const lines = value.split('\n').map((line) => line.trim());
+  const parts = [value.trim(), ...passwords, ...lines.filter((line) => line.length >= wholeWordBelow)];
+  return parts.flatMap((part) => [part, JSON.stringify(part).slice(1, -1), encodeURIComponent(part)]);
+}

@@ -1,0 +1,90 @@
+import type { KubernetesObject } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { kindOf } from './objects.js';
+import { planRelease } from './plan/plan.js';
+import { renderPlan } from './plan/render.js';
+import type { Plan, Step } from './plan/step.js';
+import { type Input, mainNamespaces, resolveTargets } from './plan/targets.js';
+import { causeLines, restartLines, wayBackLines } from './run/failure.js';
+import { type Progress, runSteps } from './run/run-steps.js';
+import { siteUrls } from './run/urls.js';
+import { type Locked, type SessionOptions, withSession } from './run/with-session.js';
+
+export interface ImagePlan {
+  readonly lines: readonly string[];
+  readonly unchecked: readonly string[];
+  pin(object: KubernetesObject): KubernetesObject;
+  load(signal: AbortSignal): Promise<void>;
+  dispose(): void;
+}
+
+export interface ReleaseOptions extends SessionOptions, Input {
+  planImages(client: ApiClient, objects: readonly KubernetesObject[], signal: AbortSignal): Promise<ImagePlan>;
+}
+
+/**
+ * Plans a release, carries it out, and prints the result.
+ * @returns whether it succeeded
+ * @throws ConfigError, StatusError or ConnectionError before anything has changed; the signal's reason
+ */
+export async function release(options: ReleaseOptions): Promise<boolean> {
+  const { client, signal } = options;
+  const targets = await resolveTargets(client, options, signal);
+
+  return withSession(options, mainNamespaces(targets), async (session) => {
+    for (const target of targets) if (kindOf(target) === 'Secret') session.redactor.addSecret(target.object);
+
+    const images = await options.planImages(
+      client,
+      targets.map(({ object }) => object),
+      session.signal,
+    );
+    try {
+      const pinned = targets.map((target) => ({ ...target, object: images.pin(target.object) }));
+      const plan = await planRelease(session, pinned);
+      const warnings = plan.warnings.map((warning) => session.redactor.message(warning));
+      const unchecked = [...session.unlocked, ...images.unchecked, ...plan.unchecked];
+      for (const line of renderPlan(session.home, { ...plan, warnings, unchecked }, images.lines)) session.print(line);
+      if (options.isDryRun) {
+        for (const line of restartLines(session, plan.steps)) session.print(line);
+        return true;
+      }
+
+      await images.load(session.signal);
+      return await carryOut(session, plan, options);
+    } finally {
+      images.dispose();
+    }
+  });
+}
+
+async function carryOut(session: Locked, { steps }: Plan, { signal, printError }: ReleaseOptions): Promise<boolean> {
+  const { clock } = session.client;
+  const startMs = clock.monotonicMs();
+  const hasWork = steps.some(({ action }) => action !== 'keep');
+  if (hasWork) session.print('');
+
+  const progress: Progress = { written: [], reached: [] };
+  const lockNewNamespace = async (step: Step) => {
+    if (kindOf(step) === 'Namespace') await session.lockCreated(step.name);
+  };
+  try {
+    await runSteps(session, steps, progress, lockNewNamespace);
+    const urls = await siteUrls(session, steps);
+
+    if (hasWork) session.print(`\nReleased in ${Math.round((clock.monotonicMs() - startMs) / 1_000)}s.`);
+    for (const line of [...restartLines(session, steps), ...urls]) session.print(line);
+    return true;
+  } catch (error) {
+    const restarts = restartLines(session, progress.written);
+    if (signal.aborted) {
+      printError(['\nInterrupted. Repeat the command to continue.', ...restarts].join('\n'));
+      throw error;
+    }
+    if (error instanceof TypeError) throw error;
+
+    const paragraphs = [causeLines(session, error), [...wayBackLines(session, steps, progress), ...restarts]];
+    for (const lines of paragraphs) if (lines.length > 0) printError(`\n${lines.join('\n')}`);
+    return false;
+  }
+}

@@ -1,0 +1,58 @@
+import { setMaxListeners } from 'node:events';
+import { Redactor } from '../redact.js';
+import type { Session } from '../session.js';
+import { ReleaseLocks } from './lock.js';
+
+export interface SessionOptions extends Pick<Session, 'client' | 'signal' | 'timeoutMs' | 'print' | 'command'> {
+  /** The value of `-n`. */
+  readonly namespace: string | undefined;
+  readonly isDryRun: boolean;
+  printError(text: string): void;
+}
+
+export interface Locked extends Session {
+  /** For the plan: the locks that the user may not take. */
+  readonly unlocked: readonly string[];
+  /** Takes the lock of a namespace that did not exist when the session began. */
+  lockCreated(namespace: string): Promise<void>;
+}
+
+/**
+ * Runs `work` with the locks of these namespaces, of which the first is the main one. A dry run takes no lock.
+ * @throws the error of `work`, without the values of Secrets; ConfigError if another release holds a lock
+ */
+export async function withSession<T>(
+  options: SessionOptions,
+  namespaces: readonly string[],
+  work: (session: Locked) => Promise<T>,
+): Promise<T> {
+  const { client, timeoutMs, print, command, isDryRun } = options;
+  const lost = new AbortController();
+  const signal = AbortSignal.any([options.signal, lost.signal]);
+  setMaxListeners(0, signal); // Each request in flight adds a listener.
+
+  const home = namespaces[0] ?? options.namespace ?? client.defaultNamespace;
+  const redactor = new Redactor();
+  const locks = new ReleaseLocks({ client, signal, print, onLost: (error) => lost.abort(error) });
+  try {
+    const unlocked: string[] = [];
+    const missing: string[] = [];
+    // In a fixed order, so that two releases cannot refuse each other.
+    for (const namespace of isDryRun ? [] : [...new Set([home, ...namespaces])].sort()) {
+      const result = await locks.acquire(namespace);
+      if (result === 'no namespace') missing.push(namespace);
+      if (result === 'forbidden')
+        unlocked.push(`whether another release is running, because you may not write Leases in namespace ${namespace}`);
+    }
+
+    const lockCreated = async (namespace: string) => {
+      if (missing.includes(namespace)) await locks.acquire(namespace);
+    };
+    return await work({ client, signal, home, timeoutMs, redactor, print, command, unlocked, lockCreated });
+  } catch (error) {
+    if (error instanceof Error && !signal.aborted) error.message = redactor.message(error.message);
+    throw error;
+  } finally {
+    await locks.release();
+  }
+}

@@ -1,0 +1,85 @@
+import { hasReason, ignoreNotFound, type Job, type Persisted, podIsTerminal } from '@flotilla/api';
+import { NotYet, ProgressDeadline, retry, waitFor } from '@flotilla/base';
+import { isTransientError } from '@flotilla/client';
+import { applyTarget } from '@flotilla/cluster/internal/apply.js';
+import { kindOf, nameIn } from '../objects.js';
+import { readLive } from '../plan/dry-run.js';
+import type { Step } from '../plan/step.js';
+import type { Session } from '../session.js';
+import { conditionOf, jobState } from '../wait/readiness.js';
+import { NotReadyError, waitUntilReady } from '../wait/wait.js';
+
+const attemptsMax = 20;
+const retryDelayMs = 500;
+const pollMs = 100;
+
+/** Applies a step's object. An apply can be repeated, so it outlasts a short outage of the API. */
+export async function write(session: Session, step: Step): Promise<Persisted> {
+  const { client, signal } = session;
+  const { after } = await retry(
+    () => applyTarget(client, step, { keepsReplicas: step.keepsReplicas, signal }),
+    (error, failures) => (failures < attemptsMax && isPassing(error) ? retryDelayMs : undefined),
+    client.clock,
+    signal,
+  );
+
+  if (kindOf(step) === 'CustomResourceDefinition.apiextensions.k8s.io')
+    await waitForObject(session, step, 'to be established', (live) => conditionOf(live, 'Established') !== undefined);
+  return after;
+}
+
+function isPassing(error: unknown): boolean {
+  // A new namespace gets its ServiceAccount a moment later, and only the message says that a pod was rejected for that.
+  const lacksAccount = hasReason(error, 'Forbidden') && /serviceaccount "default" not found/.test(error.message);
+  return lacksAccount || isTransientError(error) || hasReason(error, 'Conflict', 'NotFound');
+}
+
+/**
+ * Waits for a Job that an earlier release left unfinished.
+ * @returns whether it has to run again
+ * @throws NotReadyError if its pods still work at the timeout, or if it is unchanged and fails now
+ */
+export async function finishEarlierRun(session: Session, step: Step, live: Persisted, hasChanges: boolean): Promise<boolean> {
+  const isRunning = jobState(live as Job) === 'running' && live.metadata.deletionTimestamp === undefined; // the step is a Job's
+  if (!isRunning) return true;
+
+  try {
+    await waitUntilReady(session, [{ ...step, stored: live, hasNewPods: false }], false);
+    return step.action === 'replace';
+  } catch (error) {
+    if (!(error instanceof NotReadyError)) throw error;
+    const pods = error.observation?.pods?.filter((pod) => !podIsTerminal(pod));
+    const statuses = pods?.flatMap(({ status }) => [
+      ...(status?.initContainerStatuses ?? []),
+      ...(status?.containerStatuses ?? []),
+    ]);
+    const isIdle = statuses?.every(({ state }) => state?.running === undefined) === true;
+    const hasEnded = error.observation?.readiness.state === 'failed' || (isIdle && !error.isTimeout);
+    if (!hasEnded || (step.action === 'await' && !hasChanges)) throw error;
+    return true;
+  }
+}
+
+/** Deletes a Job, and waits until it and its pods are gone. */
+export async function deleteJob(session: Session, step: Step, { metadata: { uid } }: Persisted): Promise<void> {
+  const { client, signal } = session;
+  const options = { namespace: step.namespace, propagationPolicy: 'Foreground', preconditions: { uid }, signal } as const;
+  await client.resource(step.type).delete(step.name, options).catch(ignoreNotFound);
+  await waitForObject(session, step, 'and its pods to be deleted', (live) => live?.metadata.uid !== uid);
+}
+
+async function waitForObject(
+  session: Session,
+  step: Step,
+  what: string,
+  isDone: (live: Persisted | undefined) => boolean,
+): Promise<void> {
+  const { clock } = session.client;
+  await waitFor(`${nameIn(session.home, step)} ${what}`, async () => isDone(await readLive(session, step)) || new NotYet(), {
+    clock,
+    signal: session.signal,
+    delayMs: pollMs,
+    deadline: new ProgressDeadline(clock, session.timeoutMs, session.timeoutMs),
+    isRetried: isTransientError,
+  });
+}

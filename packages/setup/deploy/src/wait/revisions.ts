@@ -1,0 +1,91 @@
+import {
+  type KubernetesObject,
+  type LabelSelector,
+  labelSelectorText,
+  type Persisted,
+  type ResourceType,
+  resourceTypes,
+} from '@flotilla/api';
+import { annotationOf, fieldAt, kindOf, type Named, recordAt, rollingKinds, textAt } from '../objects.js';
+import { ignoreForbidden, type Session } from '../session.js';
+import { countAt, readinessOf } from './readiness.js';
+
+/** On a workload: the revision that was ready when a release last changed the template. */
+export const earlierRevisionAnnotation = 'flotilla.local/earlier-revision';
+
+/** A pod template that the cluster keeps for a workload, in a ReplicaSet or a ControllerRevision. */
+export interface Revision {
+  /** The hash at the end of its name. Unlike its number, that stays the same when the workload goes back to it. */
+  readonly id: string;
+  readonly uid: string;
+  readonly template: Readonly<Record<string, unknown>>;
+  readonly hasAvailablePods: boolean;
+}
+
+/** Lists what a workload's selector matches. @returns undefined if the user may not */
+export async function listSelected<T extends KubernetesObject>(
+  { client, signal }: Session,
+  type: ResourceType<T>,
+  workload: Persisted,
+): Promise<readonly Persisted<T>[] | undefined> {
+  const selector = recordAt(workload, 'spec', 'selector');
+  // The cast is safe, because the object comes from the API server. Only a ReplicationController has plain labels here.
+  const labelSelector = labelSelectorText(
+    (workload.kind === 'ReplicationController' ? { matchLabels: selector } : selector) as LabelSelector,
+  );
+  const options = { namespace: workload.metadata.namespace, labelSelector, signal };
+  return (await client.resource(type).list(options).catch(ignoreForbidden))?.items;
+}
+
+export function isOwnedBy(object: Persisted, uid: string | undefined): boolean {
+  return object.metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
+}
+
+/** @returns the revisions, oldest first, or undefined if the user may not list them */
+export async function listRevisions(
+  session: Session,
+  named: Named,
+  workload: Persisted,
+): Promise<readonly Revision[] | undefined> {
+  if (!rollingKinds.includes(kindOf(named))) return [];
+
+  const listed: readonly Persisted[] | undefined =
+    kindOf(named) === 'Deployment.apps'
+      ? await listSelected(session, resourceTypes.replicaSets, workload)
+      : await listSelected(session, resourceTypes.controllerRevisions, workload);
+  const numberOf = (object: Persisted) =>
+    Number(annotationOf(object, 'deployment.kubernetes.io/revision') ?? countAt(object, 'revision'));
+  return listed
+    ?.filter((object) => isOwnedBy(object, workload.metadata.uid))
+    .sort((a, b) => numberOf(a) - numberOf(b))
+    .map((object) => ({
+      id: object.metadata.name.slice(object.metadata.name.lastIndexOf('-') + 1),
+      uid: object.metadata.uid,
+      template: templateOf(object),
+      hasAvailablePods: countAt(object, 'status', 'availableReplicas') > 0,
+    }));
+}
+
+/** The template as the workload had it, without what its controller has added. */
+function templateOf(revision: Persisted): Revision['template'] {
+  const { $patch, ...template } = recordAt(fieldAt(revision, 'data') ?? revision, 'spec', 'template');
+  const { 'pod-template-hash': hash, ...labels } = recordAt(template, 'metadata', 'labels');
+  return { ...template, metadata: { ...recordAt(template, 'metadata'), labels } };
+}
+
+/** The revision to go back to. After two broken releases in a row, that is not the previous one. */
+export async function workingRevision(
+  session: Session,
+  named: Named,
+  live: Persisted,
+): Promise<{ readonly revision: string | undefined; readonly isCurrent: boolean }> {
+  const revisions = (await listRevisions(session, named, live)) ?? [];
+  const current = revisions.at(-1);
+  const hasRolledOut = readinessOf(named, live).state === 'ready';
+  if (hasRolledOut) return { revision: current?.id, isCurrent: true };
+
+  const recorded = revisions.find(({ id }) => id === annotationOf(live, earlierRevisionAnnotation));
+  const inUse = revisions.find(({ id }) => textAt(live, 'status', 'currentRevision')?.endsWith(`-${id}`));
+  const working = revisions.find(({ hasAvailablePods }) => hasAvailablePods) ?? recorded ?? inUse;
+  return { revision: working?.id, isCurrent: working === current };
+}

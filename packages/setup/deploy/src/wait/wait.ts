@@ -1,0 +1,154 @@
+import type { Persisted } from '@flotilla/api';
+import { errorMessage, sleep } from '@flotilla/base';
+import { isTransientError } from '@flotilla/client';
+import type { Finding } from '@flotilla/why';
+import { nameIn } from '../objects.js';
+import type { Session } from '../session.js';
+import { isStarting, Judge, type Moment, type Subject } from './judge.js';
+import { type Observation, observe } from './observe.js';
+import { problemsOf } from './problems.js';
+
+const quickPoll = { intervalMs: 200, forMs: 20_000 };
+const slowPollMs = 1_000;
+/** A diagnosis takes many requests. */
+const diagnosisIntervalMs = 2_000;
+/** A state that passes sooner is not worth a line. */
+const progressDelayMs = 2_000;
+
+/** A workload or Job that did not become ready. */
+export class NotReadyError extends Error {
+  override readonly name = 'NotReadyError';
+  readonly subject: Subject;
+  readonly findings: readonly Finding[];
+  readonly observation: Observation | undefined;
+  readonly isTimeout: boolean;
+
+  constructor(message: string, parts: Pick<NotReadyError, 'subject' | 'findings' | 'observation' | 'isTimeout'>) {
+    super(message);
+    this.subject = parts.subject;
+    this.findings = parts.findings;
+    this.observation = parts.observation;
+    this.isTimeout = parts.isTimeout;
+  }
+}
+
+export interface Awaited extends Subject {
+  /** The object as it was written or last read. */
+  readonly stored: Persisted;
+}
+
+interface Watch {
+  readonly subject: Awaited;
+  readonly judge: Judge;
+  observation?: Observation;
+  problems: readonly Finding[];
+  diagnosedMs: number;
+  progress: { text: string; sinceMs: number };
+  printed?: string;
+  isReady: boolean;
+}
+
+/**
+ * Waits until all subjects are ready, and prints their progress.
+ * @param hasChanges whether the release has changed anything so far
+ * @throws NotReadyError as soon as one of them is certain to fail, or at the timeout
+ */
+export async function waitUntilReady(session: Session, subjects: readonly Awaited[], hasChanges: boolean): Promise<void> {
+  const { clock } = session.client;
+  const startMs = clock.monotonicMs();
+  const watches = subjects.map(
+    (subject): Watch => ({
+      subject,
+      judge: new Judge(subject, hasChanges),
+      problems: [],
+      diagnosedMs: startMs,
+      progress: { text: '', sinceMs: startMs },
+      isReady: false,
+    }),
+  );
+
+  for (;;) {
+    const outage = await poll(session, watches).catch((error: unknown) => {
+      if (!isTransientError(error)) throw error;
+      return errorMessage(error);
+    });
+    const pending = watches.filter(({ isReady }) => !isReady);
+    const late = pending.find(({ problems }) => problems.length > 0) ?? pending[0];
+    if (late === undefined) return;
+
+    const elapsedMs = clock.monotonicMs() - startMs;
+    if (elapsedMs >= session.timeoutMs) {
+      const state = outage ?? late.observation?.readiness.text;
+      throw notReady(
+        session,
+        late,
+        `is not done after ${Math.round(session.timeoutMs / 1_000)}s${state ? `: ${state}` : ''}`,
+        true,
+      );
+    }
+    await sleep(clock, elapsedMs < quickPoll.forMs ? quickPoll.intervalMs : slowPollMs, session.signal);
+  }
+}
+
+async function poll(session: Session, watches: readonly Watch[]): Promise<undefined> {
+  // Those that are ready are observed too, because a workload can break while another one starts.
+  const observed = await Promise.all(
+    watches.map(async (watch) => {
+      watch.observation = await observe(session, watch.subject, watch.observation?.object ?? watch.subject.stored);
+      return { watch, observation: watch.observation };
+    }),
+  );
+
+  const { clock } = session.client;
+  const now = { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+  const starting = observed.filter(
+    ({ watch, observation }) => isStarting(watch.subject, observation) && watch.problems.length === 0,
+  );
+  for (const { watch, observation } of observed) {
+    const state = watch.judge.assess(
+      observation,
+      now,
+      starting.some((other) => other.watch !== watch),
+    );
+    watch.isReady = state === 'ready';
+    if (state === 'ready') watch.problems = [];
+    else await checkProblems(session, watch, observation, now, state === 'failed');
+    printProgress(session, watch, observation, now);
+  }
+  return undefined;
+}
+
+async function checkProblems(
+  session: Session,
+  watch: Watch,
+  observation: Observation,
+  now: Moment,
+  hasFailed: boolean,
+): Promise<void> {
+  if (!hasFailed && now.monotonicMs - watch.diagnosedMs < diagnosisIntervalMs) return;
+  watch.diagnosedMs = now.monotonicMs;
+  watch.problems = await problemsOf(session, watch.subject, observation);
+  if (hasFailed) throw notReady(session, watch, 'failed', false);
+
+  const certain = watch.judge.certainAmong(watch.problems, now);
+  if (certain.length > 0) throw notReady(session, { ...watch, problems: certain }, 'failed', false);
+}
+
+function printProgress(session: Session, watch: Watch, { readiness, pods = [] }: Observation, now: Moment): void {
+  const name = nameIn(session.home, watch.subject);
+  const hasRestarted = pods.some(({ status }) => status?.containerStatuses?.some((one) => one.restartCount > 0 && !one.ready));
+  const text = `${readiness.text}${hasRestarted ? '; a container keeps restarting' : ''}`;
+  if (text !== watch.progress.text) watch.progress = { text, sinceMs: now.monotonicMs };
+
+  const isNews = watch.subject.hasNewPods || watch.printed !== undefined;
+  const hasLasted = readiness.state === 'waiting' && text !== '' && now.monotonicMs - watch.progress.sinceMs >= progressDelayMs;
+  if (watch.isReady ? !isNews : !hasLasted) return;
+
+  const line = watch.isReady ? `${name} ${readiness.text}` : `${name}: ${text}`;
+  if (line !== watch.printed) session.print(line);
+  watch.printed = line;
+}
+
+function notReady({ home }: Session, { subject, problems, observation }: Watch, what: string, isTimeout: boolean): NotReadyError {
+  return new NotReadyError(`${nameIn(home, subject)} ${what}`, { subject, findings: problems, observation, isTimeout });
+}
