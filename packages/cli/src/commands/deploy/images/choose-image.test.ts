@@ -103,14 +103,16 @@ test('a released build stays the same after it was pushed', async () => {
   await assertReleases({ reference: 'example.com/shop:1', local: pulled, images }, 'sha256:released');
 });
 
-test('a pulled copy is not loaded, and the plan says how to use it', async () => {
-  const text = await assertReleases({ reference: 'example.com/shop:1', local: pulled }, undefined);
-  assert.match(text, /flotilla image load example\.com\/shop:1/);
+test('a pulled copy is not loaded', async () => {
+  assert.equal(await assertReleases({ reference: 'example.com/shop:1', local: pulled }, undefined), '');
+});
+
+test('a copy of unknown origin is not loaded, and the plan says how to use it', async () => {
+  assert.match(await assertReleases({ local: pulled }, undefined), /flotilla image load shop:1/);
 });
 
 test('a tag of the catalog is pinned, also while the engine is stopped', async () => {
-  const text = await assertReleases({ images: [tagged], engineFailure: 'docker: stopped' }, 'sha256:tagged');
-  assert.match(text, /newer build of shop:1 \(docker: stopped\)/);
+  await assertReleases({ images: [tagged], engineFailure: 'docker: stopped' }, 'sha256:tagged');
 });
 
 test("a machine without the build keeps the Deployment's image, and not that of a failed Job", async () => {
@@ -126,7 +128,7 @@ test('a tag that was loaded after the running build replaces it', async () => {
 test('a stopped engine stops a release that would keep an earlier build, and no other', async () => {
   const situation = { images: [released], engineFailure: 'docker: stopped' };
   await assert.rejects(release({ ...situation, running: { Deployment: 'shop:1@sha256:released' } }), /docker: stopped.*start/);
-  assert.match(await assertReleases(situation, undefined), /whether shop:1 was built on this machine/);
+  await assertReleases(situation, undefined);
 });
 
 test('an image for another CPU is refused with the flag that fixes it', async () => {

@@ -14,7 +14,16 @@ import { canRun, checkArchitectures } from './architectures.js';
 import type { ClusterImages, Stores } from './cluster-images.js';
 import type { LocalImage, LocalImages } from './engines.js';
 import type { ExportedImage } from './export-image.js';
-import { canBePushed, contentId, imageId, isBuiltLocally, isInContainerdStore, isOfficialImage, pushedDigest } from './origin.js';
+import {
+  canBePushed,
+  contentId,
+  imageId,
+  isBuiltLocally,
+  isInContainerdStore,
+  isOfficialImage,
+  isPulled,
+  pushedDigest,
+} from './origin.js';
 import type { Pin } from './workloads.js';
 
 export interface ChoiceContext {
@@ -29,9 +38,11 @@ export interface ChoiceContext {
 export interface Choice {
   /** Undefined if the reference stays as written. */
   readonly pin?: Pin;
-  /** Where the image comes from, for the plan. */
-  readonly summary: string;
+  /** For the plan, unless the image needs no attention. */
+  readonly summary?: string;
   readonly unchecked?: readonly string[];
+  /** True if a local build would have been chosen instead. */
+  readonly lacksBuild?: boolean;
   readonly load?: () => Promise<void>;
 }
 
@@ -59,28 +70,29 @@ export async function chooseImage(
   const running = await findRunningBuild(reference, workloads, context);
   // The catalog lists its oldest image first.
   const latest = catalog?.images.findLast((image) => image === tagged || image === running);
-  if (latest !== undefined && latest === tagged) {
-    const unchecked = local.failures.map((failure) => `whether this machine has a newer build of ${reference} (${failure})`);
-    return { pin: pinOf(latest), summary: `${latest.isPushed ? 'pushed to' : 'loaded into'} the cluster earlier`, unchecked };
+  const lacksBuild = !isOfficialImage(reference);
+  if (latest !== undefined && latest === tagged) return { pin: pinOf(latest), lacksBuild };
+
+  const [copy] = copies;
+  const unchecked: string[] = [];
+  if (copy !== undefined && !isPulled(reference, copy.inspection))
+    unchecked.push(
+      `whether ${copy.engine} built ${reference}, so its copy is not used; to use it, run "flotilla image load ${reference}"`,
+    );
+
+  if (latest === undefined) {
+    if (catalog === undefined && lacksBuild && !canBePushed(reference))
+      unchecked.push(`whether ${reference} is loaded into the cluster, because you may not read its list of images`);
+    return { unchecked, lacksBuild };
   }
 
-  const [other] = copies;
-  const hint = other && `${other.engine}'s copy is not known to be built here; to use it, run "flotilla image load ${reference}"`;
-  if (latest !== undefined) {
-    // Otherwise the command would report success for a release without the new build.
-    const [failure] = local.failures;
-    if (failure !== undefined && other === undefined)
-      throw new ConfigError(
-        `cannot check for a new build of ${reference} (${failure}); start the engine, or keep the running image by naming it ${reference}@${latest.digest}`,
-      );
-    return { pin: pinOf(latest), summary: `stays as it runs, because ${hint ?? 'this machine has no build of it'}` };
+  // Otherwise the command would report success for a release without the new build.
+  const [failure] = local.failures;
+  if (failure !== undefined && copy === undefined) {
+    const remedy = `start the engine, or keep the running image by naming it ${reference}@${latest.digest}`;
+    throw new ConfigError(`cannot check for a new build of ${reference} (${failure}); ${remedy}`);
   }
-
-  if (isOfficialImage(reference)) return { summary: 'the nodes pull it' };
-  const unchecked = local.failures.map((failure) => `whether ${reference} was built on this machine (${failure})`);
-  if (catalog === undefined && !canBePushed(reference))
-    unchecked.push(`whether ${reference} is loaded into the cluster, because you may not read its list of images`);
-  return { summary: hint === undefined ? 'the nodes pull it' : `the nodes pull it, because ${hint}`, unchecked };
+  return { pin: pinOf(latest), summary: 'stays as it runs, because this machine has no build of it', unchecked };
 }
 
 async function chooseBuild(
@@ -100,7 +112,7 @@ async function chooseBuild(
   if (architectures !== undefined) check(architectures);
 
   const unchecked = nodes === undefined ? [`whether ${reference} fits the nodes' CPUs, because you may not list nodes`] : [];
-  const unchanged = known && { pin: pinOf(known), summary: `built by ${engine}, and already in the cluster`, unchecked };
+  const unchanged = known && { pin: pinOf(known), unchecked };
   // Nodes keep an image while a workload names it, but may have garbage-collected an unused one.
   if (unchanged !== undefined && !catalog?.unused.includes(known?.name ?? '')) return unchanged;
 

@@ -15,7 +15,7 @@ import { imageReferences, type Pin, pinImages } from './workloads.js';
 export interface ImagePlan {
   /** Returns a workload with its loaded images named by digest, and any other object as it is. */
   pin<T extends KubernetesObject>(object: T): T;
-  /** One line per image. */
+  /** One line for each image that needs attention. */
   readonly lines: readonly string[];
   /** What could not be checked, each as "whether ...". */
   readonly unchecked: readonly string[];
@@ -48,7 +48,7 @@ export async function planImages(
 
   process.once('exit', dispose);
   try {
-    return { ...planOf(await chooseImages(client, objects, exportToFolder, signal)), dispose };
+    return { ...(await chooseImages(client, objects, exportToFolder, signal)), dispose };
   } catch (error) {
     dispose();
     throw error;
@@ -60,10 +60,10 @@ async function chooseImages(
   objects: readonly KubernetesObject[],
   exportToFolder: ChoiceContext['export'],
   signal: AbortSignal | undefined,
-): Promise<ReadonlyMap<string, Choice>> {
+): Promise<Omit<ImagePlan, 'dispose'>> {
   const choices = new Map<string, Choice>();
   const references = [...new Set(objects.flatMap(imageReferences))].filter(isTag);
-  if (references.length === 0) return choices;
+  if (references.length === 0) return planOf(choices, []);
 
   const ownReferences = references.filter((reference) => !isOfficialImage(reference));
   const search = findLocalImages(ownReferences, { signal });
@@ -75,22 +75,26 @@ async function chooseImages(
     const workloads = objects.filter((object) => imageReferences(object).includes(reference));
     choices.set(reference, await chooseImage(reference, workloads, context));
   }
-  return choices;
+  return planOf(choices, local.failures);
 }
 
-function planOf(choices: ReadonlyMap<string, Choice>): Omit<ImagePlan, 'dispose'> {
+function planOf(choices: ReadonlyMap<string, Choice>, engineFailures: readonly string[]): Omit<ImagePlan, 'dispose'> {
   const pins = new Map<string, Pin>();
   const lines: string[] = [];
   for (const [reference, { pin, summary }] of choices) {
     if (pin !== undefined) pins.set(reference, pin);
-    const name = pin === undefined ? reference : `${reference} (${pin.digest.slice(0, 'sha256:'.length + 12)})`;
-    lines.push(`${name}: ${summary}`);
+    if (summary !== undefined) lines.push(`${reference}: ${summary}`);
   }
+
+  const unchecked = [...choices.values()].flatMap((choice) => choice.unchecked ?? []);
+  const unbuilt = [...choices.keys()].filter((reference) => choices.get(reference)?.lacksBuild);
+  if (unbuilt.length > 0 && engineFailures.length > 0)
+    unchecked.push(`whether this machine has a build of ${unbuilt.join(' or ')} (${engineFailures.join('; ')})`);
 
   return {
     pin: (object) => pinImages(object, pins),
     lines,
-    unchecked: [...choices.values()].flatMap(({ unchecked = [] }) => unchecked),
+    unchecked,
     async load(signal) {
       for (const [reference, { load }] of choices) {
         if (load === undefined) continue;

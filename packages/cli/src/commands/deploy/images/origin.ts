@@ -89,6 +89,12 @@ export function pushedDigest(reference: string, image: Inspection): string | und
   return image.RepoDigests?.find((name) => repositoryOf(name) === repository)?.split('@')[1];
 }
 
+/** Whether the image is certain to be the one that its registry had. */
+export function isPulled(reference: string, image: Inspection): boolean {
+  const wasTaggedHere = Date.parse(image.Metadata?.LastTagTime ?? '') > 0;
+  return pushedDigest(reference, image) !== undefined && (image.Identity !== undefined || !wasTaggedHere);
+}
+
 /** Identifies what an image runs. In the containerd image store, the ID also covers an attestation, which every build changes. */
 export function contentId({ Created, Architecture, Config, RootFS }: Inspection): string {
   return digestOf(Buffer.from(JSON.stringify([Created, Architecture, Config, RootFS])));
