@@ -11,7 +11,7 @@ import { readInput } from './read-input.js';
 
 type Flags = Omit<ManifestFlags, 'filename'> & {
   readonly filename?: readonly string[];
-  readonly envFile?: readonly string[];
+  readonly secret?: readonly string[];
   readonly dryRun?: boolean;
   readonly timeout: string;
   readonly rollback?: readonly string[];
@@ -25,9 +25,10 @@ export const deploy = defineCommand<Flags>({
   description: 'Release an application: check its manifests, load its images, apply them in order, and wait until it serves',
   options(command) {
     addManifestFlags(command, { isOptional: true });
-    const ofFiles = ['filename', 'recursive', 'envFile'];
+    const ofFiles = ['filename', 'recursive', 'secret'];
     command
-      .option('--env-file <secret=file>', 'release a .env file as the Secret of that name; repeatable', repeated)
+      // Not --env-file, which Node.js takes for its own flag wherever it is on the command line.
+      .option('--secret <name=file>', 'release a .env file as the Secret of that name; repeatable', repeated)
       .option('--dry-run', 'print the plan, and change nothing')
       .option('--timeout <duration>', 'how long to wait for each Job, and for workloads', '5m')
       .addOption(

@@ -7,8 +7,8 @@ import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
 import { printWarning } from '../manifest-flags.js';
 
 /** @throws ConfigError */
-export function readInput(flags: FileSelection & { readonly envFile?: readonly string[] }): Omit<Input, 'namespace'> {
-  const envSecrets = (flags.envFile ?? []).map(readEnvSecret);
+export function readInput(flags: FileSelection & { readonly secret?: readonly string[] }): Omit<Input, 'namespace'> {
+  const envSecrets = (flags.secret ?? []).map(readEnvSecret);
   const manifests = readManifestFiles(flags, printWarning);
   if (manifests.length === 0) throw new ConfigError(`there are no objects in ${flags.filename.join(', ')}`);
   return { manifests, envSecrets };
@@ -18,7 +18,7 @@ function readEnvSecret(argument: string): EnvSecret {
   const [, name, source] = /^([^=]+)=(.+)$/.exec(argument) ?? [];
   if (name === undefined || source === undefined)
     throw new ConfigError(
-      `--env-file: name the Secret that the file becomes, as in --env-file myapp=${argument.replace('=', '') || '.env'}`,
+      `--secret: name the Secret that the file becomes, as in --secret myapp=${argument.replace('=', '') || '.env'}`,
     );
 
   let text: string;
@@ -26,7 +26,7 @@ function readEnvSecret(argument: string): EnvSecret {
     // This also decodes UTF-16, which Windows PowerShell writes.
     text = decodeText(readFileSync(source), { isDamaged: isDamagedOutsideComments });
   } catch (error) {
-    throw new ConfigError(`--env-file: cannot read ${source}: ${errorMessage(error)}`);
+    throw new ConfigError(`--secret: cannot read ${source}: ${errorMessage(error)}`);
   }
   return { name, source, values: parseEnvFile(text, source, process.env) };
 }
