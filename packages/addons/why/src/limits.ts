@@ -1,6 +1,19 @@
-/** The maximum number of lines and bytes of a container's log that are read as evidence for a finding. */
-export const logLinesMax = 5;
-export const logBytesMax = 16_384;
+/**
+ * How many of a log's last lines are read. A stack trace can have over a thousand. The byte limit cuts the newest lines,
+ * so a response that reaches it is requested again with the next number.
+ */
+export const logTailLines = [2_000, 100, 5] as const;
+export const logBytesMax = 512 * 1024;
+/** How much of a line is parsed as JSON or logfmt, and how much of a message is examined. */
+export const structuredLineLengthMax = 65_536;
+export const logLineLengthMax = 1_000;
+/** The maximum length of one quoted message. */
+export const quoteLengthMax = 240;
+/** How many lines of a log are shown as evidence, and how many if they name no cause. */
+export const evidenceLinesMax = 8;
+export const unsureEvidenceLinesMax = 12;
+/** A program that ran on for this long did not die of what it had logged before. */
+export const lastOutputSeconds = 60;
 /**
  * The maximum number of log reads, and of port probes, per report, so that a cluster with thousands of broken
  * pods is not flooded with requests.

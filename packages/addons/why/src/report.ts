@@ -38,7 +38,7 @@ interface ClusterOptions {
   readonly listsDownServices?: boolean;
 }
 
-export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts'> {
+export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts' | 'filterLog'> {
   /** When to add the scheduler's result per node for a pod. Default: never. */
   readonly placement?: 'always' | 'unschedulable' | 'never';
 }

@@ -17,13 +17,13 @@ import type { Diagnose } from '@flotilla/scheduling/diagnose';
 import {
   diskTimeoutMs,
   leaseWatch,
-  logBytesMax,
-  logLinesMax,
+  logTailLines,
   openPortsMax,
   podRequestsMax,
   podRequestTimeoutMs,
   quorumReadTimeoutMs,
 } from './limits.js';
+import { readLogTail } from './logs/read-tail.js';
 import type { Disk, FileSystem, View } from './view.js';
 
 export interface SnapshotOptions {
@@ -33,6 +33,8 @@ export interface SnapshotOptions {
   readonly openPorts?: Set<string> | undefined;
   /** See `View`. No log is read. */
   readonly hidesOutput?: boolean | undefined;
+  /** Rewrites a container's output before any of it is quoted or shortened, as to remove secrets. */
+  readonly filterLog?: ((text: string) => string) | undefined;
 }
 
 interface StatsSummary {
@@ -116,17 +118,22 @@ export class Snapshot implements View {
     return listed && ((found as Persisted<T> | undefined) ?? null);
   }
 
-  log({ metadata }: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined {
+  log(pod: Persisted<Pod>, container: string, previous: boolean, sinceTime?: string): readonly string[] | undefined {
     if (this.hidesOutput) return undefined;
-    return this.#need(`log ${metadata.uid} ${container} ${previous}`, async () => {
+    return this.#need(`log ${pod.metadata.uid} ${container} ${previous} ${sinceTime}`, async () => {
       if (this.#podRequests.log++ >= podRequestsMax) return undefined;
-      const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;
-      const query = { container, previous, tailLines: logLinesMax, limitBytes: logBytesMax };
-      const signal = AbortSignal.timeout(podRequestTimeoutMs);
       // Ignore a failure to read the log: the finding is still valid, and suggests the command that shows the log.
-      const text = await this.#client.requestText({ method: 'GET', path, query, signal }).catch(() => undefined);
-      return text?.split(/\r?\n/).filter((line) => line.trim() !== '');
+      const text = await readLogTail(this.#client, pod, { container, previous, sinceTime }).catch(() => undefined);
+      if (text === undefined) return undefined;
+      return this.filterLog(text)
+        .split(/[\r\n]+/)
+        .filter((line) => line.trim() !== '')
+        .slice(-logTailLines[0]);
     });
+  }
+
+  filterLog(text: string): string {
+    return this.#options.filterLog?.(text) ?? text;
   }
 
   listens({ metadata }: Persisted<Pod>, port: number): boolean | undefined {

@@ -29,8 +29,10 @@ export interface View {
     namespace: string | undefined,
     name: string,
   ): Persisted<T> | null | undefined;
-  /** The last lines of a container's log. */
-  log(pod: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined;
+  /** The last lines of a container's log, without those from before `sinceTime`. */
+  log(pod: Persisted<Pod>, container: string, previous: boolean, sinceTime?: string): readonly string[] | undefined;
+  /** Applies the caller's filter to other output of a container, before it is shortened. */
+  filterLog?(text: string): string;
   /** Whether the pod accepts TCP connections on the port. */
   listens(pod: Persisted<Pod>, port: number): boolean | undefined;
   /** Returns the capacity and free space of the node's file system that holds the kubelet's root directory. */

@@ -16,14 +16,21 @@ import { kubectlOn, listText } from '../text.js';
 import { conditionOf, eventTime, isRecent, lastWarning, type View } from '../view.js';
 import { workloadScope } from '../workloads.js';
 
+const crashReasons: readonly string[] = ['ContainerFails', 'ExitsImmediately', 'OOMKilled', 'ProbeKills', 'StartError'];
+
 export function analysePod(view: View, pod: Persisted<Pod>): Analysis {
-  const { metadata, spec, status } = pod;
-  const phase = metadata.deletionTimestamp === undefined ? (status?.phase ?? 'Pending') : 'Terminating';
-  const readiness = phase === 'Running' ? (isReady(pod) ? ' and ready' : ' but not ready') : '';
-  return {
-    summary: `Pod ${metadata.name} is ${phase}${readiness}${spec.nodeName ? ` on ${spec.nodeName}` : ' and has no node'}.`,
-    findings: withAdviceToReplace(view, pod, problemsOf(view, pod)),
-  };
+  const { metadata, spec } = pod;
+  const findings = withAdviceToReplace(view, pod, problemsOf(view, pod));
+  const place = spec.nodeName ? `on ${spec.nodeName}` : 'and has no node';
+  return { summary: `Pod ${metadata.name} is ${stateOf(pod, findings)} ${place}.`, findings };
+}
+
+function stateOf(pod: Persisted<Pod>, findings: readonly Finding[]): string {
+  const phase = pod.status?.phase ?? 'Pending';
+  if (pod.metadata.deletionTimestamp !== undefined) return 'Terminating';
+  if (phase !== 'Running') return phase;
+  if (findings.some(({ reason }) => crashReasons.includes(reason))) return 'crashing';
+  return isReady(pod) ? 'Running and ready' : 'Running but not ready';
 }
 
 function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {

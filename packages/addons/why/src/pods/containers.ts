@@ -1,34 +1,15 @@
-import {
-  type Container,
-  type ContainerStateTerminated,
-  type ContainerStatus,
-  type Persisted,
-  type Pod,
-  type Probe,
-  parseQuantity,
-} from '@flotilla/api';
+import { type ContainerStateTerminated, type Persisted, type Pod, type Probe, parseQuantity } from '@flotilla/api';
 import { type Finding, finding, refInSameNamespace } from '../finding.js';
 import { controllerGraceSeconds, recoveredSeconds, stableRunSeconds } from '../limits.js';
 import { count, flag, kubectl, patchCommand } from '../text.js';
 import { eventsOf, eventTime, isRecent, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
 import { deviceProblem } from './devices.js';
+import { exitsWithError, logEvidence } from './exit.js';
 import { imageProblem, imageReasons } from './image.js';
 import { startFix } from './start-advice.js';
 import { startSeconds } from './starting.js';
-
-type Cause = Parameters<typeof finding>[1];
-
-interface Subject {
-  readonly view: View;
-  readonly pod: Persisted<Pod>;
-  readonly container: Container;
-  readonly status: ContainerStatus;
-  /** Whether the container is expected to exit with code 0. */
-  readonly mayFinish: boolean;
-  /** How messages refer to the container, such as `Container web of pod web-1`. */
-  readonly title: string;
-}
+import type { Cause, Subject } from './subject.js';
 
 export function containerProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
   const { initContainers = [], containers, restartPolicy = 'Always' } = pod.spec;
@@ -108,10 +89,10 @@ function crashed(subject: Subject): Cause | undefined {
   if (isOom) return outOfMemory(subject, restarts);
   if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun') return startError(subject, exit);
 
-  const lines = view.log(pod, container.name, running !== undefined) ?? [];
-  const evidence = [restarts, ...lines.map((line) => `log: ${line}`)];
-  if (probe !== undefined) return killedByProbe(subject, probe, evidence);
-  return { ...(exit.exitCode === 0 ? exitsImmediately(subject) : exitsWithError(subject, exit, lines)), evidence };
+  if (probe === undefined && exit.exitCode !== 0) return exitsWithError(subject, exit, restarts);
+
+  const evidence = [restarts, ...logEvidence(view.log(pod, container.name, running !== undefined))];
+  return probe === undefined ? { ...exitsImmediately(subject), evidence } : killedByProbe(subject, probe, evidence);
 }
 
 /** The message of the probe that has caused the exit, if any. */
@@ -151,33 +132,6 @@ function exitsImmediately({ title }: Subject): Cause {
     cause: `${title} exits with code 0 and is restarted, because restartPolicy is Always`,
     fix: 'Run a process that stays in the foreground, or use a Job for a task that finishes.',
   };
-}
-
-function exitsWithError(
-  { view, pod, container, status, title }: Subject,
-  exit: ContainerStateTerminated,
-  lines: readonly string[],
-): Cause {
-  // Quote the last log line that mentions an error, because the very last line may be just a stack frame.
-  const telling =
-    lines.findLast((line) => /error|fatal|panic|exception/i.test(line)) ??
-    lines.at(-1) ??
-    (view.hidesOutput ? undefined : exit.message);
-  const previous = status.state?.running ? [flag('--previous')] : [];
-
-  return {
-    reason: 'ContainerFails',
-    cause: `${title} exits with code ${exit.exitCode}${telling === undefined ? '' : `: ${telling.trim().slice(0, 200)}`}`,
-    fix: exitFix(pod, exit, lines),
-    command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name), ...previous),
-  };
-}
-
-function exitFix(pod: Pod, { exitCode }: ContainerStateTerminated, log: readonly string[]): string {
-  // runc reports a failed exec in the container's log, because the container has started by then.
-  if (log.length === 1 && /^exec \S+: /.test(log[0] ?? '')) return startFix(pod, log[0]);
-  if (exitCode !== 137 && exitCode !== 143) return 'Fix the error that the application logs.';
-  return `That code usually means ${exitCode === 137 ? 'SIGKILL' : 'SIGTERM'}. To find what stopped it, read the pod's events, and check whether node ${pod.spec.nodeName} was shut down.`;
 }
 
 /** Whether the node ended the container, as by a power cut, so that its exit code and its log say nothing about the cause. */
@@ -255,7 +209,7 @@ function blocking({ view, pod, container, status, title }: Subject): Cause | und
   return {
     reason: 'InitContainerRuns',
     cause: `${title} has not finished since ${status.state?.running?.startedAt}`,
-    evidence: (view.log(pod, container.name, false) ?? []).map((line) => `log: ${line}`),
+    evidence: logEvidence(view.log(pod, container.name, false)),
     fix: 'Check what it waits for. A sidecar needs restartPolicy: Always.',
     command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name)),
   };
