@@ -9,6 +9,7 @@ import { requireDirectory, type VolumeBackupDeps, writersOf } from './node-volum
 import { awaitWrites } from './quiesce.js';
 import { requireRoom } from './room.js';
 import { precopy, StagedVolume } from './staged-volume.js';
+import { workDirectory } from './work-directory.js';
 
 interface Stage {
   readonly volume: BackupVolume;
@@ -23,16 +24,14 @@ export interface Staging {
   readonly signal: AbortSignal;
 }
 
-export function stagingDirectory({ rootDir }: Pick<VolumeBackupDeps, 'rootDir'>): string {
-  return join(rootDir, 'volume-copies');
-}
+export const copiesName = 'volume-copies';
 
 /** Provides the empty staging directory, which belongs to the stream that has the hold. */
 export async function withStagingDirectory<T>(deps: VolumeBackupDeps, work: (directory: string) => Promise<T>): Promise<T> {
-  const directory = stagingDirectory(deps);
+  const directory = join(workDirectory(deps.rootDir), copiesName);
   try {
     await removeTree(directory);
-    await mkdir(directory, { mode: 0o700 });
+    await mkdir(directory, { recursive: true, mode: 0o700 });
     return await work(directory);
   } finally {
     await removeTree(directory);

@@ -237,3 +237,37 @@ test('a directory that appears during an upload is kept, and does not count as r
   await assert.rejects(restore(archive), /already exists/);
   assert.equal(String(sh('cat volumes/pv/file')), 'live\n');
 });
+
+for (const [layout, script] of Object.entries({
+  'a mount point': 'mkdir volumes; mount -t tmpfs disk volumes',
+  'a bind mount': 'mkdir disk volumes; mount --bind disk volumes',
+  'a link to another disk': 'mkdir disk; mount -t tmpfs disk disk; ln -s disk volumes',
+})) {
+  test(`restores and replaces a volume if the volumes' directory is ${layout}`, requires(privileged), async (t) => {
+    const { sh, pack, restore } = setUp(t);
+    sh(script);
+    try {
+      for (const text of ['old', 'new']) {
+        sh(`echo ${text} >source/file`);
+        const archive = await pack();
+        await restore(archive, archive, { existing: 'replace' });
+        assert.equal(String(sh('find -H volumes -type f -exec cat {} +')), `${text}\n`);
+      }
+    } finally {
+      sh('umount volumes/');
+    }
+  });
+}
+
+test("an interrupted replacement on the volumes' own disk is undone", async (t) => {
+  const { sh, restores } = setUp(t);
+  sh('ln -s outside volumes; cd volumes; pv=.flotilla-work/volume-restores/pv; mkdir -p $pv/data/new $pv/replaced/old');
+  await restores.recover();
+  assert.equal(String(sh('ls volumes/pv')), 'old\n');
+});
+
+test("names a dangling link as the volumes' directory", async (t) => {
+  const { sh, pack, restore } = setUp(t);
+  sh('ln -s missing volumes');
+  await assert.rejects(restore(await pack()), /volumes is a link to missing, which does not exist; mount its disk/);
+});

@@ -7,6 +7,7 @@ import { noSpace, type RestoredVolume, runningMarginShare, type VolumeUploadOpti
 import { type Cancel, type Clock, ignoreCodes, type Logger, sleep } from '@flotilla/base';
 import { removeTree } from '@flotilla/runtimes';
 import { pathExists, syncPaths } from '@flotilla/system';
+import { receiptOf, refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import { linkFiles } from './file-pool.js';
@@ -14,8 +15,17 @@ import { commitWaitMs, copyBatchMax, roomCheckBytes, transferStallMs } from './l
 import { LinkListReader } from './link-list.js';
 import { requireRoom } from './room.js';
 import { type Tar, unpackVolume } from './tar.js';
+import { workDirectories, workDirectory } from './work-directory.js';
+
+interface Paths {
+  readonly volume: string;
+  readonly staging: string;
+  readonly replaced: string;
+  readonly receipt: string;
+}
 
 interface Upload {
+  readonly paths: Paths;
   readonly tar: Tar;
   readonly expectedSha256: string;
   readonly hash: Hash;
@@ -36,11 +46,6 @@ interface Deps {
 }
 
 const uploadsName = 'volume-restores';
-
-/** The file that says from which archive a volume was restored. */
-export function receiptOf(rootDir: string, name: string): string {
-  return join(rootDir, uploadsName, name, 'sha256');
-}
 
 function alreadyExists(volume: string): Error {
   return new Error(`${volume} already exists; move it away to restore the volume`);
@@ -78,7 +83,9 @@ export class VolumeRestores {
     base?: string,
     { size = noSpace, existing }: VolumeUploadOptions = {},
   ): Promise<RestoredVolume | undefined> {
-    const { volume, staging, receipt } = this.#pathsOf(name);
+    const paths = this.#pathsOf(name);
+    const { volume, staging, receipt } = paths;
+    refuseDanglingLink(dirname(volume));
     await this.discard(name);
     if (existing !== 'replace' && pathExists(volume)) {
       const [restoredSha256, ...changes] = (await readFile(receipt, 'utf8').catch(ignoreCodes('ENOENT')))?.split('\n') ?? [];
@@ -90,6 +97,7 @@ export class VolumeRestores {
     await mkdir(staging); // Not recursive, so that a concurrent upload fails instead of extracting into the same directory.
     const tar = unpackVolume(staging);
     this.#uploads.set(name, {
+      paths,
       tar,
       expectedSha256: sha256,
       hash: createHash('sha256'),
@@ -108,7 +116,7 @@ export class VolumeRestores {
     const { tar } = upload;
     let failure: unknown;
     // The body is read to its end, because the client would otherwise see a broken connection instead of the error.
-    for await (const chunk of body) failure ??= await this.#extract(name, upload, chunk).catch((error: unknown) => error);
+    for await (const chunk of body) failure ??= await this.#extract(upload, chunk).catch((error: unknown) => error);
     if (failure !== undefined) {
       if (this.#uploads.get(name) === upload) await this.discard(name);
       throw failure;
@@ -122,7 +130,7 @@ export class VolumeRestores {
    */
   async commit(name: string): Promise<RestoredVolume | undefined> {
     const upload = this.#touch(name);
-    upload.committed ??= this.#publish(name, upload);
+    upload.committed ??= this.#publish(upload);
     return unlessSlow(this.#deps.clock, upload.committed);
   }
 
@@ -137,17 +145,21 @@ export class VolumeRestores {
   /** Deletes the uploads that an earlier kubelet has left. Call it before the first `begin`. */
   async recover(): Promise<void> {
     const { rootDir, log } = this.#deps;
-    for (const name of (await readdir(join(rootDir, uploadsName)).catch(ignoreCodes('ENOENT'))) ?? [])
-      await this.discard(name).catch((err: unknown) => log.warn({ err, volume: name }, 'failed to delete an unfinished restore'));
+    for (const work of workDirectories(rootDir)) {
+      for (const name of (await readdir(join(work, uploadsName)).catch(ignoreCodes('ENOENT'))) ?? [])
+        await cleanUp(this.#pathsOf(name, work)).catch((err: unknown) =>
+          log.warn({ err, volume: name }, 'failed to delete an unfinished restore'),
+        );
+    }
   }
 
   async close(): Promise<void> {
     for (const name of [...this.#uploads.keys()]) await this.discard(name);
   }
 
-  async #extract(name: string, upload: Upload, chunk: Buffer): Promise<void> {
+  async #extract(upload: Upload, chunk: Buffer): Promise<void> {
     const { tar, hash, base } = upload;
-    const { staging } = this.#pathsOf(name);
+    const { staging } = upload.paths;
     const checkRoom = () => requireRoom(dirname(staging), this.#deps.thresholds ?? [], noSpace, runningMarginShare);
     hash.update(chunk);
     const { links, rest } = base?.list.read(chunk) ?? { links: [], rest: chunk };
@@ -166,8 +178,8 @@ export class VolumeRestores {
     }
   }
 
-  async #publish(name: string, { tar, hash, expectedSha256, base, mayReplace }: Upload): Promise<RestoredVolume> {
-    const { volume, staging, replaced, receipt } = this.#pathsOf(name);
+  async #publish({ paths, tar, hash, expectedSha256, base, mayReplace }: Upload): Promise<RestoredVolume> {
+    const { volume, staging, replaced, receipt } = paths;
     tar.stdin.end();
     const { failure, messages: changes } = await tar.ended;
     if (hash.digest('hex') !== expectedSha256) throw new Error('the uploaded archive has the wrong checksum');
@@ -180,9 +192,10 @@ export class VolumeRestores {
         throw new Error(`a pod uses ${volume}, so it is not replaced; delete that pod`);
       await rename(volume, replaced);
     }
+    await mkdir(dirname(receipt), { recursive: true, mode: 0o700 });
     await writeFile(receipt, [expectedSha256, ...changes].join('\n'));
     await mkdir(dirname(volume), { recursive: true });
-    await promisify(execFile)('sync', ['--file-system', receipt]);
+    await promisify(execFile)('sync', ['--file-system', receipt, dirname(staging)]);
     await rename(staging, volume);
     await syncPaths([dirname(volume)]);
     await removeTree(replaced);
@@ -208,18 +221,12 @@ export class VolumeRestores {
     upload?.tar.kill();
     await Promise.allSettled([upload?.tar.ended, upload?.committed]);
     this.#uploads.delete(name);
-    const { volume, staging, replaced, receipt } = this.#pathsOf(name);
-    if (pathExists(replaced) && pathExists(staging)) {
-      await rm(receipt, { force: true });
-      await rename(replaced, volume);
-    }
-    await removeTree(replaced);
-    await removeTree(staging);
+    await cleanUp(upload?.paths ?? this.#pathsOf(name));
   }
 
-  #pathsOf(name: string) {
+  #pathsOf(name: string, work = workDirectory(this.#deps.rootDir)): Paths {
     const { rootDir } = this.#deps;
-    const own = join(rootDir, uploadsName, name);
+    const own = join(work, uploadsName, name);
     return {
       volume: join(rootDir, 'volumes', name),
       staging: join(own, 'data'),
@@ -227,4 +234,13 @@ export class VolumeRestores {
       receipt: receiptOf(rootDir, name),
     };
   }
+}
+
+async function cleanUp({ volume, staging, replaced, receipt }: Paths): Promise<void> {
+  if (pathExists(replaced) && pathExists(staging)) {
+    await rm(receipt, { force: true });
+    await rename(replaced, volume);
+  }
+  await removeTree(replaced);
+  await removeTree(staging);
 }

@@ -1,8 +1,8 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { removeTree } from '@flotilla/runtimes';
+import { receiptOf, refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
 import type { FastifyInstance } from 'fastify';
-import { receiptOf } from '../backup/volume-restores.js';
 import { HttpError } from './http-error.js';
 
 export const volumeName = /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/;
@@ -18,6 +18,7 @@ export function addLocalVolumeRoutes(app: FastifyInstance, rootDir: string): voi
     async handler({ method, params: { name } }) {
       if (!volumeName.test(name)) throw new HttpError(404, '404 page not found');
       const path = join(rootDir, 'volumes', name);
+      refuseDanglingLink(dirname(path));
       if (method === 'DELETE') {
         // The receipt goes first, so that a half-deleted directory never counts as restored.
         await rm(receiptOf(rootDir, name), { force: true });

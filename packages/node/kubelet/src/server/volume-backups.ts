@@ -7,11 +7,14 @@ import { copyVolumes } from '../backup/copy-volumes.js';
 import { IncrementalCopies } from '../backup/incremental-copies.js';
 import { planCopies, type VolumeBackupDeps } from '../backup/node-volumes.js';
 import { NoRoomError } from '../backup/room.js';
-import { stagingDirectory } from '../backup/staging.js';
+import { copiesName } from '../backup/staging.js';
 import { VolumeRestores } from '../backup/volume-restores.js';
+import { workDirectories, workDirectory } from '../backup/work-directory.js';
 import { HttpError } from './http-error.js';
 import { volumeName } from './local-volumes.js';
 import { addRoomRoutes } from './volume-room.js';
+
+const basesName = 'volume-bases';
 
 const text = { type: 'string' };
 const name = { ...text, pattern: volumeName.source };
@@ -34,16 +37,22 @@ type Restore = { Params: { name: string }; Body: VolumeUploadOptions & { sha256:
 /** The routes of `flotilla backup` and `retire`. All use POST, so that they require `create` on `nodes/proxy`. */
 export function addVolumeBackupRoutes(parent: FastifyInstance, deps: VolumeBackupDeps): void {
   parent.register(async (app) => {
-    const basesDirectory = join(deps.rootDir, 'volume-bases');
     const restores = new VolumeRestores(deps);
     // The copies that an earlier kubelet has left may be large, so only these routes wait for their deletion.
-    const cleaned = Promise.all([removeTree(stagingDirectory(deps)), removeTree(basesDirectory), restores.recover()]).catch(
-      (err: unknown) => deps.log.warn({ err }, 'failed to delete unfinished copies of volumes'),
+    const leftovers = workDirectories(deps.rootDir).flatMap((work) => [join(work, copiesName), join(work, basesName)]);
+    const cleaned = Promise.all([...leftovers.map(removeTree), restores.recover()]).catch((err: unknown) =>
+      deps.log.warn({ err }, 'failed to delete unfinished copies of volumes'),
     );
     app.addHook('onRequest', async () => void (await cleaned));
     app.addContentTypeParser('application/json', { parseAs: 'string' }, app.getDefaultJsonParser('error', 'error'));
     addCopyRoutes(app, deps);
-    const bases = new VolumeRestores({ ...deps, rootDir: basesDirectory });
+    const bases = new VolumeRestores({
+      ...deps,
+      // The owner may give the volumes a disk while the kubelet runs.
+      get rootDir() {
+        return join(workDirectory(deps.rootDir), basesName);
+      },
+    });
     addUploadRoutes(app, '/volumeBases', bases);
     addUploadRoutes(app, '/volumeRestores', restores, bases);
     addRoomRoutes(app, copying, deps, { restores, bases });

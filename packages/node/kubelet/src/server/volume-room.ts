@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type BackupVolume, type DiskSpace, type NodeRoom, noSpace, totalSpace } from '@flotilla/api';
 import { pathExists } from '@flotilla/system';
 import type { FastifyInstance, RouteShorthandOptions } from 'fastify';
@@ -48,7 +48,7 @@ export function addRoomRoutes(
         await sizeOf(bases.stagingOf(name)),
       );
     }
-    const disk = await roomOn(rootDir, thresholds);
+    const disk = await roomOn(nearestExisting(join(rootDir, 'volumes')), thresholds);
     const images = await roomOn(nearestExisting(imageDir), thresholds);
     return { volumes: { ...disk, spare: totalSpace([disk.spare, ...unfinished]) }, images, present };
   });

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { type Persisted, type PersistentVolumeClaim, quantityValue } from '@flotilla/api';
 import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { pathExists, writeFileAtomic } from '@flotilla/system';
+import { isOnOwnDisk, isOwnVolume } from '@flotilla/system/internal/own-disk.js';
 import { volumeMeasuring } from '../limits.js';
 import type { ClaimedVolumes } from './claims.js';
 import { directoryBytes, directoryInodes } from './disk-usage.js';
@@ -118,11 +119,16 @@ export class VolumeUsage {
     return [...new Set(this.#inUse().map(({ path }) => path))].sort().join();
   }
 
+  #names(): readonly string[] {
+    const names = pathExists(this.#dir) ? readdirSync(this.#dir) : [];
+    return isOnOwnDisk(this.#dir) ? names.filter((name) => isOwnVolume(this.#options.rootDir, name)) : names;
+  }
+
   async #measure(disk: Disk): Promise<void> {
     const known = this.#sizes ?? this.#readSizes();
     const volumes: MeasuredVolume[] = [];
     let canAsk = true;
-    for (const name of pathExists(this.#dir) ? readdirSync(this.#dir) : []) {
+    for (const name of this.#names()) {
       const path = join(this.#dir, name);
       const used = { usedBytes: await directoryBytes(path), inodesUsed: await directoryInodes(path) };
       const ref = this.#inUse().find((volume) => volume.path === path)?.pvcRef;
