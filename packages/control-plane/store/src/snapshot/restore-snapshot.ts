@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { silentLogger } from '@flotilla/base';
 import { withLaterRevision } from '@flotilla/mvcc';
 import { ConfigError } from '@flotilla/process';
+import { isOnOwnDisk, refuseDanglingLink, scratchName } from '@flotilla/system/internal/own-disk.js';
 import { createStorage, type StorageParts } from '../bootstrap/open-storage.js';
 import { openDatabase } from '../database/level-database.js';
 import { nodeFiles } from '../disk/node-files.js';
@@ -36,10 +37,14 @@ export interface RestoreOptions {
  */
 export async function restoreSnapshot(file: string, options: RestoreOptions): Promise<SnapshotHeader> {
   const { dataDir, skipHashCheck, bumpRevision } = options;
+  refuseDanglingLink(resolve(dataDir));
   if (!(await isFree(dataDir))) throw new ConfigError(`data-dir ${JSON.stringify(dataDir)} not empty or could not be read`);
   if (!skipHashCheck) await verifySnapshotFile(file);
   const { header, entries } = await decodeSnapshot(readSnapshotFile(file));
-  const staging = `${resolve(dataDir)}.restoring`;
+  // A link or a mount point cannot be replaced, so only the member's files move into it.
+  const isFixed = isOnOwnDisk(resolve(dataDir));
+  const staging = isFixed ? join(dataDir, scratchName) : `${resolve(dataDir)}.restoring`;
+  const target = resolve(dataDir, isFixed ? 'member' : '');
   await rm(staging, { recursive: true, force: true });
   try {
     const database = await openDatabase(staging, silentLogger);
@@ -51,9 +56,9 @@ export async function restoreSnapshot(file: string, options: RestoreOptions): Pr
       await database.close();
       throw error;
     }
-    await mkdir(dirname(resolve(dataDir)), { recursive: true });
-    await rename(staging, dataDir);
-    await syncDirectory(dirname(resolve(dataDir)));
+    await mkdir(dirname(target), { recursive: true });
+    await rename(isFixed ? join(staging, 'member') : staging, target);
+    await syncDirectory(dirname(target));
     return { ...header, clusterId: restored.clusterId, memberId: restored.memberId, revision: header.revision + bumpRevision };
   } finally {
     await rm(staging, { recursive: true, force: true });
@@ -86,7 +91,7 @@ async function* later(entries: DecodedSnapshot['entries'], by: number): DecodedS
 
 async function isFree(dir: string): Promise<boolean> {
   try {
-    return (await readdir(dir)).length === 0;
+    return (await readdir(dir)).every((name) => name === 'lost+found' || name === scratchName);
   } catch (error) {
     return error instanceof Error && 'code' in error && error.code === 'ENOENT';
   }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -176,4 +176,17 @@ test('restore fails with etcdutl’s error messages and leaves no files behind',
   const skipped = snapshot('restore', bare, ...to(target), '--skip-hash-check');
   assert.equal(skipped.status, 0, skipped.err);
   assert.ok(existsSync(target));
+});
+
+test('a restore into a link to a new disk keeps the link and lost+found', async (t) => {
+  const folder = folderFor(t);
+  const [file, disk, link] = [join(folder, 'snapshot'), join(folder, 'disk'), join(folder, 'link')];
+  await writeSnapshotFile(file, (await encodeSnapshot(new FakeMember())).blobs);
+  symlinkSync(disk, link);
+  assert.match(snapshot('restore', file, '--data-dir', link).err, /is a link to .*disk, which does not exist/);
+
+  mkdirSync(join(disk, 'lost+found'), { recursive: true });
+  const { status, err } = snapshot('restore', file, '--data-dir', link);
+  assert.equal(status, 0, err);
+  assert.deepEqual(readdirSync(disk), ['lost+found', 'member']);
 });
