@@ -1,14 +1,25 @@
 import { join } from 'node:path';
+import { pathExists } from '@flotilla/system';
+import { scratchDirectory } from './disks/survey.js';
 import type { StateDir } from './state-dir.js';
+
+/** On the disk of the volumes, unless the backup was prepared before they had one. */
+function restoreDirectory(root: string): string {
+  const usual = join(root, 'restore');
+  return pathExists(usual) ? usual : join(scratchDirectory({ root }) ?? root, 'restore');
+}
 
 /** The files through which `flotilla backup` leaves work for the supervisor. */
 export function backupFiles({ root }: Pick<StateDir, 'root'>) {
-  const restore = join(root, 'restore');
   return {
     /** The directory into which a verified backup is unpacked. It exists until the restore is complete. */
-    restore,
+    get restore() {
+      return restoreDirectory(root);
+    },
     /** The backup's store entries. The file exists until they have been imported. */
-    storeToImport: join(restore, 'store.jsonl'),
+    get storeToImport() {
+      return join(restoreDirectory(root), 'store.jsonl');
+    },
     /** What the cluster had before `flotilla restore`. The file exists until the restored store has been compared with it. */
     beforeRestore: join(root, 'before-restore.json'),
     /** The result of that comparison, as text. */

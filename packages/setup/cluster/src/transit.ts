@@ -1,24 +1,29 @@
 import { readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { defined, ignoreCodes } from '@flotilla/base';
+import { scratchDirectory } from './disks/survey.js';
 import { identify, isAlive } from './process-identity.js';
 import type { StateDir } from './state-dir.js';
 
 /** The start of the name of a directory for the archives that this process passes on to nodes. It is not in /tmp, which may be memory. */
 export function transitPrefix({ data }: Pick<StateDir, 'data'>): string {
   const { pid, startTicks, bootId } = defined(identify(process.pid), 'this process');
-  return join(data, `transit_${pid}_${startTicks}_${bootId}_`);
+  return join(scratchDirectory({ root: dirname(data) }) ?? data, `transit_${pid}_${startTicks}_${bootId}_`);
 }
 
 /** Deletes the archives that killed commands have left. Call it only if the state directory has a cluster. */
 export async function removeAbandonedArchives({ root, data }: Pick<StateDir, 'root' | 'data'>): Promise<void> {
   const namesIn = async (directory: string) => (await readdir(directory).catch(ignoreCodes('ENOENT'))) ?? [];
   const remove = (directory: string, name: string) => rm(join(directory, name), { recursive: true, force: true });
-  for (const name of await namesIn(data)) {
-    const [, pid, startTicks, bootId] = /^transit_(\d+)_(\d+)_([^_]+)_/.exec(name) ?? [];
-    const isAbandoned = bootId !== undefined && !isAlive({ pid: Number(pid), startTicks: Number(startTicks), bootId });
-    if (isAbandoned || name === 'moving-volume.tar') await remove(data, name); // That file is from release 0.6.
+  const scratch = scratchDirectory({ root });
+  for (const directory of scratch === undefined ? [data] : [data, scratch]) {
+    for (const name of await namesIn(directory)) {
+      const [, pid, startTicks, bootId] = /^transit_(\d+)_(\d+)_([^_]+)_/.exec(name) ?? [];
+      const isAbandoned = bootId !== undefined && !isAlive({ pid: Number(pid), startTicks: Number(startTicks), bootId });
+      if (isAbandoned || name === 'moving-volume.tar') await remove(directory, name); // That file is from release 0.6.
+    }
   }
+  if (scratch !== undefined) await remove(scratch, 'restore.partial');
   for (const name of await namesIn(root)) {
     const [, pid] = /^restore-(?:volumes|namespace)\.(\d+)\.partial$/.exec(name) ?? []; // These are from release 0.6 too.
     const isAbandoned = pid !== undefined && identify(Number(pid)) === undefined;

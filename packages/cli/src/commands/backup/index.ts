@@ -19,6 +19,7 @@ import {
   withControlPlane,
 } from '@flotilla/backup';
 import { StateDir } from '@flotilla/cluster';
+import { volumesDisk } from '@flotilla/cluster/internal/disks.js';
 import { ConfigError, listFlag, withProgress } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SubcommandGroup } from '../command.js';
@@ -170,7 +171,7 @@ const restore = defineCommand<RestoreFlags>({
     );
 
     for (const { kind, message } of contents.notes) if (kind === 'warning') reporter.warn(`the backup noted: ${message}`);
-    const pressure = contents.setup?.machine === undefined ? undefined : await pressureWarning(state.root);
+    const pressure = contents.setup?.machine === undefined ? undefined : await pressureWarning(volumesDisk(state) ?? state.root);
     if (pressure !== undefined) reporter.warn(pressure);
     const credentials = await preparedCredentials(state);
     if (credentials.length > 0)

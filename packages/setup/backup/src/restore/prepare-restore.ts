@@ -1,9 +1,11 @@
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import { backupFiles, keepsCidrs, type SavedCluster, type StateDir, writePrivate } from '@flotilla/cluster';
+import { refuseMissingDisks, surveyState } from '@flotilla/cluster/internal/disks.js';
 import { systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
+import { scratchName } from '@flotilla/system/internal/own-disk.js';
 import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import { encryptionConfigOf } from '../access/control-plane.js';
 import { encryptionConfigName, type Keys, writeKeys } from '../access/keys.js';
@@ -62,7 +64,8 @@ export async function prepareRestore(
   repository?: RepositorySettings,
 ): Promise<PreparedRestore> {
   for (const target of [state, ...others]) {
-    if (target.load() !== undefined || (pathExists(target.data) && readdirSync(target.data).length > 0))
+    refuseMissingDisks(target);
+    if (target.load() !== undefined || hasData(target))
       throw new ConfigError(
         `${target.root} already contains a cluster; pass --namespace to restore into it, use another --state-dir, or delete it with "flotilla down --wipe", "flotilla reset" or "docker compose down --volumes"`,
       );
@@ -101,6 +104,14 @@ export async function prepareRestore(
     const quotaBytes = raisedQuotaBytes(contents, setup?.machine?.settings.extraArgs['store']);
     return { ...plan, setup, hasManifests, quotaBytes };
   });
+}
+
+/** On the owner's disks, only files of a cluster count: not `lost+found`, kept volumes, or a backup that was prepared before. */
+function hasData(state: StateDir): boolean {
+  const all = surveyState(state);
+  const inData = all.filter(({ path }) => path.startsWith(`${state.data}/`) && basename(path) !== scratchName);
+  if (!all.some(({ isOnOwnDisk }) => isOnOwnDisk)) return inData.length > 0;
+  return inData.some(({ kind }) => kind === 'own' || kind === 'volume');
 }
 
 /** The users and join tokens of a prepared backup, each as `user NAME` or `join token ID`. */

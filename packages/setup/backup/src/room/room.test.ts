@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
-import { mkdirSync, readdirSync, statfsSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, statfsSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { noSpace, StatusError } from '@flotilla/api';
@@ -160,3 +160,14 @@ test('a restored volume keeps its new name across a crash, until it is in use', 
   releaseVolumeName(state, name);
   assert.notEqual(reserve('first'), name);
 });
+
+test("a backup is prepared on the volumes' own disk, if the state directory's is too small", requires(privileged), (t) =>
+  onSmallDisk(t, async (state) => {
+    const disk = temporaryDirectory(t);
+    for (const path of [join(state.data, 'kubelet'), join(disk, 'lost+found')]) mkdirSync(path, { recursive: true });
+    symlinkSync(disk, join(state.data, 'kubelet/volumes'));
+    const backup = await sampleBackup({ volume: Buffer.alloc(4 * mebibyte) });
+    for (const _ of ['first', 'repeated']) await prepareRestore(state, streamOf(backup), []);
+    assert.deepEqual(readdirSync(join(disk, '.flotilla-work')), ['restore']);
+  }),
+);

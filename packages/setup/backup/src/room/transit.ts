@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, stat, statfs } from 'node:fs/promises';
 import { type DiskSpace, defaultReserve, missingSpace, noSpace, StatusError, spareSpace } from '@flotilla/api';
 import { isTransientError } from '@flotilla/client';
 import { removeAbandonedArchives, transitPrefix } from '@flotilla/cluster';
+import { scratchDirectory } from '@flotilla/cluster/internal/disks.js';
 import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import type { ControlPlane } from '../access/control-plane.js';
 import { guardWrites, type WriteGuard } from '../write-guard.js';
@@ -17,8 +18,8 @@ export interface TransitDisk {
 
 /** Measures the disk of a control plane through which archives pass, after it has deleted the abandoned ones. */
 export async function transitDisk({ state, saved, client, host }: ControlPlane): Promise<TransitDisk> {
-  const directory = state.data;
-  await mkdir(directory, { recursive: true });
+  const directory = scratchDirectory(state) ?? state.data;
+  await mkdir(directory, { recursive: true, mode: 0o700 });
   await removeAbandonedArchives(state);
   const disk = await statfs(directory);
   const keeping = (reserved: DiskSpace, node?: string) => ({ directory, reserved, spare: spareSpace(disk, reserved), node });
