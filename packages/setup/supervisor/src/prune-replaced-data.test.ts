@@ -22,10 +22,11 @@ test('replaced data is deleted after 30 days, except the two newest copies and w
   const replaced = (member: string) => (day: number) => create(`${member}.before-${day * dayMs}/wal`, day);
   const snapshot = (cluster: string) => (day: number) => create(`snapshots/${cluster}-197001${day}T000000Z-cp1.snapshot`, day);
   await pruneReplacedData(state, 10 * dayMs, silentLogger);
-  const expired = [replaced('store-1')(11), snapshot('aa')(11)];
+  const expired = [replaced('store-1')(11), replaced('store-3/store-3')(11), snapshot('aa')(11)];
   const kept = [
     ...[5, 12, 13].map(replaced('store-1')),
     replaced('store-2')(11),
+    ...[12, 13].map(replaced('store-3/store-3')),
     ...[12, 13].map(snapshot('aa')),
     ...[14, 15, 16, 17].map(snapshot('bb')),
     create('snapshots/mine.snapshot', 11),

@@ -41,7 +41,9 @@ export async function pruneReplacedData(
   const marker = join(root, 'prune-since');
   if (!existsSync(marker)) writeFileAtomic(marker, new Date(nowMs).toISOString());
   const sinceMs = Date.parse(readFileSync(marker, 'utf8'));
-  const copies = [...replacedDirectories(data), ...formerSnapshots(join(data, 'snapshots'))];
+  // A data directory that is a link or a mount point has its copies inside.
+  const parents = [data, ...entriesOf(data, /^store(-\d+)?$/).map(([name]) => join(data, name))];
+  const copies = [...parents.flatMap(replacedDirectories), ...formerSnapshots(join(data, 'snapshots'))];
   for (const { path, series, timeMs } of copies) {
     const newer = copies.filter((copy) => copy.series === series && copy.timeMs > timeMs && copy.timeMs <= nowMs);
     const isExpired = timeMs >= sinceMs && newer.length >= replacedData.keptCopies && hasExpired(timeMs + replacedData.keptMs);
@@ -57,9 +59,9 @@ function entriesOf(directory: string, pattern: RegExp): readonly RegExpExecArray
     .filter((match) => match !== null);
 }
 
-function replacedDirectories(data: string): readonly Copy[] {
-  return entriesOf(data, /^(store[^.]*)\.before-(\d+)$/).map(([name, series = '', time]) => ({
-    path: join(data, name),
+function replacedDirectories(parent: string): readonly Copy[] {
+  return entriesOf(parent, /^(store[^.]*)\.before-(\d+)$/).map(([name, series = '', time]) => ({
+    path: join(parent, name),
     series,
     timeMs: Number(time),
   }));

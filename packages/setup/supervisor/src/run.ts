@@ -12,8 +12,10 @@ import {
   type StateDir,
 } from '@flotilla/cluster';
 import type { AddonManager } from '@flotilla/cluster/addon-manager';
+import { missingDisks, recordMounts } from '@flotilla/cluster/internal/disks.js';
 import { collectWhenQuiet, createLogger, systemClock, systemRandom } from '@flotilla/process';
 import { isDiskFull, prepareParentCgroup } from '@flotilla/system';
+import { refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
 import { startAddonTasks } from './addon-tasks.js';
 import { AlertsTask } from './alerts-task.js';
 import { importPreparedBackup, runBackupTasks } from './backup-tasks.js';
@@ -72,6 +74,7 @@ export async function runSupervisor(
   process.on('SIGTERM', shutdown);
   process.on('SIGINT', shutdown);
 
+  checkDisks(state, log);
   await machine?.start(log, ending.signal);
   state.makeSockets();
   mkdirSync(state.pids, { recursive: true, mode: 0o700 });
@@ -169,6 +172,17 @@ export async function runSupervisor(
   control.close();
   rmSync(state.sockets, { recursive: true, force: true });
   log.info({}, 'all processes stopped');
+}
+
+/** A missing disk does not prevent the start, because the daemons on the other disks can still serve. */
+function checkDisks(state: StateDir, log: Logger): void {
+  for (const path of [state.logs, state.data]) refuseDanglingLink(path);
+  try {
+    recordMounts(state);
+    for (const problem of missingDisks(state)) log.error({}, problem);
+  } catch (err) {
+    log.warn({ err }, "failed to record the state directory's disks");
+  }
 }
 
 /** Empties each node's own `/run`, as a reboot does. No pod may be running. */

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
 import { isDiskFull } from '@flotilla/system';
+import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
 import type { Problem } from '../system/problem.js';
 import { runTrial } from '../system/try-command.js';
 import { type OutputDirectory, statOf } from './named-paths.js';
@@ -66,9 +67,9 @@ export async function createOwnedDirectory(
   const { uid, gid, mode } = statSync(path);
   const group = gid === 0 ? id : gid; // another group was set on purpose, such as for a log collector
   const names = readdirSync(path);
+  const isReserved = dirname(path) === join(stateRoot, 'data') && flag !== 'audit-log-path';
   if (uid !== id) {
     const fix = `give --${flag} a directory of its own that belongs to user ${id}`;
-    const isReserved = dirname(path) === join(stateRoot, 'data') && flag !== 'audit-log-path';
     const isShared = (mode & 0o1000) !== 0 || !names.every((name) => isOwn(name) || name === 'lost+found');
     if (isShared && !isReserved) return { cause: `it writes to ${path}, which holds other files too`, fix };
     try {
@@ -80,6 +81,11 @@ export async function createOwnedDirectory(
     }
   }
   // Unlike a walk by path, chown(1) cannot be led out of the directory by a symlink that replaces a subdirectory meanwhile.
-  if (names.length > 0) await promisify(execFile)('chown', ['-hR', `${id}:${group}`, realpathSync(path)]);
+  const chown = (paths: readonly string[]) => promisify(execFile)('chown', ['-hR', `${id}:${group}`, ...paths]);
+  const real = realpathSync(path);
+  // On a disk of its own, a directory of the state may have the owner's files too.
+  const isShared = isReserved && isOnOwnDisk(path);
+  const own = isShared ? names.filter(isOwn) : names;
+  if (own.length > 0) await chown(isShared ? own.map((name) => join(real, name)) : [real]);
   return undefined;
 }

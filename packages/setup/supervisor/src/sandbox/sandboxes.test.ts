@@ -153,3 +153,13 @@ test('code that was installed with a strict umask becomes readable, but not the 
   assert.equal(await makeCodeReadable(script, code, code), undefined);
   assert.deepEqual([isPublic(script, code), isPublic(script, root)], [true, false]);
 });
+
+test("the store gets its data on a disk of its own, but not the owner's files there", async (t) => {
+  const { root, start, write } = machine(t);
+  const [data, notes] = [write('disk/member/db'), write('disk/notes')];
+  write('data/wireguard.key');
+  symlinkSync(join(root, 'disk'), join(root, 'data/store'));
+  const store = await start('store', `--data-dir=${root}/data/store`);
+  assert.equal(await store('write', join(root, 'data/store/member/db')), 'written');
+  assert.deepEqual([statSync(data).uid === 0, statSync(notes).uid === 0], [false, true]);
+});
