@@ -12,6 +12,7 @@ import {
   type SavedCluster,
   type StateDir,
 } from '@flotilla/cluster';
+import { missingDisks } from '@flotilla/cluster/internal/disks.js';
 import { keyWarnings, unfinishedOperations } from '@flotilla/machine';
 import { parseCertificate } from '@flotilla/system';
 import { diskWarnings, type Warning } from '@flotilla/why';
@@ -42,6 +43,11 @@ export function hostWarnings(state: StateDir, nowMs: number, kubeconfig?: string
       reason: 'UnfinishedOperation',
       cause: 'An operation on this machine is unfinished',
       fix: `${fix}.`,
+    })),
+    ...(ifReadable(() => missingDisks(state)) ?? []).map((problem) => ({
+      reason: 'DiskMissing',
+      cause: `A disk of this machine is missing: ${problem}`,
+      fix: 'Stop the machine with "flotilla down" before you mount the disk, and start it again afterwards.',
     })),
     ...(ifReadable(() => keyWarnings(state)) ?? []),
     ...certificateWarnings(state, saved, nowMs, renew),

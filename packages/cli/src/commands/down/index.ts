@@ -1,5 +1,7 @@
 import { isMachine, StateDir } from '@flotilla/cluster';
+import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
 import { stopCluster, wipe } from '@flotilla/machine';
+import { deletionReport, isWiped } from '@flotilla/machine/internal/deletion.js';
 import { ConfigError, withProgress } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
 import { defineCommand, type SelectionFlags } from '../command.js';
@@ -22,9 +24,10 @@ export const down = defineCommand<Flags>({
       throw new ConfigError(
         `cannot wipe ${state.root}: this machine is part of a cluster; run "flotilla reset" to remove it from the cluster and delete its data`,
       );
+    if (options.wipe) refuseMissingDisks(state);
     const stopping = stopCluster(state, { force: options.force, remove: options.wipe });
     const stopped = await withProgress(() => 'Stopping pods and processes', stopping);
-    if (!stopped && !pathExists(state.root)) {
+    if (!stopped && !onMachine && isWiped(state)) {
       console.log(`No cluster in ${state.root}.`);
       return 0;
     }
@@ -32,7 +35,7 @@ export const down = defineCommand<Flags>({
     console.log(stopped ? `${what} is stopped.` : `${what} was not running.`);
     if (options.wipe && pathExists(state.root)) {
       await wipe(state);
-      console.log(`Deleted ${state.root}.`);
+      console.log(`${deletionReport(state)}.`);
     }
     return 0;
   },

@@ -10,6 +10,7 @@ import {
   type StoreHost,
   storeHostProcesses,
 } from '@flotilla/cluster';
+import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
 import {
   addIgnorePreflightFlag,
   portChecks,
@@ -43,6 +44,7 @@ export const initStore = defineCommand<Flags>({
   },
   async run(_, flags) {
     const state = new StateDir(flags.stateDir);
+    refuseMissingDisks(state);
     const members = readMembers(flags.members);
     const host = ownMember(members);
     const saved = state.loadToChange();

@@ -1,7 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isMachine, type Machine, StateDir } from '@flotilla/cluster';
+import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
 import { keptVolumesOf, localVolumes, onlyCopies, replacedProblem, resetSteps, runSteps } from '@flotilla/machine';
+import { hasDataOnOwnDisk, keptDirectories } from '@flotilla/machine/internal/deletion.js';
 import { ConfigError } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
 import { defineCommand, type SelectionFlags } from '../command.js';
@@ -25,22 +27,23 @@ export const reset = defineCommand<Flags>({
       .option('--dry-run', 'only show the steps, and what happens to each volume', false),
   async run(_, options) {
     const state = new StateDir(options.stateDir);
+    refuseMissingDisks(state);
     const saved = state.load();
     if (saved !== undefined && !isMachine(saved))
       throw new ConfigError(
         `${state.root} contains a local cluster created by "flotilla up"; delete it with "flotilla down --wipe"`,
       );
     const deletesVolumes = options.deleteVolumes;
-    const kept = keptVolumesOf(state);
     const { dryRun } = options;
-    if (saved === undefined && !pathExists(state.pki) && !(deletesVolumes && pathExists(kept))) {
+    const hasCluster = saved !== undefined || pathExists(state.pki) || hasDataOnOwnDisk(state);
+    if (!hasCluster && !(deletesVolumes && keptDirectories(state).length > 0)) {
       print(`[reset] Nothing to do: ${state.root} contains no cluster`);
     } else {
       if (dryRun || !options.force) await printVolumes(state, saved?.machine, deletesVolumes);
       if (!dryRun && !options.force && !(await confirmed(state))) return 1;
       await runSteps(state, 'reset', resetSteps(state, saved, print, deletesVolumes), { print, dryRun });
     }
-    if (pathExists(kept) && !deletesVolumes)
+    for (const kept of deletesVolumes ? [] : keptDirectories(state))
       print(
         `[reset] Warning: ${kept} has the only copy of ${readdirSync(kept).join(', ')}; delete it with "flotilla reset --delete-volumes"`,
       );
@@ -64,7 +67,7 @@ async function printVolumes(state: StateDir, machine: Machine | undefined, delet
   );
   const kept = keptVolumesOf(state);
   if (deletesVolumes)
-    list('These may be the only copies of their volumes, and will be DELETED', [...only, ...(pathExists(kept) ? [kept] : [])]);
+    list('These may be the only copies of their volumes, and will be DELETED', [...only, ...keptDirectories(state)]);
   else list(`These may be the only copies of their volumes, and will be kept in ${kept}`, only);
   if (only.length > 0 && machine !== undefined && machine.isRetired !== true && (await replacedProblem(state)) === undefined)
     print(`[reset] To move them to another node first, run "flotilla retire ${machine.host.name}" on a control plane`);

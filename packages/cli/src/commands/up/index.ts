@@ -1,5 +1,6 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { applyAddons, flagOf, isMachine, openCluster, type SavedCluster, StateDir } from '@flotilla/cluster';
+import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
 import { stopCluster } from '@flotilla/machine';
 import { ConfigError, systemClock } from '@flotilla/process';
 import {
@@ -84,6 +85,7 @@ async function confirmRunning(
  * progress to finish.
  */
 async function runningCluster(state: StateDir): Promise<SavedCluster | undefined> {
+  refuseMissingDisks(state);
   state.refuseLiveCopy();
   const responding = await new ControlClient(state).supervisor();
   if (responding === undefined && state.loadSupervisor() === undefined) return undefined;

@@ -1,12 +1,12 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ignoreNotFound, type PersistentVolume, type Pod, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { SavedCluster, StateDir } from '@flotilla/cluster';
+import { localVolumes } from '@flotilla/machine';
+import { deleteState } from '@flotilla/machine/internal/deletion.js';
 import { ConfigError } from '@flotilla/process';
 import { removeTree } from '@flotilla/supervisor';
-import { pathExists } from '@flotilla/system';
 import { until, type WaitContext } from './wait.js';
 
 /** The nodes to be removed hold local volumes or pods without a controller, which the user has to delete first. */
@@ -113,10 +113,10 @@ export async function removeNodes(client: ApiClient, state: StateDir, nodes: rea
     await removeTree(join(state.data, 'checkpoints', node));
     const directory = join(state.data, node.replace('node', 'kubelet'));
     const volumes = join(directory, 'volumes');
-    if (pathExists(volumes) && readdirSync(volumes).length > 0)
+    if (localVolumes(state).some((path) => dirname(path) === volumes))
       console.error(`Warning: ${volumes} still holds data of deleted volumes; it was kept, so delete it if you do not need it`);
     else
-      await removeTree(directory).catch((error: unknown) =>
+      await deleteState(state, directory, ({ kind }) => kind === 'kept').catch((error: unknown) =>
         console.error(`Warning: ${directory} was kept: ${errorMessage(error)}`),
       );
   }

@@ -1,9 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, renameSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { ConfigError, defined } from '@flotilla/base';
 import { flagOf, flotillaCommand, type Host, type ProcessSpec, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
 import { systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
+import { isOnOwnDisk, refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
 
 /**
  * The revision bump of a restore. It exceeds what a cluster writes after a snapshot, so that running nodes do not
@@ -92,14 +95,30 @@ export class LocalMember {
   }
 
   /**
-   * Moves the data directory aside.
-   * @returns its new path, or undefined if there was none
+   * Moves the data aside.
+   * @returns its new data directory, or undefined if there was none
    */
   setAside(): string | undefined {
-    if (!pathExists(this.#dataDir)) return undefined;
-    const aside = `${this.#dataDir}.before-${systemClock.wallMs()}`;
-    renameSync(this.#dataDir, aside);
+    const aside = this.#sibling(`before-${systemClock.wallMs()}`);
+    if (!pathExists(this.#movable(this.#dataDir))) return undefined;
+    if (isOnOwnDisk(this.#dataDir)) {
+      mkdirSync(aside, { mode: 0o700 });
+      rmSync(join(this.#dataDir, 'disk-alarm'), { force: true });
+    }
+    renameSync(this.#movable(this.#dataDir), this.#movable(aside));
     return aside;
+  }
+
+  /** Another data directory on the same disk. If the member's is a link or a mount point, that is inside it. */
+  #sibling(suffix: string): string {
+    refuseDanglingLink(this.#dataDir);
+    const stem = isOnOwnDisk(this.#dataDir) ? join(this.#dataDir, basename(this.#dataDir)) : this.#dataDir;
+    return `${stem}.${suffix}`;
+  }
+
+  /** The part of a data directory that one rename moves. A link or a mount point must stay where it is. */
+  #movable(dataDir: string): string {
+    return isOnOwnDisk(this.#dataDir) ? join(dataDir, 'member') : dataDir;
   }
 
   /**
@@ -116,7 +135,7 @@ export class LocalMember {
    * @returns where the previous data is kept
    */
   restore(snapshot: string, members: 'alone' | 'initial'): string | undefined {
-    const staged = `${this.#dataDir}.restored`;
+    const staged = this.#sibling('restored');
     // Other members may have moved since the flags were written.
     const recorded = new Map((members === 'alone' ? [] : this.#recorded()).map(({ name, peerURLs }) => [name, peerURLs[0]]));
     const names = ['name', 'initial-cluster-token', 'initial-advertise-peer-urls', 'members-file'];
@@ -136,7 +155,8 @@ export class LocalMember {
     const args = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
     runStoreCommand('snapshot', 'restore', snapshot, '--mark-compacted', ...args);
     const aside = this.setAside();
-    renameSync(staged, this.#dataDir);
+    renameSync(this.#movable(staged), this.#movable(this.#dataDir));
+    rmSync(staged, { recursive: true, force: true });
     return aside;
   }
 
@@ -153,6 +173,7 @@ export function storeMemberOf({ specs }: SavedCluster): LocalMember | undefined 
 
 /** @throws ConfigError if the state directory has no store member */
 export function localMembers(state: StateDir, command: string): { saved: SavedCluster; members: readonly LocalMember[] } {
+  refuseMissingDisks(state);
   const saved = state.loadToChange();
   if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; check --state-dir`);
   const members = saved.specs.filter(({ component }) => component === 'store').map((spec) => new LocalMember(spec));

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { flotillaCommand, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { onlyCopies } from '@flotilla/operations';
 import { withProgress } from '@flotilla/process';
 import { removeHostsEntry } from '../bootstrap/hosts-entry.js';
 import { removePodCgroups, removeService } from '../bootstrap/service.js';
-import { keptVolumesOf, localVolumes } from '../local-volumes.js';
+import { localVolumes } from '../local-volumes.js';
 import type { NamedStep, Print } from '../steps/operation.js';
+import { deletionReport } from './delete-state.js';
 import { leaveCluster } from './leave-cluster.js';
 import { stopCluster } from './stop-cluster.js';
 import { wipe } from './wipe.js';
@@ -62,9 +62,7 @@ export function resetSteps(
       title: `Delete ${state.root}`,
       async run() {
         await wipe(state, deletesVolumes ? undefined : onlyCopies(localVolumes(state), machine));
-        print(
-          `[reset] Deleted ${state.root}${existsSync(keptVolumesOf(state)) ? ', except for the only copies of volumes' : ''}`,
-        );
+        print(`[reset] ${deletionReport(state)}`);
       },
     },
   ];

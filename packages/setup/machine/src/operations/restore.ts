@@ -1,7 +1,8 @@
 import { statSync } from 'node:fs';
-import type { StateDir } from '@flotilla/cluster';
+import { flagOf, type StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
+import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
 import { asAdmin, connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { stopDaemons } from '../bootstrap/configure-machine.js';
 import { waitForControlPlane, waitForHealthyProcesses } from '../bootstrap/readiness.js';
@@ -31,7 +32,9 @@ export async function restoreSteps(
   refuseEmptySnapshot(snapshot);
   await refuseUnreadableSnapshot(state, snapshot);
   for (const member of members) await refuseRunningPeers(saved, member, state.pki);
-  requireRoomForStore(pathExists(state.data) ? state.data : state.root, members.length * statSync(snapshot).size, isControlPlane);
+  const storeDirs = members.flatMap(({ spec }) => flagOf(spec, 'data-dir') ?? []);
+  const directory = storeDirs.find((path) => isOnOwnDisk(path)) ?? (pathExists(state.data) ? state.data : state.root);
+  requireRoomForStore(directory, members.length * statSync(snapshot).size, isControlPlane);
 
   return [
     {
@@ -44,8 +47,9 @@ export async function restoreSteps(
       id: 'replace',
       title: "Replace the store's data, and keep the current data beside it",
       run() {
-        for (const member of members) member.restore(snapshot, isControlPlane ? 'alone' : 'initial');
-        print('[restore] Restored the store from the snapshot; its previous data is kept next to the data directory');
+        const asides = members.flatMap((member) => member.restore(snapshot, isControlPlane ? 'alone' : 'initial') ?? []);
+        const previous = asides.length === 0 ? '' : `; its previous data is kept in ${asides.join(', ')}`;
+        print(`[restore] Restored the store from the snapshot${previous}`);
       },
     },
     {

@@ -2,38 +2,37 @@ import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { adminKubeconfigName, mergedContexts, removeContext, type StateDir } from '@flotilla/cluster';
+import { refuseMissingDisks } from '@flotilla/cluster/internal/disks.js';
 import { ConfigError } from '@flotilla/process';
-import { removeTree } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
-import { entries, keptVolumesOf, localVolumes } from '../local-volumes.js';
+import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
+import { entries, keptDirectories, keptVolumesOf } from '../local-volumes.js';
+import { deleteState, hasDataOnOwnDisk } from './delete-state.js';
 
 /**
- * Deletes a state directory. Refuses one that contains no cluster.
+ * Deletes a state directory, or Flotilla's files in it if it has a link or a mount of the owner's. Refuses one that contains no cluster.
  * @param kept the volumes to keep, with those that were kept before
  */
 export async function wipe(state: StateDir, kept?: readonly string[]): Promise<void> {
-  const keep = keptVolumesOf(state);
-  if (state.load() === undefined && !pathExists(state.pki) && !pathExists(keep) && !isRemnant(state))
+  refuseMissingDisks(state);
+  const isCluster = state.load() !== undefined || pathExists(state.pki) || hasDataOnOwnDisk(state) || isRemnant(state);
+  if (!isCluster && keptDirectories(state).length === 0)
     throw new ConfigError(`${state.root} was not deleted: it is not a cluster's state directory; check --state-dir`);
   await removeMergedContexts(state);
-  for (const volume of kept ?? []) {
-    // Only root may enter, because the volumes are writable by everyone. A restored cluster reuses their names.
-    mkdirSync(keep, { recursive: true, mode: 0o700 });
+
+  const keep = keptVolumesOf(state);
+  const hasKept = pathExists(keep);
+  // A volume that is itself a link or a mount point stays where it is.
+  const movable = (kept ?? []).filter((volume) => !isOnOwnDisk(volume));
+  // Only root may enter, because the volumes are writable by everyone.
+  if (!hasKept && movable.length > 0) mkdirSync(keep, { mode: 0o700 });
+  for (const volume of movable) {
+    // A restored cluster reuses the names.
     const path = join(keep, basename(volume));
     renameSync(volume, pathExists(path) ? `${path}.${Date.now()}` : path);
   }
-  for (const volume of localVolumes(state)) console.error(`Deleting the volume ${volume}`);
-  const empty = async () => {
-    for (const path of entries(state.root)) if (kept === undefined || path !== keep) await removeTree(path);
-  };
-  try {
-    await (kept !== undefined && pathExists(keep) ? empty() : removeTree(state.root));
-  } catch (error) {
-    // The directory is a mount point: keep it, and delete its contents.
-    const cause = error instanceof Error ? error.cause : undefined;
-    if (!(cause instanceof Error && 'code' in cause && cause.code === 'EBUSY')) throw error;
-    await empty();
-  }
+
+  await deleteState(state, state.root, ({ path, kind }) => kept !== undefined && (kind === 'kept' || kept.includes(path)));
   rmSync(state.sockets, { recursive: true, force: true });
 }
 

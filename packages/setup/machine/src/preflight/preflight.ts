@@ -8,6 +8,7 @@ import {
   staticPodPath,
   tryListen,
 } from '@flotilla/cluster';
+import { missingDisks } from '@flotilla/cluster/internal/disks.js';
 import { ConfigError } from '@flotilla/process';
 import { automaticRuntime, ControlClient, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
 import { ipv6Problem } from '@flotilla/system';
@@ -84,6 +85,11 @@ export const rootCheck: Check = {
   problem: () => (isRoot() ? undefined : 'user is not running as root; run the command with sudo'),
 };
 
+function disksCheck(state: StateDir): Check {
+  // For another user, the state directory cannot be read, and `rootCheck` has the fix.
+  return { name: 'Disks', problem: () => (isRoot() && missingDisks(state).join('; ')) || undefined };
+}
+
 /**
  * Checks that no kubeadm control plane manifests are left. The kubelet would run them as static pods, which
  * would compete with Flotilla's components for ports.
@@ -115,6 +121,7 @@ export function machineChecks(
   const isNew = state.load() === undefined;
   return [
     rootCheck,
+    disksCheck(state),
     ...kubeadmManifestChecks,
     {
       name: 'Hostname',

@@ -1,0 +1,75 @@
+import { realpathSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { StateDir } from '@flotilla/cluster';
+import { type StateEntry, surveyState } from '@flotilla/cluster/internal/disks.js';
+import { removeTree } from '@flotilla/supervisor';
+import { pathExists } from '@flotilla/system';
+import { isLink } from '@flotilla/system/internal/own-disk.js';
+
+const namedMax = 5;
+
+const holds = (directory: string, path: string) => `${path}/`.startsWith(`${directory}/`);
+
+/** The owner's files and mounts, and the links through which the next cluster uses the same disks. */
+function isOwners({ path, kind, isOnOwnDisk }: StateEntry): boolean {
+  return kind === 'foreign' || (isOnOwnDisk && (kind === 'directory' || !isLink(path)));
+}
+
+/**
+ * Deletes what Flotilla has created in a state directory, and names the volumes as it does.
+ * @param top limits the deletion to this directory of the state
+ * @param keeps selects more entries that stay
+ */
+export async function deleteState(state: StateDir, top: string, keeps: (entry: StateEntry) => boolean): Promise<void> {
+  const all = surveyState(state).filter(({ path }) => holds(top, path));
+  const staying = all.filter((entry) => isOwners(entry) || keeps(entry));
+  const doomed = all.filter(({ path }) => !staying.some((entry) => holds(path, entry.path)));
+  const directories = doomed.filter(({ kind }) => kind === 'directory');
+  const outermost = doomed.filter(({ path }) => !directories.some((outer) => outer.path !== path && holds(outer.path, path)));
+
+  // These mark the directory as a cluster's, so an interrupted command can be repeated while they exist.
+  const isMark = ({ path }: StateEntry) => Number(['cluster.json', 'pki'].includes(basename(path)));
+  for (const tree of outermost.toSorted((a, b) => isMark(a) - isMark(b))) {
+    for (const entry of doomed) if (holds(tree.path, entry.path)) announce(entry);
+    await removeTree(tree.path);
+  }
+}
+
+function announce({ path, kind, isOnOwnDisk }: StateEntry): void {
+  if (isOnOwnDisk && pathExists(path) && statSync(path).isDirectory())
+    console.error(`Warning: deleting only the link ${path}; the files in ${realpathSync(path)} stay`);
+  else if (kind === 'volume') console.error(`Deleting the volume ${path}`);
+}
+
+/** Says what `wipe` has deleted, judging by what is left. */
+export function deletionReport(state: StateDir): string {
+  const left = surveyState(state);
+  const hasVolumes = left.some(({ kind }) => kind === 'kept' || kind === 'volume');
+  const exception = hasVolumes ? ', except for the only copies of volumes' : '';
+  const owners = left.filter(isOwners);
+  if (owners.length === 0) return `Deleted ${state.root}${exception}`;
+
+  const disks = owners.filter(({ kind }) => kind === 'directory').map(({ path }) => path);
+  const files = owners.filter(({ kind, path }) => kind !== 'directory' && basename(path) !== 'lost+found');
+  const named = files.slice(0, namedMax).map(({ path }) => path);
+  if (files.length > namedMax) named.push(`and ${files.length - namedMax} more`);
+
+  const sentences = [`Deleted Flotilla's files in ${state.root}${exception}`];
+  if (disks.length > 0) sentences.push(`Kept the link or mount at ${disks.join(', ')}`);
+  if (named.length > 0) sentences.push(`Kept what Flotilla did not create: ${named.join(', ')}`);
+  return sentences.join('. ');
+}
+
+/** Whether the owner's disk has a store or volumes, as it does after the system's disk was replaced. */
+export function hasDataOnOwnDisk(state: StateDir): boolean {
+  const all = surveyState(state);
+  const disks = all.filter(({ kind, isOnOwnDisk }) => kind === 'directory' && isOnOwnDisk);
+  const isData = ({ kind, path }: StateEntry) => kind === 'volume' || (kind === 'own' && /\/store(-\d+)?\/member$/.test(path));
+  return all.some((entry) => isData(entry) && disks.some(({ path }) => holds(path, entry.path)));
+}
+
+/** Whether a state directory is missing, or has only what `wipe` leaves of the owner's disks. */
+export function isWiped(state: StateDir): boolean {
+  const all = surveyState(state);
+  return all.length === 0 || (all.some(isOwners) && all.every((entry) => entry.kind === 'directory' || isOwners(entry)));
+}
