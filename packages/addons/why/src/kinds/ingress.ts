@@ -2,6 +2,7 @@ import { type Ingress, ingressClassOf, ingressUrls, type Persisted, resourceType
 import { type Analysis, type Finding, finding, isProblem, refInSameNamespace } from '../finding.js';
 import { count, flag, kubectl, listText, patchCommand } from '../text.js';
 import { lastWarning, namesOf, type View } from '../view.js';
+import { awaitsAcme, unrecordedOrder } from './awaited-order.js';
 import { followBackend } from './backend.js';
 import { certificateProblems } from './certificate.js';
 import { gatewayRejection, hostUsers } from './gateway-events.js';
@@ -18,7 +19,8 @@ export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysi
   const judged = secretNames
     .filter(
       (secretName) =>
-        view.get(resourceTypes.secrets, namespace, secretName) || certificateProblems(view, ingress, secretName).length > 0,
+        view.get(resourceTypes.secrets, namespace, secretName) ||
+        certificates.some(({ reason, chain }) => reason === 'CertificateNotIssued' && chain.at(-1)?.name === secretName),
     )
     .map((secretName) => `secret "${namespace}/${secretName}" not found`);
   const backends = services.flatMap((service) =>
@@ -37,12 +39,18 @@ function tlsSecretProblems(view: View, ingress: Persisted<Ingress>, secretName: 
   if (unissued.length > 0 || view.get(resourceTypes.secrets, namespace, secretName) !== null) return unissued;
   // With ssl-passthrough, the pod presents the certificate.
   if (/^(?:true|t|1)$/i.test(annotations['nginx.ingress.kubernetes.io/ssl-passthrough'] ?? '')) return [];
+
+  const isAwaited = awaitsAcme(view, ingress, secretName);
+  if (isAwaited === true) return [unrecordedOrder(view, ingress, secretName)];
   return [
     finding(ingress, {
       reason: 'MissingSecret',
       cause: `TLS Secret "${secretName}" of Ingress ${name} does not exist in namespace ${namespace}`,
       evidence: ["Clients get the ingress controller's default certificate."],
-      fix: 'Create the Secret.',
+      fix:
+        isAwaited === false
+          ? 'Create the Secret.'
+          : 'If the cluster has ACME enabled, wait for its order. Otherwise create the Secret.',
       command: kubectl(namespace, 'create', 'secret', 'tls', secretName, flag('--cert', 'FILE'), flag('--key', 'FILE')),
       root: refInSameNamespace(ingress, 'Secret', secretName),
     }),

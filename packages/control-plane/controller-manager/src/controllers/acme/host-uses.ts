@@ -3,11 +3,11 @@ import {
   gatewayControllerName,
   type Ingress,
   type IngressClass,
-  ingressClassOf,
   type KubernetesObject,
   type LabelSelector,
   type Persisted,
 } from '@flotilla/api';
+import { ingressTlsSecrets, servedIngresses } from '@flotilla/api/internal/acme-selection.js';
 import { joinKey, keyOf } from '@flotilla/client';
 import { type HostClaim, hostClaim, ingressHostClaims, isChallengePath } from '@flotilla/controller-kit';
 
@@ -69,18 +69,11 @@ export function hostUses(objects: RoutingObjects): readonly HostUse[] {
 }
 
 function ingressUses({ ingresses, ingressClasses }: RoutingObjects): readonly HostUse[] {
-  const classes = ingressClasses
-    .filter(({ spec }) => spec?.controller === gatewayControllerName)
-    .map(({ metadata }) => metadata.name);
-  return ingresses
-    .filter((ingress) => classes.includes(ingressClassOf(ingress)))
-    .map((source) => {
-      const ruleHosts = (source.spec.rules ?? []).flatMap(({ host }) => host || []);
-      const secrets = (source.spec.tls ?? []).flatMap(({ secretName, hosts = ruleHosts }) =>
-        secretName ? { secretName, hosts } : [],
-      );
-      return { source, claims: ingressHostClaims(source), secrets };
-    });
+  return servedIngresses(ingresses, ingressClasses).map((source) => ({
+    source,
+    claims: ingressHostClaims(source),
+    secrets: ingressTlsSecrets(source),
+  }));
 }
 
 function gatewayApiUses({ gatewayApi, labelsOf }: RoutingObjects): readonly HostUse[] {

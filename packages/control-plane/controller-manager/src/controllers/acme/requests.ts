@@ -1,4 +1,5 @@
-import { acmeAnnotations, type Persisted } from '@flotilla/api';
+import type { Persisted } from '@flotilla/api';
+import { optsOutOfAcme } from '@flotilla/api/internal/acme-selection.js';
 import { joinKey } from '@flotilla/client';
 import { assignHostCommand, type HostnameOwners } from '@flotilla/controller-kit';
 import { AcmeError } from './acme-error.js';
@@ -17,12 +18,6 @@ export interface CertificateRequest {
   readonly problem: AcmeError | undefined;
 }
 
-const certManagerAnnotations = ['cert-manager.io/issuer', 'cert-manager.io/cluster-issuer'];
-
-function optsOut({ metadata: { annotations = {} } }: Persisted): boolean {
-  return (annotations[acmeAnnotations.enabled] ?? 'true') !== 'true' || certManagerAnnotations.some((key) => key in annotations);
-}
-
 /** A Secret is left alone if any object that names it opts out. */
 export function certificateRequests(uses: readonly HostUse[], owners: HostnameOwners): readonly CertificateRequest[] {
   const bySecret = new Map<string, { readonly source: Persisted; readonly secretName: string; readonly named: Set<string> }>();
@@ -33,7 +28,7 @@ export function certificateRequests(uses: readonly HostUse[], owners: HostnameOw
       const entry = bySecret.get(key) ?? { source, secretName, named: new Set<string>() };
       for (const host of hosts) entry.named.add(host.toLowerCase());
       bySecret.set(key, entry);
-      if (optsOut(source)) excluded.add(key);
+      if (optsOutOfAcme(source)) excluded.add(key);
     }
   }
   return [...bySecret].flatMap(([key, { source, secretName, named }]) => {

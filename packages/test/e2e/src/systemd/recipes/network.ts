@@ -29,7 +29,6 @@ export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
 
   // The name has no DNS record yet, so the first order fails.
   const why = `${forSite(line('https', 'flotilla why'))} || true`;
-  // Until the order is recorded, `why` prints another kubectl command, which creates the Secret.
   const retry = /kubectl .*delete configmap .*/;
   await soon(cluster, why, retry);
   await cluster.services.pebble.resolve(`${name}.example.com`, cluster.vm(0).address);
