@@ -24,6 +24,8 @@ export const podRequestsMax = 50;
  * unreachable.
  */
 export const podRequestTimeoutMs = 5_000;
+/** A smaller memory limit is a mistake in its unit. Container runtimes need more to start any program. */
+export const memoryLimitBytesMin = 2 ** 20;
 /** How long a controller may take to remove its finalizer, or to assign an address, before that is a finding. */
 export const controllerGraceSeconds = 10;
 /** A container that has run this long since its last crash counts as recovered. */

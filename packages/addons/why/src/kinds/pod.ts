@@ -4,6 +4,7 @@ import { nodeDown } from '../infrastructure/node.js';
 import { failingUnmount, missingVolumeData } from '../infrastructure/volume.js';
 import { containerProblems } from '../pods/containers.js';
 import { excuseQueue, jobOf } from '../pods/job-queue.js';
+import { withMemoryUnits } from '../pods/memory-unit.js';
 import { missingNode } from '../pods/missing-node.js';
 import { withAdviceToReplace } from '../pods/outdated-template.js';
 import { missingReferences } from '../pods/references.js';
@@ -20,7 +21,7 @@ const crashReasons: readonly string[] = ['ContainerFails', 'ExitsImmediately', '
 
 export function analysePod(view: View, pod: Persisted<Pod>): Analysis {
   const { metadata, spec } = pod;
-  const findings = withAdviceToReplace(view, pod, problemsOf(view, pod));
+  const findings = withAdviceToReplace(view, pod, withMemoryUnits(view, pod, problemsOf(view, pod)));
   const place = spec.nodeName ? `on ${spec.nodeName}` : 'and has no node';
   return { summary: `Pod ${metadata.name} is ${stateOf(pod, findings)} ${place}.`, findings };
 }

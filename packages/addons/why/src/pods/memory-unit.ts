@@ -1,0 +1,69 @@
+import { isReady, type Persisted, type Pod, quantityValue } from '@flotilla/api';
+import { type Finding, finding } from '../finding.js';
+import { memoryLimitBytesMin } from '../limits.js';
+import { count, flag } from '../text.js';
+import type { View } from '../view.js';
+import { workloadCommand, workloadScope } from '../workloads.js';
+
+/**
+ * How a tiny limit shows, depending on the runtime and on which step it stops. The limit also sizes the pod's
+ * tmpfs volumes, so writing the service account's token can fail as if the disk were full.
+ */
+const symptoms: readonly string[] = [
+  'FailedMount',
+  'FailedCreatePodSandBox',
+  'CreateContainerError',
+  'StartError',
+  'OOMKilled',
+  'PodNotReady',
+];
+
+/** Puts memory limits that cannot be meant as written in place of their symptoms. */
+export function withMemoryUnits(view: View, pod: Persisted<Pod>, findings: readonly Finding[]): readonly Finding[] {
+  const { metadata, spec, status } = pod;
+  // A node without cgroups runs such a pod.
+  const works = (isReady(pod) && findings.length === 0) || status?.phase === 'Succeeded';
+  if (works || metadata.deletionTimestamp !== undefined) return findings;
+
+  const mistakes = [
+    ...wrongUnit(view, pod, undefined, spec.resources?.limits?.['memory']),
+    ...[...(spec.initContainers ?? []), ...spec.containers].flatMap(({ name, resources }) =>
+      wrongUnit(view, pod, name, resources?.limits?.['memory']),
+    ),
+  ];
+  return mistakes.length === 0 ? findings : [...mistakes, ...findings.filter(({ reason }) => !symptoms.includes(reason))];
+}
+
+/** @param container undefined for the limit of the whole pod */
+function wrongUnit(view: View, pod: Persisted<Pod>, container: string | undefined, limit = '0'): readonly Finding[] {
+  const bytes = quantityValue(limit);
+  if (bytes === 0 || bytes >= memoryLimitBytesMin) return [];
+
+  const owner = `${container === undefined ? '' : `container ${container} of `}pod ${pod.metadata.name}`;
+  const isMilli = limit.endsWith('m');
+  const size = isMilli && Number.parseInt(limit, 10) < 1_000 ? 'less than one byte' : `only ${count(bytes, 'byte')}`;
+  const meant = probablyMeant(limit);
+  return [
+    finding(pod, {
+      reason: 'MemoryUnit',
+      scope: workloadScope(view, pod, container),
+      cause: `The memory limit ${limit} of ${owner} has the wrong unit: it is ${size}`,
+      evidence: [
+        isMilli
+          ? 'In Kubernetes, "m" means thousandths of a byte, and not megabytes as in Docker. A fraction such as 0.5 is shown as 500m.'
+          : 'A number without a unit means bytes, and "k" and "Ki" mean kilobytes.',
+      ],
+      fix: `Write the limit, and any memory request, with Mi or Gi, such as ${meant}.`,
+      command:
+        container === undefined
+          ? undefined
+          : workloadCommand(view, pod, 'set resources', flag('-c', container), flag('--limits', `memory=${meant}`)),
+    }),
+  ];
+}
+
+/** The API stores 1000m as 1, and 1000 as 1k. A number too small for mebibytes stands for gibibytes. */
+function probablyMeant(limit: string): string {
+  const number = Number.parseInt(limit, 10);
+  return number < 16 ? `${number}Gi` : `${number}Mi`;
+}
