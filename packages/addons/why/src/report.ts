@@ -9,6 +9,7 @@ import { learnerProblems, storeQuorumProblems } from './infrastructure/store.js'
 import { slowDiskProblems } from './infrastructure/store-capacity.js';
 import type { Backend } from './kinds/backend.js';
 import { type NodePlacement, placementOf } from './placement.js';
+import { withLoopbackPorts } from './pods/loopback.js';
 import { spreadWarnings } from './replica-spread.js';
 import { Snapshot, type SnapshotOptions } from './snapshot.js';
 import { taintWarnings } from './tainted-nodes.js';
@@ -54,7 +55,7 @@ export async function diagnose(
 ): Promise<Report> {
   const object = { ...read, apiVersion: apiVersionOf(type), kind: type.kind };
   const snapshot = new Snapshot(client, options);
-  const analysis = await snapshot.settle((view) => analyseObject(view, type, object));
+  const analysis = await snapshot.settle((view) => withLoopbackPorts(view, object, analyseObject(view, type, object)));
   const report = { object: refOf(object), ...analysis, skipped: [...snapshot.skipped] };
   const isRelevant = analysis.findings.some(({ reason }) => placementReasons.includes(reason));
   const isWanted = options.placement === 'always' || (options.placement === 'unschedulable' && isRelevant);

@@ -11,7 +11,8 @@ import {
 import { nodeLoadBalancer } from '@flotilla/client';
 import { type Analysis, asNormal, attributeTo, type Finding, finding, refKey, refOf } from '../finding.js';
 import { controllerGraceSeconds } from '../limits.js';
-import { blockingPolicies } from '../network-policies.js';
+import { loopbackPort } from '../pods/loopback.js';
+import { isPortOpen } from '../pods/port-test.js';
 import { closestName, count, flag, kubectl, kubectlOn, labelsText, listText, patchCommand } from '../text.js';
 import { conditionOf, isRecent, lastWarning, secondsSince, type View } from '../view.js';
 import { controllerOf, workloadOf } from '../workloads.js';
@@ -44,7 +45,7 @@ function mayBeUnused(view: View, service: Persisted<Service>, { reason }: Findin
   // Manifests list the ports of features that are turned off, such as metrics or Argo CD's single sign-on.
   const isDeclared = (port: ServicePort) =>
     pods.some((pod) => containerPorts(pod, port.protocol).some(({ containerPort }) => containerPort === targetPortOf(port, pod)));
-  return reason === 'WrongTargetPort' && ports.length > 1 && ports.every(isDeclared);
+  return ['WrongTargetPort', 'ListensOnLoopback'].includes(reason) && ports.length > 1 && ports.every(isDeclared);
 }
 
 function hasSelector({ spec }: Service): boolean {
@@ -200,6 +201,9 @@ function wrongPort(
   const pod = pods.find(isReady);
   const number = pod === undefined || protocol !== 'TCP' ? undefined : targetPortOf(servicePort, pod);
 
+  const loopback = pod === undefined || number === undefined ? [] : loopbackPort(view, pod, number);
+  if (loopback.length > 0) return attributeTo(service, loopback);
+
   const target = { targetPort, number, pod, isDeclared, hasDeclaredPorts: declared.length > 0 };
   const fault = portFault(view, target);
   if (fault === undefined) return [];
@@ -252,7 +256,7 @@ function portFault(view: View, { targetPort, pod, number, isDeclared, hasDeclare
   if (isProven) return undefined;
 
   // Test the target port by connecting to it, because declaring container ports is optional and a declared port may be closed.
-  const listens = number === undefined ? undefined : probe(view, pod, number);
+  const listens = number === undefined ? undefined : isPortOpen(view, pod, number);
   const fix = "Set targetPort to the application's port, and make sure that it listens on 0.0.0.0, not 127.0.0.1.";
   if (listens === false) {
     // Without a readiness probe, a pod is ready before it listens.
@@ -265,19 +269,6 @@ function portFault(view: View, { targetPort, pod, number, isDeclared, hasDeclare
   // Declaring a port is optional, so one that could not be tested is only a hint.
   const evidence = 'The port could not be tested. If the application does listen on it, declare it.';
   return { problem: 'no container declares that port', evidence, fix, isNormal: true };
-}
-
-/**
- * Tests whether a pod's port is open. Skipped if a NetworkPolicy would drop the API server's packets, which
- * would only cause a timeout.
- */
-function probe(view: View, pod: Persisted<Pod>, number: number): boolean | undefined {
-  const { namespace = '', labels } = pod.metadata;
-  if (view.list(resourceTypes.networkPolicies, namespace) === undefined) return undefined;
-  const outsider = { namespace: '', labels: {}, ip: undefined };
-  const port = { protocol: 'TCP', number, names: [] };
-  const isIsolated = blockingPolicies(view, 'Ingress', { namespace, labels, ip: pod.status?.podIP }, outsider, port).length > 0;
-  return isIsolated ? undefined : view.listens(pod, number);
 }
 
 function noAddress(view: View, service: Persisted<Service>): readonly Finding[] {

@@ -7,6 +7,7 @@ import { workloadCommand, workloadScope } from '../workloads.js';
 import { deviceProblem } from './devices.js';
 import { exitsWithError, logEvidence } from './exit.js';
 import { imageProblem, imageReasons } from './image.js';
+import { isRefused, loopbackProbe } from './loopback.js';
 import { startFix } from './start-advice.js';
 import { startSeconds } from './starting.js';
 import type { Cause, Subject } from './subject.js';
@@ -92,7 +93,8 @@ function crashed(subject: Subject): Cause | undefined {
   if (probe === undefined && exit.exitCode !== 0) return exitsWithError(subject, exit, restarts);
 
   const evidence = [restarts, ...logEvidence(view.log(pod, container.name, running !== undefined))];
-  return probe === undefined ? { ...exitsImmediately(subject), evidence } : killedByProbe(subject, probe, evidence);
+  if (probe === undefined) return { ...exitsImmediately(subject), evidence };
+  return killedByProbe(subject, probe, evidence);
 }
 
 /** The message of the probe that has caused the exit, if any. */
@@ -115,9 +117,14 @@ function startError({ view, pod, container, title }: Subject, exit: ContainerSta
   };
 }
 
-function killedByProbe({ view, container, title }: Subject, probe: string, evidence: readonly (string | undefined)[]): Cause {
-  const isStartup = probe.startsWith('Startup');
-  const { failure, evidence: line } = describeProbe(view, isStartup ? container.startupProbe : container.livenessProbe, probe);
+function killedByProbe(subject: Subject, message: string, evidence: readonly (string | undefined)[]): Cause {
+  const { view, container, status, title } = subject;
+  const isStartup = message.startsWith('Startup');
+  const probe = isStartup ? container.startupProbe : container.livenessProbe;
+  const loopback = loopbackProbe(subject, probe, message, status.state?.running !== undefined);
+  if (loopback !== undefined) return { ...loopback, isNormal: false };
+
+  const { failure, evidence: line } = describeProbe(view, probe, message);
   return {
     reason: 'ProbeKills',
     cause: `${title} is restarted by its ${isStartup ? 'startup' : 'liveness'} probe${failure}`,
@@ -193,13 +200,21 @@ function notReady(subject: Subject): Cause | undefined {
   const since = secondsSince(view, startedAt) > recoveredSeconds ? undefined : startedAt;
   const message = failedProbe(subject, isStartup ? /^Startup probe/ : /^Readiness probe/, since);
   if (message === undefined) return undefined;
-  const { failure, evidence } = describeProbe(view, isStartup ? container.startupProbe : container.readinessProbe, message);
+
+  const probe = isStartup ? container.startupProbe : container.readinessProbe;
+  const isNormal = status.restartCount === 0 && isRecent(view, startedAt, startSeconds(container));
+  const loopback = loopbackProbe(subject, probe, message, false);
+  if (loopback !== undefined) return { isNormal, ...loopback };
+
+  const { failure, evidence } = describeProbe(view, probe, message);
   return {
     reason: 'ProbeFails',
-    isNormal: status.restartCount === 0 && isRecent(view, startedAt, startSeconds(container)),
+    isNormal,
     cause: `${title} fails its ${isStartup ? 'startup' : 'readiness'} probe${failure}`,
     evidence: [evidence],
-    fix: "Check the application's log and what it depends on. If it works, correct the probe's port, path or command.",
+    fix: isRefused(message)
+      ? "Check the application's log, and that it listens on the probe's port on 0.0.0.0, not 127.0.0.1."
+      : "Check the application's log and what it depends on. If it works, correct the probe's port, path or command.",
   };
 }
 
