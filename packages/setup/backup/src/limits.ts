@@ -30,6 +30,12 @@ export const uploadRetryMs = 30_000;
 /** A failed scheduled backup is retried after this, unless the next one is due earlier. */
 export const scheduleRetryMs = 3_600_000;
 export const scheduleIntervalMsMin = 60_000;
+export const defaultRetention = { everyMs: 24 * 3_600_000, keep: 7 } as const;
+/** A backup that starts up to this much later than those after it, as after a takeover, still expires on its own turn. */
+export const startJitter = { msMax: 2 * 60_000, intervalShareMax: 0.25 } as const;
+/** How a backup waits for a store or an API server that has stopped responding. */
+export const outageWait = { pollMs: 3_000, timeoutMs: 2 * 60_000 } as const;
+export const attemptPollMs = 1_000;
 /** Another control plane creates a backup once its owner is this late. It exceeds the supervisor's polling interval. */
 export const takeoverDelayMs = 30_000;
 export const scheduleLeaseMs = 60_000;
@@ -45,6 +51,14 @@ export const resticProgressBytes = 16 * 1_024;
 export const resticPollMs = 5_000;
 /** How long restic gets to remove its lock after SIGINT. */
 export const resticStopMs = 15_000;
+/** The age at which restic takes any lock for stale. */
+export const staleLockMs = 30 * 60_000;
+/** A lock that postpones the deletion of old backups is an error only after this long, so that a lost machine's lock is not. */
+export const lockedRetentionMsMax = staleLockMs + 5 * 60_000;
+/** The limit for finding out whether a location has a repository. */
+export const presenceTimeoutMs = 30_000;
+/** A page of an S3 listing has at most 1,000 keys of 1 KiB. */
+export const bucketResponseBytesMax = 8 * 2 ** 20;
 export const lockRetry = { baseMs: 2_000, maxMs: 60_000 } as const;
 /** How long a restore waits for an exclusive lock, whose holder may be the machine that was lost. */
 export const readLockWaitMs = 20_000;
