@@ -1258,6 +1258,9 @@ importers:
       '@flotilla/cluster':
         specifier: workspace:*
         version: link:../cluster
+      '@flotilla/http':
+        specifier: workspace:*
+        version: link:../../lib/http
       '@flotilla/process':
         specifier: workspace:*
         version: link:../../lib/process
@@ -1273,6 +1276,9 @@ importers:
       age-encryption:
         specifier: 0.3.1
         version: 0.3.1
+      aws4fetch:
+        specifier: 1.0.20
+        version: 1.0.20
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -2909,6 +2915,9 @@ packages:
 
   avvio@9.3.1:
     resolution: {integrity: sha512-QyTKW61/qlba+cUQBm/sT9X8lri4UdomqSDwCnrnj1IvLVDRRiXRkz4CgBRWB+/cmfC7SK5WQc8T1vSdGvaUcQ==}
+
+  aws4fetch@1.0.20:
+    resolution: {integrity: sha512-/djoAN709iY65ETD6LKCtyyEI04XIBP5xVvfmNxsEP0uJB5tyaGBztSryRr4HqMStr9R06PisQE7m9zDTXKu6g==}
 
   axe-core@4.14.1:
     resolution: {integrity: sha512-FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==}
@@ -4954,6 +4963,8 @@ snapshots:
     dependencies:
       '@fastify/error': 4.3.0
       fastq: 1.20.5
+
+  aws4fetch@1.0.20: {}
 
   axe-core@4.14.1: {}
 

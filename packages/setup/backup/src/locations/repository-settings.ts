@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
+import { unescape as percentDecode } from 'node:querystring';
 import { ConfigError } from '@flotilla/base';
 
 /** restic's environment variables: the repository, its password, and the credentials for S3. */
@@ -45,6 +46,33 @@ export function readPassword(file: string, warn = (line: string): unknown => pro
 /** @returns undefined for a bucket */
 export function directoryOf({ RESTIC_REPOSITORY: location }: RepositorySettings): string | undefined {
   return location?.startsWith('/') ? location : undefined;
+}
+
+export interface BucketLocation {
+  readonly origin: string;
+  readonly bucket: string;
+  /** What the keys of the repository's files start with: nothing, or a path with a final slash. */
+  readonly prefix: string;
+}
+
+/** Splits an S3 location as restic does. */
+export function bucketOf({ RESTIC_REPOSITORY: location = '' }: RepositorySettings): BucketLocation {
+  const [, origin = '', path = ''] = /^s3:(https?:\/\/[^/]+)\/([^?#]*)/.exec(location) ?? [];
+  const [bucket = '', ...names] = percentDecode(path).split('/');
+  const prefix = posix.join(names.join('/'), 'config').slice(0, -'config'.length);
+  return { origin, bucket, prefix };
+}
+
+/** Is the same for every spelling of a location. */
+export function canonicalLocation(settings: RepositorySettings): string {
+  const directory = directoryOf(settings);
+  if (directory !== undefined) return directory;
+  const { origin, bucket, prefix } = bucketOf(settings);
+  return `${URL.canParse(origin) ? new URL(origin).host : origin}/${bucket}/${prefix}`;
+}
+
+export function isSameLocation(a: RepositorySettings, b: RepositorySettings): boolean {
+  return canonicalLocation(a) === canonicalLocation(b);
 }
 
 /** Replaces the proxy variables with those of an environment. As in Go, an uppercase variable wins unless it is empty. */

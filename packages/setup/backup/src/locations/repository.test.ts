@@ -14,6 +14,7 @@ import { fileRequires, findProgram, program, until } from '@flotilla/testing';
 import { readArchive } from '../archive/read-archive.js';
 import { resticPollMs, resticStallMs } from '../limits.js';
 import { failing, sampleBackup, silentReporter, temporaryDirectory, writing } from '../testing/fixtures.js';
+import { mockBucket, s3Error } from '../testing/mock-bucket.js';
 import type { Output } from './files.js';
 import { Repository } from './repository.js';
 import { repositorySettings } from './repository-settings.js';
@@ -212,4 +213,33 @@ testEachRestic('restic is stopped when its server stays silent, but not while it
   await once(server, 'connection');
   clock.advance(resticStallMs.opening + resticPollMs);
   await assert.rejects(listed, /restic snapshots made no progress for 60 s/);
+});
+
+testEachRestic('a bucket that refuses requests for a while keeps its repository', async ({ settings: { PATH } }, t) => {
+  const { settings, objects, overrides } = await mockBucket(t, 'bucket/prefix');
+  const repository = new Repository({ ...settings, PATH }, silentReporter);
+  await repository.ensure();
+  await repository.save(writing('saved'), 'own');
+  const before = new Map(objects);
+
+  overrides.read = s3Error(403, 'AccessDenied');
+  await assert.rejects(repository.ensure(), /exists, but restic cat failed/);
+  overrides.list = overrides.read;
+  await assert.rejects(repository.ensure(), /cannot read .*AccessDenied/);
+  overrides.list = s3Error(403, 'InvalidAccessKeyId');
+  overrides.location = overrides.list;
+  await assert.rejects(repository.ensure(), /the access key is wrong/);
+  assert.deepEqual(objects, before);
+});
+
+testEachRestic("in a shared repository, a recent lock stays although it has this host's name", async (context) => {
+  const { repository, files, lockWith } = context;
+  await repository.save(writing('foreign'), 'other');
+  // To restic, a process on another machine of this name looks like one that has died.
+  const twin = await lockWith('backup', '--stdin', '--host=other');
+  twin.kill('SIGKILL');
+  await once(twin, 'exit');
+  const locks = files('locks');
+  await repository.save(writing('new'), 'own');
+  assert.deepEqual(files('locks'), locks);
 });

@@ -2,20 +2,23 @@ import { randomUUID } from 'node:crypto';
 import { access, constants, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { backoffMs, type Clock, ConfigError, errorMessage, sleep } from '@flotilla/base';
-import { systemClock, systemRandom } from '@flotilla/process';
+import { type Clock, ConfigError, errorMessage } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
 import { type BackupOutline, errorsOf, isPartial } from '../archive/format.js';
 import { readOutline } from '../archive/read-archive.js';
-import { clockSkewMs, lockRetry, readLockWaitMs, resticStallMs } from '../limits.js';
+import { clockSkewMs, readLockWaitMs, resticStallMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
 import type { Destination, Output } from './files.js';
+import { NoRepositoryError } from './presence.js';
 import { directoryOf, type RepositorySettings } from './repository-settings.js';
-import { LockedError, NoRepositoryError, Restic, type ResticOptions } from './restic.js';
+import { LockedError } from './restic.js';
+import { type Listing, ResticCommands } from './restic-commands.js';
 import {
   backupsIn,
   expiredBackups,
   isArchive,
   leftoversIn,
+  type Retention,
   type Snapshot,
   type StoredBackup,
   snapshotIdsOf,
@@ -24,40 +27,38 @@ import {
 
 const fileNames = { archive: 'flotilla-backup.tar', result: 'flotilla-result.json' } as const;
 
-type RunOptions = Partial<Pick<ResticOptions, 'stallMs' | 'signal' | 'isLockOptional'>>;
-
-interface Listing {
-  readonly snapshots: readonly Snapshot[];
-  /** False if restic skipped a snapshot that it failed to load, so that a finished backup may look unfinished. */
-  readonly isWhole: boolean;
-}
-
 /** A restic repository, which provides encryption, deduplication and S3. Requires restic 0.14. */
 export class Repository implements Destination {
   readonly #settings: RepositorySettings;
   readonly #reporter: Reporter;
   readonly #clock: Clock;
+  readonly #restic: ResticCommands;
 
   constructor(settings: RepositorySettings, reporter: Reporter, clock: Clock = systemClock) {
     this.#settings = settings;
     this.#reporter = reporter;
     this.#clock = clock;
+    this.#restic = new ResticCommands(settings, reporter, clock);
   }
 
-  /** Checks the access to the repository, and creates it if it does not exist. */
-  async ensure(signal?: AbortSignal): Promise<void> {
-    const options = { stallMs: resticStallMs.opening, signal };
+  /**
+   * Checks the access to the repository, and creates it if a listing proves that it does not exist. `restic init` does not
+   * check that itself: 0.14 replaces the master key of a repository whose config it fails to read.
+   * @param beforeCreating rejects to prevent the creation
+   */
+  async ensure(signal?: AbortSignal, beforeCreating?: () => Promise<void>): Promise<void> {
     try {
-      await this.#run(['cat', 'config', '--no-lock'], options);
+      await this.#restic.query(['cat', 'config'], signal);
     } catch (error) {
       if (!(error instanceof NoRepositoryError)) throw error;
-      await this.#run(['init'], options); // This is safe, because `restic init` never overwrites an existing repository.
+      await beforeCreating?.();
+      await this.#restic.run(['init'], { stallMs: resticStallMs.opening, signal });
     }
   }
 
   /** Checks that this host can open the repository, and write to it if it is a directory. It changes nothing. */
   async check(): Promise<void> {
-    await this.#run(['cat', 'config', '--no-lock'], { stallMs: resticStallMs.opening });
+    await this.#restic.query(['cat', 'config']);
     const directory = directoryOf(this.#settings);
     if (directory !== undefined) await access(join(directory, 'data'), constants.W_OK);
   }
@@ -69,17 +70,22 @@ export class Repository implements Destination {
     signal?: AbortSignal,
   ): Promise<T> {
     // A backup that was killed or cut off leaves a lock or an unfinished snapshot.
-    const hasLocks = (await this.#run(['list', 'locks', '--no-lock'], { stallMs: resticStallMs.opening, signal })) !== '';
-    if (hasLocks || this.#leftovers(await this.#listing(signal), clusterId).length > 0) await this.cleanUp(clusterId, signal);
+    const hasLocks = (await this.#restic.lockIds(signal)).length > 0;
+    if (hasLocks || this.#leftovers(await this.#restic.listing(signal), clusterId).length > 0)
+      await this.cleanUp(clusterId, signal);
 
+    const caller = { clusterId, signal };
     const common = ['backup', '--stdin', `--host=${clusterId}`, `--tag=${tags.runPrefix}${randomUUID()}`];
-    const restic = await this.#whenUnlocked(async () => {
-      const attempt = this.#start([...common, '--json', `--stdin-filename=${fileNames.archive}`, `--tag=${tags.archive}`], {
-        signal,
-      });
+    const restic = await this.#restic.whenUnlocked(async () => {
+      const attempt = this.#restic.start(
+        [...common, '--json', `--stdin-filename=${fileNames.archive}`, `--tag=${tags.archive}`],
+        {
+          signal,
+        },
+      );
       await attempt.started();
       return attempt;
-    }, signal);
+    }, caller);
 
     try {
       const contents = await write({ sink: (chunk) => restic.write(chunk), activity: () => restic.activity });
@@ -89,7 +95,10 @@ export class Repository implements Destination {
       const tag = isPartial(contents) ? tags.partial : tags.complete;
       const args = [...common, '--quiet', `--stdin-filename=${fileNames.result}`, `--tag=${tag}`];
       await this.#reporting('Finishing the upload', async () => {
-        await this.#whenUnlocked(() => this.#run(args, { signal }, JSON.stringify({ manifest, notes, index })), signal);
+        await this.#restic.whenUnlocked(
+          () => this.#restic.run(args, { signal }, JSON.stringify({ manifest, notes, index })),
+          caller,
+        );
         await restic.finish();
       });
       return contents;
@@ -103,8 +112,8 @@ export class Repository implements Destination {
   /** Deletes what a cluster's failed backups have uploaded, unless the repository is in use. A failure only warns. */
   async cleanUp(clusterId: string, signal?: AbortSignal): Promise<void> {
     await this.#reporting('Deleting the data of an unfinished backup', async () => {
-      const leftovers = this.#leftovers(await this.#listing(signal), clusterId);
-      await this.#run(['unlock'], { signal }); // It removes only stale locks.
+      const leftovers = this.#leftovers(await this.#restic.listing(signal), clusterId);
+      await this.#restic.removeStaleLocks({ clusterId, signal });
       await this.#prune(leftovers, signal);
     }).catch((error: unknown) => {
       signal?.throwIfAborted();
@@ -115,12 +124,17 @@ export class Repository implements Destination {
 
   /**
    * Deletes a cluster's expired and unfinished backups.
+   * @param keep how many backups stay, or what the repository's schedules promise
    * @param keepsWaiting is called while the repository is in use
    * @throws LockedError once `keepsWaiting` returns false
    */
-  async retain(clusterId: string, keep: number, keepsWaiting: () => boolean | Promise<boolean>): Promise<void> {
+  async retain(
+    clusterId: string,
+    keep: number | readonly Retention[],
+    keepsWaiting: () => boolean | Promise<boolean>,
+  ): Promise<void> {
     const attempt = async () => {
-      const listing = await this.#listing();
+      const listing = await this.#restic.listing();
       // Backups that are dated in the future stay, and do not displace the one that was just created.
       const own = backupsIn(listing.snapshots).filter((backup) => backup.hostname === clusterId && !this.#isFuture(backup));
       const expired = await expiredBackups(
@@ -132,7 +146,7 @@ export class Repository implements Destination {
       );
       await this.#prune([...expired.flatMap(snapshotIdsOf), ...this.#leftovers(listing, clusterId)]);
     };
-    await this.#whenUnlocked(attempt, undefined, keepsWaiting);
+    await this.#restic.whenUnlocked(attempt, { clusterId }, keepsWaiting);
   }
 
   /** The finished backups, oldest first. */
@@ -155,13 +169,15 @@ export class Repository implements Destination {
     };
 
     const keepsWaiting = () => this.#clock.monotonicMs() < endMs;
-    const { chunks, first } = await this.#whenUnlocked(() => open(true), undefined, keepsWaiting).catch((error: unknown) => {
-      if (!(error instanceof ConfigError)) throw error;
-      this.#reporter.warn(
-        `reading the backup without a lock (${error.message}); if the deletion of old backups interrupts this command, run it again`,
-      );
-      return open(false);
-    });
+    const { chunks, first } = await this.#restic
+      .whenUnlocked(() => open(true), {}, keepsWaiting)
+      .catch((error: unknown) => {
+        if (!(error instanceof ConfigError)) throw error;
+        this.#reporter.warn(
+          `reading the backup without a lock (${error.message}); if the deletion of old backups interrupts this command, run it again`,
+        );
+        return open(false);
+      });
 
     try {
       if (!first.done) yield first.value;
@@ -217,7 +233,7 @@ export class Repository implements Destination {
   async *#dump(id: string, file: string, isLocked = false): AsyncGenerator<Buffer> {
     // Without --quiet, restic 0.16 and later report a conflicting lock on standard output, which would be read as the file.
     const args = ['dump', ...(isLocked ? [] : ['--no-lock']), '--quiet', id, `/${file}`];
-    const restic = this.#start(args, { isLockOptional: true });
+    const restic = this.#restic.start(args, { isLockOptional: true });
     try {
       yield* restic.output();
       await restic.finish();
@@ -226,14 +242,8 @@ export class Repository implements Destination {
     }
   }
 
-  async #listing(signal?: AbortSignal): Promise<Listing> {
-    const restic = this.#start(['snapshots', '--json', '--no-lock'], { stallMs: resticStallMs.opening, signal });
-    const [output] = await Promise.all([text(restic.output()), restic.finish()]);
-    return { snapshots: JSON.parse(output) ?? [], isWhole: restic.stderr === '' };
-  }
-
   async #readableSnapshots(): Promise<readonly Snapshot[]> {
-    const { snapshots, isWhole } = await this.#listing();
+    const { snapshots, isWhole } = await this.#restic.listing();
     if (!isWhole)
       this.#reporter.warn('restic reported errors while it listed the backups, so newer ones may exist; run "restic check"');
     return snapshots;
@@ -246,46 +256,14 @@ export class Repository implements Destination {
   /** Deletes these snapshots, and all data that no snapshot uses. */
   async #prune(ids: readonly string[], signal?: AbortSignal): Promise<void> {
     const halfWritten = await halfWrittenPacks(this.#settings);
-    await this.#run(ids.length > 0 ? ['forget', '--prune', '--quiet', ...ids] : ['prune', '--quiet'], { signal });
+    await this.#restic.run(ids.length > 0 ? ['forget', '--prune', '--quiet', ...ids] : ['prune', '--quiet'], { signal });
     // Their writers have ended, or restic would not have got the exclusive lock.
     for (const path of halfWritten) await rm(path, { force: true });
-  }
-
-  /** Repeats an attempt while the repository is locked. The lock of a lost process becomes stale within 30 minutes. */
-  async #whenUnlocked<T>(
-    attempt: () => Promise<T>,
-    signal: AbortSignal | undefined,
-    keepsWaiting: () => boolean | Promise<boolean> = () => true,
-  ): Promise<T> {
-    for (let failures = 1; ; failures++) {
-      try {
-        return await attempt();
-      } catch (error) {
-        if (!(error instanceof LockedError && (await keepsWaiting()))) throw error;
-        this.#reporter.progress(`Waiting, because ${error.message}`);
-      }
-      await sleep(this.#clock, backoffMs(failures, lockRetry, systemRandom), signal);
-      await this.#run(['unlock'], { signal });
-    }
   }
 
   async #reporting(what: string, work: () => Promise<void>): Promise<void> {
     const timer = setInterval(() => this.#reporter.progress(what), 1_000);
     await work().finally(() => clearInterval(timer));
-  }
-
-  async #run(args: readonly string[], options?: RunOptions, input?: string): Promise<string> {
-    const restic = this.#start(args, options);
-    const output = text(restic.output());
-    const finish = async () => {
-      if (input !== undefined) await restic.write(Buffer.from(input));
-      await restic.finish();
-    };
-    return (await Promise.all([output, finish()]))[0];
-  }
-
-  #start(args: readonly string[], options?: RunOptions): Restic {
-    return new Restic(args, { settings: this.#settings, clock: this.#clock, stallMs: resticStallMs.transfer, ...options });
   }
 }
 

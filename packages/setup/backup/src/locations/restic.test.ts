@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
-import { lockRetry } from '../limits.js';
+import { until } from '@flotilla/testing';
+import { lockRetry, resticStallMs, staleLockMs } from '../limits.js';
 import { silentReporter, temporaryDirectory } from '../testing/fixtures.js';
 import { Repository } from './repository.js';
-import { LockedError } from './restic.js';
+import { LockedError, Restic } from './restic.js';
 
 /** A repository whose restic is this shell script. */
 function scripted(t: TestContext, script: string) {
@@ -21,12 +23,35 @@ function scripted(t: TestContext, script: string) {
   return { directory, repository, warnings };
 }
 
-test("restic's exit codes decide, whatever it prints", async (t) => {
-  const { directory, repository } = scripted(t, 'test "$2" = init || exit 10; : >created');
-  await repository.ensure();
-  assert.ok(existsSync(join(directory, 'created')));
+test("restic's exit code for a lock decides, whatever it prints", async (t) => {
   await assert.rejects(scripted(t, 'exit 11').repository.ensure(), LockedError);
 });
+
+test('a stalled restic is reported with its own cause first', async (t) => {
+  const { directory } = scripted(t, 'echo "List(key) returned error, retrying after 1s: Slow down" >&2; exec /bin/sleep 600');
+  const clock = new ManualClock();
+  const restic = new Restic(['cat'], { settings: { PATH: directory }, clock, stallMs: resticStallMs.opening });
+  const finished = restic.finish();
+  await until(() => restic.stderr !== '');
+  clock.advance(2 * resticStallMs.opening);
+  await assert.rejects(finished, { message: 'Slow down (restic cat made no progress for 60 s)' });
+});
+
+for (const [user, host, ageMs, isUnlocked] of [
+  ['other', hostname(), 0, false],
+  ['other', hostname(), staleLockMs + 1, true],
+  ['other', 'elsewhere', 0, true],
+  ['own', hostname(), 0, true],
+] as const)
+  test(`with backups of the ${user} cluster, a lock of ${host === hostname() ? 'this' : 'another'} host name that is ${ageMs} ms old is ${isUnlocked ? 'left to restic' : 'kept'}`, async (t) => {
+    const lock = JSON.stringify({ hostname: host, time: new Date(new ManualClock().wallMs() - ageMs) });
+    const { directory, repository } = scripted(
+      t,
+      `case $2 in snapshots) echo '[{"hostname":"${user}"}]';; list) echo a;; cat) echo '${lock}';; unlock) : >unlocked;; esac`,
+    );
+    await repository.cleanUp('own');
+    assert.equal(existsSync(join(directory, 'unlocked')), isUnlocked);
+  });
 
 test('a listing that skipped a snapshot warns', async (t) => {
   for (const [script, count] of [
@@ -45,6 +70,7 @@ function withBackup(t: TestContext, script: string) {
     t,
     `case "$2 $3" in
       snapshots*) echo '[{"id":"a","tags":["flotilla"]}]';;
+      list*) ;;
       unlock*) : >unlocked;;
       'dump --no-lock') printf 'without a lock';;
       *) ${script}; printf 'with a lock';;

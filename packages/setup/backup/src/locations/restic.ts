@@ -13,18 +13,21 @@ export interface ResticOptions {
   readonly signal?: AbortSignal | undefined;
   /** Stops restic if it fails to write its lock before its first output, which it would retry for minutes. */
   readonly isLockOptional?: boolean;
+  /** Is called when restic first retries a request. It must not reject. */
+  readonly onRetry?: () => Promise<void>;
 }
 
 /** Another process has a conflicting lock. */
 export class LockedError extends ConfigError {}
 
-/** The location has no repository. Before 0.17, restic does not tell that from one that it cannot open. */
-export class NoRepositoryError extends ConfigError {}
+/** restic has exited with another error. Its exit code and its text prove nothing about the repository. */
+export class ResticError extends ConfigError {}
 
-/** Before 0.17, restic exits with 1 for these too, and only its text tells them apart. */
-const exitCodes = { noRepository: 10, locked: 11 } as const;
+/** Before 0.17, restic exits with 1 for this too, and only its text tells them apart. */
+const lockedExitCode = 11;
 
 /** restic reports a retry only as text. */
+const retryLine = / returned error, retrying after \S+ (.*)/;
 const lockRetryLine = /^Save\(<lock\/.* retrying after \S+ (.*)\n/m;
 
 /** One run of restic. */
@@ -41,6 +44,7 @@ export class Restic {
   #cancelTimer: Cancel;
   #outputBytes = 0;
   #hasOutput = false;
+  #hasRetried = false;
   #waiters = 0;
   #idleMs = 0;
 
@@ -59,6 +63,10 @@ export class Restic {
       this.stderr = (this.stderr + more).slice(-errorTextMax);
       const lockFailure = options.isLockOptional && !this.#hasOutput ? lockRetryLine.exec(this.stderr)?.[1] : undefined;
       if (lockFailure !== undefined) void this.stop(new ConfigError(lockFailure));
+
+      if (this.#hasRetried || !retryLine.test(this.stderr)) return;
+      this.#hasRetried = true;
+      void options.onRetry?.();
     });
     child.stdin.on('error', () => {}); // Ignore write errors, because `finish` reports why restic failed.
 
@@ -155,20 +163,23 @@ export class Restic {
     } else if (this.#waiters > 0) this.#idleMs += resticPollMs;
     if (this.#idleMs < stallMs) this.#cancelTimer = clock.after(resticPollMs, () => this.#poll());
     else {
-      const said = this.stderr.trim().split('\n').at(-1);
-      const message = `${this.#name} made no progress for ${stallMs / 1_000} s; check the connection to the repository`;
-      void this.stop(new ConfigError(said ? `${message}: ${said}` : message));
+      const said = this.stderr.trim().split('\n').at(-1) ?? '';
+      const cause = retryLine.exec(said)?.[1] ?? said;
+      const stalled = `${this.#name} made no progress for ${stallMs / 1_000} s`;
+      const message = cause ? `${cause} (${stalled})` : `${stalled}; check the connection to the repository`;
+      void this.stop(new ConfigError(message));
     }
   }
 
   #errorFor(ending: string | number | null): Error {
     const text = this.stderr.trim().replace(/^\{"message_type":"exit_error".*/m, (line) => exitMessage(line));
     const holder = /repository is already locked.*/.exec(text)?.[0];
-    if (ending === exitCodes.locked || (ending === 1 && holder !== undefined))
+    if (ending === lockedExitCode || (ending === 1 && holder !== undefined))
       return new LockedError(`the ${holder ?? 'repository is locked'}`);
-    const message = `${this.#name} failed: ${text || `it ended with ${ending}`}`;
-    const isMissing = ending === exitCodes.noRepository || (ending === 1 && text.includes('Is there a repository'));
-    return isMissing ? new NoRepositoryError(message) : new ConfigError(message);
+
+    // restic asks this after any failure to read the repository's config.
+    const cause = text.replace(/\nIs there a repository at the following location\?\n.*/, '');
+    return new ResticError(`${this.#name} failed: ${cause || `it ended with ${ending}`}`);
   }
 }
 

@@ -12,8 +12,8 @@ import { errorMessage, sleep } from '@flotilla/base';
 import { type ControlPlane, encryptionConfigOf } from '../access/control-plane.js';
 import { readKeys } from '../access/keys.js';
 import { checksWait, errorTextMax } from '../limits.js';
+import { NoRepositoryError } from '../locations/presence.js';
 import { directoryOf } from '../locations/repository-settings.js';
-import { NoRepositoryError } from '../locations/restic.js';
 import { scheduledRepository } from '../locations/scheduled-repository.js';
 import { printable, type Reporter } from '../reporter.js';
 import type { Settings } from '../schedule-state/schedule.js';
@@ -51,7 +51,11 @@ export async function checkSchedules(plane: ControlPlane, reporter: Reporter): P
 }
 
 /** @returns why this control plane cannot use a schedule, or `''` */
-async function obstacle({ state, saved }: ControlPlane, settings: Settings | undefined, reporter: Reporter): Promise<string> {
+export async function obstacle(
+  { state, saved }: ControlPlane,
+  settings: Settings | undefined,
+  reporter: Reporter,
+): Promise<string> {
   if (settings === undefined) return 'it cannot read the schedule from the store; run "flotilla backup schedule" again';
   try {
     const repository = await scheduledRepository(settings.repository, reporter);
@@ -78,12 +82,12 @@ export async function hasBetterStandby({ client, host }: ControlPlane, owner: st
   return items.filter(isReady).some(({ metadata: { name } }) => name !== owner && checks.get(name) === '');
 }
 
-/** Waits until the other machines have checked this control plane's schedule, and warns of each that failed or has not. */
-export async function reportChecks({ client, host, saved }: ControlPlane, reporter: Reporter): Promise<void> {
+/** Waits until the other machines have checked a schedule, and warns of each that failed or has not. */
+export async function reportChecks({ client, host, saved }: ControlPlane, reporter: Reporter, owner = host): Promise<void> {
   if (saved.machine === undefined) return;
   const { items } = await client.resource(resourceTypes.nodes).list({ labelSelector: controlPlaneLabel });
   const readChecks = async () =>
-    backupChecksOf(await client.resource(resourceTypes.configMaps).get(statusName(host), { namespace }));
+    backupChecksOf(await client.resource(resourceTypes.configMaps).get(statusName(owner), { namespace }));
   const deadlineMs = client.clock.monotonicMs() + checksWait.timeoutMs;
   for (const node of items.filter(({ metadata }) => metadata.name !== host)) {
     const { name } = node.metadata;

@@ -1,0 +1,125 @@
+import { hostname } from 'node:os';
+import { text } from 'node:stream/consumers';
+import { backoffMs, type Clock, sleep } from '@flotilla/base';
+import { systemRandom } from '@flotilla/process';
+import { lockRetry, resticStallMs, staleLockMs } from '../limits.js';
+import type { Reporter } from '../reporter.js';
+import { diagnose } from './presence.js';
+import type { RepositorySettings } from './repository-settings.js';
+import { LockedError, Restic, ResticError, type ResticOptions } from './restic.js';
+import type { Snapshot } from './snapshots.js';
+
+type RunOptions = Partial<Pick<ResticOptions, 'stallMs' | 'signal' | 'isLockOptional' | 'onRetry'>>;
+
+export interface Listing {
+  readonly snapshots: readonly Snapshot[];
+  /** False if restic skipped a snapshot that it failed to load, so that a finished backup may look unfinished. */
+  readonly isWhole: boolean;
+}
+
+interface Caller {
+  /** Absent for a command that only reads. */
+  readonly clusterId?: string;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Runs restic on one repository, and waits for its locks. */
+export class ResticCommands {
+  readonly #settings: RepositorySettings;
+  readonly #reporter: Reporter;
+  readonly #clock: Clock;
+
+  constructor(settings: RepositorySettings, reporter: Reporter, clock: Clock) {
+    this.#settings = settings;
+    this.#reporter = reporter;
+    this.#clock = clock;
+  }
+
+  start(args: readonly string[], options?: RunOptions): Restic {
+    return new Restic(args, { settings: this.#settings, clock: this.#clock, stallMs: resticStallMs.transfer, ...options });
+  }
+
+  async run(args: readonly string[], options?: RunOptions, input?: string): Promise<string> {
+    const restic = this.start(args, options);
+    const output = text(restic.output());
+    const finish = async () => {
+      if (input !== undefined) await restic.write(Buffer.from(input));
+      await restic.finish();
+    };
+    return (await Promise.all([output, finish()]))[0];
+  }
+
+  /**
+   * Runs a short command that takes no lock, and names the cause if it fails.
+   * @throws NoRepositoryError only with proof
+   */
+  async query(args: readonly string[], signal?: AbortSignal): Promise<{ readonly stdout: string; readonly stderr: string }> {
+    // Since 0.17, restic retries a wrong access key or a missing bucket for 15 minutes.
+    const onRetry = async () => {
+      const cause = await diagnose(this.#settings, this.#clock);
+      if (cause !== undefined) await restic.stop(cause);
+    };
+    const restic = this.start([...args, '--no-lock'], { stallMs: resticStallMs.opening, signal, onRetry });
+
+    try {
+      const [stdout] = await Promise.all([text(restic.output()), restic.finish()]);
+      return { stdout, stderr: restic.stderr };
+    } catch (error) {
+      throw error instanceof ResticError ? await diagnose(this.#settings, this.#clock, error) : error;
+    }
+  }
+
+  async listing(signal?: AbortSignal): Promise<Listing> {
+    const { stdout, stderr } = await this.query(['snapshots', '--json'], signal);
+    return { snapshots: JSON.parse(stdout) ?? [], isWhole: stderr === '' };
+  }
+
+  async lockIds(signal?: AbortSignal): Promise<readonly string[]> {
+    return (await this.query(['list', 'locks'], signal)).stdout.match(/\S+/g) ?? [];
+  }
+
+  /** Repeats an attempt while the repository is locked. The lock of a lost process becomes stale within 30 minutes. */
+  async whenUnlocked<T>(
+    attempt: () => Promise<T>,
+    caller: Caller,
+    keepsWaiting: () => boolean | Promise<boolean> = () => true,
+  ): Promise<T> {
+    for (let failures = 1; ; failures++) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof LockedError && (await keepsWaiting()))) throw error;
+        this.#reporter.progress(`Waiting, because ${error.message}`);
+      }
+      await sleep(this.#clock, backoffMs(failures, lockRetry, systemRandom), caller.signal);
+      await this.removeStaleLocks(caller);
+    }
+  }
+
+  /**
+   * restic takes a lock for stale if it has this host's name and its process does not run here. A machine of another
+   * cluster may have the same name, and without its lock, `prune` would delete the data that it is uploading.
+   */
+  async removeStaleLocks({ clusterId, signal }: Caller): Promise<void> {
+    const isShared = (await this.listing(signal)).snapshots.some((snapshot) => snapshot.hostname !== clusterId);
+    if (isShared && (await this.#mayHaveLiveLockOfThisName(signal))) return;
+    await this.run(['unlock'], { signal });
+  }
+
+  async #mayHaveLiveLockOfThisName(signal: AbortSignal | undefined): Promise<boolean> {
+    const ids = await this.lockIds(signal);
+    for (const id of ids) {
+      // restic does not remove a lock that it cannot read either.
+      const json = await this.run(['cat', 'lock', id, '--no-lock'], { stallMs: resticStallMs.opening, signal }).catch(
+        (error: unknown) => {
+          if (!(error instanceof ResticError)) throw error;
+        },
+      );
+      const lock: { readonly hostname: string; readonly time: string } | undefined = json ? JSON.parse(json) : undefined;
+      if (lock?.hostname === hostname() && this.#clock.wallMs() - Date.parse(lock.time) <= staleLockMs) return true;
+    }
+
+    // A process renews its lock by replacing it.
+    return ids.length > 0 && (await this.lockIds(signal)).some((id) => !ids.includes(id));
+  }
+}
