@@ -26,3 +26,12 @@ test('the advice for a long pause covers a full disk and an unsuitable file syst
   const [finding] = analyseInfrastructure(viewOf([make('ConfigMap', 'name', {}, { annotations })]));
   assert.match(finding?.fix?.text ?? '', /room for a copy.*file system such as ext4.*backup hook/);
 });
+
+test('the advice for a failed or partial backup is an additional one', () => {
+  for (const key of [lastError, partial]) {
+    const [finding] = analyseInfrastructure(
+      viewOf([make('ConfigMap', 'name', {}, { annotations: { [host]: 'cp1', [key]: 'x' } })]),
+    );
+    assert.equal(finding?.fix.command, 'flotilla backup now');
+  }
+});

@@ -3,6 +3,8 @@ import { type Finding, finding } from '../finding.js';
 import { kubectl } from '../text.js';
 import { secondsSince, type View } from '../view.js';
 
+const backUpNow = 'flotilla backup now';
+
 /** The status of a backup schedule. Times are in RFC 3339. */
 export interface BackupSchedule {
   /** The control plane on which it was set. */
@@ -46,9 +48,15 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
   const { host, lastComplete, runningOn } = schedule;
   const { name, annotations = {} } = status.metadata;
   const findings: Finding[] = [];
-  const report = (reason: string, cause: string, evidence: readonly string[], fix: string) =>
+  const report = (reason: string, cause: string, evidence: readonly string[], fix: string, command?: string) =>
     findings.push(
-      finding(status, { reason, cause, evidence: [...evidence, `Last complete backup: ${lastComplete ?? 'none'}`], fix }),
+      finding(status, {
+        reason,
+        cause,
+        evidence: [...evidence, `Last complete backup: ${lastComplete ?? 'none'}`],
+        fix,
+        command,
+      }),
     );
 
   // A hook's output can have several lines, so it cannot be told from the errors that follow.
@@ -59,8 +67,9 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
 
   const error = read('lastError');
   if (error !== undefined) {
-    const fix = 'Correct the error. A failed backup is retried within an hour, or immediately when you set the schedule again.';
-    report('BackupFailed', `The scheduled backup on ${host} failed`, [error], fix);
+    const fix =
+      'Correct the error. A failed backup is retried within an hour; to retry now, run the command below on a control plane.';
+    report('BackupFailed', `The scheduled backup on ${host} failed`, [error], fix, backUpNow);
   } else if (secondsSince(view, annotations[backupAnnotations.overdueAfter]) > 0) {
     const fix =
       runningOn === undefined
@@ -71,8 +80,8 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
 
   const errors = read('partial')?.split('\n');
   if (errors !== undefined) {
-    const fix = 'Everything else was saved. Correct these errors; to back up immediately, set the schedule again.';
-    report('BackupPartial', `The last scheduled backup of ${host} is partial`, errors, fix);
+    const fix = 'Everything else was saved. Correct these errors; to back up now, run the command below on a control plane.';
+    report('BackupPartial', `The last scheduled backup of ${host} is partial`, errors, fix, backUpNow);
   }
 
   const pauses = annotations[backupAnnotations.longPause]?.split('\n');

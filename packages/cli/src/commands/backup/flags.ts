@@ -35,14 +35,21 @@ export function stateOf({ stateDir, pkiDir }: PkiFlags): StateDir {
   return new StateDir(stateDir, pkiDir);
 }
 
-export function repositoryOf(
-  { repository, passwordFile, recipient = [], identity }: SourceFlags & { readonly recipient?: readonly string[] },
-  reporter: Reporter,
-): Repository | undefined {
+export function addRecreateFlag(command: Command): void {
+  command.option('--recreate', 'if a repository that this cluster has used is gone, create an empty one in its place', false);
+}
+
+export function repositorySettingsOf(flags: SourceFlags & { readonly recipient?: readonly string[] }) {
+  const { repository, passwordFile, recipient = [], identity } = flags;
   if (repository === undefined) return undefined;
   if (recipient.length > 0 || identity !== undefined)
     throw new ConfigError('--recipient and --identity are for backup files; a repository is encrypted with its password');
-  return new Repository(repositorySettings(repository, passwordFile, process.env), reporter);
+  return repositorySettings(repository, passwordFile, process.env);
+}
+
+export function repositoryOf(flags: SourceFlags, reporter: Reporter): Repository | undefined {
+  const settings = repositorySettingsOf(flags);
+  return settings && new Repository(settings, reporter);
 }
 
 /**

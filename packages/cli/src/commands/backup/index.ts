@@ -18,6 +18,7 @@ import {
   runSchedules,
   withControlPlane,
 } from '@flotilla/backup';
+import { openForBackups } from '@flotilla/backup/internal/used-repositories.js';
 import { StateDir } from '@flotilla/cluster';
 import { volumesDisk } from '@flotilla/cluster/internal/disks.js';
 import { ConfigError, listFlag, withProgress } from '@flotilla/process';
@@ -26,24 +27,24 @@ import { defineCommand, type SubcommandGroup } from '../command.js';
 import { refuseSnapshot } from '../wrong-restore.js';
 import {
   addPkiFlag,
+  addRecreateFlag,
   addRepositoryFlags,
   addSourceFlags,
   type PkiFlags,
   type RepositoryFlags,
   repositoryOf,
+  repositorySettingsOf,
   type SourceFlags,
   sourceOf,
   stateOf,
 } from './flags.js';
 import { setupLines, startText } from './next-steps.js';
-import { consoleReporter, describeOutline, openingRepositoryText, partialText, summaryOf } from './output.js';
-import { schedule, unschedule } from './schedule.js';
+import { consoleReporter, describeOutline, openingRepositoryText, partialExitCode, partialText, summaryOf } from './output.js';
+import { now, schedule, unschedule } from './schedule.js';
 import { exitOnSignals, interruptible } from './signals.js';
+import { warnOfUnsafePlace } from './unsafe-place.js';
 
-/** As restic's, when it could not read some of its source. */
-const partialExitCode = 3;
-
-type CreateFlags = PkiFlags & RepositoryFlags & { readonly recipient: readonly string[] };
+type CreateFlags = PkiFlags & RepositoryFlags & { readonly recipient: readonly string[]; readonly recreate: boolean };
 
 const create = defineCommand<CreateFlags>({
   name: 'create',
@@ -52,27 +53,31 @@ const create = defineCommand<CreateFlags>({
   options(command) {
     addPkiFlag(command);
     addRepositoryFlags(command);
+    addRecreateFlag(command);
     listFlag(command, 'recipient', 'encrypt the file with age, for these public keys');
   },
   async run([file], flags) {
     if (!file === (flags.repository === undefined))
       throw new ConfigError('name one destination: a file, "-" for standard output, or --repository');
+    if (flags.recreate && flags.repository === undefined) throw new ConfigError('--recreate needs --repository');
     const reporter = consoleReporter();
-    const repository = repositoryOf(flags, reporter);
-    const encryption = repository ? undefined : encryptionFor({ passwordFile: flags.passwordFile, recipients: flags.recipient });
+    warnOfUnsafePlace(flags.repository ?? String(file), flags.stateDir, reporter);
+    const settings = repositorySettingsOf(flags);
+    const encryption = settings ? undefined : encryptionFor({ passwordFile: flags.passwordFile, recipients: flags.recipient });
     const contents = await withControlPlane(stateOf(flags), (plane) => {
-      if (repository === undefined) {
+      if (settings === undefined) {
         exitOnSignals();
         return createBackup(plane, fileDestination(String(file), reporter, encryption), reporter);
       }
       return interruptible(async (signal) => {
-        await withProgress(openingRepositoryText, repository.ensure(signal));
+        const opening = openForBackups(plane, settings, reporter, { recreates: flags.recreate, signal });
+        const { repository } = await withProgress(openingRepositoryText, opening);
         return createBackup(plane, repository, reporter, signal);
       });
     });
     reporter.step(`Saved the backup: ${summaryOf(contents)}${partialText(contents)}`);
     if (!isPartial(contents)) await withControlPlane(stateOf(flags), (plane) => recordManualBackup(plane, reporter));
-    if (repository === undefined && encryption === undefined)
+    if (settings === undefined && encryption === undefined)
       reporter.step('It is not encrypted, and contains the CA keys and all Secrets');
     return isPartial(contents) ? partialExitCode : 0;
   },
@@ -215,5 +220,5 @@ const task = defineCommand<PkiFlags>({
 export const backup: SubcommandGroup = {
   name: 'backup',
   description: 'Back up and restore the store, the keys and local volumes',
-  subcommands: [create, list, verify, restore, schedule, unschedule, task],
+  subcommands: [create, list, verify, restore, schedule, now, unschedule, task],
 };

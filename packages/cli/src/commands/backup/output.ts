@@ -2,6 +2,9 @@ import { type BackupOutline, type Contents, errorsOf, isPartial, type Reporter, 
 import { progressPrinter, systemClock } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 
+/** As restic's, when it could not read some of its source. */
+export const partialExitCode = 3;
+
 export const openingRepositoryText = () => 'Opening the repository';
 
 /** Reports on standard error, because standard output may carry the backup. */

@@ -1,11 +1,15 @@
-import { removeSchedule, reportChecks, repositorySettings, setSchedule, withControlPlane } from '@flotilla/backup';
-import { ConfigError, durationFlag, withProgress } from '@flotilla/process';
+import { isPartial, removeSchedule, reportChecks, repositorySettings, withControlPlane } from '@flotilla/backup';
+import { backUpNow } from '@flotilla/backup/internal/back-up-now.js';
+import { type AppliedSchedule, applySchedule } from '@flotilla/backup/internal/set-schedule.js';
+import { ConfigError, withProgress } from '@flotilla/process';
+import { parseDurationFlag } from '@flotilla/process/internal/flags.js';
 import { defineCommand } from '../command.js';
-import { addPkiFlag, addRepositoryFlags, type PkiFlags, type RepositoryFlags, stateOf } from './flags.js';
-import { consoleReporter, openingRepositoryText } from './output.js';
+import { addPkiFlag, addRecreateFlag, addRepositoryFlags, type PkiFlags, type RepositoryFlags, stateOf } from './flags.js';
+import { consoleReporter, openingRepositoryText, partialExitCode, partialText, summaryOf } from './output.js';
 import { exitOnSignals } from './signals.js';
+import { warnOfUnsafePlace } from './unsafe-place.js';
 
-type ScheduleFlags = PkiFlags & RepositoryFlags & { readonly every: number; readonly keep: string };
+type ScheduleFlags = PkiFlags & RepositoryFlags & { readonly every?: number; readonly keep?: number; readonly recreate: boolean };
 
 export const schedule = defineCommand<ScheduleFlags>({
   name: 'schedule',
@@ -13,21 +17,50 @@ export const schedule = defineCommand<ScheduleFlags>({
   options(command) {
     addPkiFlag(command);
     addRepositoryFlags(command);
-    durationFlag(command, 'every', 'the interval between backups', '24h');
-    command.option('--keep <count>', "how many of this cluster's backups stay in the repository", '7');
+    command.option('--every <duration>', 'the interval between backups (default: unchanged, or 24h)', parseDurationFlag);
+    command.option('--keep <count>', 'for how many intervals a backup stays (default: unchanged, or 7)', Number);
+    addRecreateFlag(command);
   },
   async run(_, flags) {
     if (flags.repository === undefined) throw new ConfigError('pass --repository with a directory or s3:https://ENDPOINT/BUCKET');
     exitOnSignals();
     const repository = repositorySettings(flags.repository, flags.passwordFile, process.env);
-    const settings = { repository, everyMs: flags.every, keep: Number(flags.keep) };
-    const others = await withControlPlane(stateOf(flags), (plane) =>
-      withProgress(openingRepositoryText, setSchedule(plane, settings, consoleReporter())),
-    );
-    console.log('Backups are scheduled, and the first starts now. Keep the password elsewhere too: a restore needs it.');
-    printRemaining(others);
-    await withControlPlane(stateOf(flags), (plane) => reportChecks(plane, consoleReporter()));
+    warnOfUnsafePlace(flags.repository, flags.stateDir, consoleReporter());
+    const request = { repository, everyMs: flags.every, keep: flags.keep, recreates: flags.recreate };
+    await withControlPlane(stateOf(flags), async (plane) => {
+      const applied = await withProgress(openingRepositoryText, applySchedule(plane, request, consoleReporter()));
+      console.log(describeApplied(applied));
+      printRemaining(applied.others);
+      await reportChecks(plane, consoleReporter(), applied.unchanged?.owner);
+    });
     return 0;
+  },
+});
+
+function describeApplied({ settings: { everyMs, keep }, unchanged }: AppliedSchedule): string {
+  const every = everyMs % 3_600_000 === 0 ? `${everyMs / 3_600_000}h` : `${everyMs / 60_000}m`;
+  const outcome =
+    unchanged === undefined
+      ? 'Backups are scheduled, and the first starts now. Keep the password elsewhere too: a restore needs it.'
+      : `The schedule of ${unchanged.owner} is unchanged. For an additional backup, run "flotilla backup now".`;
+  return `${outcome}\nIts settings are --every ${every} --keep ${keep}.`;
+}
+
+export const now = defineCommand<PkiFlags>({
+  name: 'now',
+  description: "Create an additional backup with the schedule's repository and credentials; the regular times stay",
+  options: addPkiFlag,
+  async run(_, flags) {
+    exitOnSignals();
+    const reporter = consoleReporter();
+    let exitCode = 0;
+    await withControlPlane(stateOf(flags), (plane) =>
+      backUpNow(plane, reporter, (contents) => {
+        reporter.step(`Saved the backup: ${summaryOf(contents)}${partialText(contents)}`);
+        if (isPartial(contents)) exitCode = partialExitCode;
+      }),
+    );
+    return exitCode;
   },
 });
 
@@ -41,7 +74,7 @@ export const unschedule = defineCommand<UnscheduleFlags>({
     command.option('--host <name>', 'stop the schedule that was set on this other control plane, which may be lost');
   },
   async run(_, flags) {
-    const others = await withControlPlane(stateOf(flags), (plane) => removeSchedule(plane, flags.host));
+    const others = await withControlPlane(stateOf(flags), (plane) => removeSchedule(plane, flags.host, consoleReporter()));
     console.log(`${flags.host ?? 'This control plane'} has no backup schedule now.`);
     printRemaining(others);
     return 0;

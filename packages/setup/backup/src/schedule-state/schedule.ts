@@ -27,6 +27,8 @@ export interface Schedule {
   readonly lastOutcome?: BackupOutcome | undefined;
   /** When the owner last began a backup, by its own clock. */
   readonly ownerBeganMs?: number | undefined;
+  /** Since when a lock has prevented the deletion of old backups. */
+  readonly lockedSinceMs?: number | undefined;
 }
 
 /** When a host may start the next backup. */
@@ -57,6 +59,16 @@ export function retryMs({ everyMs }: Settings): number {
 export function beginAttempt(schedule: Schedule, settings: Settings, host: string, nowMs: number): Schedule {
   const nextMs = schedule.attempt === undefined ? schedule.nextMs : nowMs + retryMs(settings);
   return renewAttempt({ ...schedule, nextMs, ...(host === schedule.owner && { ownerBeganMs: nowMs }) }, host, nowMs);
+}
+
+/** Starts an attempt that is not due. If it is interrupted, it is repeated like any other. */
+export function beginExtraAttempt(schedule: Schedule, settings: Settings, host: string, nowMs: number): Schedule {
+  return beginAttempt({ ...schedule, nextMs: Math.min(schedule.nextMs, nowMs) }, settings, host, nowMs);
+}
+
+/** A lease that ends too far in the future comes from a wrong clock. */
+export function isRunning({ attempt }: Schedule, nowMs: number): boolean {
+  return attempt !== undefined && attempt.leaseEndMs > nowMs && attempt.leaseEndMs <= nowMs + scheduleLeaseMs + clockSkewMs;
 }
 
 export function renewAttempt(schedule: Schedule, host: string, nowMs: number): Schedule {

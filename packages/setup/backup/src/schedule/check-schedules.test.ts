@@ -36,11 +36,11 @@ async function setUp(t: TestContext, ready = 'True') {
     if (exitCode === 'missing') rmSync(join(directory, 'restic'));
     else writeFileSync(join(directory, 'restic'), `#!/bin/sh\nexit ${exitCode}`, { mode: 0o755 });
   };
-  const schedule = () => {
+  const schedule = (keep = 1) => {
     setRestic(0);
     return setSchedule(
       plane('cp1'),
-      { repository: { RESTIC_REPOSITORY: directory, PATH: directory }, everyMs: 60_000, keep: 1 },
+      { repository: { RESTIC_REPOSITORY: directory, PATH: directory }, everyMs: 60_000, keep },
       silentReporter,
     );
   };
@@ -66,11 +66,19 @@ test('a control plane without restic or the repository is named until it has the
   assert.equal(await warnings(), '');
 });
 
-test('a check does not count for a schedule that is set again', async (t) => {
+test('an unchanged schedule repeats only the checks that have failed', async (t) => {
+  const { schedule, check, warnings } = await setUp(t, 'False');
+  await check('cp2', 0);
+  await check('cp3', 'missing');
+  await schedule();
+  assert.match(await warnings(), /^cp3 has not confirmed/);
+});
+
+test('a check does not count for a schedule that has changed', async (t) => {
   const { schedule, check, warnings } = await setUp(t, 'False');
   await check('cp2', 0);
   assert.match(await warnings(), /^cp3 has not confirmed/);
-  await schedule();
+  await schedule(2);
   assert.match(await warnings(), /^cp2 has not confirmed/);
 });
 

@@ -99,7 +99,8 @@ test('a failing backup and a failing renewal each give one message, and one when
 
   renameSync(`${repository}.away`, repository);
   await output('nft', ['delete table inet ca']);
-  await sh(`${/^\$ (kubectl .*)/m.exec(renewal)?.[1]}; flotilla backup schedule --repository ${repository}`);
+  await sh(`${/^\$ (kubectl .*)/m.exec(renewal)?.[1]}; flotilla backup now`);
+  await sh(`flotilla backup schedule --repository ${repository} --every 24h`);
   await Promise.all(
     ['The scheduled backup', 'The certificate'].map((what) =>
       arrives(new RegExp(`^Resolved: ${what}`, 'm'), (text) => t.diagnostic(text)),

@@ -26,5 +26,6 @@ export async function replaceOwnCa(cluster: TutorialCluster): Promise<void> {
   await siteIsHealthy(cluster);
 
   await cluster.inRootShell(cluster.withS3(block('production', 'backup schedule')));
+  await cluster.inRootShell(span('operations', 'backup now'));
   await soon(cluster, 'flotilla why', /^No problems found\.\s*$/);
 }

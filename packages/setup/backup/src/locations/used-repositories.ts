@@ -1,0 +1,76 @@
+import { createHash } from 'node:crypto';
+import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
+import { ConfigError, errorMessage } from '@flotilla/base';
+import type { ControlPlane } from '../access/control-plane.js';
+import type { Reporter } from '../reporter.js';
+import { SharedSchedules } from '../schedule-state/shared-schedules.js';
+import { Repository } from './repository.js';
+import { canonicalLocation, type RepositorySettings } from './repository-settings.js';
+
+/** Has a key for each repository that the cluster has used. It is an API object, so that a restored cluster has it too. */
+const record = { name: 'flotilla-used-repositories', namespace: 'kube-system' } as const;
+
+const keyOf = (settings: RepositorySettings) => createHash('sha256').update(canonicalLocation(settings)).digest('hex');
+
+export interface OpenOptions {
+  /** Whether a repository that the cluster has used may be created again. */
+  readonly recreates?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Opens a repository to save backups in it, and creates it if it is new. */
+export async function openForBackups(
+  plane: ControlPlane,
+  settings: RepositorySettings,
+  reporter: Reporter,
+  { recreates = false, signal }: OpenOptions = {},
+): Promise<{ readonly repository: Repository; readonly isNew: boolean }> {
+  const repository = new Repository(settings, reporter);
+  let isNew = false;
+  await repository.ensure(signal, async () => {
+    if (!recreates && (await hasUsed(plane, settings))) throw goneError(settings);
+    isNew = true;
+  });
+  if (isNew) reporter.step(`Created the repository ${settings['RESTIC_REPOSITORY']}`);
+
+  await recordUse(plane, settings, reporter);
+  return { repository, isNew };
+}
+
+export function goneError(settings: RepositorySettings): ConfigError {
+  return new ConfigError(
+    `the repository ${settings['RESTIC_REPOSITORY']} is gone, although this cluster has used it. Mount its disk on this machine, or put its files back. To start again without its backups, pass --recreate to "flotilla backup create" or "flotilla backup schedule"`,
+  );
+}
+
+/** Releases before 0.9 kept no record, so their schedules count too. */
+async function hasUsed(plane: ControlPlane, settings: RepositorySettings): Promise<boolean> {
+  const key = keyOf(settings);
+  if ((await readRecord(plane))?.data?.[key] !== undefined) return true;
+  const schedules = await new SharedSchedules(plane).list();
+  return schedules.some((schedule) => schedule.settings !== undefined && keyOf(schedule.settings.repository) === key);
+}
+
+/** A failure only warns, because a full store or a webhook must not prevent a backup. */
+export async function recordUse(
+  plane: ControlPlane,
+  settings: RepositorySettings,
+  reporter: Pick<Reporter, 'warn'>,
+): Promise<void> {
+  const configMaps = plane.client.resource(resourceTypes.configMaps);
+  const key = keyOf(settings);
+  try {
+    if ((await readRecord(plane))?.data?.[key] !== undefined) return;
+    const data = { [key]: 'used' };
+    await configMaps.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: record, data }).catch((error: unknown) => {
+      if (!hasReason(error, 'AlreadyExists')) throw error;
+      return configMaps.patch(record.name, { data }, { namespace: record.namespace, type: 'merge' });
+    });
+  } catch (error) {
+    reporter.warn(`failed to record that this cluster uses the repository: ${errorMessage(error)}`);
+  }
+}
+
+function readRecord({ client }: ControlPlane) {
+  return client.resource(resourceTypes.configMaps).get(record.name, { namespace: record.namespace }).catch(ignoreNotFound);
+}

@@ -1,0 +1,179 @@
+import { type Cancel, errorMessage } from '@flotilla/base';
+import type { ControlPlane } from '../access/control-plane.js';
+import { type Contents, errorsOf } from '../archive/format.js';
+import { backUpCluster, clusterIdOf } from '../create/create-backup.js';
+import { outlastOutage } from '../create/outlast-outage.js';
+import { errorTextMax, lockedRetentionMsMax, scheduleLeaseMs } from '../limits.js';
+import { NoRepositoryError } from '../locations/presence.js';
+import type { Repository } from '../locations/repository.js';
+import { isSameLocation } from '../locations/repository-settings.js';
+import { LockedError } from '../locations/restic.js';
+import { scheduledRepository } from '../locations/scheduled-repository.js';
+import { goneError, recordUse } from '../locations/used-repositories.js';
+import type { Reporter } from '../reporter.js';
+import {
+  type BackupOutcome,
+  finishAttempt,
+  renewAttempt,
+  retryMs,
+  type Schedule,
+  type Settings,
+} from '../schedule-state/schedule.js';
+import type { SharedSchedules } from '../schedule-state/shared-schedules.js';
+import { publish, type Status, timeText, writeStatus } from './publish.js';
+
+interface Run {
+  readonly plane: ControlPlane;
+  readonly schedules: SharedSchedules;
+  readonly reporter: Reporter;
+  /** Collects the errors, for the supervisor's log. */
+  readonly failures: string[];
+  readonly schedule: Schedule;
+  readonly settings: Settings;
+}
+
+interface Options {
+  readonly wasInterrupted?: boolean;
+  /** Whether the deletion of old backups waits for the repository's locks, until the next backup is due. */
+  readonly waitsForLocks: boolean;
+  readonly onSaved?: (contents: Contents) => void;
+}
+
+/** Creates a backup, deletes old ones, and records the result. */
+export async function backUp(run: Run, { wasInterrupted, waitsForLocks, onSaved }: Options): Promise<void> {
+  const { plane, reporter, settings } = run;
+  const { clock } = plane.client;
+  const startMs = clock.wallMs();
+
+  // The repository is not created here, so that an unmounted disk fails the backup.
+  const create = async () => {
+    const repository = await scheduledRepository(settings.repository, reporter);
+    const clusterId = await outlastOutage(() => clusterIdOf(plane), clock, reporter);
+    await recordUse(plane, settings.repository, reporter);
+    if (wasInterrupted) await repository.cleanUp(clusterId);
+    return { repository, contents: await backUpCluster(plane, clusterId, repository, reporter) };
+  };
+
+  let created: { readonly repository: Repository; readonly contents: Contents };
+  try {
+    created = await create().finally(keepLease(run));
+  } catch (error) {
+    await end(run, 'failed');
+    return recordError(run, errorMessage(error instanceof NoRepositoryError ? goneError(settings.repository) : error));
+  }
+
+  const { repository, contents } = created;
+  onSaved?.(contents);
+  const { createdAt, clusterId } = contents.manifest;
+  const errors = errorsOf(contents);
+  const longPauses = contents.notes.flatMap(({ isLongPause, message }) => (isLongPause ? message : []));
+  const tookMs = clock.wallMs() - startMs;
+  const nextMs = await end(run, errors.length === 0 ? 'complete' : 'partial');
+  await record(run, {
+    ...(errors.length === 0 && { lastSuccess: createdAt }),
+    lastBackup: createdAt,
+    lastHost: plane.host,
+    partial: errors.length === 0 ? null : errors.join('\n').slice(0, errorTextMax),
+    longPause: longPauses.length === 0 ? null : longPauses.join('\n').slice(0, errorTextMax),
+    lastError: null,
+    overdueAfter: timeText(nextMs + tookMs + retryMs(settings)),
+  });
+
+  await deleteOldBackups(run, repository, clusterId, waitsForLocks ? nextMs : 0).catch((error: unknown) =>
+    recordError(run, `the backup was saved, but old ones were not deleted: ${errorMessage(error)}`),
+  );
+}
+
+/** @param untilMs how long to wait for the repository's locks */
+async function deleteOldBackups(run: Run, repository: Repository, clusterId: string, untilMs: number): Promise<void> {
+  const { plane, schedules, reporter, schedule, settings } = run;
+  const { clock } = plane.client;
+  const read = <T>(work: () => Promise<T>) => outlastOutage(work, clock, reporter);
+  const isCurrent = async () => (await read(() => schedules.list())).some((stored) => isSame(stored, schedule));
+  const setLockedSince = (lockedSinceMs: number | undefined) =>
+    read(() =>
+      schedules.update(schedule.owner, (current) =>
+        current === undefined || current.lockedSinceMs === lockedSinceMs ? undefined : { ...current, lockedSinceMs },
+      ),
+    );
+  if (!(await isCurrent())) return; // The new schedule may keep more backups.
+
+  const sinceMs = schedule.lockedSinceMs ?? clock.wallMs();
+  const promises = await read(() => promisesFor(settings, schedules));
+  try {
+    await repository.retain(clusterId, promises, async () => clock.wallMs() < untilMs && (await isCurrent()));
+    await setLockedSince(undefined);
+  } catch (error) {
+    // After a restore, the lock of a machine that was lost during a backup can outlast several intervals.
+    if (!(error instanceof LockedError) || clock.wallMs() - sinceMs > lockedRetentionMsMax) throw error;
+    reporter.warn(`old backups will be deleted after a later backup, because ${error.message}`);
+    await setLockedSince(sinceMs);
+  }
+}
+
+/** Several control planes may each have a schedule for one shared directory. None deletes what another keeps. */
+export async function promisesFor(settings: Settings, schedules: SharedSchedules): Promise<readonly Settings[]> {
+  const all = (await schedules.list()).flatMap((schedule) => schedule.settings ?? []);
+  return [settings, ...all.filter(({ repository }) => isSameLocation(repository, settings.repository))];
+}
+
+function isSame(a: Schedule, b: Schedule): boolean {
+  return a.owner === b.owner && a.setAtMs === b.setAtMs;
+}
+
+/**
+ * Keeps the other control planes from starting the same backup. If the lease is lost, the backup continues:
+ * two at once are safe.
+ */
+function keepLease({ plane, schedules, reporter, schedule }: Run): () => Promise<void> {
+  const { host, client } = plane;
+  let renewal: Promise<unknown>;
+  let cancel: Cancel;
+  const renew = () => {
+    cancel = client.clock.after(scheduleLeaseMs / 3, renew);
+    renewal = schedules
+      .update(schedule.owner, (current) =>
+        current?.attempt?.host === host ? renewAttempt(current, host, client.clock.wallMs()) : undefined,
+      )
+      .then(() => publish(plane, schedules))
+      .catch((error: unknown) => reporter.warn(`failed to renew the schedule's lease: ${errorMessage(error)}`));
+  };
+  renew();
+  return async () => {
+    cancel();
+    await renewal;
+  };
+}
+
+/** @returns the time of the next backup */
+async function end({ plane, schedules, reporter, schedule, settings }: Run, outcome: BackupOutcome): Promise<number> {
+  const { clock } = plane.client;
+  const next = finishAttempt(schedule, settings, outcome, clock.wallMs());
+  const finish = () =>
+    schedules.update(schedule.owner, (current) => {
+      if (current?.attempt?.host !== plane.host) return undefined;
+      return isSame(current, schedule) ? next : { ...current, attempt: undefined };
+    });
+  await outlastOutage(finish, clock, reporter);
+  return next.nextMs;
+}
+
+function recordError(run: Run, message: string): Promise<void> {
+  const { plane, schedule, failures } = run;
+  const text = plane.host === schedule.owner ? message : `on ${plane.host}, which took over: ${message}`;
+  failures.push(text);
+  return record(run, { lastError: text.slice(0, errorTextMax) });
+}
+
+/** Never rejects, so that a webhook which blocks ConfigMaps does not stop retention. */
+async function record({ plane, schedules, reporter, schedule, failures }: Run, status: Status): Promise<void> {
+  const write = async () => {
+    await writeStatus(plane, schedule.owner, status);
+    await publish(plane, schedules); // also deletes the status if the schedule was removed meanwhile
+  };
+  try {
+    await outlastOutage(write, plane.client.clock, reporter);
+  } catch (error) {
+    failures.push(`failed to record the result: ${errorMessage(error)}`);
+  }
+}

@@ -1,0 +1,54 @@
+import { generateKeyPairSync } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { FakeCluster } from '@flotilla/client/testing';
+import { StateDir, writePrivate } from '@flotilla/cluster';
+import type { ControlPlane } from '../access/control-plane.js';
+import { SharedSchedules } from '../schedule-state/shared-schedules.js';
+import { node, registryWith, temporaryDirectory } from './fixtures.js';
+
+/** It logs its commands, lists the file `snapshots`, and finds the repository locked while the file `locked` exists. */
+const restic = `#!/bin/sh
+cd "$PATH"; PATH=/usr/bin:/bin; shift; echo "$*" >>log
+if [ "$1" = init ]; then mkdir -p "$RESTIC_REPOSITORY/data"; : >"$RESTIC_REPOSITORY/config"; fi
+[ -e "$RESTIC_REPOSITORY/config" ] || exit 10
+case "$1" in
+  snapshots) cat snapshots;;
+  backup) echo {}; cat >/dev/null;;
+  forget | prune) [ ! -e locked ] || exit 11;;
+esac`;
+
+/** The control planes cp1 and cp2, with a script in place of restic. */
+export async function scheduledCluster(t: TestContext) {
+  const api = await FakeCluster.start();
+  t.after(() => api.stop());
+  const registry = await registryWith({ 'namespaces/kube-system': { metadata: { name: 'kube-system', uid: 'cluster' } } });
+  const key = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' });
+  const controlPlane = (host: string): ControlPlane => {
+    const labels = { 'node-role.kubernetes.io/control-plane': '' };
+    const created = api.storage.create(kinds.nodes, '', { metadata: { name: host, labels } });
+    api.storage.update(kinds.nodes, '', host, { ...created, status: node(host).status }, true);
+    const state = new StateDir(temporaryDirectory(t));
+    for (const name of ['sa.key', 'sa.pub', 'ca.key', 'ca.crt']) writePrivate(join(state.pki, name), String(key));
+    const client = api.client();
+    const request = client.request.bind(client);
+    // The fake API server has no version and no discovery.
+    const documents: Record<string, object> = { '/version': {}, '/api': { versions: [] }, '/apis': { groups: [] } };
+    t.mock.method(client, 'request', (call: Parameters<typeof request>[0]) => documents[call.path] ?? request(call));
+    return { host, state, registry, client, saved: { machine: {}, cluster: {}, specs: [] } as never };
+  };
+  const [cp1, cp2] = [controlPlane('cp1'), controlPlane('cp2')];
+
+  const bin = temporaryDirectory(t);
+  writeFileSync(join(bin, 'restic'), restic, { mode: 0o755 });
+  writeFileSync(join(bin, 'snapshots'), '[]');
+  const directory = join(bin, 'repository');
+  const commands = (name: string) =>
+    (existsSync(join(bin, 'log')) ? readFileSync(join(bin, 'log'), 'utf8') : '')
+      .split('\n')
+      .filter((line) => line.startsWith(name));
+  const repository = { RESTIC_REPOSITORY: directory, PATH: bin };
+  return { api, cp1, cp2, bin, directory, repository, commands, schedules: new SharedSchedules(cp1) };
+}
