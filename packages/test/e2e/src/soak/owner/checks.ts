@@ -5,8 +5,8 @@ import type { WhyFinding } from '../../harness/why-rule.js';
 import type { SystemdHost } from '../../systemd/host.js';
 import { readFacts } from './facts.js';
 import { kubectl, type Turn, visitsSucceed } from './site.js';
-import { backupEveryMinutes, scheduleBackups, shortTokenFile } from './time.js';
-import { changedFacts, failedVisits, lostRows, silentOutages } from './verdicts.js';
+import { backupEveryMinutes, shortTokenFile } from './time.js';
+import { changedFacts, failedBackupsIn, failedVisits, lostRows, silentOutages, unexplainedBackups } from './verdicts.js';
 
 /** @returns one line for each violation; an error counts as one too */
 type Check = (turn: Turn) => Promise<readonly string[]>;
@@ -22,7 +22,7 @@ const toleratedReasons = ['SlowStoreDisk', 'ReplicasOnOneNode'];
 const reasonsToAct = ['Evicted', 'CertificateNotIssued'];
 
 const whyIsSilent: Check = async ({ cluster, site }) => {
-  let hasRescheduled = false;
+  let hasBackedUp = false;
   const ask = async () => {
     const report: Record<'findings' | 'warnings', readonly WhyFinding[]> = JSON.parse(
       await cluster.inRootShell('flotilla why -o json'),
@@ -33,12 +33,11 @@ const whyIsSilent: Check = async ({ cluster, site }) => {
     for (const { reason, fix } of said)
       if (reasonsToAct.includes(reason) && fix.command !== undefined) await cluster.inRootShell(fix.command);
 
-    // The advice for a partial backup is to set the schedule again. A failed one must recover by itself.
-    const partial = said.find(({ reason }) => reason === 'BackupPartial');
-    const host = cluster.vms.find(({ name }) => partial?.cause.includes(` of ${name} `));
-    if (host !== undefined && !hasRescheduled) {
-      hasRescheduled = true;
-      await scheduleBackups(cluster, host);
+    // A failed backup must recover by itself. The advised backup may be partial too, which `why` then keeps reporting.
+    const advice = said.find(({ reason }) => reason === 'BackupPartial')?.fix.command;
+    if (advice !== undefined && !hasBackedUp) {
+      hasBackedUp = true;
+      await cluster.inRootShell(advice);
     }
 
     assert.ok(said.length === 0, said.map(({ cause }) => cause).join('\n'));
@@ -113,6 +112,19 @@ const snapshotsHaveData: Check = async ({ site, cluster, startMs }) => {
   return (await Promise.all(cluster.vms.map(find))).flatMap((text) => text.match(/.+/g) ?? []);
 };
 
+/** Reads the journals, because `why` forgets a failure at the next backup. */
+const backupsSucceed: Check = async ({ site, cluster }) => {
+  const checked = { fromMs: site.backupsCheckedMs, toMs: Date.now() };
+  site.backupsCheckedMs = checked.toMs;
+  const journal = `journalctl --unit=flotilla --since=@${Math.floor(checked.fromMs / 1_000)} --output=short-unix`;
+  const read = async (vm: SystemdHost) =>
+    failedBackupsIn(await vm.output(`set -o pipefail; ${journal} | sed -n '/backup task failed/p'`), vm.name, checked);
+  const failures = (await Promise.all(cluster.vms.map(read))).flat();
+
+  for (const { host, log } of failures) site.transcribe(`${host}: ${log}`);
+  return unexplainedBackups(failures, site.mishaps);
+};
+
 function reportsProblem(request: string, atMs: number): boolean {
   const alerts: readonly { labels: { severity: string }; endsAt?: string }[] = JSON.parse(
     / (\[.*\])$/s.exec(request)?.[1] ?? '[]',
@@ -144,5 +156,10 @@ const visitorsAreServed: Check = async ({ site, cluster, excused, rolledBack, wa
 export async function checkSite(turn: Turn): Promise<readonly string[]> {
   const run = (check: Check) => check(turn).catch((error: unknown) => [errorMessage(error)]);
   const ofCluster = await Promise.all([whyIsSilent, factsAreKept, podsStart, credentialsAreRight].map(run));
-  return [...ofCluster.flat(), ...(await run(visitorsAreServed)), ...(await run(snapshotsHaveData))];
+  return [
+    ...ofCluster.flat(),
+    ...(await run(visitorsAreServed)),
+    ...(await run(snapshotsHaveData)),
+    ...(await run(backupsSucceed)),
+  ];
 }

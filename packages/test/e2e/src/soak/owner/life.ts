@@ -30,7 +30,8 @@ export async function openSite(cluster: TutorialCluster, isOnRelease: boolean, t
   const facts = await readFacts({ cluster, isOnRelease });
   const outOfDns = new Set<SystemdHost>();
   const visitor = new Visitor(cluster.services.pebble.root, () => vmsInDns({ cluster, outOfDns }).map(({ address }) => address));
-  return { cluster, visitor, transcribe, outOfDns, users: new Map(), isOnRelease, lostVm: undefined, facts, rows: [] };
+  const records = { facts, rows: [], backupsCheckedMs: 0, mishaps: [] };
+  return { cluster, visitor, transcribe, outOfDns, users: new Map(), isOnRelease, lostVm: undefined, ...records };
 }
 
 function schedule(turn: Turn, { name, afterLines }: Interruption): Turn['pending'] {

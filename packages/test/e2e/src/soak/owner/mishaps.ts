@@ -4,7 +4,7 @@ import { eventually } from '@flotilla/testing';
 import { bridge, type SystemdHost } from '../../systemd/host.js';
 import { soon } from '../../systemd/recipes/owner.js';
 import { backUp } from './recipes/repository.js';
-import { kubectl, setInDns, type Turn, withOutage } from './site.js';
+import { disturbingBackups, kubectl, setInDns, type Turn, withOutage } from './site.js';
 import type { MishapName } from './steps.js';
 import { perform } from './terminal.js';
 
@@ -34,12 +34,13 @@ export async function excuseLoss(turn: Turn, tiers: readonly string[], loss: () 
 /** Takes the machine out of DNS while it is away, as a DNS service with health checks would. */
 function absence(away: (turn: Turn, vm: SystemdHost) => Promise<void>): Mishap {
   return async (turn, { vm, tiers, isDuringRecipe }) => {
-    const leaveAndReturn = async () => {
-      await setInDns(turn.site, [vm], false);
-      await away(turn, vm);
-      await perform(turn, 'flotilla start', vm);
-      await setInDns(turn.site, [vm], true);
-    };
+    const leaveAndReturn = () =>
+      disturbingBackups(turn, async () => {
+        await setInDns(turn.site, [vm], false);
+        await away(turn, vm);
+        await perform(turn, 'flotilla start', vm);
+        await setInDns(turn.site, [vm], true);
+      });
     if (!isDuringRecipe) return excuseLoss(turn, tiers, leaveAndReturn);
 
     turn.disturbedMs = Date.now();
@@ -74,6 +75,10 @@ function thenBackUp(mishap: Mishap): Mishap {
     await mishap(turn, victim);
     await backUp(turn);
   };
+}
+
+function explainingFailures(mishap: Mishap): Mishap {
+  return (turn, victim) => disturbingBackups(turn, () => mishap(turn, victim));
 }
 
 /** The database is stopped for over three minutes by a bad manifest, while two machines restart too briefly to be reported. */
@@ -147,10 +152,10 @@ export const mishaps: Readonly<Record<MishapName, Mishap>> = {
   outage: networkOutage(30),
   'long-outage': longOutage,
   'power-cut': absence((_, vm) => cutPower(vm, 10)),
-  'two-restarts': thenBackUp(twoRestarts),
+  'two-restarts': thenBackUp(explainingFailures(twoRestarts)),
   'lost-vm-returns': lostVmReturns,
   'full-disk': fullDisk,
-  'full-store': fullStore,
-  'bucket-down': bucketDown,
+  'full-store': explainingFailures(fullStore),
+  'bucket-down': explainingFailures(bucketDown),
   'registry-down': thenBackUp(registryDown),
 };

@@ -23,6 +23,10 @@ export interface Site {
   /** As of the last check. */
   facts: Facts;
   rows: readonly Visit[];
+  /** Until when the journals have been searched for failed backups. */
+  backupsCheckedMs: number;
+  /** When a machine, the store or the bucket was broken. A backup may fail then, and be reported in the next step. */
+  readonly mishaps: Period[];
 }
 
 /** One step on a site. The step records here what the manual says it costs. */
@@ -94,6 +98,13 @@ export async function withOutage(turn: Turn, action: () => Promise<unknown>): Pr
   await action();
   await visitsSucceed(turn.site);
   turn.excused.push({ fromMs, toMs: Date.now() });
+}
+
+/** Runs a mishap that explains failed backups. */
+export async function disturbingBackups({ site }: Turn, mishap: () => Promise<void>): Promise<void> {
+  const fromMs = Date.now();
+  await mishap();
+  site.mishaps.push({ fromMs, toMs: Date.now() });
 }
 
 /** The values of the label `app` of the site's tiers that have no pod on another machine. */

@@ -1,4 +1,3 @@
-import type { SystemdHost } from '../../systemd/host.js';
 import { block } from '../../systemd/recipes/owner.js';
 import { json, kubectl, type Site } from './site.js';
 
@@ -20,13 +19,8 @@ const settings = [
 /** Release 0.7.0 cannot change its settings safely, so its clusters get these after their upgrade. */
 export async function shortenIntervals({ cluster }: Pick<Site, 'cluster'>): Promise<void> {
   await cluster.inRootShell(`flotilla change settings ${settings.map((setting) => `--set ${setting}`).join(' ')}`);
-  await scheduleBackups(cluster, cluster.vm(0));
-}
-
-/** This also starts a backup. */
-export async function scheduleBackups(cluster: Site['cluster'], vm: SystemdHost): Promise<void> {
   const command = block('production', 'backup schedule').replace('24h --keep 7', `${backupEveryMinutes}m --keep 3`);
-  await cluster.inRootShell(cluster.withS3(command), vm);
+  await cluster.inRootShell(cluster.withS3(command));
 }
 
 /** Gives the application a token with the shortest lifetime that Kubernetes allows. */

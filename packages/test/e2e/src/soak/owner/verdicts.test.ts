@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { advisedCommand } from './advice.js';
-import { changedFacts, failedVisits, lostRows, silentOutages } from './verdicts.js';
+import { changedFacts, failedBackupsIn, failedVisits, lostRows, silentOutages, unexplainedBackups } from './verdicts.js';
 
 /** One visit a second; an x fails. */
 const visits = (results: string) =>
@@ -31,6 +31,18 @@ test('an outage of three minutes needs an alert by then', () => {
   assert.deepEqual(silentOutages(outage, [1_000, 220_000]), ['the outage from 00:00:02 to 00:03:11 sent no alert in time']);
   assert.deepEqual(silentOutages(outage, [150_000]), []);
   assert.deepEqual(silentOutages(visits(`${'x'.repeat(170)}.${'x'.repeat(170)}`), []), []);
+});
+
+test('a scheduled backup may fail only during a mishap or soon after, and is reported once, with its log', () => {
+  const line = (seconds: number, error: string) =>
+    `${seconds}.000001 vm1 flotilla[7]: backup task failed error="Error: ${error}"`;
+  const failures = [10, 100, 210, 390, 500, 900].map((seconds) => line(seconds, 'the scheduled backup failed: no leader'));
+  const journal = [...failures, line(510, 'connection refused')].join('\n');
+  const found = failedBackupsIn(journal, 'vm1', { fromMs: 50_000, toMs: 600_000 });
+  assert.deepEqual(unexplainedBackups(found, [{ fromMs: 200_000, toMs: 220_000 }]), [
+    `no mishap explains the backup that failed on vm1 at 00:01:40: ${failures[1]}`,
+    `no mishap explains the backup that failed on vm1 at 00:08:20: ${failures[4]}`,
+  ]);
 });
 
 test('a fact may appear, change or go only if the step intends it', () => {

@@ -10,12 +10,21 @@ export interface Visit extends Period {
   readonly error: string | undefined;
 }
 
+export interface FailedBackup {
+  readonly host: string;
+  readonly atMs: number;
+  /** The supervisor's log line, which has the task's output. */
+  readonly log: string;
+}
+
 /** Settings, roles and access, each under a name. */
 export type Facts = Readonly<Record<string, string>>;
 
 const alertedOutageMs = 180_000;
 /** For the rounds of a sender that shares its cores. */
 const alertSlackMs = 30_000;
+/** A backup gives up on the cluster after two minutes, and on opening the repository after one. */
+const backupGivesUpMs = 180_000;
 
 const overlaps = (one: Period, others: readonly Period[]): boolean =>
   others.some(({ fromMs, toMs }) => one.fromMs <= toMs && one.toMs >= fromMs);
@@ -36,6 +45,22 @@ export function failedVisits(visits: readonly Visit[], excused: readonly Period[
   return visits
     .filter((visit) => visit.error !== undefined && !overlaps(visit, excused))
     .map(({ fromMs, error }) => `a visit at ${timeOf(fromMs)} failed: ${error}`);
+}
+
+/**
+ * A task that fails before it has begun a backup does not count, because it is repeated within seconds.
+ * @param journal in the format `short-unix`
+ */
+export function failedBackupsIn(journal: string, host: string, { fromMs, toMs }: Period): FailedBackup[] {
+  return [...journal.matchAll(/^(\d+\.\d+) .*the scheduled backup failed: .*/gm)]
+    .map(([log, seconds]) => ({ host, atMs: 1_000 * Number(seconds), log }))
+    .filter(({ atMs }) => atMs > fromMs && atMs <= toMs);
+}
+
+export function unexplainedBackups(failures: readonly FailedBackup[], mishaps: readonly Period[]): string[] {
+  return failures
+    .filter(({ atMs }) => !overlaps({ fromMs: atMs - backupGivesUpMs, toMs: atMs }, mishaps))
+    .map(({ host, atMs, log }) => `no mishap explains the backup that failed on ${host} at ${timeOf(atMs)}: ${log}`);
 }
 
 /** The periods in which every visit failed. */

@@ -4,7 +4,7 @@ import { block, line, onEachVm, renewKubeconfig, setMachines, soon, span } from 
 import { prints } from '../../../systemd/tutorial-cluster.js';
 import { installKubectl } from '../../../systemd/tutorial-steps.js';
 import { excuseLoss } from '../mishaps.js';
-import { chosenVm, setInDns, type Turn, tiersOnlyOn, withOutage } from '../site.js';
+import { chosenVm, disturbingBackups, setInDns, type Turn, tiersOnlyOn, withOutage } from '../site.js';
 import { perform } from '../terminal.js';
 import { shortenIntervals } from '../time.js';
 import { lastCompleteBackup } from './repository.js';
@@ -97,9 +97,11 @@ export async function replace(turn: Turn): Promise<void> {
   if (tiers.includes('db')) turn.rolledBack.push({ fromMs: (await lastCompleteBackup(turn)).atMs, toMs: Date.now() + 5_000 });
 
   await excuseLoss(turn, tiers, async () => {
-    await lost.cutPower();
-    await forget(turn, lost);
-    await soon(cluster, `kubectl --request-timeout=10s get node ${lost.name}`, /NotReady/);
+    await disturbingBackups(turn, async () => {
+      await lost.cutPower();
+      await forget(turn, lost);
+      await soon(cluster, `kubectl --request-timeout=10s get node ${lost.name}`, /NotReady/);
+    });
     await perform(turn, line('operations', 'flotilla replace').replace('cp1', lost.name));
   });
 
@@ -115,9 +117,11 @@ export async function recoverQuorum(turn: Turn): Promise<void> {
   const others = cluster.vms.filter((vm) => vm !== survivor);
   await withOutage(turn, async () => {
     await setInDns(site, others, false);
-    await Promise.all(others.map((vm) => vm.cutPower()));
-    await prints(() => cluster.inRootShell(span('recovery', 'recover --dry-run'), survivor), /has no quorum/);
-    await perform(turn, line('recovery', 'flotilla recover'), survivor);
+    await disturbingBackups(turn, async () => {
+      await Promise.all(others.map((vm) => vm.cutPower()));
+      await prints(() => cluster.inRootShell(span('recovery', 'recover --dry-run'), survivor), /has no quorum/);
+      await perform(turn, line('recovery', 'flotilla recover'), survivor);
+    });
 
     for (const vm of others) {
       await vm.boot();
