@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clock, ConfigError, sleep } from '@flotilla/base';
 import { checkoutRoot, isAlive, type ProcessIdentity, parseIdentity, signalProcess } from '@flotilla/cluster';
@@ -77,6 +77,8 @@ export class Namespaces {
     const { holder } = this;
     if (holder === undefined)
       throw new ConfigError(`the cluster's namespaces no longer exist; run "flotilla down", then "flotilla up"`);
+    // An absolute link in the path would lead back out of the holder's root.
+    const networks = `/proc/${holder.pid}/root${realpathSync(this.#folder)}/networks`;
     return [
       'nsenter',
       `--target=${holder.pid}`,
@@ -84,7 +86,7 @@ export class Namespaces {
       '--mount',
       '--pid',
       '--ipc',
-      host === undefined ? '--net' : `--net=/proc/${holder.pid}/root${join(this.#folder, 'networks', host)}`,
+      host === undefined ? '--net' : `--net=${join(networks, host)}`,
       '--',
     ];
   }
