@@ -10,7 +10,7 @@ export interface Named {
 /** The kinds that keep pods running, and whose earlier templates the cluster keeps. */
 export const rollingKinds: readonly string[] = ['Deployment.apps', 'StatefulSet.apps', 'DaemonSet.apps'];
 /** The kinds whose pods a release waits for, apart from Jobs. */
-export const workloadKinds: readonly string[] = [...rollingKinds, 'ReplicaSet.apps', 'ReplicationController', 'Pod'];
+const workloadKinds: readonly string[] = [...rollingKinds, 'ReplicaSet.apps', 'ReplicationController', 'Pod'];
 
 /** Such as `Pod` or `Deployment.apps`, so that a custom kind named `Job` is not taken for the built-in one. */
 export function kindOf({ type: { group, kind } }: Pick<Named, 'type'>): string {
@@ -57,6 +57,10 @@ export function listAt(value: unknown, ...path: readonly string[]): readonly unk
 export function recordAt(value: unknown, ...path: readonly string[]): Readonly<Record<string, unknown>> {
   const found = fieldAt(value, ...path);
   return isRecord(found) ? found : {};
+}
+
+export function countAt(value: unknown, ...path: readonly string[]): number {
+  return Number(fieldAt(value, ...path) ?? 0);
 }
 
 export function textAt(value: unknown, ...path: readonly string[]): string | undefined {

@@ -10,6 +10,12 @@ const messageValueMin = 4;
 /** Removes the values of Secrets from the text of others: logs, events and the API's errors. */
 export class Redactor {
   readonly #values = new Set<string>();
+  readonly #names = new Set<string>();
+
+  /** Keeps a name in messages although a Secret has it as a value, as in `POSTGRES_DB=shop`. The plan shows it anyway. */
+  addName(name: string): void {
+    this.#names.add(name);
+  }
 
   addSecret(secret: KubernetesObject | undefined): void {
     for (const encoded of Object.values(recordAt(secret, 'data'))) {
@@ -19,17 +25,17 @@ export class Redactor {
   }
 
   log(text: string): string {
-    return this.#redact(text, 1);
+    return this.#redact(text, (value) => value !== '');
   }
 
   message(text: string): string {
-    return this.#redact(text, messageValueMin);
+    return this.#redact(text, (value) => value.length >= messageValueMin && !this.#names.has(value));
   }
 
-  #redact(text: string, lengthMin: number): string {
+  #redact(text: string, isConfidential: (value: string) => boolean): string {
     const isHidden = new Uint8Array(text.length);
     for (const value of this.#values) {
-      if (value.length < lengthMin) continue;
+      if (!isConfidential(value)) continue;
       for (let start = text.indexOf(value); start >= 0; start = text.indexOf(value, start + 1)) {
         const end = start + value.length;
         const isInWord = /[\w-]/.test(`${text[start - 1] ?? ''}${text[end] ?? ''}`);

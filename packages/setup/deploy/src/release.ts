@@ -5,10 +5,11 @@ import { planRelease } from './plan/plan.js';
 import { renderPlan } from './plan/render.js';
 import type { Plan, Step } from './plan/step.js';
 import { type Input, mainNamespaces, resolveTargets } from './plan/targets.js';
-import { causeLines, restartLines, wayBackLines } from './run/failure.js';
-import { type Progress, runSteps } from './run/run-steps.js';
-import { siteUrls } from './run/urls.js';
+import { confirmRelease, restartLines, wayBackLines } from './run/aftermath.js';
+import { causeLines } from './run/failure.js';
+import { runSteps } from './run/run-steps.js';
 import { type Locked, type SessionOptions, withSession } from './run/with-session.js';
+import { awaitSite } from './site/site.js';
 
 export interface ImagePlan {
   readonly lines: readonly string[];
@@ -32,7 +33,10 @@ export async function release(options: ReleaseOptions): Promise<boolean> {
   const targets = await resolveTargets(client, options, signal);
 
   return withSession(options, mainNamespaces(targets), async (session) => {
-    for (const target of targets) if (kindOf(target) === 'Secret') session.redactor.addSecret(target.object);
+    for (const target of targets) {
+      for (const name of [target.name, target.namespace ?? '']) session.redactor.addName(name);
+      if (kindOf(target) === 'Secret') session.redactor.addSecret(target.object);
+    }
 
     const images = await options.planImages(
       client,
@@ -64,26 +68,28 @@ async function carryOut(session: Locked, { steps }: Plan, { signal, printError }
   const hasWork = steps.some(({ action }) => action !== 'keep');
   if (hasWork) session.print('');
 
-  const progress: Progress = { written: [], reached: [] };
+  const written: Step[] = [];
   const lockNewNamespace = async (step: Step) => {
     if (kindOf(step) === 'Namespace') await session.lockCreated(step.name);
   };
   try {
-    await runSteps(session, steps, progress, lockNewNamespace);
-    const urls = await siteUrls(session, steps);
+    await runSteps(session, steps, written, lockNewNamespace);
+    const { urls, warnings } = await awaitSite(session, steps);
+    await confirmRelease(session, steps);
 
     if (hasWork) session.print(`\nReleased in ${Math.round((clock.monotonicMs() - startMs) / 1_000)}s.`);
-    for (const line of [...restartLines(session, steps), ...urls]) session.print(line);
+    for (const line of [...warnings.map((warning) => `Warning: ${warning}`), ...restartLines(session, steps), ...urls])
+      session.print(line);
     return true;
   } catch (error) {
-    const restarts = restartLines(session, progress.written);
+    const restarts = restartLines(session, written);
     if (signal.aborted) {
       printError(['\nInterrupted. Repeat the command to continue.', ...restarts].join('\n'));
       throw error;
     }
     if (error instanceof TypeError) throw error;
 
-    const paragraphs = [causeLines(session, error), [...wayBackLines(session, steps, progress), ...restarts]];
+    const paragraphs = [causeLines(session, error), [...(await wayBackLines(session, steps, written)), ...restarts]];
     for (const lines of paragraphs) if (lines.length > 0) printError(`\n${lines.join('\n')}`);
     return false;
   }

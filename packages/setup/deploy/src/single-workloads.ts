@@ -1,13 +1,15 @@
-import { equalJson, isRecord, jsonText, type Persisted, readJson, resourceTypes } from '@flotilla/api';
+import { equalJson, ignoreNotFound, isReady, isRecord, jsonText, type Persisted, readJson, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { annotationOf, fieldAt, type Named, nameIn, withField } from './objects.js';
 import { lastAppliedAnnotation } from './plan/changes.js';
-import { readLive } from './plan/dry-run.js';
 import { causeLines } from './run/failure.js';
 import { type SessionOptions, withSession } from './run/with-session.js';
-import type { Session } from './session.js';
-import { listRevisions } from './wait/revisions.js';
-import { type Awaited, NotReadyError, waitUntilReady } from './wait/wait.js';
+import { waitForObject } from './run/write.js';
+import { readLive, type Session } from './session.js';
+import { NotReadyError } from './wait/problems.js';
+import { isObserved } from './wait/readiness.js';
+import { isOfRevision, isOwnedBy, listRevisions, listSelected } from './wait/revisions.js';
+import { type Awaited, waitUntilReady } from './wait/wait.js';
 
 const types = [resourceTypes.deployments, resourceTypes.statefulSets, resourceTypes.daemonSets];
 
@@ -47,44 +49,41 @@ function parseRequests(options: SessionOptions, flag: '--rollback' | '--restart'
 }
 
 function editWorkloads(options: SessionOptions, requests: readonly Request[], verb: string, edit: Edit): Promise<boolean> {
-  return withSession(
-    options,
-    requests.flatMap(({ namespace }) => namespace ?? []),
-    async (session) => {
-      const { client, signal, home } = session;
-      const planned = [];
-      for (const request of requests) {
-        const live = await readLive(session, request);
-        if (live === undefined)
-          throw new ConfigError(`${nameIn(home, request)} does not exist in namespace ${request.namespace}`);
-        planned.push({ request, live, patch: await edit(session, request, live) });
-      }
+  const namespaces = requests.flatMap(({ namespace }) => namespace ?? []);
+  return withSession(options, namespaces, async (session) => {
+    const { client, signal, home } = session;
+    const planned = [];
+    for (const request of requests) {
+      const live = await readLive(session, request);
+      if (live === undefined) throw new ConfigError(`${nameIn(home, request)} does not exist in namespace ${request.namespace}`);
+      planned.push({ request, live, patch: await edit(session, request, live) });
+    }
 
-      const changing = planned.filter(({ patch }) => patch.length > 0);
-      session.print(changing.length === 0 ? `Nothing to change in namespace ${home}.` : `Plan for namespace ${home}:`);
-      for (const { request } of changing) session.print(`  ${verb}  ${nameIn(home, request)}`);
-      for (const subject of session.unlocked) session.print(`Not checked: ${subject}`);
-      if (options.isDryRun) return true;
+    const changing = planned.filter(({ patch }) => patch.length > 0);
+    session.print(changing.length === 0 ? `Nothing to change in namespace ${home}.` : `Plan for namespace ${home}:`);
+    for (const { request } of changing) session.print(`  ${verb}  ${nameIn(home, request)}`);
+    for (const subject of session.unlocked) session.print(`Not checked: ${subject}`);
+    if (options.isDryRun) return true;
 
-      const subjects: Awaited[] = [];
-      for (const { request, live, patch } of planned) {
-        const { type, name, namespace } = request;
-        const hasNewPods = patch.length > 0;
-        const stored = hasNewPods ? await client.resource(type).patch(name, patch, { type: 'json', namespace, signal }) : live;
-        subjects.push({ ...request, object: stored, stored, hasNewPods });
-      }
+    const subjects: Awaited[] = [];
+    for (const { request, live, patch } of planned) {
+      const { type, name, namespace } = request;
+      const hasNewPods = patch.length > 0;
+      const stored = hasNewPods ? await client.resource(type).patch(name, patch, { type: 'json', namespace, signal }) : live;
+      subjects.push({ ...request, object: stored, stored, hasNewPods });
+    }
 
-      try {
-        if (changing.length > 0) session.print('');
-        await waitUntilReady(session, subjects, changing.length > 0);
-        return true;
-      } catch (error) {
-        if (!(error instanceof NotReadyError)) throw error;
-        options.printError(`\n${causeLines(session, error).join('\n')}`);
-        return false;
-      }
-    },
-  );
+    try {
+      if (changing.length > 0) session.print('');
+      for (const subject of subjects) await deleteBlockingPods(session, subject);
+      await waitUntilReady(session, subjects, changing.length > 0);
+      return true;
+    } catch (error) {
+      if (!(error instanceof NotReadyError)) throw error;
+      options.printError(`\n${causeLines(session, error).join('\n')}`);
+      return false;
+    }
+  });
 }
 
 async function rollbackPatch(session: Session, request: Request, live: Persisted): Promise<readonly unknown[]> {
@@ -107,4 +106,21 @@ async function rollbackPatch(session: Session, request: Request, live: Persisted
     patch.push({ op: 'replace', path, value: jsonText(withField(applied, ['spec', 'template'], revision.template)) });
   }
   return patch;
+}
+
+/** A StatefulSet replaces no pod while one is unready, not even that pod. Without this, it could not leave a broken revision. */
+async function deleteBlockingPods(session: Session, set: Awaited): Promise<void> {
+  if (set.type !== resourceTypes.statefulSets) return;
+  await waitForObject(session, set, 'to be seen by its controller', (live) => live === undefined || isObserved(live));
+
+  const current = (await listRevisions(session, set, set.stored))?.at(-1);
+  const pods = (await listSelected(session, resourceTypes.pods, set.stored)) ?? [];
+  const own = pods.filter((pod) => isOwnedBy(pod, set.stored.metadata.uid) && pod.metadata.deletionTimestamp === undefined);
+  for (const pod of own) {
+    if (current === undefined || isReady(pod) || isOfRevision(pod, current.id)) continue;
+    const { name, namespace, uid } = pod.metadata;
+    const options = { namespace, preconditions: { uid }, signal: session.signal };
+    await session.client.resource(resourceTypes.pods).delete(name, options).catch(ignoreNotFound);
+    session.print(`pod/${name} deleted, because it was not ready and blocked the rollout`);
+  }
 }

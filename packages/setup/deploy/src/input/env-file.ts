@@ -3,7 +3,7 @@ import { interpolate } from './interpolate.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-const assignment = /(?:export[ \t]+)?([-.\w]+)[ \t]*(?:([=:])[ \t]*|(?=\r?\n|$))/y;
+const assignment = /(?:export[ \t]+)?([-.\w]+)[ \t]*(?:([=:])[ \t\u00a0]*|(?=\r?\n|$))/y;
 const gap = /(?:\s|#[^\n]*)*/y;
 const quotedValue = /"((?:[^"\\]|\\[\s\S])*)"|'((?:[^'\\]|\\[\s\S])*)'/y;
 const restOfLine = /[^\n]*/y;
@@ -68,5 +68,8 @@ export function parseEnvFile(text: string, source: string, environment: Environm
 }
 
 function unescaped(value: string): string {
-  return value.replace(/\\([\s\S])/g, (sequence, character: string) => escapes[character] ?? sequence);
+  return value.replace(/\\(?:0([0-3][0-7]{2})|([\s\S]))/g, (sequence, octal: string | undefined, character: string) => {
+    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8));
+    return escapes[character] ?? sequence;
+  });
 }

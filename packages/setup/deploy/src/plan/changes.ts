@@ -1,12 +1,18 @@
 import { equalJson, isRecord, type KubernetesObject } from '@flotilla/api';
 import { fieldAt, recordAt } from '../objects.js';
-import { earlierRevisionAnnotation } from '../wait/revisions.js';
 import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
+import { earlierRevisionAnnotation } from './way-back.js';
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 
 type Path = readonly string[];
 
+/** Annotations that an apply, the API server or a controller maintains. */
+const maintained: readonly string[] = [
+  lastAppliedAnnotation,
+  'deprecated.daemonset.template.generation',
+  'deployment.kubernetes.io/revision',
+];
 const bookkeeping: readonly string[] = [checksumKeyAnnotation, checksumsAnnotation, earlierRevisionAnnotation];
 /** Fields that only lead to others, and say nothing to a reader. */
 const wrappers: readonly string[] = ['spec', 'metadata', 'template', 'jobTemplate', 'containers', 'data', 'binaryData'];
@@ -14,7 +20,7 @@ const detailsMax = 5;
 
 /** The paths of the fields that differ, apart from those that the server or an apply maintains. */
 export function changedPaths(before: KubernetesObject, after: KubernetesObject): readonly Path[] {
-  return differences(declared(before), declared(after), []).filter((path) => path.at(-1) !== lastAppliedAnnotation);
+  return differences(declared(before), declared(after), []).filter((path) => !maintained.includes(path.at(-1) ?? ''));
 }
 
 function declared(object: KubernetesObject): unknown {
@@ -39,9 +45,8 @@ function differences(before: unknown, after: unknown, path: Path): readonly Path
 
 /** Names each change by its field, such as `image`, or by its key in a Secret. It shows no value but the replicas. */
 export function describeChanges(paths: readonly Path[], before: KubernetesObject, after: KubernetesObject): readonly string[] {
-  const visible = paths.filter((path) => !bookkeeping.includes(path.at(-1) ?? ''));
   const names = new Set(
-    visible.map((path) => {
+    withoutBookkeeping(paths).map((path) => {
       if (path.join('.') === 'spec.replicas') return `replicas ${fieldAt(before, ...path)} → ${fieldAt(after, ...path)}`;
       return path.find((key) => !wrappers.includes(key)) ?? path.at(-1) ?? '';
     }),
@@ -52,4 +57,9 @@ export function describeChanges(paths: readonly Path[], before: KubernetesObject
 
 export function changesUnder(paths: readonly Path[], ...prefix: Path): boolean {
   return paths.some((path) => prefix.every((key, index) => path[index] === key));
+}
+
+/** Omits the annotations that a release adds for its own use. */
+export function withoutBookkeeping(paths: readonly Path[]): readonly Path[] {
+  return paths.filter((path) => !bookkeeping.includes(path.at(-1) ?? ''));
 }

@@ -1,4 +1,4 @@
-import { hasReason, ignoreNotFound, type KubernetesObject, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
+import { hasReason, type KubernetesObject, StatusError } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { applyTarget, type Target } from '@flotilla/cluster/internal/apply.js';
 import { kindOf, nameIn, withField } from '../objects.js';
@@ -11,13 +11,8 @@ export interface Checks {
   readonly targets: readonly Target[];
   readonly warnings: string[];
   readonly unchecked: string[];
-}
-
-export function readLive(
-  { client, signal }: Session,
-  { type, name, namespace }: Omit<Target, 'object' | 'source'>,
-): Promise<Persisted | undefined> {
-  return client.resource(type).get(name, { namespace, signal }).catch(ignoreNotFound);
+  /** What the user may not read. */
+  readonly hidden: string[];
 }
 
 /**
@@ -66,7 +61,7 @@ async function dryRunWithoutNamespace(checks: Checks, target: Target): Promise<u
   const { session, targets, unchecked } = checks;
   const { namespace = '' } = target;
   if (!targets.some((other) => kindOf(other) === 'Namespace' && other.name === namespace)) {
-    const manifest = `{ apiVersion: v1, kind: ${resourceTypes.namespaces.kind}, metadata: { name: ${namespace} } }`;
+    const manifest = `{ apiVersion: v1, kind: Namespace, metadata: { name: ${namespace} } }`;
     throw new ConfigError(`namespace ${namespace} does not exist; to create it, add this manifest: ${manifest}`);
   }
 

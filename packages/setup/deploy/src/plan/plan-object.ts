@@ -2,35 +2,37 @@ import { randomBytes } from 'node:crypto';
 import { hasReason, type Job, type KubernetesObject, type Persisted } from '@flotilla/api';
 import type { Target } from '@flotilla/cluster/internal/apply.js';
 import { annotationOf, fieldAt, kindOf, nameIn, rollingKinds, shortName, withAnnotation } from '../objects.js';
+import { observe } from '../wait/observe.js';
 import { jobState } from '../wait/readiness.js';
-import { earlierRevisionAnnotation, workingRevision } from '../wait/revisions.js';
+import { listRevisions } from '../wait/revisions.js';
 import { isAutoscaled, listAutoscalers } from './autoscalers.js';
-import { changedPaths, changesUnder, describeChanges } from './changes.js';
+import { changedPaths, changesUnder, describeChanges, withoutBookkeeping } from './changes.js';
 import { checksumKeyAnnotation, isTracked, withChecksums } from './checksums.js';
 import { type Checks, dryRun, dryRunCreation } from './dry-run.js';
 import type { Step } from './step.js';
+import { earlierRevisionAnnotation, noRevision, revisionToReturnTo } from './way-back.js';
 
-/** A step, and whether it changes the data of a Secret or ConfigMap. */
-export type Compared = Step & { readonly changesData: boolean; readonly changesSpec: boolean };
-
-export function plainStep(target: Target, live: Persisted | undefined): Compared {
+export function plainStep(target: Target, live: Persisted | undefined): Step {
   return {
     ...target,
     action: live === undefined ? 'create' : 'update',
     live,
+    result: undefined,
     details: [],
     keepsReplicas: false,
     changesTemplate: false,
+    changesOutsideTemplate: false,
     changesData: false,
     changesSpec: false,
     changedConfiguration: [],
     earlierRevision: undefined,
+    isAtEarlierRevision: false,
   };
 }
 
-async function compare(checks: Checks, target: Target, live: Persisted | undefined, keepsReplicas = false): Promise<Compared> {
-  const step = { ...plainStep(target, live), keepsReplicas };
+async function compare(checks: Checks, target: Target, live: Persisted | undefined, keepsReplicas = false): Promise<Step> {
   const after = await dryRun(checks, target, keepsReplicas);
+  const step = { ...plainStep(target, live), keepsReplicas, result: after };
   if (live === undefined || after === undefined) return step;
 
   const paths = changedPaths(live, after);
@@ -39,6 +41,7 @@ async function compare(checks: Checks, target: Target, live: Persisted | undefin
     action: paths.length === 0 ? 'keep' : 'update',
     details: describeChanges(paths, live, after),
     changesTemplate: changesUnder(paths, 'spec', 'template'),
+    changesOutsideTemplate: withoutBookkeeping(paths).some((path) => !changesUnder([path], 'spec', 'template')),
     changesData: changesUnder(paths, 'data') || changesUnder(paths, 'binaryData'),
     changesSpec: changesUnder(paths, 'spec'),
   };
@@ -49,7 +52,7 @@ function withLiveAnnotation(object: KubernetesObject, live: Persisted | undefine
   return value === undefined ? object : withAnnotation(object, key, value);
 }
 
-export async function planConfiguration(checks: Checks, target: Target, live: Persisted | undefined): Promise<Compared> {
+export async function planConfiguration(checks: Checks, target: Target, live: Persisted | undefined): Promise<Step> {
   const object = withLiveAnnotation(target.object, live, checksumKeyAnnotation);
   const step = await compare(checks, { ...target, object }, live);
 
@@ -92,26 +95,47 @@ export async function planOther(
   checks: Checks,
   target: Target,
   live: Persisted | undefined,
-  configuration: readonly Compared[],
+  configuration: readonly Step[],
 ): Promise<Step> {
-  const { session, targets } = checks;
-  const { object, outdated, untracked } = withChecksums(target, live, configuration);
-  if (live === undefined) return compare(checks, { ...target, object }, live);
+  if (!rollingKinds.includes(kindOf(target))) return compare(checks, target, live, await keepsReplicas(checks, target, live));
 
-  const isScalable = fieldAt(live, 'spec', 'replicas') !== undefined;
-  const keepsReplicas = isScalable && isAutoscaled(target, live, await listAutoscalers(session, target.namespace, targets));
+  const { object, outdated, untracked } = withChecksums(target, live, configuration);
+  if (live === undefined)
+    return compare(checks, { ...target, object: withAnnotation(object, earlierRevisionAnnotation, noRevision) }, live);
+
   const carried = withLiveAnnotation(object, live, earlierRevisionAnnotation);
-  const step = await compare(checks, { ...target, object: carried }, live, keepsReplicas);
-  if (!rollingKinds.includes(kindOf(target))) return step;
+  const step = await compare(checks, { ...target, object: carried }, live, await keepsReplicas(checks, target, live));
 
   const changing = configuration.filter((other) => other.changesData && other.namespace === target.namespace).map(shortName);
   const changedConfiguration = [...outdated, ...untracked.filter((name) => changing.includes(name))];
-  const details = [...step.details, ...changedConfiguration.map((name) => `${name} changed`)];
-  if (details.length === 0 && untracked.length > 0) details.push(`tracks ${untracked.join(', ')} from now on`);
+  const effect = step.changesTemplate ? 'restart for' : 'no restart for';
+  const details = [...step.details];
+  if (changedConfiguration.length > 0) details.push(`${effect} ${changedConfiguration.join(', ')}`);
+  if (details.length === 0 && untracked.length > 0)
+    details.push(`${step.changesTemplate ? 'restart once, to track' : 'track'} ${untracked.join(', ')}`);
 
-  const { revision, isCurrent } = await workingRevision(session, target, live);
-  const earlierRevision = isCurrent && !step.changesTemplate ? undefined : revision;
-  const described = { ...step, details, changedConfiguration, earlierRevision };
-  if (!step.changesTemplate || revision === undefined) return described;
-  return { ...described, object: withAnnotation(carried, earlierRevisionAnnotation, revision) };
+  return withWayBack(checks, { ...step, details, changedConfiguration }, live);
+}
+
+async function keepsReplicas(
+  { session, targets, hidden }: Checks,
+  target: Target,
+  live: Persisted | undefined,
+): Promise<boolean> {
+  if (live === undefined || fieldAt(live, 'spec', 'replicas') === undefined) return false;
+
+  const autoscalers = await listAutoscalers(session, target.namespace, targets);
+  if (autoscalers === undefined) hidden.push('autoscalers');
+  return isAutoscaled(target, live, autoscalers);
+}
+
+async function withWayBack({ session, hidden }: Checks, step: Step, live: Persisted): Promise<Step> {
+  const [revisions = [], observation] = await Promise.all([listRevisions(session, step, live), observe(session, step, live)]);
+  if (observation.pods === undefined) hidden.push('pods');
+
+  const revision = revisionToReturnTo(live, revisions, observation, step.changesTemplate);
+  const isAtEarlierRevision = revision === revisions.at(-1)?.id;
+  const hasWayBack = revision !== noRevision && (step.changesTemplate || !isAtEarlierRevision);
+  const object = step.changesTemplate ? withAnnotation(step.object, earlierRevisionAnnotation, revision) : step.object;
+  return { ...step, object, earlierRevision: hasWayBack ? revision : undefined, isAtEarlierRevision };
 }

@@ -36,14 +36,18 @@ export async function resolveTargets(
   for (const manifest of manifests) {
     const { object, source } = manifest;
     if (!object.metadata.name && object.metadata.generateName) {
-      const advice = object.kind === 'Job' ? 'A Job with a name runs again whenever it changes' : 'Give it a name';
+      const advice = object.kind === 'Job' ? 'Give it a name: a Job runs again whenever it changes' : 'Give it a name';
       throw new ConfigError(
         `${source}: a ${object.kind} with generateName would be created again by every repetition. ${advice}`,
       );
     }
 
     const [defined] = manifests.flatMap((other) => typeDefinedBy(other.object, object) ?? []);
-    const type = defined ?? (await resourceOf(object));
+    const type =
+      defined ??
+      (await resourceOf(object).catch((error: unknown) => {
+        throw error instanceof ConfigError ? new ConfigError(`${source}: ${error.message}`) : error;
+      }));
     const target = targetOf(manifest, type, { namespace, defaultNamespace: client.defaultNamespace });
     targets.push(kindOf(target) === 'Secret' ? { ...target, object: withEncodedData(target.object, source) } : target);
   }

@@ -5,23 +5,16 @@ import type { Session } from '../session.js';
 import { type Awaited, waitUntilReady } from '../wait/wait.js';
 import { deleteJob, finishEarlierRun, write } from './write.js';
 
-/** How far a release has come. */
-export interface Progress {
-  /** The steps that have begun to change something. */
-  readonly written: Step[];
-  /** The steps whose turn has come. */
-  readonly reached: Step[];
-}
-
 /**
  * Carries out the steps in order, and waits for all workloads.
+ * @param written receives the steps that have changed something
  * @param afterWrite is called for each object that was written
  * @throws NotReadyError, StatusError or ConfigError
  */
 export async function runSteps(
   session: Session,
   steps: readonly Step[],
-  { written, reached }: Progress,
+  written: Step[],
   afterWrite: (step: Step) => Promise<void>,
 ): Promise<void> {
   const apply = async (step: Step): Promise<Persisted> => {
@@ -46,12 +39,10 @@ export async function runSteps(
     if (isJob(step) && ['create', 'replace', 'await'].includes(step.action)) {
       await waitUntilReady(session, workloads, written.length > 0);
       workloads = workloads.map((workload) => ({ ...workload, hasNewPods: false }));
-      reached.push(step);
       await runJob(step);
       continue;
     }
 
-    reached.push(step);
     const stored = step.action === 'keep' ? step.live : await apply(step);
     const hasNewPods = isWorkload(step) && (step.action === 'create' || step.changesTemplate);
     if (isWorkload(step) && stored !== undefined) workloads.push({ ...step, stored, hasNewPods });

@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { urlHost } from '@flotilla/base';
 import { Redactor } from '../redact.js';
 import type { Session } from '../session.js';
 import { ReleaseLocks } from './lock.js';
@@ -48,7 +49,8 @@ export async function withSession<T>(
     const lockCreated = async (namespace: string) => {
       if (missing.includes(namespace)) await locks.acquire(namespace);
     };
-    return await work({ client, signal, home, timeoutMs, redactor, print, command, unlocked, lockCreated });
+    const apiHost = urlHost(new URL(client.transport.server));
+    return await work({ client, apiHost, signal, home, timeoutMs, redactor, print, command, unlocked, lockCreated });
   } catch (error) {
     if (error instanceof Error && !signal.aborted) error.message = redactor.message(error.message);
     throw error;

@@ -2,26 +2,30 @@ import { hasReason, ignoreNotFound, type Job, type Persisted, podIsTerminal } fr
 import { NotYet, ProgressDeadline, retry, waitFor } from '@flotilla/base';
 import { isTransientError } from '@flotilla/client';
 import { applyTarget } from '@flotilla/cluster/internal/apply.js';
-import { kindOf, nameIn } from '../objects.js';
-import { readLive } from '../plan/dry-run.js';
+import { kindOf, type Named, nameIn } from '../objects.js';
 import type { Step } from '../plan/step.js';
-import type { Session } from '../session.js';
+import { readLive, type Session } from '../session.js';
+import { NotReadyError } from '../wait/problems.js';
 import { conditionOf, jobState } from '../wait/readiness.js';
-import { NotReadyError, waitUntilReady } from '../wait/wait.js';
+import { waitUntilReady } from '../wait/wait.js';
 
 const attemptsMax = 20;
 const retryDelayMs = 500;
 const pollMs = 100;
 
-/** Applies a step's object. An apply can be repeated, so it outlasts a short outage of the API. */
-export async function write(session: Session, step: Step): Promise<Persisted> {
-  const { client, signal } = session;
-  const { after } = await retry(
-    () => applyTarget(client, step, { keepsReplicas: step.keepsReplicas, signal }),
+/** Repeats an idempotent request, so that a release outlasts a short outage of the API. */
+export function repeating<T>({ client, signal }: Session, request: () => Promise<T>): Promise<T> {
+  return retry(
+    request,
     (error, failures) => (failures < attemptsMax && isPassing(error) ? retryDelayMs : undefined),
     client.clock,
     signal,
   );
+}
+
+export async function write(session: Session, step: Step): Promise<Persisted> {
+  const { client, signal } = session;
+  const { after } = await repeating(session, () => applyTarget(client, step, { keepsReplicas: step.keepsReplicas, signal }));
 
   if (kindOf(step) === 'CustomResourceDefinition.apiextensions.k8s.io')
     await waitForObject(session, step, 'to be established', (live) => conditionOf(live, 'Established') !== undefined);
@@ -43,6 +47,7 @@ export async function finishEarlierRun(session: Session, step: Step, live: Persi
   const isRunning = jobState(live as Job) === 'running' && live.metadata.deletionTimestamp === undefined; // the step is a Job's
   if (!isRunning) return true;
 
+  session.print(`${nameIn(session.home, step)}: waiting for the run that an earlier release started`);
   try {
     await waitUntilReady(session, [{ ...step, stored: live, hasNewPods: false }], false);
     return step.action === 'replace';
@@ -68,9 +73,9 @@ export async function deleteJob(session: Session, step: Step, { metadata: { uid 
   await waitForObject(session, step, 'and its pods to be deleted', (live) => live?.metadata.uid !== uid);
 }
 
-async function waitForObject(
+export async function waitForObject(
   session: Session,
-  step: Step,
+  step: Named,
   what: string,
   isDone: (live: Persisted | undefined) => boolean,
 ): Promise<void> {

@@ -1,8 +1,8 @@
 import type { ContainerStatus, KubernetesObject, Pod } from '@flotilla/api';
 import type { Finding } from '@flotilla/why';
-import { fieldAt, isJob, kindOf, type Named } from '../objects.js';
+import { countAt, fieldAt, isJob, kindOf, type Named } from '../objects.js';
 import type { Observation } from './observe.js';
-import { conditionOf, countAt, isObserved } from './readiness.js';
+import { conditionOf, isObserved } from './readiness.js';
 
 /** A container may crash twice, as it does while its database starts. */
 const crashesMax = 2;
@@ -20,10 +20,12 @@ const dependentReasons: readonly string[] = ['ProbeFails', 'ReadinessGate'];
 /** How long a finding must last before it ends a release. */
 const patienceMs: Readonly<Record<string, number>> = {
   InvalidImageName: 0,
+  MemoryUnit: 0,
   NodeSelectorMismatch: 0,
   RequestTooLarge: 0,
   // `why` reports this only after the time that the probes allow.
   ProbeFails: 0,
+  ListensOnLoopback: 0,
   ErrImageNeverPull: 5_000,
   // The pods that are replaced free their resources within the default grace period.
   Unschedulable: 40_000,

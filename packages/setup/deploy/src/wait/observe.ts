@@ -1,10 +1,9 @@
 import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import { isJob, kindOf, type Named, nameIn, textAt } from '../objects.js';
-import { readLive } from '../plan/dry-run.js';
-import type { Session } from '../session.js';
+import { readLive, type Session } from '../session.js';
 import { isObserved, type Readiness, readinessOf } from './readiness.js';
-import { isOwnedBy, listRevisions, listSelected } from './revisions.js';
+import { isOfRevision, isOwnedBy, listRevisions, listSelected } from './revisions.js';
 
 export interface Observation {
   readonly object: Persisted;
@@ -58,7 +57,7 @@ async function podsOf(session: Session, named: Named, object: Persisted): Promis
   if (kind === 'Deployment.apps') return revisions && pods.filter((pod) => isOwnedBy(pod, current?.uid));
 
   const own = pods.filter((pod) => isOwnedBy(pod, object.metadata.uid));
-  // A StatefulSet does not replace an unready pod of an earlier release, so that pod counts too.
-  if (kind !== 'DaemonSet.apps' || current === undefined) return own;
-  return own.filter((pod) => textAt(pod, 'metadata', 'labels', 'controller-revision-hash') === current.id);
+  // An ordered StatefulSet does not replace an unready pod of an earlier release, so that pod counts too.
+  if (current === undefined || textAt(object, 'spec', 'podManagementPolicy') === 'OrderedReady') return own;
+  return own.filter((pod) => isOfRevision(pod, current.id));
 }

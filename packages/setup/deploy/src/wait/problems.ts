@@ -1,4 +1,5 @@
-import { isReady, resourceTypes } from '@flotilla/api';
+import { isReady, type Persisted, type ResourceNames, resourceTypes } from '@flotilla/api';
+import { unlessAborted } from '@flotilla/base';
 import { diagnose, type Finding } from '@flotilla/why';
 import { isJob, type Named } from '../objects.js';
 import type { Session } from '../session.js';
@@ -7,25 +8,60 @@ import type { Observation } from './observe.js';
 /** The pods of a workload mostly share one cause. */
 const diagnosedPodsMax = 2;
 
+interface Circumstances {
+  readonly subject: Named;
+  readonly findings: readonly Finding[];
+  readonly observation?: Observation | undefined;
+  readonly isTimeout?: boolean;
+}
+
+/** An object of the release that does not work. */
+export class NotReadyError extends Error {
+  override readonly name = 'NotReadyError';
+  readonly subject: Named;
+  readonly findings: readonly Finding[];
+  readonly observation: Observation | undefined;
+  readonly isTimeout: boolean;
+
+  constructor(message: string, { subject, findings, observation, isTimeout = false }: Circumstances) {
+    super(message);
+    this.subject = subject;
+    this.findings = findings;
+    this.observation = observation;
+    this.isTimeout = isTimeout;
+  }
+}
+
+/** The findings of `why`, without the values of Secrets in the logs that they quote. */
+export async function findingsOf(
+  { client, redactor, signal }: Session,
+  type: ResourceNames,
+  object: Persisted,
+): Promise<readonly Finding[]> {
+  const report = await unlessAborted(diagnose(client, type, object, { filterLog: (text) => redactor.log(text) }), signal);
+  return report.findings;
+}
+
 /** Asks `why` about a workload or Job, without the faults of the pods that the release replaces. */
 export async function problemsOf(
   session: Session,
   named: Named,
   { object, pods = [] }: Observation,
 ): Promise<readonly Finding[]> {
-  const { client } = session;
   const isProblem = ({ isNormal }: Finding) => isNormal !== true;
-  if (isJob(named)) return (await diagnose(client, named.type, object)).findings.filter(isProblem);
+  if (isJob(named)) return (await findingsOf(session, named.type, object)).filter(isProblem);
 
   const restartsOf = (pod: (typeof pods)[number]) =>
     Math.max(0, ...(pod.status?.containerStatuses ?? []).map((one) => one.restartCount));
   const unready = pods.filter((pod) => !isReady(pod)).sort((a, b) => restartsOf(b) - restartsOf(a));
   if (unready.length === 0) {
-    const { findings } = await diagnose(client, named.type, object);
+    const findings = await findingsOf(session, named.type, object);
     return findings.filter((found) => isProblem(found) && found.chain.every(({ kind }) => kind !== 'Pod'));
   }
 
-  const reports = await Promise.all(unready.slice(0, diagnosedPodsMax).map((pod) => diagnose(client, resourceTypes.pods, pod)));
-  const findings = reports.flatMap((report) => report.findings).filter(isProblem);
+  const reports = await Promise.all(
+    unready.slice(0, diagnosedPodsMax).map((pod) => findingsOf(session, resourceTypes.pods, pod)),
+  );
+  const findings = reports.flat().filter(isProblem);
   return findings.filter(({ id }, index) => findings.findIndex((other) => other.id === id) === index);
 }

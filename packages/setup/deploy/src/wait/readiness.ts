@@ -1,5 +1,5 @@
 import { isReady, type Job, type KubernetesObject, type Persisted } from '@flotilla/api';
-import { fieldAt, kindOf, listAt, type Named, textAt } from '../objects.js';
+import { countAt, fieldAt, kindOf, listAt, type Named, textAt } from '../objects.js';
 
 export interface Readiness {
   readonly state: 'ready' | 'waiting' | 'failed';
@@ -17,10 +17,6 @@ export function jobState(job: Job): 'succeeded' | 'failed' | 'suspended' | 'runn
   if (conditionOf(job, 'Complete')) return 'succeeded';
   if (conditionOf(job, 'Failed') || conditionOf(job, 'FailureTarget')) return 'failed';
   return job.spec?.suspend === true ? 'suspended' : 'running';
-}
-
-export function countAt(object: unknown, ...path: readonly string[]): number {
-  return Number(fieldAt(object, ...path) ?? 0);
 }
 
 /** Whether the controller has seen the current spec. Until then, the status describes the earlier one. */
@@ -46,8 +42,7 @@ export function readinessOf(named: Named, object: Persisted): Readiness {
   const available = count(kind === 'DaemonSet.apps' ? 'numberAvailable' : 'availableReplicas');
   const updated = count(kind === 'DaemonSet.apps' ? 'updatedNumberScheduled' : 'updatedReplicas');
   const toUpdate = podsToUpdate(kind, object, wanted);
-  if (updated < toUpdate) return waiting(`${updated} of ${toUpdate} pods updated`);
-  if (count('replicas') > wanted) return waiting(`${updated} of ${toUpdate} pods updated`);
+  if (updated < toUpdate || count('replicas') > wanted) return waiting(`${updated} of ${toUpdate} new pods created`);
   if (available < wanted) return waiting(`${available} of ${wanted} pods ready`);
 
   const hasRevisions = !['ReplicaSet.apps', 'ReplicationController'].includes(kind);
@@ -77,5 +72,6 @@ function podReadiness(pod: Persisted): Readiness {
   const phase = textAt(pod, 'status', 'phase');
   if (phase === 'Succeeded') return ready('succeeded');
   if (phase === 'Failed') return { state: 'failed', text: 'failed' };
+  if (fieldAt(pod, 'status', 'observedGeneration') !== undefined && !isObserved(pod)) return waiting('');
   return isReady(pod as object) ? ready('is ready') : waiting('starting');
 }

@@ -6,12 +6,8 @@ import {
   type ResourceType,
   resourceTypes,
 } from '@flotilla/api';
-import { annotationOf, fieldAt, kindOf, type Named, recordAt, rollingKinds, textAt } from '../objects.js';
+import { annotationOf, countAt, fieldAt, kindOf, type Named, recordAt, rollingKinds } from '../objects.js';
 import { ignoreForbidden, type Session } from '../session.js';
-import { countAt, readinessOf } from './readiness.js';
-
-/** On a workload: the revision that was ready when a release last changed the template. */
-export const earlierRevisionAnnotation = 'flotilla.local/earlier-revision';
 
 /** A pod template that the cluster keeps for a workload, in a ReplicaSet or a ControllerRevision. */
 export interface Revision {
@@ -73,19 +69,7 @@ function templateOf(revision: Persisted): Revision['template'] {
   return { ...template, metadata: { ...recordAt(template, 'metadata'), labels } };
 }
 
-/** The revision to go back to. After two broken releases in a row, that is not the previous one. */
-export async function workingRevision(
-  session: Session,
-  named: Named,
-  live: Persisted,
-): Promise<{ readonly revision: string | undefined; readonly isCurrent: boolean }> {
-  const revisions = (await listRevisions(session, named, live)) ?? [];
-  const current = revisions.at(-1);
-  const hasRolledOut = readinessOf(named, live).state === 'ready';
-  if (hasRolledOut) return { revision: current?.id, isCurrent: true };
-
-  const recorded = revisions.find(({ id }) => id === annotationOf(live, earlierRevisionAnnotation));
-  const inUse = revisions.find(({ id }) => textAt(live, 'status', 'currentRevision')?.endsWith(`-${id}`));
-  const working = revisions.find(({ hasAvailablePods }) => hasAvailablePods) ?? recorded ?? inUse;
-  return { revision: working?.id, isCurrent: working === current };
+/** For the pods of a StatefulSet or DaemonSet. */
+export function isOfRevision({ metadata }: Persisted, id: string): boolean {
+  return metadata.labels?.['controller-revision-hash']?.split('-').at(-1) === id;
 }

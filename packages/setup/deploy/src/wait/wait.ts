@@ -6,7 +6,7 @@ import { nameIn } from '../objects.js';
 import type { Session } from '../session.js';
 import { isStarting, Judge, type Moment, type Subject } from './judge.js';
 import { type Observation, observe } from './observe.js';
-import { problemsOf } from './problems.js';
+import { NotReadyError, problemsOf } from './problems.js';
 
 const quickPoll = { intervalMs: 200, forMs: 20_000 };
 const slowPollMs = 1_000;
@@ -14,23 +14,6 @@ const slowPollMs = 1_000;
 const diagnosisIntervalMs = 2_000;
 /** A state that passes sooner is not worth a line. */
 const progressDelayMs = 2_000;
-
-/** A workload or Job that did not become ready. */
-export class NotReadyError extends Error {
-  override readonly name = 'NotReadyError';
-  readonly subject: Subject;
-  readonly findings: readonly Finding[];
-  readonly observation: Observation | undefined;
-  readonly isTimeout: boolean;
-
-  constructor(message: string, parts: Pick<NotReadyError, 'subject' | 'findings' | 'observation' | 'isTimeout'>) {
-    super(message);
-    this.subject = parts.subject;
-    this.findings = parts.findings;
-    this.observation = parts.observation;
-    this.isTimeout = parts.isTimeout;
-  }
-}
 
 export interface Awaited extends Subject {
   /** The object as it was written or last read. */

@@ -1,0 +1,352 @@
+// @test tier=all process=own
+
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import type { Deployment, Secret } from '@flotilla/api';
+import { systemClock } from '@flotilla/process';
+import { startCluster, type TestCluster } from '@flotilla/test-cluster';
+import { eventually } from '@flotilla/testing';
+import { manifest, Releases, readsSecret, secret, type WorkloadOptions, workload } from './testing/releases.js';
+
+let cluster: TestCluster;
+let count = 0;
+before(async () => {
+  cluster = await startCluster({ nodes: 1 });
+  for (const [version, fate] of [
+    ['done', { exitCode: 0 }],
+    ['done2', { exitCode: 0 }],
+    ['exits', { exitCode: 1 }],
+  ] as const)
+    cluster.setPodFate({ labels: { version } }, fate);
+});
+after(() => cluster.stop());
+
+async function newNamespace(): Promise<Releases> {
+  const name = `ns-${++count}`;
+  await cluster.apply([manifest('v1', 'Namespace', name)]);
+  return new Releases(cluster, name);
+}
+
+const web = (options: WorkloadOptions = {}) => workload('Deployment', 'web', options);
+const job = (version: string, spec = {}) => workload('Job', 'migrate', { version, spec });
+const ok = async (output: Promise<string>) => {
+  assert.match(await output, /^ok/);
+  return output;
+};
+/** Aborts a release at a line of its output, as Ctrl-C does. */
+function interruptAt(pattern: RegExp) {
+  const aborter = new AbortController();
+  return { signal: aborter.signal, onLine: (line: string) => (pattern.test(line) ? aborter.abort() : undefined) };
+}
+/** No node has room for such a pod, which is certain at once. */
+const stuck: WorkloadOptions = { version: 'stuck', container: { resources: { requests: { cpu: '999' } } } };
+
+describe('the plan', { concurrency: true }, () => {
+  test('a dry run shows the order and changes nothing, and so does a repetition', async () => {
+    const app = await newNamespace();
+    const objects = [workload('StatefulSet', 'db'), job('done'), web({ container: readsSecret }), secret({ A: '1' })];
+    const rows = ['create  secret/app', 'create  statefulset/db', 'run     job/migrate', 'create  deployment/web'];
+    assert.equal(
+      await app.deploy(objects, { isDryRun: true }),
+      [`ok\nPlan for namespace ${app.namespace}:`, ...rows].join('\n  '),
+    );
+    assert.deepEqual(await app.list('secrets'), []);
+
+    assert.match(
+      await app.deploy(objects),
+      /\nstatefulset\/db is ready\n.*job\/migrate succeeded\n.*deployment\/web is ready\n\nReleased in/s,
+    );
+    const versions = async () => {
+      const all = await Promise.all(['secrets', 'statefulsets', 'jobs', 'deployments', 'leases'].map((path) => app.list(path)));
+      return all.flat().map(({ metadata }) => `${metadata.uid} ${metadata.generation ?? metadata.resourceVersion}`);
+    };
+    const first = await versions();
+    assert.equal(await app.deploy(objects), `ok\nNothing to change in namespace ${app.namespace}.`);
+    assert.deepEqual(await versions(), first);
+  });
+
+  test('every mistake is reported before the first change', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([web()]));
+
+    const needsKey = { env: [{ name: 'B', valueFrom: { secretKeyRef: { name: 'app', key: 'B' } } }] };
+    const output = await app.deploy([
+      secret({ A: 'correct-horse' }),
+      web({ spec: { selector: { matchLabels: { app: 'web', version: 'v1' } } } }),
+      workload('Deployment', 'typo', { spec: { replicaz: 2 } }),
+      workload('Deployment', 'key', { container: needsKey }),
+      workload('Job', 'other', { container: { envFrom: [{ secretRef: { name: 'none' } }] } }),
+      manifest('v1', 'Service', 'leak', { spec: { type: 'correct-horse', ports: [{ port: 80 }] } }),
+    ]);
+    const problems = [
+      /^threw.*nothing was changed/s,
+      /field is immutable. Keep/,
+      /replicaz/,
+      /the key B, which secret\/app/,
+      /--secret none=FILE/,
+      /"\*\*\*"/,
+    ];
+    for (const problem of problems) assert.match(output, problem);
+    assert.doesNotMatch(output, /correct-horse/);
+    assert.deepEqual(await app.list('secrets'), []);
+  });
+
+  test('objects are validated before their namespace exists, and created after it and their CRD', async () => {
+    const app = new Releases(cluster, 'new');
+    const schema = { openAPIV3Schema: { type: 'object' } };
+    const versions = [{ name: 'v1', served: true, storage: true, schema }];
+    const spec = { group: 'example.com', scope: 'Namespaced', names: { kind: 'Job', plural: 'jobs' }, versions };
+    const pod = manifest('v1', 'Pod', 'bare', { spec: { containers: [{ name: 'main', image: 'app' }] } });
+    const objects = [
+      manifest('example.com/v1', 'Job', 'custom'),
+      pod,
+      manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'jobs.example.com', { spec }),
+      manifest('v1', 'Namespace', 'new'),
+    ];
+
+    assert.match(await app.deploy([web()]), /namespace new does not exist; to create it/);
+    assert.match(await app.deploy([...objects, web({ spec: { replicas: -1 } })]), /^threw.*spec.replicas: Invalid/s);
+    const output = await ok(app.deploy(objects));
+    assert.match(output, /Not checked: job\/custom, because this release creates or changes its CRD/);
+    assert.match(output, /job\/custom created\n.*pod\/bare is ready/s);
+  });
+
+  test('a pod may need a ServiceAccount of the release, and a claim is not waited for', async () => {
+    const app = await newNamespace();
+    const pod = manifest('v1', 'Pod', 'bare', {
+      spec: { serviceAccountName: 'own', containers: [{ name: 'main', image: 'app' }] },
+    });
+    const claim = manifest('v1', 'PersistentVolumeClaim', 'data', {
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+    });
+    const output = await ok(app.deploy([pod, claim, manifest('v1', 'ServiceAccount', 'own')]));
+    assert.match(output, /Not checked: pod\/bare, because it needs serviceaccount\/own/);
+  });
+
+  test('an autoscaler keeps its replicas, whether the manifest has some or drops them', async () => {
+    const app = await newNamespace();
+    const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
+    await ok(
+      app.deploy([
+        web({ spec: { replicas: 1 } }),
+        manifest('autoscaling/v2', 'HorizontalPodAutoscaler', 'web', { spec: { scaleTargetRef, maxReplicas: 5 } }),
+      ]),
+    );
+    await app.request('PATCH', 'deployments/web', { spec: { replicas: 2 } });
+
+    assert.match(await app.deploy([web({ spec: { replicas: 1 } })]), /^ok\nNothing to change/);
+    await ok(app.deploy([web({ version: 'v2' })]));
+    assert.equal((await app.pods('web')).length, 2);
+  });
+});
+
+describe('Jobs', { concurrency: true }, () => {
+  test('a failed Job stops the release and runs again, and so does a changed one', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([job('done'), web()]));
+    const pods = await app.pods('web');
+
+    const broken = [job('exits'), web({ version: 'v2' })];
+    assert.match(
+      await app.deploy(broken),
+      /^failed.*exits with code 1.*Not applied: +deployment\/web\n.*not replaced.\nStays changed: +whatever job\/migrate did$/s,
+    );
+    assert.match(await app.deploy(broken), /^failed.*run +job\/migrate +its last run failed/s);
+    assert.deepEqual(await app.pods('web'), pods);
+
+    await ok(app.deploy([job('done2'), web({ version: 'v2' })]));
+    assert.equal((await app.pods('migrate')).length, 1);
+    assert.match(await app.deploy([job('done2', { backoffLimit: -1 })]), /^threw.*backoffLimit/s);
+  });
+
+  test('a running Job is waited for, and never deleted', async () => {
+    const app = await newNamespace();
+    assert.match(await app.deploy([job('slow')], { timeoutMs: 1 }), /^failed.*job\/migrate is not done after/s);
+    await eventually(async () => JSON.stringify(await app.list('pods')).includes('"running"'));
+    const pods = await app.pods('migrate');
+    assert.match(await app.deploy([job('slow')], { timeoutMs: 1 }), /^failed.*wait +job\/migrate/s);
+    assert.match(
+      await app.deploy([job('done')], { timeoutMs: 1 }),
+      /^failed.*after its current run.*Not applied: +job\/migrate/s,
+    );
+    assert.deepEqual(await app.pods('migrate'), pods);
+
+    const onLine = (line: string) =>
+      line.includes('waiting for the run') && cluster.setPodFate({ namespace: app.namespace }, { exitCode: 0 });
+    await ok(app.deploy([job('done')], { onLine }));
+    assert.notDeepEqual(await app.pods('migrate'), pods);
+  });
+
+  test('a Job that cannot start is replaced by its correction', async () => {
+    const app = await newNamespace();
+    assert.match(await app.deploy([workload('Job', 'migrate', stuck)]), /^failed.*job\/migrate has not ended. To stop it/s);
+    await ok(app.deploy([job('done')]));
+  });
+
+  test('a Job waits for the workloads before it', async () => {
+    const app = await newNamespace();
+    assert.match(
+      await app.deploy([workload('StatefulSet', 'db', stuck), job('done')]),
+      /^failed.*statefulset\/db failed.*Not applied: +job\/migrate/s,
+    );
+    assert.deepEqual(await app.list('jobs'), []);
+  });
+
+  test('the result of a Job that deletes itself is not missed, and generateName is refused', async () => {
+    const app = await newNamespace();
+    const spec = { ttlSecondsAfterFinished: 0 };
+    assert.match(await app.deploy([job('done', spec)]), /^ok.*Warning: job\/migrate has ttlSecondsAfterFinished.*succeeded/s);
+    assert.match(await app.deploy([job('exits', spec)]), /^failed.*Error: job\/migrate failed/s);
+    assert.match(await app.deploy([{ ...job('done'), metadata: { generateName: 'migrate-' } }]), /^threw.*Give it a name/s);
+  });
+});
+
+describe('configuration', { concurrency: true }, () => {
+  test('a Deployment restarts for new data, also after Ctrl-C, but not for labels', async () => {
+    const app = await newNamespace();
+    const reader = web({ container: readsSecret });
+    await ok(app.deploy([reader], { env: { A: 'first', B: 'gone' } }));
+    const first = await app.pods('web');
+
+    await ok(app.deploy([reader, { ...secret({ A: 'first', B: 'gone' }), metadata: { name: 'app', labels: { a: 'b' } } }]));
+    assert.match(await app.deploy([reader]), /^ok\nNothing to change/);
+    const env = { A: 'second' };
+    assert.match(await app.deploy([reader], { env, ...interruptAt(/^secret\/app updated/) }), /^threw.*Interrupted/s);
+    assert.deepEqual([await app.pods('web'), await app.list('leases')], [first, []]);
+
+    assert.match(await app.deploy([reader], { env }), /^ok.*deployment\/web +restart for secret\/app/s);
+    assert.notDeepEqual(await app.pods('web'), first);
+    const { data, metadata } = await app.request<Secret>('GET', 'secrets/app');
+    assert.deepEqual(data, { A: 'c2Vjb25k' });
+    assert.doesNotMatch(JSON.stringify(metadata), /second|c2Vjb25k/);
+  });
+
+  test('a Deployment restarts when a release undoes an edit, or catches up with one', async () => {
+    const app = await newNamespace();
+    const reader = web({ container: readsSecret });
+    await ok(app.deploy([reader, secret({ A: 'first' })]));
+    for (const A of ['first', 'edited']) {
+      await app.request('PATCH', 'secrets/app', { stringData: { A: 'edited' } });
+      assert.match(await app.deploy([reader, secret({ A })]), /^ok.*restart for secret\/app/s);
+    }
+  });
+
+  test('a StatefulSet keeps its pods until the printed command runs', async () => {
+    const app = await newNamespace();
+    const db = workload('StatefulSet', 'db', { container: readsSecret });
+    await ok(app.deploy([db, secret({ A: 'first' })]));
+    const first = await app.pods('db');
+
+    const output = await ok(app.deploy([db, secret({ A: 'second' })]));
+    assert.deepEqual(await app.pods('db'), first);
+    await ok(app.follow(output));
+    assert.notDeepEqual(await app.pods('db'), first);
+    assert.match(await app.deploy([db, secret({ A: 'second' })]), /^ok\nNothing to change[^\n]*$/);
+  });
+});
+
+describe('the way back', { concurrency: true }, () => {
+  const imageOf = async (app: Releases, path: string) =>
+    (await app.request<Deployment>('GET', path)).spec?.template.spec?.containers[0]?.image;
+
+  test('it leads all workloads to the last good release, also after two broken ones', async () => {
+    const app = await newNamespace();
+    const others = (version: string) => [
+      workload('DaemonSet', 'agent', { version }),
+      workload('Deployment', 'worker', { version, container: readsSecret }),
+    ];
+    await ok(app.deploy([secret({ A: 'first' }), ...others('v1'), web({ container: { env: [{ name: 'OLD', value: '1' }] } })]));
+    const pods = await app.pods('web');
+
+    const broken = (version: string) => [secret({ A: 'second' }), ...others('v2'), web({ ...stuck, version })];
+    const first = await app.deploy(broken('v2'));
+    assert.match(
+      first,
+      /^failed.*--rollback=daemonset\/agent@\w+,deployment\/worker@\w+,deployment\/web@\w+\nStays changed: +secret\/app\n/s,
+    );
+    const second = await app.deploy(broken('v3'));
+    assert.equal(second.split('To go back')[1], first.split('To go back')[1]);
+
+    await ok(app.follow(second));
+    assert.deepEqual([await app.pods('web'), await imageOf(app, 'deployments/worker')], [pods, 'app:v1']);
+    assert.match(await app.follow(second), /^ok\nNothing to change/);
+
+    await ok(app.deploy([web({ version: 'v4' })]));
+    assert.doesNotMatch(JSON.stringify((await app.request<Deployment>('GET', 'deployments/web')).spec), /OLD/);
+  });
+
+  test('it frees a StatefulSet whose new pod never became ready', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([workload('StatefulSet', 'db')]));
+    assert.match(await app.follow(await app.deploy([workload('StatefulSet', 'db', stuck)])), /^ok.*pod\/db-0 deleted.*is ready/s);
+  });
+
+  test('a broken first release has none, and the next release repairs it', async () => {
+    const app = await newNamespace();
+    assert.doesNotMatch(await app.deploy([web(stuck)]), /^ok|rollback/);
+    assert.match(await app.deploy([web({ ...stuck, version: 'v2' })]), /no revision that is known to work/);
+    await ok(app.deploy([web()]));
+  });
+
+  test('a user who may only patch one Deployment releases it, goes back, and learns what is hidden', async () => {
+    const app = await newNamespace();
+    const rules = [
+      { apiGroups: ['apps'], resources: ['deployments'], resourceNames: ['web'], verbs: ['get', 'list', 'watch', 'patch'] },
+      { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['list'] },
+    ];
+    const binding = { roleRef: { kind: 'Role', name: 'ci' }, subjects: [{ kind: 'ServiceAccount', name: 'ci' }] };
+    const rbac = 'rbac.authorization.k8s.io/v1';
+    const reader = (version: string) => web({ version, container: readsSecret });
+    await ok(
+      app.deploy([
+        manifest(rbac, 'RoleBinding', 'ci', binding),
+        manifest(rbac, 'Role', 'ci', { rules }),
+        secret({ A: '1' }),
+        reader('v1'),
+      ]),
+    );
+
+    const account = 'ci';
+    assert.match(
+      await app.deploy([secret({ A: '1' }), reader('v2')], { account }),
+      /^threw.*you may not read secret\/app; release only/s,
+    );
+    const output = await ok(app.deploy([reader('v2')], { account }));
+    assert.match(
+      output,
+      /whether another release is running, because you may not.*autoscalers, pods, secret\/app, which you may not read/s,
+    );
+
+    const failure = await app.deploy([web(stuck)], { account, timeoutMs: 500 });
+    assert.match(failure, /^failed.*You may not see its pods/s);
+    await ok(app.follow(failure, { account }));
+    assert.equal(await imageOf(app, 'deployments/web'), 'app:v2');
+  });
+});
+
+describe('the lock', { concurrency: true }, () => {
+  test('a second release is refused while the first runs, and the first stops if it loses the lock', async () => {
+    const app = await newNamespace();
+    const first = app.deploy([job('slow')]);
+    await eventually(async () => (await app.list('jobs')).length === 1);
+    assert.match(await app.deploy([web()]), /^threw\n.*another release is running in namespace/s);
+    assert.deepEqual(await app.list('deployments'), []);
+
+    await app.request('PATCH', 'leases/flotilla-deploy', { spec: { holderIdentity: 'other' } });
+    assert.match(await first, /^failed.*another release has taken over/s);
+    assert.equal((await app.list('leases')).length, 1);
+  });
+
+  test('the lock of a killed release expires, whatever its clock said', async () => {
+    const app = await newNamespace();
+    const spec = { holderIdentity: 'killed', renewTime: '2999-01-01T00:00:00.000000Z' };
+    await app.request('POST', 'leases', manifest('coordination.k8s.io/v1', 'Lease', 'flotilla-deploy', { spec }));
+
+    let nowMs = 0;
+    const clock = { wallMs: () => systemClock.wallMs(), after: systemClock.after.bind(systemClock), monotonicMs: () => nowMs };
+    const ticker = setInterval(() => (nowMs += 1_000), 50);
+    const output = await app.deploy([secret({ A: '1' })], { clock }).finally(() => clearInterval(ticker));
+    assert.match(output, /^ok.*secret\/app created/s);
+    assert.deepEqual(await app.list('leases'), []);
+  });
+});

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { base64, target } from '../testing/objects.js';
+import { withEncodedData } from './secret-data.js';
+
+const encode = (fields: object) => withEncodedData(target('Secret', 'db', fields).object, 'app.yaml');
+
+test('stringData moves into data, and wins over it', () => {
+  const secret = encode({ data: { A: 'YQ==\n', B: 'Yg==' }, stringData: { B: 'é' } });
+  assert.deepEqual(secret, target('Secret', 'db', { data: { A: 'YQ==', B: base64('é') } }).object);
+});
+
+test('a wrong value is named by its key alone', () => {
+  assert.throws(
+    () => encode({ stringData: { PIN: 4711 } }),
+    /: app.yaml: secret\/db: stringData.PIN is not a string; put its value in quotes$/,
+  );
+  assert.throws(
+    () => encode({ data: { PASSWORD: 'hunter2!' } }),
+    /: data.PASSWORD is not base64; move it to stringData, which takes plain text$/,
+  );
+  assert.throws(() => encode({ stringData: 'hunter2' }), /: stringData must be a map of keys to values$/);
+});

@@ -1,0 +1,110 @@
+import { type Ingress, ingressUrls, type KubernetesObject, type Service, type ServicePort } from '@flotilla/api';
+import { parseAddress, urlHost } from '@flotilla/base';
+import { countAt, fieldAt, listAt, textAt } from '../objects.js';
+
+/** How the user reaches a cluster's node ports. */
+export interface Entrance {
+  readonly kind: 'local' | 'compose' | 'machines';
+  readonly nodeAddress: string;
+}
+
+const gatewayNodePorts: Readonly<Record<number, number>> = { 80: 30_081, 443: 30_082 };
+/** Mail, SSH, DNS, message queues and databases. */
+const nonHttpPorts: readonly number[] = [22, 25, 53, 587, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11_211, 27_017];
+
+/** @returns undefined while the Ingress has no address */
+export function ingressAddresses(ingress: Ingress, entrance: Entrance): readonly string[] | undefined {
+  const address = loadBalancerAddress(ingress);
+  if (address === undefined) return undefined;
+
+  // Docker publishes the nodes' ports on the loopback address.
+  const published = entrance.kind === 'compose' ? entrance.nodeAddress : address;
+  return ingressUrls(ingress).map((url) =>
+    withResolutionNote(url.replace(`//${bracketed(address)}`, `//${bracketed(published)}`), published, entrance),
+  );
+}
+
+/** @returns undefined while the Gateway has no address */
+export function routeAddresses(
+  route: KubernetesObject,
+  parent: unknown,
+  gateway: KubernetesObject,
+  entrance: Entrance,
+): readonly string[] | undefined {
+  const sharing = listAt(gateway, 'status', 'conditions').find(
+    (entry) => textAt(entry, 'type') === 'flotilla.local/SharedAddress',
+  );
+  const sharesNodePorts = entrance.kind !== 'machines' && sharing !== undefined && textAt(sharing, 'reason') !== 'OwnService';
+  const ownAddress = textAt(listAt(gateway, 'status', 'addresses')[0], 'value');
+  if (ownAddress === undefined && !sharesNodePorts) return undefined;
+
+  const isSelected = (listener: unknown) =>
+    (fieldAt(parent, 'sectionName') ?? fieldAt(listener, 'name')) === fieldAt(listener, 'name') &&
+    (fieldAt(parent, 'port') ?? fieldAt(listener, 'port')) === fieldAt(listener, 'port');
+  const listeners = listAt(gateway, 'spec', 'listeners').filter(isSelected);
+  const secure = listeners.filter((listener) => textAt(listener, 'protocol') === 'HTTPS' && hostsOf(route, listener).length > 0);
+  const plain = listeners.filter((listener) => textAt(listener, 'protocol') === 'HTTP');
+
+  return (secure.length > 0 ? secure : plain).flatMap((listener) => {
+    const nodePort = sharesNodePorts ? gatewayNodePorts[countAt(listener, 'port')] : undefined;
+    const address = nodePort === undefined ? ownAddress : entrance.nodeAddress;
+    if (address === undefined) return [];
+
+    const scheme = secure.length > 0 ? 'https' : 'http';
+    const urls = hostsOf(route, listener).map((host) => urlOf(scheme, host || address, nodePort ?? countAt(listener, 'port')));
+    return urls.map((url) => withResolutionNote(url, address, entrance));
+  });
+}
+
+/** The names that a route has on a listener. '' stands for any name. */
+function hostsOf(route: KubernetesObject, listener: unknown): readonly string[] {
+  const pattern = textAt(listener, 'hostname') ?? '';
+  const matches = (wider: string, name: string) =>
+    ['', name].includes(wider) || (wider.startsWith('*.') && name.endsWith(wider.slice(1)));
+  const own = listAt(route, 'spec', 'hostnames').map(String);
+  const hosts = (own.length === 0 ? [''] : own).flatMap((host) => {
+    if (matches(pattern, host)) return host;
+    return matches(host, pattern) ? pattern : [];
+  });
+  return hosts.filter((host) => !host.startsWith('*'));
+}
+
+/** @returns undefined while a LoadBalancer has no address */
+export function serviceAddresses(service: Service, entrance: Entrance): readonly string[] | undefined {
+  const { type, ports = [] } = service.spec;
+  // A LoadBalancer's address is inside Docker's network, which only Linux can reach.
+  if (type === 'NodePort' || entrance.kind === 'compose')
+    return ports.flatMap((port) => (port.nodePort ? urlOf(schemeOf(port), entrance.nodeAddress, port.nodePort) : []));
+
+  const address = loadBalancerAddress(service);
+  return address === undefined ? undefined : ports.map((port) => urlOf(schemeOf(port), address, port.port));
+}
+
+function loadBalancerAddress({ status }: Ingress | Service): string | undefined {
+  const { ip, hostname } = status?.loadBalancer?.ingress?.[0] ?? {};
+  return ip ?? hostname;
+}
+
+function schemeOf({ protocol = 'TCP', appProtocol, name, port }: ServicePort): string {
+  if (protocol !== 'TCP') return protocol.toLowerCase();
+  if ([appProtocol, name].includes('https') || port === 443) return 'https';
+  if (appProtocol !== undefined) return /http|h2c|ws/.test(appProtocol) ? 'http' : 'tcp';
+  return nonHttpPorts.includes(port) ? 'tcp' : 'http';
+}
+
+function urlOf(scheme: string, host: string, port: number): string {
+  const isStandard = (scheme === 'http' && port === 80) || (scheme === 'https' && port === 443);
+  return `${scheme}://${bracketed(host)}${isStandard ? '' : `:${port}`}${scheme.startsWith('http') ? '/' : ''}`;
+}
+
+/** Says so if the name in a URL is unlikely to lead to the address. */
+function withResolutionNote(url: string, address: string, { kind }: Entrance): string {
+  const host = urlHost(new URL(url));
+  const isLocalhost = /(^|\.)localhost$/.test(host);
+  const leadsThere = isLocalhost ? address === '127.0.0.1' : kind === 'machines' || parseAddress(host) !== undefined;
+  return leadsThere ? url : `${url} (the name must resolve to ${address})`;
+}
+
+function bracketed(host: string): string {
+  return host.includes(':') ? `[${host}]` : host;
+}
