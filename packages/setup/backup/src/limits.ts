@@ -35,6 +35,8 @@ export const defaultRetention = { everyMs: 24 * 3_600_000, keep: 7 } as const;
 export const startJitter = { msMax: 2 * 60_000, intervalShareMax: 0.25 } as const;
 /** How a backup waits for a store or an API server that has stopped responding. */
 export const outageWait = { pollMs: 3_000, timeoutMs: 2 * 60_000 } as const;
+/** The lock under which a repository is created or a schedule is set. It expires once a waiter has seen no renewal for so long. */
+export const setupLock = { pollMs: 500, renewMs: 5_000, expiryMs: 45_000 } as const;
 export const attemptPollMs = 1_000;
 /** Another control plane creates a backup once its owner is this late. It exceeds the supervisor's polling interval. */
 export const takeoverDelayMs = 30_000;

@@ -8,7 +8,12 @@ import { directoryOf, type RepositorySettings } from './repository-settings.js';
 /** A listing has proved that the location has no file of a repository. */
 export class NoRepositoryError extends ConfigError {}
 
-/** `remains` are a repository's files without its `config`. */
+/** The location has files of a repository, but not its `config`. */
+export class RemainsError extends ConfigError {}
+
+/** restic has failed although the repository exists, perhaps only since then. */
+export class UnopenedError extends ConfigError {}
+
 type Presence = 'absent' | 'remains' | 'present';
 
 /** restic's directories, also those of its legacy layout for S3. */
@@ -31,10 +36,10 @@ export async function diagnose(settings: RepositorySettings, clock: Clock, failu
 
   if (presence === 'absent') return new NoRepositoryError(`there is no repository at ${location}`);
   if (presence === 'remains')
-    return new ConfigError(
+    return new RemainsError(
       `${location} has files of a repository, but not its file "config"; put that file back, or use another location`,
     );
-  return failure && new ConfigError(`the repository ${location} exists, but ${failure.message}`);
+  return failure && new UnopenedError(`the repository ${location} exists, but ${failure.message}`);
 }
 
 async function presenceOf(settings: RepositorySettings, signal: AbortSignal): Promise<Presence> {

@@ -1,11 +1,15 @@
 import { createHash } from 'node:crypto';
 import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Reporter } from '../reporter.js';
+import { exclusively } from '../schedule-state/exclusively.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
+import { NoRepositoryError, RemainsError, UnopenedError } from './presence.js';
 import { Repository } from './repository.js';
 import { canonicalLocation, type RepositorySettings } from './repository-settings.js';
+import { ResticCommands } from './restic-commands.js';
 
 /** Has a key for each repository that the cluster has used. It is an API object, so that a restored cluster has it too. */
 const record = { name: 'flotilla-used-repositories', namespace: 'kube-system' } as const;
@@ -27,10 +31,17 @@ export async function openForBackups(
 ): Promise<{ readonly repository: Repository; readonly isNew: boolean }> {
   const repository = new Repository(settings, reporter);
   let isNew = false;
-  await repository.ensure(signal, async () => {
+  const beforeCreating = async () => {
     if (!recreates && (await hasUsed(plane, settings))) throw goneError(settings);
     isNew = true;
-  });
+  };
+  try {
+    await new ResticCommands(settings, reporter, systemClock).query(['cat', 'config'], signal);
+  } catch (error) {
+    // Another command may be creating the repository, and may have finished between restic's attempt and the listing.
+    if (![NoRepositoryError, RemainsError, UnopenedError].some((type) => error instanceof type)) throw error;
+    await exclusively(plane, reporter, (held) => repository.ensure(held, beforeCreating), signal);
+  }
   if (isNew) reporter.step(`Created the repository ${settings['RESTIC_REPOSITORY']}`);
 
   await recordUse(plane, settings, reporter);

@@ -81,3 +81,22 @@ test('an unchanged schedule starts a backup in a repository that it has created 
   rmSync(directory, { recursive: true });
   assert.equal((await applySchedule(cp1, { repository, recreates: true }, silentReporter)).unchanged, undefined);
 });
+
+test('of several commands that find no repository, only one creates it', async (t) => {
+  const { cp1, cp2, bin, repository, commands } = await scheduledCluster(t);
+  writeFileSync(join(bin, 'slow'), '');
+  await Promise.all([
+    applySchedule(cp1, { repository }, silentReporter),
+    applySchedule(cp2, { repository }, silentReporter),
+    openForBackups(cp2, repository, silentReporter),
+  ]);
+  assert.equal(commands('init').length, 1);
+});
+
+test("control planes that set a bucket's schedule together leave one schedule", async (t) => {
+  const { cp1, cp2, bin, schedules } = await scheduledCluster(t);
+  writeFileSync(join(bin, 'restic'), '#!/bin/sh');
+  const repository = { RESTIC_REPOSITORY: 's3:https://s3.test/b', PATH: bin };
+  const applied = await Promise.all([cp1, cp2].map((plane) => applySchedule(plane, { repository }, silentReporter)));
+  assert.deepEqual([(await schedules.list()).length, applied.filter(({ unchanged }) => unchanged).length], [1, 1]);
+});

@@ -8,6 +8,7 @@ import { defaultRetention, scheduleIntervalMsMin } from '../limits.js';
 import { directoryOf, isSameLocation, type RepositorySettings } from '../locations/repository-settings.js';
 import { openForBackups, recordUse } from '../locations/used-repositories.js';
 import type { Reporter } from '../reporter.js';
+import { exclusively } from '../schedule-state/exclusively.js';
 import type { Schedule, Settings } from '../schedule-state/schedule.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { shareOwnSchedule } from './own-schedule.js';
@@ -42,11 +43,21 @@ export async function setSchedule(plane: ControlPlane, settings: Settings, repor
 export async function applySchedule(plane: ControlPlane, request: ScheduleRequest, reporter: Reporter): Promise<AppliedSchedule> {
   checkRequest(request, reporter);
   readKeys(plane.state.pki, encryptionConfigOf(plane.saved)); // fails on a control plane that cannot create backups
-  const schedules = new SharedSchedules(plane);
-  await shareOwnSchedule(plane, schedules);
+  await shareOwnSchedule(plane, new SharedSchedules(plane));
   const { repository, recreates } = request;
   const { isNew } = await openForBackups(plane, repository, reporter, { recreates });
+  return exclusively(plane, reporter, () => replaceSchedules(plane, request, isNew, reporter));
+}
 
+/** @param isNew whether the repository has just been created, and so needs a backup even if the schedule is unchanged */
+async function replaceSchedules(
+  plane: ControlPlane,
+  request: ScheduleRequest,
+  isNew: boolean,
+  reporter: Reporter,
+): Promise<AppliedSchedule> {
+  const { repository } = request;
+  const schedules = new SharedSchedules(plane);
   const replaced = replacedBy(plane.host, repository, await schedules.list());
   const [previous] = replaced;
   const { everyMs, keep } = previous?.settings ?? defaultRetention;
@@ -92,7 +103,7 @@ async function isAvailable({ client, host, saved }: ControlPlane, owner: string)
   return node !== undefined && isReady(node) && node.metadata.labels?.[controlPlaneLabel] !== undefined;
 }
 
-/** Whoever has repaired a control plane repeats the command to see that it passes. */
+/** After repairing a control plane, a user repeats the command to see that it passes. */
 async function repeatFailedChecks(plane: ControlPlane, schedules: SharedSchedules, owner: string): Promise<void> {
   const configMaps = plane.client.resource(resourceTypes.configMaps);
   const status = await configMaps.get(statusName(owner), { namespace: 'kube-system' }).catch(ignoreNotFound);

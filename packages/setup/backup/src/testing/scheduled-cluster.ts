@@ -9,10 +9,10 @@ import type { ControlPlane } from '../access/control-plane.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { node, registryWith, temporaryDirectory } from './fixtures.js';
 
-/** It logs its commands, lists the file `snapshots`, and finds the repository locked while the file `locked` exists. */
+/** It logs its commands, and lists the file `snapshots`. The file `locked` locks the repository, and `slow` delays `init`. */
 const restic = `#!/bin/sh
 cd "$PATH"; PATH=/usr/bin:/bin; shift; echo "$*" >>log
-if [ "$1" = init ]; then mkdir -p "$RESTIC_REPOSITORY/data"; : >"$RESTIC_REPOSITORY/config"; fi
+if [ "$1" = init ]; then [ ! -e slow ] || sleep 1; mkdir -p "$RESTIC_REPOSITORY/data"; : >"$RESTIC_REPOSITORY/config"; fi
 [ -e "$RESTIC_REPOSITORY/config" ] || exit 10
 case "$1" in
   snapshots) cat snapshots;;
