@@ -38,6 +38,15 @@ test('an edit does not undo a concurrent change to the same list', async () => {
   assert.deepEqual(await editAgainst(version('8', 'web:2', 0)), { written: [], conflicts: ['spec.containers'] });
 });
 
+test('an edit with a value that needs quotes is not sent', async () => {
+  const base = version('7', 'web:1', 0);
+  const text = (await objectText(base)).replace('info', '8080');
+  await assert.rejects(
+    applyEdit({ path: '/pod', base, text, dryRun: false }, () => assert.fail()),
+    /args\[0\] as a number/,
+  );
+});
+
 test('an edit is not applied to a recreated object', async () => {
   assert.deepEqual(await editAgainst(version('8', 'web:1', 0, 'other')), { written: [], conflicts: ['metadata.uid'] });
 });

@@ -37,6 +37,13 @@ test('creates each object in its own version and namespace, and continues after 
   assert.match(outcomes.join('|'), /^Job taken: already exists\|Job odd: the API has no kind .*\|a\|b$/);
 });
 
+test('names a value that needs quotes, and does not send its object', async () => {
+  const paths: string[] = [];
+  const results = await create([job('name: a, labels: {version: 2}')], paths);
+  assert.match(JSON.stringify(results), /Job a: YAML reads metadata.labels.version as a number/);
+  assert.deepEqual(paths, []);
+});
+
 test('a dry run sends dryRun=All', async () => {
   const paths: string[] = [];
   await create([job('name: a')], paths, true);

@@ -24,10 +24,17 @@ export async function createObjects(
   { text, namespace, dryRun }: CreateRequest,
   { call, findResource }: CreateDeps,
 ): Promise<readonly CreateResult[]> {
+  const { mistypedValues } = await import('@flotilla/api/internal/mistyped-values.js');
   const results: CreateResult[] = [];
   for (const body of await parseObjects(text)) {
     const { apiVersion, kind, metadata } = body;
     try {
+      const mistake = mistypedValues(body);
+      if (mistake !== undefined) {
+        results.push({ error: mistake });
+        continue;
+      }
+
       const resource = await findResource(apiVersion, kind);
       if (resource === undefined)
         throw new Error(`the API has no kind "${kind}" in ${apiVersion}; check the spelling, or install its CRD first`);
