@@ -152,6 +152,20 @@ test('a crash report strips control characters from the log, and quotes the erro
   assert.doesNotMatch(text.join(''), /\p{Cc}/u);
 });
 
+test("a Deployment's crash is that of its latest revision", () => {
+  const deployment = make('Deployment', 'web', { spec: {} });
+  const revisions = ['9', '10'].flatMap((revision) => [
+    make(
+      'ReplicaSet',
+      revision,
+      {},
+      { ...owner('Deployment', 'web'), annotations: { 'deployment.kubernetes.io/revision': revision } },
+    ),
+    pod(`of-${revision}`, { state: { terminated: { exitCode: 1 } } }, {}, owner('ReplicaSet', revision)),
+  ]);
+  assert.deepEqual(causes(viewOf([node, deployment, ...revisions])), ['Container c of pod of-10 exits with code 1']);
+});
+
 test('suggested commands are shell-quoted, and typo suggestions include only similar names', () => {
   assert.equal(kubectl('a', 'get', "x'; $(y)"), `kubectl -n a get 'x'\\''; $(y)'`);
   assert.deepEqual(
