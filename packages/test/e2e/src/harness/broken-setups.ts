@@ -190,6 +190,16 @@ export const brokenSetups: readonly BrokenSetup[] = [
     objects: [pod('crash', node("console.error('cannot connect to db:5432');process.exit(3)"))],
   },
   {
+    ask: 'nomodule',
+    cause: /^Container c of pod nomodule exits with code 1: Error: Cannot find module 'helmet'$/,
+    objects: [pod('nomodule', node("require('helmet')"), { restartPolicy: 'Never' })],
+  },
+  {
+    ask: 'milli',
+    cause: /^The memory limit 512m of container c of pod milli has the wrong unit/,
+    objects: [pod('milli', { resources: { limits: { memory: '512m' } } })],
+  },
+  {
     ask: 'nocommand',
     cause: /^Container c of pod nocommand cannot start: .*npm start/,
     objects: [pod('nocommand', { command: ['npm start'] })],
@@ -291,6 +301,14 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^Service wrongport forwards port 80 to targetPort 9999, but nothing listens there/,
     isFixable: true,
     objects: [service('wrongport', 'hello', 9999)],
+  },
+  {
+    ask: 'svc/local',
+    cause: /^Container c of pod local listens on port 8080 only at 127.0.0.1/,
+    objects: [
+      pod('local', node("net.createServer().listen(8080, '127.0.0.1', () => console.log('listening on 127.0.0.1:8080'))")),
+      service('local', 'local'),
+    ],
   },
   {
     ask: 'svc/named',
