@@ -80,11 +80,16 @@ class EntryReader {
     if (!this.#addDetail(line, next)) this.#begin(line);
   }
 
-  #skipFrame({ text }: Line): void {
+  #skipFrame({ text, isIndented }: Line): void {
     const isDecoration = !/[\p{L}\d]/u.test(text);
     if (isDecoration || this.#section === 'traceback') return;
     this.#section = 'trace';
-    if (this.#open !== undefined) this.#open.hasTrace = true;
+    if (this.#open === undefined) return;
+
+    this.#open.hasTrace = true;
+    // Some runtimes mark an exception only by its trace. Directly below another failure, it is part of that one.
+    const followsFailure = this.entries.slice(-4).some(isFailure);
+    if (this.#open.kind === 'other' && isIndented && !followsFailure) this.#open.kind = 'complaint';
   }
 
   #addCause({ text, isIndented }: Line): boolean {

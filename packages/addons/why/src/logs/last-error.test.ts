@@ -34,6 +34,7 @@ const causes: Readonly<Record<string, RegExp>> = {
   'node-old-trace': /^SESSION_SECRET must be set$/,
   'node-variable': /^Error: DATABASE_URL is not set$/,
   'npm-workspace': /^Error: Cannot find module 'left-pad'$/,
+  'perl-confess': /^queue gone/,
   'perl-module': /^Can't locate Mojo\/Base.pm/,
   'php-pdo': /Uncaught PDOException: .* Connection refused$/,
   'pino-fatal': /^cannot start: .*open '\/etc\/shop.json'$/,
@@ -51,6 +52,7 @@ const causes: Readonly<Record<string, RegExp>> = {
   'sh-trace': /^mkdir: .* Permission denied$/,
   'structlog-console': /broker unreachable/,
   'structlog-json': /^startup failed: FileNotFoundError: .*shop.toml'$/,
+  tar: /seed.tar: Cannot open: No such file/,
   'uvicorn-port': /address already in use$/,
 };
 

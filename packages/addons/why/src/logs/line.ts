@@ -2,7 +2,7 @@ import { logLineLengthMax, structuredLineLengthMax } from '../limits.js';
 import { parseStructured } from './structured.js';
 import { exceptionMessage } from './traces.js';
 
-export type Level = 'info' | 'warning' | 'error' | 'fatal';
+type Level = 'info' | 'warning' | 'error' | 'fatal';
 
 /** A line of a log, whatever its format. */
 export interface Line {

@@ -5,11 +5,13 @@ const framePatterns: readonly RegExp[] = [
   /^at (?:\S.*(?:[)\d\]{]|<anonymous>)|\S+)$/, // JavaScript, the JVM, .NET, Rust
   /^File ".*", line \d/, // Python
   /^(?:from )?\S+:\d+:in [`'][^']*'$|^from \S+:\d+/, // Ruby
+  / called at \S+ line \d+$/, // Perl
   /^#\d+ |^thrown in |^PHP +\d+\. /, // PHP
   /^goroutine \d+ |^created by |^\[signal |^\S+\.(?:go|s):\d+(?: \+0x.*)?$|^[a-z\d]{2,6} +0x[\da-f]+$/, // Go
   /^\d+: +(?:0x|<|\S+$)/, // native code
   /^\.\.\. ?\d+ |^-{3,} .* -{3,}$|^<-{3}|^\[\d+:0x[\da-f]+\]|^Emitted '\w+' event/,
   /^(?:\w+ ){0,2}(?:stack ?trace|backtrace|stack):$/i,
+  /^- \/\S+$/, // the files that required a module
   /^Node\.js v\d|^Bun v\d/,
   /^[^\p{L}\d]+$/u, // braces, rules and carets
 ];

@@ -7,7 +7,7 @@ function anyOf(...alternatives: readonly string[]): RegExp {
 const reason = anyOf(
   'refused|denied|forbidden|unauthori[sz]ed|unreachable|unavailable|timed out|timeout (?:expired|exceeded)|deadline exceeded|i/o timeout',
   "no such|no space|no route|no module|not found|(?:(?:can)?not|[a-z]{2,5}n't) (?:exists?|find|locate|resolve|set|defined?)|already (?:in use|exists)",
-  '(?:is|are) (?:required|empty|unset|locked|not \\w+)|must [a-z]{2,12}|read-only file|out of memory',
+  '(?:is|are) (?:required|empty|unset|locked|not (?!recoverable)\\w+)|must [a-z]{2,12}|read-only file|out of memory',
   'not (?:permitted|allowed|supported|specified|provided|configured|empty|known|a directory)|authentication failed|failed to find',
   'missing|invalid|illegal|bad|wrong|malformed|corrupt(?:ed)?|incompatible|mismatch|expired|exhausted|duplicate|too (?:many|small|large)',
   'un(?:known|recogni[sz]ed|defined|expected|supported|resolved|bound|initiali[sz]ed)|syntax error|segmentation fault|core dumped',
