@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Clock, Logger } from '@flotilla/base';
-import { headerObject } from '@flotilla/http';
+import { type HeaderList, headerObject } from '@flotilla/http';
 import { type AccessDeps, checkClient, checkConnection } from './access/access.js';
 import { AuthClient, type ExternalAuth } from './access/external-auth.js';
 import { RateLimits } from './access/rate-limits.js';
@@ -9,7 +9,7 @@ import { AccessRecord } from './access-log.js';
 import type { AcmeChallenges } from './acme-challenges.js';
 import { TrustedProxies } from './connections/outer-proxies.js';
 import { changeHeaders, type HeaderStep, type HttpRewrite, joinRewrites, queryOf } from './forward/change.js';
-import { type ClientLookup, clientAddress } from './forward/client-address.js';
+import { type ClientLookup, clientAddress, forwardedRequests } from './forward/client-address.js';
 import { corsSteps, isPreflight } from './forward/cors.js';
 import type { Dialer } from './forward/dialer.js';
 import { abortResponse, closeAfter, type Exchange, ForwardError, type Transfer } from './forward/exchange.js';
@@ -68,6 +68,7 @@ export class Gateway {
     const { router, clients, settings, clock, log } = this.#deps;
     let record: AccessRecord | undefined;
     let found: MatchedRule | undefined;
+    let hsts: HttpRewrite | undefined;
     let cors: readonly HeaderStep[] | undefined;
     let release: (() => void) | undefined;
     let failure: string | undefined;
@@ -76,6 +77,7 @@ export class Gateway {
       const lookup = clients.resolve(request);
       if (lookup !== undefined) await lookup;
       this.#proxies.readForwarded(request);
+      hsts = this.#hstsFor(request, entry);
       if (settings.values.accessLog === true) record = new AccessRecord(exchange, clock);
       const readings = normalizeTarget(request);
       const challenge = this.#deps.challenges.lookUp(request);
@@ -88,16 +90,16 @@ export class Gateway {
       const identity = access && checkConnection(access, found.clientAuth, request, this.#deps);
       release = access?.limits && this.#rateLimits.admit(access.limits, clientAddress(request));
       // Browsers send no credentials in a preflight request.
-      if (cors !== undefined && isPreflight(request)) response.writeHead(204, changeHeaders([], cors)).end();
+      if (cors !== undefined && isPreflight(request)) response.writeHead(204, ownHeaders([], hsts, cors)).end();
       else {
         const granted = identity && (await this.#authenticate(request, found, identity));
         const change = joinRewrites(granted, cors && { request: [], response: cors });
         const redirect = redirectOf(request, found);
-        if (redirect === undefined) await this.#forward(exchange, found, change, record);
-        else response.writeHead(redirect.code, changeHeaders(['location', redirect.location], change?.response)).end();
+        if (redirect === undefined) await this.#forward(exchange, found, { hsts, added: change }, record);
+        else response.writeHead(redirect.code, ownHeaders(['location', redirect.location], hsts, change?.response)).end();
       }
     } catch (error) {
-      failure = this.#fail(exchange, error, cors);
+      failure = this.#fail(exchange, error, ownHeaders([], hsts, cors));
     }
 
     if (release !== undefined && response.statusCode === 101 && !request.socket.destroyed) request.socket.once('close', release);
@@ -111,6 +113,14 @@ export class Gateway {
     this.#mirrors.close();
     this.#authClient.close();
     this.#deps.clients.close();
+  }
+
+  #hstsFor(request: IncomingMessage, entry: EntryPoint): HttpRewrite | undefined {
+    const { hsts } = this.#deps.settings.values;
+    if (hsts === undefined || schemeOf(request) !== 'https') return undefined;
+    // Behind a trusted proxy, the browser sees the proxy's certificate.
+    const isProxied = forwardedRequests.get(request)?.scheme !== undefined;
+    return isProxied || this.#deps.router.hasCertificate(request, entry) ? { request: [], response: [hsts] } : undefined;
   }
 
   /** @throws LocalReply */
@@ -140,13 +150,14 @@ export class Gateway {
   async #forward(
     { request, response, isUpgrade = false }: Exchange,
     found: MatchedRule,
-    added?: HttpRewrite,
+    { hsts, added }: Readonly<Record<'hsts' | 'added', HttpRewrite | undefined>>,
     transfer?: Transfer,
   ): Promise<void> {
     const { mirrors, timeoutMs, affinity, proxy: options } = found.rule.action;
     const { backend, url, change: own } = this.#deps.router.next(found, request);
     if (mirrors !== undefined && !isUpgrade) this.#copy(request, found);
-    const change = joinRewrites(own, added);
+    // HSTS replaces the pod's header, and a route's filter may change it in turn.
+    const change = joinRewrites(joinRewrites(hsts, own), added);
     const exchange = { request, response, isUpgrade, url, change, options, affinity, transfer, isTimed: timeoutMs !== undefined };
     const forwarded = this.#forwarder.forward(exchange, backend);
     await (timeoutMs === undefined || timeoutMs === 0 ? forwarded : this.#inTime(forwarded, timeoutMs));
@@ -178,7 +189,7 @@ export class Gateway {
   }
 
   /** @returns the error message */
-  #fail(exchange: Exchange, error: unknown, cors: readonly HeaderStep[] | undefined): string {
+  #fail(exchange: Exchange, error: unknown, added: HeaderList): string {
     const { request, response } = exchange;
     const { code, message } = this.#failureOf(request, error);
     if (response.headersSent) {
@@ -188,7 +199,7 @@ export class Gateway {
 
     clearHeaders(response);
     if (error instanceof StaleConnection || exchange.isUpgrade === true) closeAfter(exchange);
-    const headers = { ...(error instanceof LocalReply && error.headers), ...headerObject(changeHeaders([], cors)) };
+    const headers = { ...(error instanceof LocalReply && error.headers), ...headerObject(added) };
     writeText(response, code, headers, `${message}\n`);
     request.resume();
     return message;
@@ -199,6 +210,11 @@ export class Gateway {
     this.#deps.log.error({ err: error, url }, 'request failed');
     return { code: 500, message: 'internal error in the gateway; see its log' };
   }
+}
+
+/** The headers of a response that the gateway sends itself. */
+function ownHeaders(list: HeaderList, hsts: HttpRewrite | undefined, steps: readonly HeaderStep[] | undefined): HeaderList {
+  return changeHeaders(changeHeaders(list, hsts?.response), steps);
 }
 
 function redirectOf(

@@ -52,12 +52,21 @@ function mayAuthenticate(rule: Rule | undefined): boolean {
   return (rule.isPath === undefined ? rule.path : literalPrefix(rule.path)).length > 1;
 }
 
+/** The request's host in lower case, without a port or a trailing dot. */
+function hostnameOf(request: IncomingMessage): string {
+  return hostOf(request)
+    .replace(/\.?(?::\d*)?$/, '')
+    .toLowerCase();
+}
+
+type Rules = Pick<Configuration, 'match' | 'matchIn' | 'hostClientAuth' | 'certificateFor' | 'plan'>;
+
 /** Matches requests to rules and resolves their backends. */
 export class Router {
-  readonly #rules: Pick<Configuration, 'match' | 'matchIn' | 'hostClientAuth' | 'plan'>;
+  readonly #rules: Rules;
   readonly #backends: Backends;
 
-  constructor(rules: Pick<Configuration, 'match' | 'matchIn' | 'hostClientAuth' | 'plan'>, backends: Backends) {
+  constructor(rules: Rules, backends: Backends) {
     this.#rules = rules;
     this.#backends = backends;
   }
@@ -69,9 +78,7 @@ export class Router {
   find(request: IncomingMessage, entry: EntryPoint, readings: readonly string[]): MatchedRule {
     if (hopsOf(request) >= hopsMax)
       throw new LocalReply(508, 'routing loop detected: the request has passed through the gateway too many times');
-    const host = hostOf(request)
-      .replace(/\.?(?::\d*)?$/, '')
-      .toLowerCase();
+    const host = hostnameOf(request);
     if (host.length > hostnameMax) throw new LocalReply(400, `the host is longer than ${hostnameMax} characters`);
     if (entry.scheme === 'https') checkListenerConnection(this.#rules.plan.ports, entry.id, host, request);
     const path = pathOf(request.url ?? '/');
@@ -82,6 +89,12 @@ export class Router {
     if (readings.length > 0 && this.#isAmbiguous(rule, entry, asked, readings))
       throw new LocalReply(400, 'the route depends on how a server reads ";", "//" or an escape in this path; remove it');
     return { rule, path, decodedPath, readings, host, entry, clientAuth: this.#rules.hostClientAuth(entry.id, host) };
+  }
+
+  /** Whether the request's host has a certificate of its own on this port, rather than the gateway's default one. */
+  hasCertificate(request: IncomingMessage, { id }: EntryPoint): boolean {
+    const host = hostnameOf(request);
+    return host.length <= hostnameMax && this.#rules.certificateFor(id, host) !== undefined;
   }
 
   /** Whether the pod may take the path for one that another rule guards, as a servlet takes `/admin;x` for `/admin`. */

@@ -2,6 +2,8 @@ import { type ConfigMap, gatewaySharing, type Namespace, type Persisted, resourc
 import { errorMessage } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
 import { SourceRanges } from './access/source-ranges.js';
+import type { HeaderStep } from './forward/change.js';
+import { readHsts } from './hsts.js';
 import { parseBoolean } from './ingress/annotation-reader.js';
 
 const namespace = 'kube-system';
@@ -13,6 +15,8 @@ export interface SettingValues {
   /** The load balancers that start each connection with a PROXY protocol header. */
   readonly proxyProtocolFrom?: SourceRanges | undefined;
   readonly accessLog?: boolean | undefined;
+  /** Sets Strict-Transport-Security. */
+  readonly hsts?: HeaderStep | undefined;
 }
 
 interface SettingsListeners {
@@ -55,7 +59,7 @@ export class Settings {
   #read(data: Readonly<Record<string, string>>): readonly string[] {
     const problems: string[] = [];
     const keys: string[] = [];
-    const take = <T>(key: string, parse: (text: string) => T, previous: T | undefined): T | undefined => {
+    const take = <T>(key: string, parse: (text: string) => T, previous?: T): T | undefined => {
       keys.push(key);
       const text = data[key]?.trim() ?? '';
       try {
@@ -65,11 +69,18 @@ export class Settings {
         return previous;
       }
     };
+
+    // HSTS changes as a whole or not at all: a mistyped max-age must not become the default, which browsers keep for a year.
+    const hsts = readHsts(take, (problem) => problems.push(problem));
+    const isHstsValid = problems.length === 0;
+    const hasMistypedHstsKey = Object.keys(data).some((key) => /^hsts/i.test(key) && !keys.includes(key));
     this.values = {
       trustedProxies: take('trusted-proxies', SourceRanges.parse, this.values.trustedProxies),
       proxyProtocolFrom: take('proxy-protocol-from', SourceRanges.parse, this.values.proxyProtocolFrom),
       accessLog: take('access-log', parseBoolean, this.values.accessLog),
+      hsts: isHstsValid && !hasMistypedHstsKey ? hsts : this.values.hsts,
     };
+
     const unknown = Object.keys(data).filter((key) => !keys.includes(key));
     return unknown.length === 0 ? problems : [...problems, `unknown keys ${unknown.join(', ')}: use ${keys.join(', ')}`];
   }
