@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { get } from 'node:https';
 import { after, before, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { type CallOptions, startCall } from './testing/calls.js';
+import { define, gatewayDefinitions } from './testing/gateway-definitions.js';
 import { TestGateway } from './testing/test-gateway.js';
 
 const header = 'strict-transport-security';
@@ -115,4 +119,38 @@ test('HSTS needs HTTPS with a certificate of the host, or a trusted proxy that r
   await eventually('the proxy is trusted', async () => assert.equal(await from(proxy, 'https'), 'max-age=300'));
   assert.equal(await from(proxy, 'http'), undefined);
   assert.equal(await from('127.3.0.1', 'https'), undefined);
+});
+
+test('an HTTPRoute gets the setting, and its filter sets a header of its own', async () => {
+  const { storage } = gateway.cluster;
+  const { classes, gateways, routes } = gatewayDefinitions;
+  define(gateway.cluster);
+  storage.create(classes, '', { metadata: { name: 'flotilla' }, spec: { controllerName: 'flotilla.local/gateway' } });
+  const listeners = [
+    { name: 'https', port: 443, protocol: 'HTTPS', hostname: 'route.test', tls: { certificateRefs: [{ name: 'sites' }] } },
+  ];
+  storage.create(gateways, 'default', { metadata: { name: 'web' }, spec: { gatewayClassName: 'flotilla', listeners } });
+
+  const backendRefs = [{ name: 'web', port: 80 }];
+  const set = [{ name: 'Strict-Transport-Security', value: 'max-age=60' }];
+  const filters = [{ type: 'ResponseHeaderModifier', responseHeaderModifier: { set } }];
+  const rules = [{ backendRefs }, { backendRefs, filters, matches: [{ path: { type: 'Exact', value: '/filtered' } }] }];
+  storage.create(routes, 'default', { metadata: { name: 'web' }, spec: { parentRefs: [{ name: 'web' }], rules } });
+
+  const headerAt = async (path: string) => {
+    const request = get({
+      host: gateway.host,
+      port: 8_443,
+      path,
+      headers: { host: 'route.test' },
+      rejectUnauthorized: false,
+      agent: false,
+    });
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    return response.resume().headers[header];
+  };
+  await configure({});
+  await eventually('the route is served', async () => assert.equal(await headerAt('/filtered'), 'max-age=60'));
+  await configure({ hsts: 'true', 'hsts-max-age': '300' });
+  assert.deepEqual([await headerAt('/'), await headerAt('/filtered')], ['max-age=300', 'max-age=60']);
 });
