@@ -79,18 +79,28 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
     setPreview(undefined);
   };
 
+  /** Why Apply is disabled. */
+  const hint = () => {
+    if (text === loaded.text) return 'Nothing to apply: the text is unchanged.';
+    if (conflict !== undefined) return 'To apply, load the latest version and repeat your edit.';
+    return error === undefined ? 'To apply, select Dry run first.' : 'To apply, fix the error below and select Dry run again.';
+  };
+
   return (
     <section class="yaml">
       <div class="bar">
         <button type="button" disabled={text === loaded.text} onClick={send(true)}>
           Dry run
         </button>
-        <button type="button" disabled={preview === undefined} onClick={send(false)}>
+        <button type="button" disabled={preview === undefined} aria-describedby="apply-hint" onClick={send(false)}>
           Apply
         </button>
         <button type="button" disabled={text === loaded.text} onClick={() => restart(object)}>
           Discard
         </button>
+        <span id="apply-hint" class="quiet">
+          {preview === undefined && hint()}
+        </span>
       </div>
       {error !== undefined && (
         <p class="problem" role="alert">
