@@ -65,6 +65,10 @@ export function resourceOf(group: string, plural: string): Resource | undefined 
   return resources.value.find((one) => one.group === group && one.plural === plural);
 }
 
+export function isPods({ group, plural }: Resource): boolean {
+  return group === '' && plural === 'pods';
+}
+
 export function resourceOfKind(apiVersion: string, kind: string): Resource | undefined {
   const group = apiVersion.includes('/') ? (apiVersion.split('/')[0] ?? '') : '';
   return resources.value.find((one) => one.group === group && one.kind === kind);

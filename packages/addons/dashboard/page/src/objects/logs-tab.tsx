@@ -1,54 +1,36 @@
-import { labelSelectorText, matchesLabelSelector } from '@flotilla/api';
+import { labelSelectorText } from '@flotilla/api';
 import { compareText } from '@flotilla/base';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { api, apiText, type KubeObject, socket } from '../api/api.js';
-import { apiPath, type Resource, resourceOf } from '../api/resources.js';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { apiText, type KubeObject } from '../api/api.js';
+import { apiPath, isPods, type Resource, resourceOf } from '../api/resources.js';
+import { type LogLine, sortableTime } from './log-follower.js';
 import { podSelectorOf } from './relations.js';
+import { linesMax, podsMax, useLines, usePods } from './use-log-lines.js';
 
-interface LogLine {
-  readonly from: string;
-  readonly text: string;
-}
-
-const linesMax = 5_000;
-const streamsMax = 20;
-const tailLines = 500;
 /** The debounce delay of the search box. */
 const typedMs = 300;
 
+interface LogsProps {
+  readonly resource: Resource;
+  readonly object: KubeObject;
+}
+
 /** Follows, searches and downloads the logs of a pod or of all pods of a workload. */
-export function LogsTab({ resource, object }: { readonly resource: Resource; readonly object: KubeObject }) {
-  const [lines, setLines] = useState<readonly LogLine[]>([]);
+export function LogsTab({ resource, object }: LogsProps) {
+  const pods = resourceOf('', 'pods');
+  return pods === undefined ? null : <Logs pods={pods} resource={resource} object={object} />;
+}
+
+function Logs({ pods, resource, object }: LogsProps & { readonly pods: Resource }) {
   const [search, setSearch] = useState('');
   const [previous, setPrevious] = useState(false);
   const [gone, setGone] = useState<readonly LogLine[]>();
   const [error, setError] = useState<string>();
-  const end = useRef<HTMLDivElement>(null);
+  const { chosen, listError } = usePods(pods, resource, object);
+  const lines = useLines(pods, chosen, previous);
+  const output = useRef<HTMLDivElement>(null);
+  const isAtEnd = useRef(true);
   const { uid } = object.metadata;
-
-  // Reconnect for a different object, but not when the same object is updated.
-  useEffect(() => {
-    setLines([]);
-    setError(undefined);
-    let waiting: LogLine[] = [];
-    let isDrawing = false;
-    const add = (line: LogLine) => {
-      waiting.push(line);
-      if (isDrawing) return;
-      isDrawing = true;
-      requestAnimationFrame(() => {
-        const next = waiting;
-        waiting = [];
-        isDrawing = false;
-        setLines((before) => [...before, ...next].slice(-linesMax));
-      });
-    };
-    const stop = new AbortController();
-    follow(resource, object, previous, add, stop.signal).catch(
-      (failure: Error) => stop.signal.aborted || setError(failure.message),
-    );
-    return () => stop.abort();
-  }, [uid, previous]);
 
   // Request the logs of deleted pods and earlier runs again when the search text changes. The nodes do the
   // filtering, because they retain more lines than the browser can hold.
@@ -70,17 +52,30 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
 
   const found = useMemo(() => {
     const wanted = search.toLowerCase();
-    const all = gone === undefined ? lines : [...gone, ...lines];
+    const all = gone === undefined ? lines : [...withoutShown(gone, lines), ...lines];
     return wanted === '' ? all : all.filter(({ text }) => text.toLowerCase().includes(wanted));
   }, [lines, gone, search]);
-  const names = useMemo(() => [...new Set([...(gone ?? []), ...lines].map(({ from }) => from))], [lines, gone]);
+  const hasManyContainers = useMemo(
+    () => new Set([...(gone ?? []), ...lines].map((line) => line.container)).size > 1,
+    [lines, gone],
+  );
+  const sourceOf = ({ pod, container }: LogLine) => {
+    if (isPods(resource)) return container;
+    return hasManyContainers && container !== '' ? `${pod}/${container}` : pod;
+  };
+  const names = useMemo(() => [...new Set([...(gone ?? []), ...lines].map(sourceOf))], [lines, gone]);
+
   // Scroll to the end when lines arrive, unless the user has scrolled up.
-  useEffect(() => {
-    const box = end.current?.parentElement;
-    if (box && box.scrollHeight - box.scrollTop - box.clientHeight < 200) end.current?.scrollIntoView({ block: 'end' });
+  useLayoutEffect(() => {
+    const box = output.current;
+    if (box && isAtEnd.current) box.scrollTop = box.scrollHeight;
   }, [found]);
+  const onScroll = ({ currentTarget: box }: { readonly currentTarget: HTMLElement }) => {
+    isAtEnd.current = box.scrollHeight - box.scrollTop - box.clientHeight < 40;
+  };
+
   const save = () => {
-    const text = found.map((line) => (names.length > 1 ? `${line.from} ${line.text}` : line.text)).join('\n');
+    const text = found.map((line) => (names.length > 1 ? `${sourceOf(line)} ${line.text}` : line.text)).join('\n');
     const link = document.createElement('a');
     link.href = URL.createObjectURL(new Blob([text, '\n'], { type: 'text/plain' }));
     link.download = `${object.metadata.name}.log`;
@@ -109,20 +104,35 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
         </button>
         <span class="quiet" role="status">{`${found.length} lines`}</span>
       </div>
-      {error !== undefined && <p class="problem">{error}</p>}
+      {(error ?? listError) !== undefined && <p class="problem">{error ?? listError}</p>}
+      {chosen.length > podsMax && <p class="quiet">{`Following the newest ${podsMax} of ${chosen.length} pods.`}</p>}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a log that is longer than the page is scrolled by keys */}
-      <div class="output" role="log" tabIndex={0}>
-        {found.map(({ from, text }, index) => (
+      <div class="output" role="log" tabIndex={0} ref={output} onScroll={onScroll}>
+        {found.map((line, index) => (
           // The index is the key, because lines have no ID.
           <div key={index}>
-            {names.length > 1 && <b class={`source-${names.indexOf(from) % 6}`}>{from}</b>}
-            {text}
+            {names.length > 1 && (
+              <b class={`source-${names.indexOf(sourceOf(line)) % 6} ${isSameSource(found[index - 1], line) ? 'repeated' : ''}`}>
+                {sourceOf(line)}
+              </b>
+            )}
+            {line.text}
           </div>
         ))}
-        <div ref={end} />
       </div>
     </section>
   );
+}
+
+/** Drops the lines that were followed live before their pod or container ended. */
+function withoutShown(gone: readonly LogLine[], shown: readonly LogLine[]): readonly LogLine[] {
+  const keyOf = ({ pod, container, time }: LogLine) => `${pod}/${container} ${time}`;
+  const keys = new Set(shown.map(keyOf));
+  return gone.filter((line) => !keys.has(keyOf(line)));
+}
+
+function isSameSource(before: LogLine | undefined, { pod, container }: LogLine): boolean {
+  return before?.pod === pod && before.container === container;
 }
 
 /**
@@ -151,52 +161,5 @@ async function linesOfGone(
   return lines
     .map((line) => JSON.parse(line) as Line) // The cast is safe, because Flotilla's API server defines this format.
     .sort((a, b) => compareText(a.time, b.time))
-    .map(({ pod, container, text }) => ({ from: isPod ? container : pod, text }));
-}
-
-/** @throws ApiError when the pods cannot be read */
-async function follow(
-  resource: Resource,
-  object: KubeObject,
-  previous: boolean,
-  add: (line: LogLine) => void,
-  signal: AbortSignal,
-): Promise<void> {
-  const pods = resourceOf('', 'pods');
-  if (pods === undefined) return;
-
-  const selector = podSelectorOf(resource, object);
-  const chosen =
-    resource.plural === 'pods'
-      ? [object]
-      : (await api<{ items: readonly KubeObject[] }>(apiPath(pods, object.metadata.namespace), { signal })).items.filter(
-          ({ metadata }) => matchesLabelSelector(selector, metadata.labels),
-        );
-  const sources = chosen.flatMap((pod) =>
-    (pod['spec'].containers as { name: string }[]).map(({ name }) => ({ pod: pod.metadata, container: name })),
-  );
-
-  for (const { pod, container } of sources.slice(0, streamsMax)) {
-    const query = new URLSearchParams({
-      container,
-      tailLines: String(tailLines),
-      ...(previous ? { previous: 'true' } : { follow: 'true' }),
-    });
-    const path = `${apiPath(pods, pod.namespace, pod.name)}/log?${query}`;
-    const opened = socket(`/k8s${path}`);
-
-    const from = chosen.length > 1 ? pod.name : container;
-    const decoder = new TextDecoder();
-    let rest = '';
-    opened.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
-      const parts = (rest + (typeof data === 'string' ? data : decoder.decode(data, { stream: true }))).split('\n');
-      rest = parts.pop() ?? '';
-      for (const text of parts) add({ from, text });
-    };
-
-    opened.onclose = () => rest !== '' && add({ from, text: rest });
-    // Browsers hide why a WebSocket was rejected, so repeat the request over HTTP for the error.
-    opened.onerror = () => api(path, { signal }).catch(({ message }: Error) => signal.aborted || add({ from, text: message }));
-    signal.addEventListener('abort', () => opened.close());
-  }
+    .map(({ pod, container, time, text }) => ({ pod, container, time: sortableTime(time), text }));
 }

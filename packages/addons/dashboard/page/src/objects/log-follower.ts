@@ -1,0 +1,180 @@
+import type { ContainerStatus, PodStatus } from '@flotilla/api';
+import { ApiError, api, apiText, type ObjectMeta, socket } from '../api/api.js';
+import { apiPath, type Resource } from '../api/resources.js';
+
+export interface LogLine {
+  readonly pod: string;
+  readonly container: string;
+  /** As `sortableTime` returns it; empty for an error. */
+  readonly time: string;
+  readonly text: string;
+}
+
+const tailLines = 500;
+const retryMs = 2_000;
+
+export interface FollowOptions {
+  readonly pods: Resource;
+  /** Reads each container's previous run instead of following the current one. */
+  readonly previous: boolean;
+  readonly add: (line: LogLine) => void;
+}
+
+/** One container's log, across its restarts and lost connections. */
+interface Source {
+  socket?: WebSocket | undefined;
+  /** The container ID of the last run that was read after it had ended. */
+  finishedRun?: string | undefined;
+  /** The time of the newest line, up to which a new connection repeats what is already shown. */
+  newest: string;
+}
+
+/** Follows the logs of one pod's containers, including those that start or restart later. */
+class PodFollower {
+  readonly #name: string;
+  readonly #path: string;
+  readonly #options: FollowOptions;
+  readonly #sources = new Map<string, Source>();
+  readonly #reported = new Set<string>();
+  readonly #stop = new AbortController();
+  #retry: ReturnType<typeof setTimeout> | undefined;
+  #version: string | undefined;
+
+  constructor({ namespace, name }: ObjectMeta, options: FollowOptions) {
+    this.#name = name;
+    this.#path = apiPath(options.pods, namespace, name);
+    this.#options = options;
+  }
+
+  update({ resourceVersion }: ObjectMeta): void {
+    if (resourceVersion !== this.#version) void this.#sync();
+    this.#version = resourceVersion;
+  }
+
+  close(): void {
+    this.#stop.abort();
+    clearTimeout(this.#retry);
+    for (const source of this.#sources.values()) source.socket?.close();
+  }
+
+  async #sync(): Promise<void> {
+    try {
+      const pod = await api(this.#path, { signal: this.#stop.signal });
+      const { initContainerStatuses = [], containerStatuses = [] }: PodStatus = pod['status'] ?? {};
+      for (const container of [...initContainerStatuses, ...containerStatuses]) this.#open(container);
+    } catch (error) {
+      this.#fail('', error);
+    }
+  }
+
+  #open({ name, state, lastState }: ContainerStatus): void {
+    const { previous, add } = this.#options;
+    const source = this.#sources.get(name) ?? { newest: '' };
+    this.#sources.set(name, source);
+
+    // While a container waits for its restart, its log is that of the last run.
+    const isRunning = !previous && state?.running !== undefined;
+    const ended = previous ? lastState?.terminated : (state?.terminated ?? lastState?.terminated);
+    const endedRun = isRunning || ended === undefined ? undefined : (ended.containerID ?? ended.finishedAt ?? '');
+    const hasNews = isRunning || (endedRun !== undefined && endedRun !== source.finishedRun);
+    if (!hasNews || source.socket !== undefined || this.#stop.signal.aborted) return;
+
+    const query = new URLSearchParams({ container: name, timestamps: 'true', previous: String(previous) });
+    const path = `${this.#path}/log?${query}`;
+    const opened = socket(`/k8s${path}&tailLines=${tailLines}&follow=${!previous}`);
+    source.socket = opened;
+
+    const shownUpTo = source.newest;
+    const flush = readLines(opened, (line) => {
+      const [, time = '', text = line] = /^(\d{4}-\S+Z) (.*)$/s.exec(line) ?? [];
+      const order = sortableTime(time);
+      if (time !== '' && order <= shownUpTo) return;
+      if (order > source.newest) source.newest = order;
+      add({ pod: this.#name, container: name, time: order, text });
+    });
+
+    let wasAccepted = false;
+    opened.onopen = () => {
+      wasAccepted = true;
+    };
+    opened.onclose = () => {
+      source.socket = undefined;
+      if (this.#stop.signal.aborted) return;
+      flush();
+      if (!wasAccepted) return void this.#explainRejection(name, path);
+      source.finishedRun = endedRun;
+      this.#syncLater();
+    };
+  }
+
+  /** Browsers hide why a WebSocket was rejected, so repeat the request over HTTP for the error. */
+  async #explainRejection(container: string, path: string): Promise<void> {
+    try {
+      await apiText(`${path}&tailLines=1`, { signal: this.#stop.signal });
+      this.#syncLater();
+    } catch (error) {
+      this.#fail(container, error);
+    }
+  }
+
+  /** Shows each error once. After a rejected request, only a change of the pod causes another attempt. */
+  #fail(container: string, error: unknown): void {
+    const code = error instanceof ApiError ? error.code : undefined;
+    if (this.#stop.signal.aborted || code === 404) return;
+    if (code === undefined || code === 429 || code >= 500) this.#syncLater();
+
+    const text = `Cannot read the log: ${(error as Error).message}`;
+    if (!this.#reported.has(text)) this.#options.add({ pod: this.#name, container, time: '', text });
+    this.#reported.add(text);
+  }
+
+  #syncLater(): void {
+    clearTimeout(this.#retry);
+    this.#retry = setTimeout(() => void this.#sync(), retryMs);
+  }
+}
+
+/** Pads the fraction of an RFC 3339 time, whose trailing zeros a runtime may omit. */
+export function sortableTime(time: string): string {
+  const [seconds = '', fraction = ''] = time.slice(0, -1).split('.');
+  return time === '' ? '' : `${seconds}.${fraction.padEnd(9, '0')}`;
+}
+
+/** @returns a function that passes on a last line without a line break */
+function readLines(opened: WebSocket, take: (line: string) => void): () => void {
+  const decoder = new TextDecoder();
+  let rest = '';
+  opened.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
+    const lines = (rest + (typeof data === 'string' ? data : decoder.decode(data, { stream: true }))).split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines) take(line);
+  };
+  return () => {
+    if (rest !== '') take(rest);
+  };
+}
+
+/** Follows the logs of a changing set of pods. */
+export class LogFollower {
+  readonly #options: FollowOptions;
+  readonly #followers = new Map<string, PodFollower>();
+
+  constructor(options: FollowOptions) {
+    this.#options = options;
+  }
+
+  /** Starts to follow the pods that are new in `pods`, and stops following those that are missing. */
+  follow(pods: readonly ObjectMeta[]): void {
+    for (const [uid, follower] of this.#followers) {
+      if (pods.some((pod) => pod.uid === uid)) continue;
+      follower.close();
+      this.#followers.delete(uid);
+    }
+
+    for (const pod of pods) {
+      const follower = this.#followers.get(pod.uid) ?? new PodFollower(pod, this.#options);
+      this.#followers.set(pod.uid, follower);
+      follower.update(pod);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+import { matchesLabelSelector } from '@flotilla/api';
+import { compareText } from '@flotilla/base';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { KubeObject, ObjectMeta } from '../api/api.js';
+import { isPods, type Resource } from '../api/resources.js';
+import { useLiveTable } from '../tables/use-live-table.js';
+import { LogFollower, type LogLine } from './log-follower.js';
+import { podSelectorOf } from './relations.js';
+
+export const linesMax = 5_000;
+export const podsMax = 20;
+
+/** The object itself, or the pods that it selects now, oldest first. */
+export function usePods(
+  pods: Resource,
+  resource: Resource,
+  object: KubeObject,
+): { chosen: readonly ObjectMeta[]; listError?: string | undefined } {
+  const table = useLiveTable(pods, object.metadata.namespace);
+  return useMemo(() => {
+    if (isPods(resource)) return { chosen: [object.metadata] };
+    const selector = podSelectorOf(resource, object);
+    const chosen = [...table.rows.values()]
+      .map((row) => row.object.metadata)
+      .filter(({ labels }) => matchesLabelSelector(selector, labels))
+      .sort((a, b) => compareText(a.creationTimestamp ?? '', b.creationTimestamp ?? ''));
+    return { chosen, listError: table.error.value };
+  }, [table.version.value, table.error.value, object]);
+}
+
+/** The lines of the pods' logs. Those of a pod stay when it is deleted. */
+export function useLines(pods: Resource, chosen: readonly ObjectMeta[], previous: boolean): readonly LogLine[] {
+  const [lines, setLines] = useState<readonly LogLine[]>([]);
+  const [follower, setFollower] = useState<LogFollower>();
+
+  useEffect(() => {
+    setLines([]);
+    let waiting: LogLine[] = [];
+    let frame = 0;
+    const add = (line: LogLine) => {
+      // A hidden tab gets no frames.
+      if (waiting.push(line) > 2 * linesMax) waiting = waiting.slice(-linesMax);
+      frame ||= requestAnimationFrame(() => {
+        const next = waiting;
+        waiting = [];
+        frame = 0;
+        setLines((before) => [...before, ...next].slice(-linesMax));
+      });
+    };
+
+    const created = new LogFollower({ pods, previous, add });
+    setFollower(created);
+    return () => {
+      created.follow([]);
+      cancelAnimationFrame(frame);
+    };
+  }, [previous]);
+
+  useEffect(() => follower?.follow(chosen.slice(-podsMax)), [follower, chosen]);
+  return lines;
+}
