@@ -3,19 +3,7 @@ import type { KubeObject } from '../api/api.js';
 import { type Resource, resourceOf } from '../api/resources.js';
 import { namespaceQuery } from '../shell/namespace-picker.js';
 import { listPath, navigate, objectPath } from '../shell/routing.js';
-import {
-  cordon,
-  drain,
-  podsToEvict,
-  remove,
-  restart,
-  restartable,
-  revisionsOf,
-  rollBack,
-  runNow,
-  scalable,
-  scale,
-} from './actions.js';
+import { cordon, drain, podsToEvict, remove, restart, restartable, runNow, scalable, scale } from './actions.js';
 
 interface ActionBarProps {
   readonly resource: Resource;
@@ -26,7 +14,6 @@ interface ActionBarProps {
 /** The common actions on an object. Destructive ones ask for confirmation. */
 export function ActionBar({ resource, object, reload }: ActionBarProps) {
   const [said, setSaid] = useState<{ text: string; isError: boolean }>();
-  const [revisions, setRevisions] = useState<readonly KubeObject[]>();
   const [draining, setDraining] = useState<AbortController>();
   // Abort a drain on unmount: the user could no longer see what blocks it, or stop it.
   useEffect(() => () => draining?.abort(), [draining]);
@@ -83,7 +70,7 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
         </button>
       )}
       {plural === 'deployments' && (
-        <button type="button" onClick={async () => setRevisions(revisions === undefined ? await revisionsOf(object) : undefined)}>
+        <button type="button" onClick={() => navigate(objectPath(resource, object.metadata.namespace, name, 'revisions'))}>
           Roll back
         </button>
       )}
@@ -125,41 +112,6 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
           {said.text}
         </span>
       )}
-      {revisions !== undefined && (
-        <Revisions
-          revisions={revisions}
-          choose={(set) => {
-            setRevisions(undefined);
-            void run('Rolling back', () => rollBack(resource, object, set))();
-          }}
-        />
-      )}
     </div>
-  );
-}
-
-interface RevisionsProps {
-  readonly revisions: readonly KubeObject[];
-  readonly choose: (set: KubeObject) => void;
-}
-
-function Revisions({ revisions, choose }: RevisionsProps) {
-  const images = (set: KubeObject) =>
-    (set['spec'].template.spec.containers as { image: string }[]).map(({ image }) => image).join(', ');
-  return (
-    <ul class="revisions">
-      {revisions.map((set, index) => (
-        <li key={set.metadata.uid}>
-          {`${set.metadata.annotations?.['deployment.kubernetes.io/revision']}: ${images(set)} `}
-          {index === 0 ? (
-            <span class="quiet">current</span>
-          ) : (
-            <button type="button" onClick={() => choose(set)}>
-              Restore
-            </button>
-          )}
-        </li>
-      ))}
-    </ul>
   );
 }

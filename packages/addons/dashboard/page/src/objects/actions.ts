@@ -1,3 +1,4 @@
+import type { ReplicaSet } from '@flotilla/api';
 import { api, type KubeObject, type ObjectMeta } from '../api/api.js';
 import { apiPath, countText, type Resource, resourceOf } from '../api/resources.js';
 
@@ -23,23 +24,11 @@ export function restart(resource: Resource, object: KubeObject): Promise<unknown
   return api(pathOf(resource, object), { method: 'PATCH', contentType: strategic, body });
 }
 
-const revisionKey = 'deployment.kubernetes.io/revision';
-
-/** A Deployment's ReplicaSets, newest revision first. The first is the current one. */
-export async function revisionsOf({ metadata }: KubeObject): Promise<readonly KubeObject[]> {
-  const sets = resourceOf('apps', 'replicasets');
-  if (sets === undefined) return [];
-  const { items } = await api<{ items: readonly KubeObject[] }>(apiPath(sets, metadata.namespace));
-  const revision = (set: KubeObject) => Number(set.metadata.annotations?.[revisionKey] ?? 0);
-  return items
-    .filter((set) => set.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid))
-    .sort((a, b) => revision(b) - revision(a));
-}
-
 /** Rolls a Deployment back to an older ReplicaSet's template, as `kubectl rollout undo` does. */
-export function rollBack(resource: Resource, object: KubeObject, set: KubeObject): Promise<unknown> {
-  const { 'pod-template-hash': _, ...labels } = set['spec'].template.metadata?.labels ?? {};
-  const template = { ...set['spec'].template, metadata: { ...set['spec'].template.metadata, labels } };
+export function rollBack(resource: Resource, object: KubeObject, set: ReplicaSet): Promise<unknown> {
+  const { metadata, spec } = set.spec?.template ?? {};
+  const { 'pod-template-hash': _, ...labels } = metadata?.labels ?? {};
+  const template = { metadata: { ...metadata, labels }, spec };
   const body = [{ op: 'replace', path: '/spec/template', value: template }];
   return api(pathOf(resource, object), { method: 'PATCH', contentType: 'application/json-patch+json', body });
 }

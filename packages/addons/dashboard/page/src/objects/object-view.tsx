@@ -8,6 +8,7 @@ import { YamlTab } from '../yaml/yaml-tab.js';
 import { ActionBar } from './action-bar.js';
 import { JourneyTab } from './journey-tab.js';
 import { LogsTab } from './logs-tab.js';
+import { RevisionsTab } from './revisions-tab.js';
 import { SummaryTab } from './summary-tab.js';
 import { TerminalTab } from './terminal-tab.js';
 
@@ -20,19 +21,19 @@ interface ObjectViewProps {
 /** Resources that get a Logs tab with the combined logs of their pods. */
 const withPods: readonly string[] = ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'services'];
 
-function tabsOf({ plural }: Resource): readonly (readonly [id: string, label: string])[] {
-  const isPod = plural === 'pods';
-  return [
-    ['', 'Summary'],
-    ['yaml', 'YAML'],
-    ...(isPod || withPods.includes(plural) ? [['logs', 'Logs'] as const] : []),
-    ...(isPod ? [['terminal', 'Terminal'] as const, ['journey', 'Journey'] as const] : []),
-  ];
+function tabsOf({ group, plural }: Resource): readonly (readonly [id: string, label: string])[] {
+  const tabs: [id: string, label: string][] = [['', 'Summary']];
+  tabs.push(['yaml', 'YAML']);
+  if (plural === 'pods' || withPods.includes(plural)) tabs.push(['logs', 'Logs']);
+  if (group === 'apps' && plural === 'deployments') tabs.push(['revisions', 'Revisions']);
+  if (plural === 'pods') tabs.push(['terminal', 'Terminal'], ['journey', 'Journey']);
+  return tabs;
 }
 
 export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
   const { object, error, reload } = useObject({ resource, namespace, name });
-  const tab = currentUrl.value.searchParams.get('tab') ?? '';
+  const [tab = ''] = tabsOf(resource).find(([id]) => id === currentUrl.value.searchParams.get('tab')) ?? [];
+  const isTerminating = object?.metadata.deletionTimestamp !== undefined;
   return (
     <section class="object">
       <header class="bar">
@@ -40,7 +41,7 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
           <Link to={listPath(resource, namespaceQuery())}>{resource.kind}</Link> {name}
         </h1>
         {namespace !== undefined && <Link to={listPath(resource, `?ns=${encodeURIComponent(namespace)}`)}>{namespace}</Link>}
-        {object?.metadata.deletionTimestamp !== undefined && <span class="problem">Terminating</span>}
+        {isTerminating && <span class="problem">Terminating</span>}
         {object !== undefined && <ActionBar resource={resource} object={object} reload={reload} />}
       </header>
       <nav class="tabs" aria-label="Views of this object">
@@ -72,6 +73,8 @@ function Tab({ tab, resource, object, reload }: TabProps) {
       return <YamlTab resource={resource} object={object} reload={reload} />;
     case 'logs':
       return <LogsTab resource={resource} object={object} />;
+    case 'revisions':
+      return <RevisionsTab resource={resource} object={object} />;
     case 'terminal':
       return <TerminalTab pod={object} />;
     case 'journey':

@@ -1,0 +1,56 @@
+import type { Deployment, ManagedFieldsEntry, ReplicaSet } from '@flotilla/api';
+import { type TemplateChange, templateChanges } from './template-changes.js';
+
+const revisionKey = 'deployment.kubernetes.io/revision';
+/** The earlier numbers of a ReplicaSet that rollbacks have reused. */
+const historyKey = 'deployment.kubernetes.io/revision-history';
+
+export interface Revision {
+  readonly number: number;
+  readonly set: ReplicaSet;
+  /** The earlier revision whose pod template this one uses again. */
+  readonly restores: number | undefined;
+  /** Approximate if the revision restores another, and undefined if the cluster has no trace of it. */
+  readonly time: string | undefined;
+  /** The revision that `changes` start from: the newest earlier one that is kept. */
+  readonly base: number | undefined;
+  readonly changes: readonly TemplateChange[];
+}
+
+function numbersOf({ metadata: { annotations = {} } }: ReplicaSet): readonly number[] {
+  const texts = [...(annotations[historyKey]?.split(',') ?? []), annotations[revisionKey] ?? ''];
+  return texts.filter((text) => /^\d+$/.test(text)).map(Number);
+}
+
+/** A Deployment's revisions, newest first. A ReplicaSet appears once for each number that it has had. */
+export function revisionsOf(deployment: Deployment, sets: readonly ReplicaSet[]): readonly Revision[] {
+  const entries = sets
+    .filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uid === deployment.metadata.uid))
+    .flatMap((set) => numbersOf(set).map((number, index, numbers) => ({ number, set, restores: numbers[index - 1] })))
+    .sort((a, b) => b.number - a.number);
+
+  return entries.map((entry, index) => {
+    const before = entries[index + 1];
+    const changes = before === undefined ? [] : templateChanges(before.set.spec?.template, entry.set.spec?.template);
+
+    // Kubernetes records no time for a rollback, and a reused ReplicaSet keeps its creation time.
+    let time = entry.set.metadata.creationTimestamp;
+    if (entry.restores !== undefined) time = index === 0 ? progressTime(deployment) : retirementTime(before?.set, entry.number);
+    return { ...entry, time, base: before?.number, changes };
+  });
+}
+
+/** When the current rollout last made progress. */
+function progressTime({ status }: Deployment): string | undefined {
+  return status?.conditions?.find(({ type }) => type === 'Progressing')?.lastUpdateTime;
+}
+
+/** When a ReplicaSet was scaled down for the revision `successor`, unless it has been used again since. */
+function retirementTime(set: ReplicaSet | undefined, successor: number): string | undefined {
+  if (set === undefined || set.spec?.replicas !== 0 || numbersOf(set).at(-1) !== successor - 1) return undefined;
+  const writes: readonly ManagedFieldsEntry[] = set.metadata.managedFields ?? [];
+  return writes
+    .flatMap(({ subresource, time }) => (subresource === 'status' ? [] : (time ?? [])))
+    .sort()
+    .at(-1);
+}
