@@ -9,6 +9,7 @@ import { ActionBar } from './action-bar.js';
 import { JourneyTab } from './journey-tab.js';
 import { LogsTab } from './logs-tab.js';
 import { RevisionsTab } from './revisions-tab.js';
+import { SecretTab } from './secret-tab.js';
 import { SummaryTab } from './summary-tab.js';
 import { TerminalTab } from './terminal-tab.js';
 
@@ -23,6 +24,7 @@ const withPods: readonly string[] = ['deployments', 'statefulsets', 'daemonsets'
 
 function tabsOf({ group, plural }: Resource): readonly (readonly [id: string, label: string])[] {
   const tabs: [id: string, label: string][] = [['', 'Summary']];
+  if (group === '' && plural === 'secrets') tabs.push(['values', 'Values']);
   tabs.push(['yaml', 'YAML']);
   if (plural === 'pods' || withPods.includes(plural)) tabs.push(['logs', 'Logs']);
   if (group === 'apps' && plural === 'deployments') tabs.push(['revisions', 'Revisions']);
@@ -75,6 +77,8 @@ function Tab({ tab, resource, object, reload }: TabProps) {
       return <LogsTab resource={resource} object={object} />;
     case 'revisions':
       return <RevisionsTab resource={resource} object={object} />;
+    case 'values':
+      return <SecretTab resource={resource} object={object} reload={reload} />;
     case 'terminal':
       return <TerminalTab pod={object} />;
     case 'journey':
