@@ -1,10 +1,12 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { ageOf } from '../age.js';
-import { type Resource, titleOf } from '../api/resources.js';
+import { isPods, type Resource, titleOf } from '../api/resources.js';
 import { selectedTime, TimePicker, withSelectedTime } from '../history/moment.js';
 import { usePastTable } from '../history/past-table.js';
 import { NamespacePicker, selectedNamespace } from '../shell/namespace-picker.js';
+import { useIsPhone } from '../shell/phone.js';
 import { currentUrl, Link, navigate, objectPath, setQuery } from '../shell/routing.js';
+import { type ListColumn, listColumns } from './list-columns.js';
 import { useUsageColumns } from './pod-usage-columns.js';
 import { problemOf } from './problems.js';
 import { cellText, matching, type Row, type ShownTable, sorted, widthOf } from './table-rows.js';
@@ -17,6 +19,8 @@ const spareRows = 12;
 const rowsAtOnce = 10;
 /** The gap between columns. */
 const gapCharacters = 3;
+/** Must match the style sheet's padding of `main`, on both sides together. */
+const pagePaddingPixels = 32;
 
 interface ListProps {
   readonly resource: Resource;
@@ -35,8 +39,7 @@ export function ListView({ resource }: { readonly resource: Resource }) {
 }
 
 function PresentList({ resource, namespace }: ListProps) {
-  const isOfPods = resource.group === '' && resource.plural === 'pods';
-  const table = useUsageColumns(useLiveTable(resource, namespace), isOfPods, namespace);
+  const table = useUsageColumns(useLiveTable(resource, namespace), isPods(resource), namespace);
   return <List resource={resource} namespace={namespace} table={table} />;
 }
 
@@ -57,9 +60,10 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
   const wide = query.has('wide');
   const [order, setOrder] = useState<{ column: number; descending: boolean }>();
 
-  const columns = table.columns.map((column, index) => ({ ...column, index })).filter(({ priority }) => wide || priority === 0);
   const showsNamespace = resource.namespaced && namespace === '';
-  const nameColumn = columns[0]?.index ?? 0;
+  const isPhone = useIsPhone();
+  const columns = listColumns(table.columns, { wide, showsNamespace, isPhone });
+  const nameColumn = columns.find(({ isLink }) => isLink)?.index ?? 0;
   // Memoized, because scrolling re-renders without changing the rows or widths.
   const rows = useMemo(() => {
     const byDefault = showsNamespace ? [-1, nameColumn] : [nameColumn];
@@ -67,9 +71,10 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
     return sorted(matching([...table.rows.values()], text), by, order?.descending ?? false);
   }, [table, table.version.value, text, order, showsNamespace, nameColumn]);
   const widths = useMemo(() => {
-    const all = columns.map(({ index, name }) => widthOf(rows, index, name) + gapCharacters);
-    return showsNamespace ? [widthOf(rows, -1, 'Namespace') + gapCharacters, ...all] : all;
-  }, [rows, wide, showsNamespace]);
+    const all = columns.map(({ index, name }) => `${widthOf(rows, index, name) + gapCharacters}ch`);
+    // On a phone, the name leaves room for the next column, and wraps instead.
+    return isPhone && all.length > 1 ? all.with(0, `max(16ch, min(${all[0]}, 100vw - ${pagePaddingPixels}px - ${all[1]}))`) : all;
+  }, [rows, wide, showsNamespace, isPhone]);
 
   const open = ({ object: { metadata } }: Row) =>
     navigate(withSelectedTime(objectPath(resource, metadata.namespace, metadata.name)));
@@ -110,18 +115,15 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a table that is longer than the page is scrolled by keys */}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: the same; each row has a link besides */}
       <div class="rows" ref={scroller} onScroll={measure} onKeyDown={onKeyDown} tabIndex={0}>
-        <table aria-rowcount={rows.length + 1} style={{ width: `max(100%, ${widths.reduce((sum, width) => sum + width, 0)}ch)` }}>
+        <table aria-rowcount={rows.length + 1} style={{ width: `max(100%, ${['0px', ...widths].join(' + ')})` }}>
           <colgroup>
             {widths.map((width, index) => (
               // The index is the key, because columns have no ID.
-              <col key={index} style={{ width: `${width}ch` }} />
+              <col key={index} style={{ width }} />
             ))}
           </colgroup>
           <thead>
-            <tr>
-              {showsNamespace && heading('Namespace', -1)}
-              {columns.map(({ name, index, description }) => heading(name, index, description))}
-            </tr>
+            <tr>{columns.map(({ name, index, description }) => heading(name, index, description))}</tr>
           </thead>
           <tbody>
             <tr style={{ height: `${window.first * rowPixels}px` }} />
@@ -132,7 +134,6 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
                 row={row}
                 resource={resource}
                 columns={columns}
-                showsNamespace={showsNamespace}
                 atMs={atMs}
                 problem={problemOf(resource.plural, table.columns, row)}
                 isChosen={window.first + offset === chosen}
@@ -195,27 +196,22 @@ function emptyText(resource: Resource, namespace: string, filter: string): strin
 interface ListRowProps {
   readonly row: Row;
   readonly resource: Resource;
-  readonly columns: readonly { readonly name: string; readonly index: number }[];
-  readonly showsNamespace: boolean;
+  readonly columns: readonly ListColumn[];
   readonly problem: string | undefined;
   readonly isChosen: boolean;
   readonly atMs: number | undefined;
 }
 
-function ListRow({ row, resource, columns, showsNamespace, problem, isChosen, atMs }: ListRowProps) {
+function ListRow({ row, resource, columns, problem, isChosen, atMs }: ListRowProps) {
   const { metadata } = row.object;
   return (
     <tr class={`${problem === undefined ? '' : 'wrong'} ${isChosen ? 'chosen' : ''}`} aria-selected={isChosen}>
-      {showsNamespace && <td>{metadata.namespace}</td>}
-      {columns.map(({ name, index }, position) => {
-        const text = name === 'Age' ? ageOf(metadata.creationTimestamp, atMs ?? Date.now()) : cellText(row.cells[index]);
+      {columns.map(({ name, index, isLink }) => {
+        const cell = index < 0 ? metadata.namespace : row.cells[index];
+        const text = name === 'Age' ? ageOf(metadata.creationTimestamp, atMs ?? Date.now()) : cellText(cell);
         return (
-          <td key={name} title={text}>
-            {position === 0 ? (
-              <Link to={withSelectedTime(objectPath(resource, metadata.namespace, metadata.name))}>{text}</Link>
-            ) : (
-              text
-            )}
+          <td key={index} title={text}>
+            {isLink ? <Link to={withSelectedTime(objectPath(resource, metadata.namespace, metadata.name))}>{text}</Link> : text}
           </td>
         );
       })}
