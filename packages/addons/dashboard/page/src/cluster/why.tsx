@@ -1,9 +1,11 @@
+import type { PodStatus } from '@flotilla/api';
 import type { Finding, NodePlacement, ObjectRef, Report } from '@flotilla/why';
 import { useState } from 'preact/hooks';
 import type { KubeObject } from '../api/api.js';
-import { countText, type Resource, resourceOfKind } from '../api/resources.js';
+import { countText, isPods, type Resource, resourceOfKind } from '../api/resources.js';
 import { usePoll } from '../api/use-poll.js';
 import { Link, objectPath } from '../shell/routing.js';
+import { runningText } from '../tables/crash-status.js';
 import { TableHead } from '../tables/table-head.js';
 
 /** The diagnosis is polled at this interval, because a problem's cause may be in another object, which is not watched. */
@@ -22,7 +24,8 @@ export function ClusterProblems() {
 }
 
 /** What `flotilla why` finds for one object. */
-export function Why({ resource, object: { metadata } }: { readonly resource: Resource; readonly object: KubeObject }) {
+export function Why({ resource, object }: { readonly resource: Resource; readonly object: KubeObject }) {
+  const { metadata } = object;
   const path = objectPath(resource, metadata.namespace, metadata.name).replace('/object/', '/findings/');
   const { value, error } = usePoll<Report>(path, everyMs, metadata.resourceVersion);
   const [showsPlacement, setShowsPlacement] = useState(false);
@@ -30,7 +33,7 @@ export function Why({ resource, object: { metadata } }: { readonly resource: Res
   return (
     <section class="why" aria-label="Why">
       <h2>Why</h2>
-      <ReportView report={value} error={error} />
+      <ReportView report={value && isPods(resource) ? withRecentCrash(value, object) : value} error={error} />
       {resource.plural === 'pods' && (
         <details onToggle={(event) => setShowsPlacement(event.currentTarget.open)}>
           <summary>Scheduler scores</summary>
@@ -44,6 +47,16 @@ export function Why({ resource, object: { metadata } }: { readonly resource: Res
       )}
     </section>
   );
+}
+
+/** `why` reports only a crash loop that it is sure of. Until then, its summary would call the pod running. */
+function withRecentCrash(report: Report, pod: KubeObject): Report {
+  const { initContainerStatuses = [], containerStatuses = [] }: PodStatus = pod['status'] ?? {};
+  const crashed = [...initContainerStatuses, ...containerStatuses].find((one) => runningText(one, Date.now()) !== 'Running');
+  if (crashed === undefined || report.findings.length > 0) return report;
+
+  const exit = `Container ${crashed.name} exited with code ${crashed.lastState?.terminated?.exitCode} and was restarted.`;
+  return { ...report, summary: `${exit} For its output, select Previous container on the Logs tab.` };
 }
 
 function ReportView({ report, error }: { readonly report: Report | undefined; readonly error: Error | undefined }) {

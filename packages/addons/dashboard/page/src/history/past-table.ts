@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
-import type { Resource } from '../api/resources.js';
+import { isPods, type Resource } from '../api/resources.js';
+import { withCrashStatus } from '../tables/crash-status.js';
 import { readTable } from '../tables/table-pages.js';
 import type { Column, Row, ShownTable } from '../tables/table-rows.js';
 import { exactRevisionQuery, newestRevision, revisionBefore } from './history.js';
@@ -25,7 +26,8 @@ export class PastTable implements ShownTable {
         stop,
         ({ columnDefinitions, rows }) => {
           this.columns = columnDefinitions ?? this.columns;
-          for (const row of rows) this.rows.set(row.object.metadata.uid, row);
+          for (const row of rows)
+            this.rows.set(row.object.metadata.uid, isPods(resource) ? withCrashStatus(this.columns, row, atMs).row : row);
           this.version.value += 1;
         },
       );

@@ -1,6 +1,7 @@
 import { compareText } from '@flotilla/base';
 import type { Resource } from '../api/resources.js';
 import { Link, objectPath } from '../shell/routing.js';
+import { problemOf } from '../tables/problems.js';
 import { TableHead } from '../tables/table-head.js';
 import type { Row } from '../tables/table-rows.js';
 import { useLiveTable } from '../tables/use-live-table.js';
@@ -21,13 +22,13 @@ export function NodePods({ pods, nodeName }: { readonly pods: Resource; readonly
       {error.value !== undefined && <p class="problem">{error.value}</p>}
       {loaded.value && onNode.length === 0 && <p class="quiet">This node has no pods.</p>}
       {onNode.length > 0 && (
-        <table>
+        <table class="node-pods">
           <TableHead titles={['Namespace', 'Name', ...shownColumns]} />
           <tbody>
             {onNode.map((row) => {
               const { uid, namespace, name } = row.object.metadata;
               return (
-                <tr key={uid}>
+                <tr key={uid} class={problemOf('pods', columns, row) === undefined ? '' : 'wrong'}>
                   <td>{namespace}</td>
                   <td>
                     <Link to={objectPath(pods, namespace, name)}>{name}</Link>

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, type KubeObject } from '../api/api.js';
-import { apiPath, type Resource } from '../api/resources.js';
+import { apiPath, isPods, type Resource } from '../api/resources.js';
 import { namespaceQuery } from '../shell/namespace-picker.js';
 import { currentUrl, Link, listPath, objectPath } from '../shell/routing.js';
 import { useLiveTable } from '../tables/use-live-table.js';
@@ -8,6 +8,7 @@ import { YamlTab } from '../yaml/yaml-tab.js';
 import { ActionBar } from './action-bar.js';
 import { JourneyTab } from './journey-tab.js';
 import { LogsTab } from './logs-tab.js';
+import { PodStatus } from './pod-status.js';
 import { RevisionsTab } from './revisions-tab.js';
 import { SecretTab } from './secret-tab.js';
 import { SummaryTab } from './summary-tab.js';
@@ -44,6 +45,7 @@ export function ObjectView({ resource, namespace, name }: ObjectViewProps) {
         </h1>
         {namespace !== undefined && <Link to={listPath(resource, `?ns=${encodeURIComponent(namespace)}`)}>{namespace}</Link>}
         {isTerminating && <span class="problem">Terminating</span>}
+        {!isTerminating && isPods(resource) && <PodStatus pods={resource} namespace={namespace} name={name} />}
         {object !== undefined && <ActionBar resource={resource} object={object} reload={reload} />}
       </header>
       <nav class="tabs" aria-label="Views of this object">

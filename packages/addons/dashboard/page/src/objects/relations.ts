@@ -75,9 +75,7 @@ export async function relationsOf(resource: Resource, object: KubeObject): Promi
           : [],
       ),
       ...pods
-        .flatMap((pod) =>
-          matchesLabelSelector(selector, pod.metadata.labels) ? relation('', 'pods', pod, pod['status']?.phase ?? '') : [],
-        )
+        .flatMap((pod) => (matchesLabelSelector(selector, pod.metadata.labels) ? relation('', 'pods', pod, 'selected') : []))
         .slice(0, relatedMax),
       ...(template === undefined ? [] : podDependencies(template.spec, namespace)),
     ],

@@ -1,17 +1,16 @@
-import type { ContainerStatus } from '@flotilla/api';
 import { useEffect, useState } from 'preact/hooks';
 import { ageOf } from '../age.js';
 import { api, type KubeObject } from '../api/api.js';
-import type { Resource } from '../api/resources.js';
+import { isPods, type Resource } from '../api/resources.js';
 import { EventList } from '../cluster/overview.js';
 import { Why } from '../cluster/why.js';
 import { Link, objectPath } from '../shell/routing.js';
-import { TableHead } from '../tables/table-head.js';
 import { NodeUsage, PodUsage } from '../usage/usage.js';
 import { ContentSummary } from './content-summary.js';
 import { timeOf } from './journey.js';
-import { lastExitText } from './object-details.js';
+import { Containers } from './pod-containers.js';
 import { Ports } from './pod-ports.js';
+import { PodStatus } from './pod-status.js';
 import { type Relation, type Relations, relationsOf } from './relations.js';
 import { WorkloadImages } from './workload-images.js';
 
@@ -102,41 +101,15 @@ function RelationColumn({ relations }: { readonly relations: readonly Relation[]
             <Link to={objectPath(resource, namespace, name)}>
               <span class="kind">{resource.kind}</span> {name}
             </Link>
-            <span class="quiet">{how}</span>
+            {isPods(resource) && how !== 'owner' ? (
+              <PodStatus pods={resource} namespace={namespace} name={name} />
+            ) : (
+              <span class="quiet">{how}</span>
+            )}
           </div>
         </li>
       ))}
     </ul>
-  );
-}
-
-function Containers({ pod }: { readonly pod: KubeObject }) {
-  const statuses = [
-    ...(pod['status']?.initContainerStatuses ?? []),
-    ...(pod['status']?.containerStatuses ?? []),
-  ] as ContainerStatus[];
-  return (
-    <section>
-      <h2>Containers</h2>
-      <table>
-        <TableHead titles={['Name', 'State', 'Restarts', 'Last exit', 'Image']} />
-        <tbody>
-          {statuses.map(({ name, image, ready, restartCount, state = {}, lastState = {} }) => {
-            const [word = 'waiting'] = Object.keys(state);
-            const { reason, message } = state.waiting ?? state.terminated ?? {};
-            return (
-              <tr key={name} class={ready || word === 'terminated' ? '' : 'wrong'}>
-                <td>{name}</td>
-                <td title={message}>{reason ?? word}</td>
-                <td>{restartCount}</td>
-                <td>{lastExitText({ state, lastState }, Date.now())}</td>
-                <td>{image}</td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-    </section>
   );
 }
 
@@ -154,7 +127,7 @@ function Conditions({ object }: { readonly object: KubeObject }) {
   return (
     <section>
       <h2>Conditions</h2>
-      <table>
+      <table class="conditions">
         <tbody>
           {conditions.map(({ type, status, reason, message, lastTransitionTime }) => (
             <tr key={type}>

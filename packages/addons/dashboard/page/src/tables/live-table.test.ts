@@ -53,3 +53,18 @@ test('a list that is reopened later shows no row until it is loaded again', asyn
   await visit(t, table, 'web');
   assert.deepEqual([...table.rows.keys()], ['web']);
 });
+
+test('a pod that has stopped crashing becomes Running without an event', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  const table = new LiveTable(pods, '');
+  const socket = await visit(t, table);
+  table.use();
+
+  const startedAt = new Date().toISOString();
+  const container = { state: { running: { startedAt } }, lastState: { terminated: { exitCode: 1 } } };
+  const row = { cells: ['Running'], object: { metadata: { uid: 'web' }, status: { containerStatuses: [container] } } };
+  socket.onmessage({ data: JSON.stringify({ type: 'ADDED', object: { columnDefinitions: [{ name: 'Status' }], rows: [row] } }) });
+  assert.deepEqual(table.rows.get('web')?.cells, ['Crashing']);
+  t.mock.timers.tick(60_000);
+  assert.deepEqual(table.rows.get('web')?.cells, ['Running']);
+});

@@ -1,7 +1,9 @@
 import { parseJson } from '@flotilla/api';
+import { timerMsMax } from '@flotilla/base';
 import { signal } from '@preact/signals';
 import { ApiError, socket } from '../api/api.js';
-import { apiPath, type Resource } from '../api/resources.js';
+import { apiPath, isPods, type Resource } from '../api/resources.js';
+import { withCrashStatus } from './crash-status.js';
 import { readTable } from './table-pages.js';
 import type { Column, Row, ShownTable, TableEvent } from './table-rows.js';
 
@@ -98,7 +100,7 @@ export class LiveTable implements ShownTable {
     this.#revision = await readTable(this.resource, this.namespace, query, signal, (page) => {
       this.columns = page.columnDefinitions ?? this.columns;
       for (const row of page.rows) {
-        this.rows.set(row.object.metadata.uid, row);
+        this.#set(row);
         seen.add(row.object.metadata.uid);
       }
       this.#changed();
@@ -116,6 +118,7 @@ export class LiveTable implements ShownTable {
    */
   #watch(signal: AbortSignal): Promise<void> {
     const query = new URLSearchParams({ watch: '1', allowWatchBookmarks: 'true', resourceVersion: this.#revision });
+    if (isPods(this.resource)) query.set('includeObject', 'Object');
     return new Promise((resolve, reject) => {
       if (signal.aborted) return resolve();
       const opened = socket(`/table${apiPath(this.resource, this.namespace)}?${query}`);
@@ -141,9 +144,26 @@ export class LiveTable implements ShownTable {
       const { uid, resourceVersion } = row.object.metadata;
       if (resourceVersion !== undefined) this.#revision = resourceVersion;
       if (type === 'DELETED') this.rows.delete(uid);
-      else if (type !== 'BOOKMARK') this.rows.set(uid, row);
+      else if (type !== 'BOOKMARK') this.#set(row);
     }
     if (type !== 'BOOKMARK') this.#changed();
+  }
+
+  #set(received: Row): void {
+    const { uid } = received.object.metadata;
+    const { row, untilMs } = isPods(this.resource) ? withCrashStatus(this.columns, received, Date.now()) : { row: received };
+    this.rows.set(uid, row);
+    if (untilMs === undefined) return;
+
+    // A pod that recovers causes no event.
+    setTimeout(
+      () => {
+        if (this.rows.get(uid) !== row) return;
+        this.#set(received);
+        this.#changed();
+      },
+      Math.min(untilMs - Date.now(), timerMsMax),
+    );
   }
 
   #changed(): void {

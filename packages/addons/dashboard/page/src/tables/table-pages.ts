@@ -1,5 +1,6 @@
 import { fetchFromServer } from '../api/api.js';
-import { apiPath, type Resource } from '../api/resources.js';
+import { apiPath, isPods, type Resource } from '../api/resources.js';
+import { mayBeCrashing } from './crash-status.js';
 import type { Table } from './table-rows.js';
 
 /** A small first page renders quickly; large later pages need few requests. */
@@ -19,13 +20,22 @@ export async function readTable(
   signal: AbortSignal,
   take: (page: Table) => void,
 ): Promise<string> {
+  let needsObjects = false;
   for (let next = ''; ; ) {
     // The continue token already carries the resourceVersion.
     const query = new URLSearchParams(
       next === '' ? { limit: String(pageRows.first), ...asked } : { limit: String(pageRows.next) },
     );
     if (next !== '') query.set('continue', next);
+    if (needsObjects) query.set('includeObject', 'Object');
     const page = await fetchFromServer<Table>(`/k8s${apiPath(resource, namespace)}?${query}`, { accept, signal });
+
+    // Whole pods make a list much larger, so request them only from the first page that has a recent restart.
+    if (!needsObjects && isPods(resource) && page.rows.some((row) => mayBeCrashing(page.columnDefinitions ?? [], row))) {
+      needsObjects = true;
+      continue;
+    }
+
     take(page);
     next = page.metadata?.continue ?? '';
     if (next === '') return page.metadata?.resourceVersion ?? '';

@@ -11,7 +11,8 @@ export interface Column {
 
 export interface Row {
   readonly cells: readonly (string | number | bigint | boolean | null)[];
-  readonly object: { readonly metadata: ObjectMeta };
+  /** Has a status only in a response to `includeObject=Object`. */
+  readonly object: { readonly metadata: ObjectMeta; readonly status?: object };
 }
 
 export interface Table {

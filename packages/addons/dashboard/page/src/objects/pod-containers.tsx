@@ -1,0 +1,50 @@
+import type { ContainerStatus } from '@flotilla/api';
+import { useEffect, useState } from 'preact/hooks';
+import type { KubeObject } from '../api/api.js';
+import { runningText } from '../tables/crash-status.js';
+import { TableHead } from '../tables/table-head.js';
+import { lastExitText } from './object-details.js';
+import { shortenHashes } from './template-changes.js';
+
+export function Containers({ pod }: { readonly pod: KubeObject }) {
+  const statuses = [
+    ...(pod['status']?.initContainerStatuses ?? []),
+    ...(pod['status']?.containerStatuses ?? []),
+  ] as ContainerStatus[];
+  // A container recovers from its crashes without a change of the pod.
+  const nowMs = useNowMs();
+  return (
+    <section>
+      <h2>Containers</h2>
+      <table class="containers">
+        <TableHead titles={['Name', 'State', 'Restarts', 'Last exit', 'Image']} />
+        <tbody>
+          {statuses.map((status) => {
+            const { name, image, ready, restartCount, state = {} } = status;
+            const { reason = state.terminated ? 'Terminated' : 'Waiting', message } = state.waiting ?? state.terminated ?? {};
+            const text = state.running === undefined ? reason : runningText(status, nowMs);
+            const isFine = state.terminated === undefined ? ready && text === 'Running' : !state.terminated.exitCode;
+            return (
+              <tr key={name} class={isFine ? '' : 'wrong'}>
+                <td>{name}</td>
+                <td title={message}>{text}</td>
+                <td>{restartCount}</td>
+                <td>{lastExitText(status, nowMs)}</td>
+                <td title={image}>{shortenHashes(image)}</td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+function useNowMs(): number {
+  const [, setTick] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => setTick((tick) => tick + 1), 1_000);
+    return () => clearInterval(timer);
+  }, []);
+  return Date.now();
+}
