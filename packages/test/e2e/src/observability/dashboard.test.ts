@@ -250,7 +250,10 @@ describe('the dashboard in a real browser', () => {
     const image = () => cluster.kubectl(['get', 'deployment', 'web', '-o', 'jsonpath={.spec.template.spec.containers[*].image}']);
     const goBackTo = async (old: string) => {
       await page.getByRole('button', { name: 'Roll back' }).click();
-      const revision = page.getByRole('listitem').filter({ hasText: old });
+      const revision = page
+        .getByRole('article')
+        .filter({ has: page.getByRole('button', { name: 'Restore' }) })
+        .first();
       await revision.getByRole('button', { name: 'Restore' }).click();
       await eventually(`the image is ${old}`, async () => assert.equal(await image(), old));
     };
