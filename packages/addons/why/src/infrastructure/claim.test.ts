@@ -38,3 +38,50 @@ test('names a claim that holds more than its size, before the pressure on its no
   );
   assert.deepEqual(causes, [cause]);
 });
+
+/** The finding for the pending claim `default/data`, beside the volume `share`. */
+function findingBeside(phase: string, volumeSpec: object, claimSpec: object = { volumeName: 'share' }) {
+  const spec = { storageClassName: '', ...claimSpec };
+  const claim = make('PersistentVolumeClaim', 'data', { spec, status: { phase: 'Pending' } }, { namespace: 'default' });
+  const volume = make(
+    'PersistentVolume',
+    'share',
+    { spec: { persistentVolumeReclaimPolicy: 'Retain', ...volumeSpec }, status: { phase } },
+    { namespace: undefined },
+  );
+  return claimProblems(viewOf([claim, volume]), claim as Persisted<PersistentVolumeClaim>)[0];
+}
+
+const claimRef = { namespace: 'default', name: 'data', uid: 'earlier' };
+
+test('a claim is pointed to the Released volume of its predecessor, whether it names that volume or not', () => {
+  for (const claimSpec of [{ volumeName: 'share' }, {}]) {
+    const found = findingBeside('Released', { claimRef }, claimSpec);
+    assert.match(String(found?.cause), /volume share, which is Released: its claimRef still names an earlier claim/);
+    assert.match(String(found?.fix.text), /^Keep the claim/);
+    assert.equal(
+      found?.fix.command,
+      `kubectl patch persistentvolume/share --type=merge -p '{"spec":{"claimRef":{"namespace":"default","name":"data","uid":null,"resourceVersion":null}}}'`,
+    );
+  }
+});
+
+test("another claim's Released volume is offered only to a claim that names it, and with its former claim's name", () => {
+  const other = { claimRef: { ...claimRef, namespace: 'staging' } };
+  assert.match(String(findingBeside('Released', other)?.cause), /still names the deleted claim staging\/data/);
+  assert.equal(findingBeside('Released', other, {})?.reason, 'NoMatchingVolume');
+});
+
+test('the fix for a volume that is to be deleted also retains it', () => {
+  const found = findingBeside('Failed', { claimRef, persistentVolumeReclaimPolicy: 'Delete' });
+  assert.match(`${found?.evidence} ${found?.fix.command}`, /data may be gone.*"persistentVolumeReclaimPolicy":"Retain"/);
+});
+
+test('no command takes a volume from the claim that has it', () => {
+  const found = findingBeside('Bound', { claimRef: { ...claimRef, name: 'other' } });
+  assert.match(String(found?.cause), /waits for volume share, which belongs to claim default\/other/);
+  assert.equal(found?.fix.command, 'kubectl describe persistentvolume share');
+});
+
+test('a claim that is about to get the volume that it names has no problem', () =>
+  assert.equal(findingBeside('Available', { claimRef: { ...claimRef, uid: undefined } }), undefined));

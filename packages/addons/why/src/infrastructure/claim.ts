@@ -13,6 +13,7 @@ import { controllerGraceSeconds } from '../limits.js';
 import { kubectl, listText } from '../text.js';
 import { eventTime, isRecent, lastWarning, namesOf, secondsSince, type View } from '../view.js';
 import { claimSizeProblems } from './claim-size.js';
+import { formerVolume, heldVolume } from './held-volume.js';
 import { lastCompleteBackup, restoreCommand } from './restore-advice.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
@@ -44,14 +45,35 @@ function causeOf(view: View, claim: Claim): Cause | undefined {
   if (metadata.deletionTimestamp !== undefined) return blockedDeletion(view, claim);
   if (status?.phase === 'Bound') return undefined;
   if (status?.phase === 'Lost') return lostVolume(claim);
-  if (spec.volumeName && view.get(resourceTypes.persistentVolumes, undefined, spec.volumeName) === null)
-    return missingVolume(view, claim);
+  if (spec.volumeName) return unboundVolume(view, claim, spec.volumeName);
 
   const className = storageClassOf(claim);
   const storageClass = className === '' ? null : view.get(resourceTypes.storageClasses, undefined, className);
   const classes = `StorageClasses: ${listText(namesOf(view, resourceTypes.storageClasses))}`;
+  const isStatic = storageClass === null || storageClass?.provisioner === 'kubernetes.io/no-provisioner';
+  const former = isStatic ? formerVolume(view, claim) : undefined;
+  if (former !== undefined) return former;
+
   if (storageClass === null) return missingClass(claim, className, classes);
   return failedProvisioning(view, claim, storageClass) ?? silentProvisioner(view, claim, storageClass, classes);
+}
+
+/** A claim that names its volume needs neither a StorageClass nor a provisioner, and a new claim would lack the volume's data. */
+function unboundVolume(view: View, claim: Claim, volumeName: string): Cause | undefined {
+  const volume = view.get(resourceTypes.persistentVolumes, undefined, volumeName);
+  if (volume === null) return missingVolume(view, claim);
+  const held = volume && heldVolume(claim, volume);
+  if (held !== undefined) return held;
+
+  const warning = lastWarning(view, claim);
+  if (warning === undefined) return undefined;
+  return {
+    reason: warning.reason ?? 'FailedBinding',
+    cause: `PersistentVolumeClaim ${claim.metadata.name} does not get volume ${volumeName}: ${warning.message}`,
+    evidence: [`Requested: ${requestText(claim)}`],
+    fix: "Make the volume and the claim agree in size, access modes and StorageClass, and check the volume's claimRef.",
+    command: kubectl(undefined, 'describe', 'persistentvolume', volumeName),
+  };
 }
 
 function blockedDeletion(view: View, claim: Claim): Cause | undefined {
