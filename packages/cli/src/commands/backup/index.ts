@@ -38,7 +38,7 @@ import {
   sourceOf,
   stateOf,
 } from './flags.js';
-import { setupLines, startText } from './next-steps.js';
+import { omissionsText, setupLines, startText } from './next-steps.js';
 import { consoleReporter, describeOutline, openingRepositoryText, partialExitCode, partialText, summaryOf } from './output.js';
 import { now, schedule, unschedule } from './schedule.js';
 import { exitOnSignals, interruptible } from './signals.js';
@@ -184,10 +184,8 @@ const restore = defineCommand<RestoreFlags>({
         `these come back with the roles of the backup; revoke again what you have revoked since: ${credentials.join(', ')}`,
       );
 
-    console.log(`Prepared ${state.root} from the backup: ${summaryOf(contents)}${partialText(contents)}
-Left out: events, Leases of the system, volume attachments, pods that a controller replaces or that were being deleted,
-loaded images that no workload named, and the Nodes ${contents.manifest.nodes.map((node) => node.name).join(', ')} with their labels and taints. Other pods are scheduled again.
-Volumes are copied to the nodes as they become ready, and get new paths; "flotilla status" lists those that remain or lack files.`);
+    console.log(`Prepared ${state.root} from the backup: ${summaryOf(contents)}${partialText(contents)}`);
+    console.log(omissionsText(contents));
     for (const line of [startText(state, contents, otherStateDirs.length > 0), ...setupLines(state, contents)]) console.log(line);
     return 0;
   },

@@ -5,6 +5,20 @@ import { restoredInit } from '@flotilla/machine';
 
 const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
+/** Says what a prepared cluster lacks, or gets only later. */
+export function omissionsText({ manifest, leftBehind = [] }: PreparedRestore): string {
+  const lines = [
+    'Left out: events, Leases of the system, volume attachments, pods that a controller replaces or that were being deleted,',
+    `loaded images that no workload named, static pod manifests, and the Nodes ${manifest.nodes.map(({ name }) => name).join(', ')}. Other pods are scheduled again.`,
+    'Volumes are copied to the nodes as they become ready, and get new paths; "flotilla status" lists those that remain or lack files.',
+  ];
+  if (leftBehind.length > 0) {
+    lines.push("The machines' own settings, labels and taints are not restored. Set those that still apply again:");
+    lines.push(...leftBehind.map((line) => `  ${line}`));
+  }
+  return lines.join('\n');
+}
+
 /** Says how to start a prepared cluster. For machines, it writes the configuration file that the command names. */
 export function startText(state: StateDir, prepared: PreparedRestore, isCompose: boolean): string {
   const { setup, quotaBytes } = prepared;

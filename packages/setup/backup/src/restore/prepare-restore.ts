@@ -18,6 +18,7 @@ import { renameDurably, sync } from '../locations/files.js';
 import type { RepositorySettings } from '../locations/repository-settings.js';
 import { guardWrites } from '../write-guard.js';
 import { credentialText, isCredential } from './access.js';
+import { leftBehind } from './left-behind.js';
 import { parseNodeMap } from './placement.js';
 import { resumedSchedule, writeManifests, writeSchedule } from './restore-setup.js';
 import { raisedQuotaBytes } from './store-quota.js';
@@ -32,6 +33,8 @@ export interface PreparedRestore extends RestorePlan {
   readonly setup: Setup | undefined;
   /** Whether the backup's manifests have been written. */
   readonly hasManifests: boolean;
+  /** The settings, labels and taints of the old machines, which do not come back: a line for each machine. */
+  readonly leftBehind?: readonly string[];
   /** The quota that the new store needs, if the backup would fill the former one. */
   readonly quotaBytes?: number | undefined;
 }
@@ -102,7 +105,8 @@ export async function prepareRestore(
     }
 
     const quotaBytes = raisedQuotaBytes(contents, setup?.machine?.settings.extraArgs['store']);
-    return { ...plan, setup, hasManifests, quotaBytes };
+    const lines = await leftBehind(join(directory, sections.store), contents.manifest, setup);
+    return { ...plan, setup, hasManifests, quotaBytes, leftBehind: lines };
   });
 }
 

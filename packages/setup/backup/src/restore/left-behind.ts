@@ -1,0 +1,69 @@
+import { equalJson, type Node, parseJson } from '@flotilla/api';
+import { settingsReportOf } from '@flotilla/api/internal/settings.js';
+import type { SavedEntry } from '../access/registry.js';
+import type { Manifest } from '../archive/format.js';
+import { readJsonLines } from '../archive/json-lines.js';
+import type { Setup } from '../archive/setup.js';
+import { printable } from '../reporter.js';
+
+/** The labels and taints that Kubernetes or Flotilla sets. `node-role` and `topology` keys are an owner's, except for a control plane's role. */
+const systemKey =
+  /^(?:(?:beta\.|node\.)?kubernetes\.io\/|(?:[^/]*\.)?flotilla\.local\/|node-role\.kubernetes\.io\/control-plane$)/;
+
+/** What the first machine and a joining one have, whatever the printed command says. */
+const firstDefaults = { externalIP: undefined };
+const joinDefaults = { ...firstDefaults, schedulable: false, criSocket: 'auto' };
+
+/**
+ * What the owner had set on a backup's machines, and has to set again: a line for each machine that has any.
+ * @param store the path of the extracted store
+ */
+export async function leftBehind(store: string, manifest: Manifest, setup: Setup | undefined): Promise<readonly string[]> {
+  const nodes = await savedNodes(store);
+  // The printed "init" command has the settings of this machine.
+  const source = setup?.machine?.host.name;
+  const sourceNode = nodes.get(source ?? '');
+  const restored = sourceNode && settingsReportOf(sourceNode)?.values;
+
+  const lines: string[] = [];
+  for (const { name } of manifest.nodes) {
+    const node = nodes.get(name);
+    const values = node && settingsReportOf(node)?.values;
+    const isKnown = values !== undefined && restored !== undefined;
+    const parts = isKnown ? ownSettings(name, values, { ...restored, ...(name === source ? firstDefaults : joinDefaults) }) : [];
+    if (!isKnown && source !== undefined && name !== source) parts.push(`any settings under machines.${name}`);
+
+    parts.push(...(node === undefined ? ['any labels and taints'] : ownLabelsAndTaints(node)));
+    if (parts.length > 0) lines.push(printable(`${name}: ${parts.join(', ')}`));
+  }
+  return lines;
+}
+
+/** Omits the Nodes that it cannot read, such as those encrypted at rest. */
+async function savedNodes(store: string): Promise<ReadonlyMap<string, Node>> {
+  const nodes = new Map<string, Node>();
+  for await (const { key, base64 } of readJsonLines<SavedEntry>(store)) {
+    const text = key.startsWith('minions/') ? Buffer.from(base64, 'base64').toString() : '';
+    // The cast is safe, because the key determines the type.
+    const node = text.startsWith('{') ? (parseJson(text) as Node) : undefined;
+    if (node?.metadata !== undefined) nodes.set(key.slice('minions/'.length), node);
+  }
+  return nodes;
+}
+
+type Values = Readonly<Record<string, unknown>>;
+
+function ownSettings(name: string, values: Values, inherited: Values): string[] {
+  return Object.entries(values)
+    .filter(([key, value]) => !equalJson(value, inherited[key]))
+    .map(([key, value]) => `machines.${name}.${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
+}
+
+function ownLabelsAndTaints({ metadata, spec }: Node): readonly string[] {
+  const labels = Object.entries(metadata.labels ?? {}).filter(([key]) => !systemKey.test(key));
+  const taints = (spec?.taints ?? []).filter(({ key }) => !systemKey.test(key));
+  return [
+    ...labels.map(([key, value]) => `label ${key}=${value}`),
+    ...taints.map(({ key, value, effect }) => `taint ${key}${value ? `=${value}` : ''}:${effect}`),
+  ];
+}
