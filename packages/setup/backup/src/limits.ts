@@ -77,3 +77,7 @@ export const checksWait = { pollMs: 1_000, timeoutMs: 50_000 } as const;
  * Flotilla's store and of etcd. `spareBytes` holds the new machines' objects even if the quota is tiny.
  */
 export const restoredQuota = { defaultBytes: 2 * 2 ** 30, fullShare: 0.9, spareBytes: 4 * 2 ** 20 } as const;
+/** How often a restore repeats a write that conflicts with a controller's. */
+export const writeAttemptsMax = 20;
+/** A retained volume is recognized by the backups from before this many restores of its claim. */
+export const claimHistoryMax = 20;

@@ -160,10 +160,14 @@ async function askNode(
   }
 }
 
+export function isStandardVolume({ metadata }: PersistentVolume): boolean {
+  return metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === standardProvisioner;
+}
+
 /** The note for a volume that its node cannot copy. Those in use, and those of Flotilla's provisioner, belong in every backup. */
 function unplanned(volume: Volume, isUsed: boolean): BackupOmission {
   const reference = referenceTo(volume);
-  if (volume.metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === standardProvisioner)
+  if (isStandardVolume(volume))
     return missingVolume(
       reference,
       'its directory is not on its node; put it back, or delete the claim and restore it from an earlier backup with "flotilla backup restore --namespace"',

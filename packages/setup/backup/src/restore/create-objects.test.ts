@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { type Persisted, type Service, StatusError } from '@flotilla/api';
 import { FakeClient } from '../testing/fake-client.js';
 import { recordingReporter, shopObject } from '../testing/fixtures.js';
-import { createObjects, findLiveObjects } from './create-objects.js';
+import { createObjects } from './create-objects.js';
+import { findLiveObjects } from './live-objects.js';
 
 const forbidden = new StatusError(403, 'Forbidden', 'denied');
 const secret = shopObject('v1/Secret', 'tls');
@@ -25,7 +26,7 @@ async function restore(client: FakeClient, objects: readonly Persisted[], meanwh
   const errors: string[] = [];
   const items = await findLiveObjects(client as never, objects, errors);
   client.add(...meanwhile);
-  errors.push(...(await createObjects(items, reporter)));
+  await createObjects(items, { reporter, errors, otherOwners: new Map(), unserved: new Set() });
   return { errors, warnings, writes: client.writes };
 }
 
@@ -82,4 +83,19 @@ test('a Service whose address is taken gets another, and keeps its node port', a
   const { warnings } = await restore(client, [service]);
   assert.deepEqual((client.objects.get('Service web') as Service).spec, { ports: [{ port: 80, nodePort: 30080 }] });
   assert.deepEqual(warnings, ['Service web gets a new address or port: allocated']);
+});
+
+test('a Service whose node port is taken gets another, and keeps its address', async () => {
+  const client = new FakeClient();
+  client.fault = (_, body) => (body as Service)?.spec.ports?.[0]?.nodePort && new StatusError(422, 'Invalid', 'allocated');
+  await restore(client, [service]);
+  assert.deepEqual((client.objects.get('Service web') as Service).spec, { clusterIP: '10.96.0.9', ports: [{ port: 80 }] });
+});
+
+test('an owner waits for its rejected Secret, which its controller would generate again', async () => {
+  const { ownerReferences } = ownedBy(database).metadata;
+  const password = shopObject('v1/Secret', 'password', { metadata: { ownerReferences } });
+  const { errors, writes } = await restore(failingAt('create Secret password'), [password, database]);
+  assert.match(errors.join('\n'), /StatefulSet db: it waits for Secret password/);
+  assert.deepEqual(writes, []);
 });

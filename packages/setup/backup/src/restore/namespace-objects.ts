@@ -8,14 +8,18 @@ import {
   podIsTerminal,
   type Secret,
   type Service,
+  type ServiceAccount,
+  type StatefulSet,
 } from '@flotilla/api';
 import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
+import { SetMap } from '@flotilla/base';
 import { isRecreated, unscheduled } from './pods.js';
 
 /**
  * The order in which kinds are restored; `*` stands for all others. Dependencies come first, and owned
  * objects precede the owners that would otherwise recreate them. ResourceQuotas come late, because a quota
- * rejects requests until its usage is computed.
+ * rejects requests until its usage is computed. LimitRanges follow the saved pods, which may be older than they are,
+ * and precede the pods that controllers create.
  */
 const creationOrder = [
   'Namespace',
@@ -26,10 +30,10 @@ const creationOrder = [
   'Role',
   'RoleBinding',
   'PersistentVolumeClaim',
-  'LimitRange',
   'Service',
   'ControllerRevision',
   'Pod',
+  'LimitRange',
   'ReplicaSet',
   'Job',
   'Deployment',
@@ -43,6 +47,8 @@ interface Kinds {
   'v1/Pod': Pod;
   'v1/Secret': Secret;
   'v1/Service': Service;
+  'v1/ServiceAccount': ServiceAccount;
+  'apps/v1/StatefulSet': StatefulSet;
   'v1/PersistentVolumeClaim': PersistentVolumeClaim;
   'batch/v1/Job': Job;
 }
@@ -60,6 +66,12 @@ export function objectsToRestore(
   skip: (object: Persisted, reason: string) => void,
 ): readonly Persisted[] {
   const rank = ({ kind }: Persisted) => creationOrder.indexOf(creationOrder.includes(kind) ? kind : '*');
+  const byUid = new Map(objects.map((object) => [object.metadata.uid, object]));
+  const isRestoredPod = (uid: string) => {
+    const pod = byUid.get(uid);
+    if (pod === undefined || !isKind(pod, 'v1/Pod')) return false;
+    return pod.metadata.deletionTimestamp === undefined && !podIsTerminal(pod) && !isRecreated(pod);
+  };
   const hasSelector = (name: string | undefined) =>
     objects.some(
       (candidate) =>
@@ -67,7 +79,9 @@ export function objectsToRestore(
     );
   const isGenerated = (object: KubernetesObject) => {
     const { name, labels, ownerReferences = [] } = object.metadata;
-    if (ownerReferences.some(({ kind }) => kind === 'Pod')) return true;
+    const pod = ownerReferences.find(({ kind }) => kind === 'Pod');
+    const isFromTemplate = ['PersistentVolumeClaim', 'ResourceClaim'].includes(object.kind ?? '');
+    if (pod !== undefined && (isFromTemplate || !isRestoredPod(pod.uid))) return true;
     if (object.kind === 'Endpoints') return hasSelector(name);
     if (object.kind === 'EndpointSlice')
       return labels?.['endpointslice.kubernetes.io/managed-by']?.endsWith('-controller.k8s.io');
@@ -82,7 +96,24 @@ export function objectsToRestore(
     else return true;
     return false;
   };
-  return objects.filter(isWanted).sort((a, b) => rank(a) - rank(b));
+  return dependentsFirst(objects.filter(isWanted)).sort((a, b) => rank(a) - rank(b));
+}
+
+/** Orders objects so that each precedes its owners, except within a cycle. */
+function dependentsFirst(objects: readonly Persisted[]): Persisted[] {
+  const dependents = new SetMap<string, Persisted>();
+  for (const object of objects) for (const { uid } of object.metadata.ownerReferences ?? []) dependents.add(uid, object);
+
+  const ordered: Persisted[] = [];
+  const seen = new Set<Persisted>();
+  const visit = (object: Persisted) => {
+    if (seen.has(object)) return;
+    seen.add(object);
+    for (const dependent of dependents.get(object.metadata.uid)) visit(dependent);
+    ordered.push(object);
+  };
+  for (const object of objects) visit(object);
+  return ordered;
 }
 
 function hasFinished(object: KubernetesObject): boolean | undefined {
@@ -91,33 +122,43 @@ function hasFinished(object: KubernetesObject): boolean | undefined {
   return object.status?.conditions?.some(({ type, status }) => ['Complete', 'Failed'].includes(type) && status === 'True');
 }
 
-/** What `creatable` changes in an object, besides its UID and status. */
-export function changesTo(saved: KubernetesObject): readonly string[] {
-  // The API server and the controllers add their own finalizers again.
-  const finalizers = (saved.metadata.finalizers ?? []).filter((name) => !/^(?:[^/]*\.)?kubernetes\.io\//.test(name));
-  return [
-    ...finalizers.map((name) => `Removed the finalizer ${name}`),
-    ...(isTokenSecret(saved) ? ['Issued a new token'] : []),
-    ...(isKind(saved, 'v1/Pod') && saved.spec.nodeName !== undefined ? ['Scheduled again'] : []),
-  ];
+/** How a created object differs from the saved one, besides its UID and the status that its controller computes again. */
+export function changeTo(saved: KubernetesObject): string | undefined {
+  if (isTokenSecret(saved)) return 'Issued a new token';
+  if (isKind(saved, 'v1/Pod') && saved.spec.nodeName !== undefined) return 'Scheduled again';
+  if (isKind(saved, 'batch/v1/Job') && saved.status?.startTime !== undefined) return 'Started from the beginning';
+  if (isKind(saved, 'apps/v1/StatefulSet') && saved.status?.currentRevision !== saved.status?.updateRevision)
+    return 'All pods get the newest revision, although the rollout was unfinished';
+  return undefined;
 }
 
-function isTokenSecret(object: KubernetesObject): boolean {
+/** Whether the object is a default ServiceAccount as its controller creates it. */
+export function isBlankAccount(object: KubernetesObject): boolean {
+  if (!isKind(object, 'v1/ServiceAccount') || object.metadata.name !== 'default') return false;
+  const { labels, annotations, ownerReferences, finalizers } = object.metadata;
+  const { secrets, imagePullSecrets, automountServiceAccountToken } = object;
+  const content = [labels, annotations, ownerReferences, finalizers, secrets, imagePullSecrets, automountServiceAccountToken];
+  return content.every((value) => value === undefined);
+}
+
+function isTokenSecret(object: KubernetesObject): object is Secret & { readonly type: string } {
   return isKind(object, 'v1/Secret') && object.type === 'kubernetes.io/service-account-token';
 }
 
-/** Removes the identity, owners and finalizers that the old cluster assigned. */
+/** Removes the identity, owners and field managers that the object had in the old cluster. */
 export function withNewIdentity<T extends KubernetesObject>(object: T): T {
-  const assigned = ['uid', 'resourceVersion', 'creationTimestamp', 'generation', 'ownerReferences', 'finalizers'];
-  return { ...object, metadata: omit(object.metadata, assigned) };
+  const assigned = ['uid', 'resourceVersion', 'creationTimestamp', 'generation', 'ownerReferences', 'managedFields'];
+  // Kubernetes' own finalizers stand for a state of the old object. Its components add them again when they apply.
+  const finalizers = object.metadata.finalizers?.filter((name) => !/^(?:[^/]*\.)?kubernetes\.io\//.test(name));
+  return { ...object, metadata: { ...omit(object.metadata, assigned), finalizers } };
 }
 
 /** The body of the request that creates a saved object again. */
 export function toCreateBody(saved: KubernetesObject): KubernetesObject {
   const object = withNewIdentity(saved);
-  if (isKind(object, 'v1/Pod')) return unscheduled(object);
+  if (isKind(object, 'v1/Pod')) return withoutPriority(unscheduled(object));
   if (isKind(object, 'batch/v1/Job') && object.spec?.manualSelector !== true) return withoutGeneratedSelector(object);
-  if (isTokenSecret(object)) return withoutAnnotations(omit(object, ['data']), ['kubernetes.io/service-account.uid']);
+  if (isTokenSecret(object)) return withoutToken(object);
   if (!isKind(object, 'v1/PersistentVolumeClaim')) return object;
   return withoutAnnotations(object, [
     'pv.kubernetes.io/bind-completed',
@@ -126,15 +167,23 @@ export function toCreateBody(saved: KubernetesObject): KubernetesObject {
   ]);
 }
 
-/** Variants of the Service to try in order, each with fewer of its old allocations, which may be taken or out of range. */
+/** Admission computes the priority from the pod's class, and rejects another value. */
+function withoutPriority(pod: Pod): Pod {
+  return { ...pod, spec: omit(pod.spec, ['priority', 'preemptionPolicy']) };
+}
+
+function withoutToken(secret: Secret): KubernetesObject {
+  const emptied: Secret = { ...secret, data: omit(secret.data ?? {}, ['token', 'ca.crt']) };
+  return withoutAnnotations(emptied, ['kubernetes.io/service-account.uid']);
+}
+
+/** Variants of the Service to try in order, without those of its old allocations that may be taken or out of range. */
 export function serviceFallbacks(service: Service): readonly Service[] {
   const { spec = {} } = service;
   const withoutIp = spec.clusterIP === 'None' ? spec : omit(spec, ['clusterIP', 'clusterIPs']);
   const ports = (spec.ports ?? []).map((port) => omit(port, ['nodePort']));
-  return [
-    { ...service, spec: withoutIp },
-    { ...service, spec: { ...omit(withoutIp, ['healthCheckNodePort']), ports } },
-  ];
+  const withoutPorts = (kept: typeof spec) => ({ ...omit(kept, ['healthCheckNodePort']), ports });
+  return [withoutIp, withoutPorts(spec), withoutPorts(withoutIp)].map((variant) => ({ ...service, spec: variant }));
 }
 
 function withoutGeneratedSelector(job: Job): Job {

@@ -1,8 +1,16 @@
 import type { KubernetesObject, PersistentVolume } from '@flotilla/api';
 import type { Manifest } from '../archive/format.js';
 import { subjectsOf, subjectText } from './access.js';
-import { type RestoreItem, titleOf } from './create-objects.js';
-import { changesTo, isKind } from './namespace-objects.js';
+import type { Outcome } from './create-objects.js';
+import { type RestoreItem, titleOf } from './live-objects.js';
+import { changeTo, isKind } from './namespace-objects.js';
+
+const outcomeTexts: Readonly<Record<Outcome, string>> = {
+  created: 'Created',
+  finished: 'Created by an earlier restore, and now given their owners and field managers',
+  unchanged: 'Left unchanged, because they exist',
+  missing: 'Not created, because of the errors below',
+};
 
 /** What the restore of a namespace has done with each object, grouped by outcome. */
 export class NamespaceReport {
@@ -12,11 +20,10 @@ export class NamespaceReport {
     this.#add(object, `Left out, because ${reason}`);
   }
 
-  /** @param hasErrors whether any part of the restore has failed, so that a missing object may still be missing */
-  addOutcome({ saved, existing }: RestoreItem, hasErrors: boolean): void {
-    const creation = hasErrors ? 'Missing before this run' : 'Created';
-    const outcomes = existing === undefined ? [creation, ...changesTo(saved)] : ['Left unchanged, because they exist'];
-    for (const outcome of outcomes) this.#add(saved, outcome);
+  addOutcome(saved: KubernetesObject, outcome: Outcome): void {
+    this.#add(saved, outcomeTexts[outcome]);
+    const change = outcome === 'created' ? changeTo(saved) : undefined;
+    if (change !== undefined) this.#add(saved, change);
   }
 
   /** @param items their claims still name the saved volumes */
@@ -31,7 +38,7 @@ export class NamespaceReport {
   lines(): readonly string[] {
     return [
       ...[...this.#titles].map(([outcome, titles]) => `${outcome}: ${titles.join(', ')}`),
-      'Left out, because they belong to no namespace: CRDs, ClusterRoleBindings and other cluster-scoped objects',
+      'Never restored with --namespace: events, and cluster-scoped objects such as CRDs and ClusterRoleBindings',
     ];
   }
 

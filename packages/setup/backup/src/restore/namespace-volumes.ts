@@ -6,6 +6,7 @@ import {
   type Node,
   type Persisted,
   type PersistentVolume,
+  type PersistentVolumeClaim,
   resourceTypes,
 } from '@flotilla/api';
 import { defined, errorMessage } from '@flotilla/base';
@@ -13,12 +14,14 @@ import type { ApiClient } from '@flotilla/client';
 import type { StateDir } from '@flotilla/cluster';
 import { volumeTitle } from '../access/nodes.js';
 import type { Contents, SavedVolume } from '../archive/format.js';
+import { isStandardVolume } from '../create/plan-volumes.js';
 import type { Reporter } from '../reporter.js';
 import { ExtractedVolumes } from '../room/extracted-volumes.js';
 import { NoRoomError } from '../write-guard.js';
-import type { RestoreItem } from './create-objects.js';
+import type { RestoreItem } from './live-objects.js';
 import { isKind, withNewIdentity } from './namespace-objects.js';
 import { assignNodes, errorsOfVolume, parseNodeMap, placedVolume, sourceAnnotation, withChanges } from './placement.js';
+import { isRetainedFor, namesItsVolume, obstacleTo } from './retained-volumes.js';
 import { uploadVolume } from './upload-volume.js';
 import { releaseVolumeName, reserveVolumeName } from './volume-names.js';
 
@@ -31,26 +34,47 @@ export interface ExtractedBackup extends Contents {
   readonly reporter: Reporter;
 }
 
+type Claim = Persisted<PersistentVolumeClaim>;
+
+/** The backup's data for a claim. */
+interface DataPlan {
+  readonly volume: SavedVolume;
+  /** That of the new PersistentVolume. */
+  readonly name: string;
+  /** The name of its directory on the node, or undefined if an earlier run has created the PersistentVolume. */
+  readonly directory: string | undefined;
+}
+
 /**
  * Creates the volumes of the missing claims, under new names, because the old ones may have been retained. If
  * one fails, its claim is still created and waits, so that no controller creates an empty one, and a later
  * restore supplies the volume.
  * @param errors receives the failures
- * @returns the items, whose claims name the new volumes
+ * @returns the items, whose claims name the new volumes, and the claims that are to get their retained volumes instead
  */
 export async function restoreClaimedVolumes(
   backup: ExtractedBackup,
   items: readonly RestoreItem[],
   savedVolumes: ReadonlyMap<string, PersistentVolume>,
   errors: string[],
-): Promise<readonly RestoreItem[]> {
+): Promise<{ readonly items: readonly RestoreItem[]; readonly retained: readonly Claim[] }> {
   const { client, manifest, nodePairs } = backup;
   const present = (await client.resource(resourceTypes.persistentVolumes).list()).items;
-  const plans = new Map(items.map((item) => [item, planFor(backup, item, present)]));
-  const toCreate = [...plans.values()].flatMap((plan) => (plan?.exists === false ? [plan] : []));
+  const plans = new Map<RestoreItem, DataPlan>();
+  const retained: Claim[] = [];
+  for (const item of items) {
+    const { saved, existing } = item;
+    if (!isKind(saved, 'v1/PersistentVolumeClaim') || !saved.spec.volumeName) continue;
+    const plan = planFor(backup, saved, existing, present, savedVolumes.get(saved.spec.volumeName));
+    if (plan === 'retained') retained.push(saved);
+    else if (plan !== undefined) plans.set(item, plan);
+  }
+  const toCreate = [...plans.values()].flatMap(({ directory, ...plan }) =>
+    directory === undefined ? [] : { ...plan, directory },
+  );
 
   const nodes = (await client.resource(resourceTypes.nodes).list()).items.filter(isReady);
-  const volumes = toCreate.map(({ volume, name }) => ({ ...volume, name }));
+  const volumes = toCreate.map(({ volume, directory }) => ({ ...volume, name: directory }));
   const extracted = new ExtractedVolumes(client, backup.directory);
   const chosen = parseNodeMap(nodePairs, manifest);
   const nodeNames = nodes.map(({ metadata }) => metadata.name);
@@ -58,7 +82,7 @@ export async function restoreClaimedVolumes(
   const hasRoom = await extracted.survey(isPlaced ? [] : nodeNames, volumes);
   const nodeMap = assignNodes({ nodes: manifest.nodes, volumes }, chosen, nodes, true, hasRoom);
 
-  for (const { volume, name } of toCreate) {
+  for (const { volume, name, directory } of toCreate) {
     try {
       const node = nodes.find(({ metadata }) => metadata.name === nodeMap.get(volume.node));
       if (node === undefined) throw new Error(`it has no ready node with room; choose one with --node ${volume.node}=NODE`);
@@ -67,44 +91,67 @@ export async function restoreClaimedVolumes(
         volumes.filter((other) => other.node === volume.node),
       );
       const size = await extracted.sizeOf(volume);
-      await createVolume(backup, { ...volume, size }, defined(savedVolumes.get(volume.name), volume.name), name, node);
+      await createVolume(
+        backup,
+        { ...volume, size },
+        defined(savedVolumes.get(volume.name), volume.name),
+        { name, directory },
+        node,
+      );
     } catch (error) {
-      releaseVolumeName(backup.state, name); // The waiting claim keeps it.
+      releaseVolumeName(backup.state, directory); // The waiting claim keeps it.
       const advice = error instanceof NoRoomError ? `, or choose another node with --node ${volume.node}=NODE` : '';
       errors.push(`volume ${volumeTitle(volume)}: ${errorMessage(error)}${advice}`);
     }
   }
 
-  return [...plans].map(([item, plan]) => {
+  const renamed = items.map((item) => {
     const { saved } = item;
+    const plan = plans.get(item);
     if (plan === undefined || !isKind(saved, 'v1/PersistentVolumeClaim')) return item;
     return { ...item, saved: { ...saved, spec: { ...saved.spec, volumeName: plan.name } } };
   });
+  return { items: renamed, retained };
 }
 
 /** @returns the volume that a claim gets, if any */
 function planFor(
   { manifest, index, digest, state, reporter }: ExtractedBackup,
-  { saved, existing }: RestoreItem,
+  saved: Claim,
+  existing: Persisted | undefined,
   present: readonly Persisted<PersistentVolume>[],
-) {
-  if (!isKind(saved, 'v1/PersistentVolumeClaim') || !saved.spec.volumeName) return undefined;
-
+  savedVolume: PersistentVolume | undefined,
+): DataPlan | 'retained' | undefined {
   const { metadata, spec } = saved;
   const isOfClaim = (claim?: { readonly namespace?: string; readonly name?: string }) =>
     claim?.namespace === metadata.namespace && claim?.name === metadata.name;
   const volume = manifest.volumes.find(({ name, claim }) => name === spec.volumeName && isOfClaim(claim));
 
   const awaited = existing && awaitedVolume(existing);
+  const original = present.find((candidate) => candidate.metadata.name === spec.volumeName);
+  const isRetained = original !== undefined && isRetainedFor(original, saved);
+  if (isRetained && awaited === spec.volumeName) return 'retained';
+  if (isRetained && existing === undefined && volume === undefined) return 'retained';
+  if (isRetained && existing === undefined && namesItsVolume(saved)) {
+    reporter.warn(
+      `claim ${metadata.name} names volume ${spec.volumeName}, which still exists; for the backup's data instead, delete the claim and that PersistentVolume, and restore again`,
+    );
+    return 'retained';
+  }
+
   if (existing !== undefined && (awaited === undefined || present.some((candidate) => candidate.metadata.name === awaited))) {
     reporter.warn(`claim ${metadata.name} exists and keeps its current data; delete it first to restore it`);
     return undefined;
   }
   if (volume === undefined) {
-    reporter.warn(`the backup has no data for claim ${metadata.name}, which waits for volume ${awaited ?? spec.volumeName}`);
+    const obstacle = obstacleTo(awaited === undefined ? original : undefined, saved);
+    if (obstacle !== undefined)
+      reporter.warn(
+        `the backup has no data for claim ${metadata.name}, which waits for volume ${awaited ?? spec.volumeName}: ${obstacle}`,
+      );
     return undefined;
   }
-  if (awaited !== undefined) return { volume, name: awaited, exists: false };
+  if (awaited !== undefined) return { volume, name: awaited, directory: awaited };
 
   const ofEarlierAttempt = present.find(
     (candidate) =>
@@ -112,11 +159,22 @@ function planFor(
       !candidate.spec?.claimRef?.uid &&
       isOfClaim(candidate.spec?.claimRef),
   );
-  return {
-    volume,
-    name: ofEarlierAttempt?.metadata.name ?? reserveVolumeName(state, digest, volume),
-    exists: ofEarlierAttempt !== undefined,
-  };
+  if (ofEarlierAttempt !== undefined) return { volume, name: ofEarlierAttempt.metadata.name, directory: undefined };
+
+  const directory = reserveVolumeName(state, digest, volume);
+  if (isRetained)
+    reporter.warn(
+      `claim ${metadata.name} gets the backup's data; its retained volume ${volume.name} may have newer data, and stays`,
+    );
+  if (!namesItsVolume(saved)) return { volume, name: directory, directory };
+
+  // Nodes find the directory of a standard volume by the volume's name.
+  const canKeepName = original === undefined && savedVolume !== undefined && !isStandardVolume(savedVolume);
+  if (canKeepName) return { volume, name: volume.name, directory };
+  reporter.warn(
+    `claim ${metadata.name} gets a new volume; change volumeName in its manifest from ${volume.name} to ${directory}`,
+  );
+  return { volume, name: directory, directory };
 }
 
 /** The volume that a claim names, but has never been bound to. */
@@ -125,21 +183,21 @@ function awaitedVolume(claim: KubernetesObject): string | undefined {
 }
 
 async function createVolume(
-  { client, directory, index, state, notes, reporter }: ExtractedBackup,
+  { client, directory: extracted, index, state, notes, reporter }: ExtractedBackup,
   volume: SavedVolume & { readonly size: DiskSpace },
   saved: PersistentVolume,
-  name: string,
+  { name, directory }: { readonly name: string; readonly directory: string },
   node: Persisted<Node>,
 ): Promise<void> {
   const { sha256 } = defined(index[volume.section], volume.section);
-  const upload = { node: node.metadata.name, name, file: join(directory, volume.section), sha256, size: volume.size };
+  const upload = { node: node.metadata.name, name: directory, file: join(extracted, volume.section), sha256, size: volume.size };
   const { path, changes } = await uploadVolume(client, upload, reporter);
   for (const change of changes) reporter.warn(`volume ${volumeTitle(volume)}: ${change}`);
   const placed = placedVolume(withNewIdentity(saved), node, path);
   const { metadata, spec, ...type } = withChanges(placed, [...errorsOfVolume(notes, volume.name), ...changes]);
   const annotations = { ...metadata.annotations, [sourceAnnotation]: sha256 };
   const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', ...volume.claim };
-  releaseVolumeName(state, name);
+  releaseVolumeName(state, directory);
   await client
     .resource(resourceTypes.persistentVolumes)
     .create({ ...type, metadata: { ...metadata, name, annotations }, spec: { ...spec, claimRef } });

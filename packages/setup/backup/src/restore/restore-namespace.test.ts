@@ -14,7 +14,7 @@ import {
   streamOf,
   temporaryDirectory,
 } from '../testing/fixtures.js';
-import { titleOf } from './create-objects.js';
+import { titleOf } from './live-objects.js';
 import { restoreNamespace } from './restore-namespace.js';
 
 const namespace = (name: string) => shopObject('v1/Namespace', name, { metadata: { namespace: undefined } });
@@ -213,7 +213,7 @@ test('an existing claim keeps its data, unless it waits for a volume that does n
 test('a claim whose volume fails waits, and the next run supplies the volume', async (t) => {
   const { client, restore, pathOf, steps, volumeNameOf } = await setUp(t, { claims: { db: 'a' } });
   await assert.rejects(restore({ nodePairs: ['a=typo'] }), /incomplete.*\n.*shop\/db: it has no ready node/);
-  assert.doesNotMatch(steps.join(), /Created/);
+  assert.doesNotMatch(steps.join(), /Restored/);
   assert.equal(pathOf('db'), undefined);
 
   client.add(claim('db', 'Pending', volumeNameOf('db')));
@@ -226,7 +226,9 @@ test('a claim gets data only if it was bound to that very volume', async (t) => 
   const { restore, uploads, warnings } = await setUp(t, { claims: { db: 'a' }, objects });
   await restore();
   assert.equal(uploads(), 1);
-  assert.deepEqual(warnings, ['the backup has no data for claim intruder, which waits for volume pv-db']);
+  assert.deepEqual(warnings, [
+    'the backup has no data for claim intruder, which waits for volume pv-db: it does not exist; create it, or restore a backup that has its data',
+  ]);
 });
 
 test("a claim that was created again during the backup does not get its predecessor's data", async (t) => {
@@ -270,4 +272,108 @@ test("a backup from during or after the namespace's deletion is refused, with th
   client.add(namespace('shop'));
   await restore();
   assert.equal(uploads(), 1);
+});
+
+test('the report names what a failed run has not created', async (t) => {
+  const { client, restore, steps } = await setUp(t, { claims: { db: 'a' }, objects: [shopObject('apps/v1/StatefulSet', 'db')] });
+  client.fault = (call) => call === 'create PersistentVolumeClaim db' && new StatusError(403, 'Forbidden', 'quota');
+  await assert.rejects(restore(), /quota/);
+  assert.deepEqual(steps.slice(1, 3), [
+    'Created: Namespace shop',
+    'Not created, because of the errors below: PersistentVolumeClaim db, StatefulSet db',
+  ]);
+});
+
+/** The volume `pv-db` after the deletion of its claim. */
+function retained(spec: object = {}, metadata: object = {}): Persisted<PersistentVolume> {
+  const saved = localVolume('db', 'a');
+  return {
+    ...saved,
+    metadata: { ...saved.metadata, annotations: {}, ...metadata },
+    spec: { ...saved.spec, persistentVolumeReclaimPolicy: 'Retain', ...spec },
+  };
+}
+
+const claimRefOf = (client: FakeClient) => (client.objects.get('PersistentVolume pv-db') as PersistentVolume).spec?.claimRef;
+const heldBy = (name: string, uid: string) => ({ claimRef: { namespace: 'shop', name, uid } });
+const history = (uids: string) => ({ annotations: { 'backup.flotilla.local/claim-uids': uids } });
+
+test('a claim without data in the backup gets its retained volume, also if an earlier restore has left it waiting', async (t) => {
+  for (const existing of [
+    [],
+    [claim('db', 'Pending')].map((one) => ({ ...one, metadata: { ...one.metadata, uid: 'new-db' } })),
+  ]) {
+    const { client, restore, steps, warnings } = await setUp(t, { objects: [claim('db'), retained()] });
+    client.add(retained(), ...existing);
+    await restore();
+    assert.deepEqual([claimRefOf(client)?.uid, warnings], ['new-db', []]);
+    assert.match(steps.join('\n'), /Claim db gets its retained volume pv-db/);
+  }
+});
+
+test('a volume that was not kept for this very claim is left alone, with the reason', async (t) => {
+  const cases = [
+    [retained(heldBy('other', 'other')), /another claim, shop\/other, has taken it/],
+    [retained(heldBy('db', 'namesake')), /another claim, shop\/db, has taken it/],
+    [retained(heldBy('db', 'namesake'), history('old-db,restored')), /another claim/],
+    [retained({ persistentVolumeReclaimPolicy: 'Delete' }), /its reclaim policy is Delete/],
+    [retained({}, { deletionTimestamp: '2030-01-01T00:00:00Z' }), /it is being deleted/],
+  ] as const;
+  for (const [live, reason] of cases) {
+    const { client, restore, warnings } = await setUp(t, { objects: [claim('db')] });
+    client.add(live);
+    await restore();
+    assert.equal(client.objects.get('PersistentVolume pv-db'), live);
+    assert.match(warnings.join(), reason);
+  }
+});
+
+test('a volume that another claim takes during the restore stays with it', async (t) => {
+  const { client, restore } = await setUp(t, { objects: [claim('db')] });
+  client.add(retained());
+  client.fault = (call) => call === 'create PersistentVolumeClaim db' && client.add(retained(heldBy('other', 'other')));
+  await assert.rejects(restore(), /PersistentVolume pv-db: its claim .* has changed/);
+  assert.equal(claimRefOf(client)?.uid, 'other');
+});
+
+test("a claim gets the backup's data rather than its retained volume, which is named", async (t) => {
+  const { client, restore, pathOf, warnings } = await setUp(t, { claims: { db: 'a' } });
+  client.add(retained());
+  await restore();
+  assert.deepEqual([pathOf('db'), claimRefOf(client)?.uid], ['/on/a', 'old-db']);
+  assert.match(warnings.join(), /retained volume pv-db may have newer data/);
+});
+
+const managedFields = [
+  { manager: 'helm', operation: 'Apply', fieldsV1: { 'f:spec': { 'f:accessModes': {}, 'f:volumeName': {} } } },
+];
+const claimWithVolumeName = shopObject('v1/PersistentVolumeClaim', 'db', {
+  metadata: { managedFields },
+  spec: { volumeName: 'pv-db' },
+});
+
+test('a claim whose manifest names its volume keeps that name, so that the next apply is valid', async (t) => {
+  for (const live of [[retained()], []]) {
+    const { client, restore, uploads, volumeNameOf } = await setUp(t, {
+      claims: { db: 'a' },
+      objects: [claimWithVolumeName, retained()],
+    });
+    client.add(...live);
+    await restore();
+    assert.deepEqual([volumeNameOf('db'), uploads()], ['pv-db', 1 - live.length]);
+    assert.ok(client.objects.has('PersistentVolume pv-db'));
+    assert.ok(!client.kubeletRequests.some(({ path }) => path.includes('pv-db')), 'the directory is a new one');
+  }
+});
+
+test('if that name is taken, the restore says what to change in the manifest', async (t) => {
+  const { client, restore, volumeNameOf, warnings } = await setUp(t, {
+    claims: { db: 'a' },
+    objects: [claimWithVolumeName, retained()],
+  });
+  client.add(retained(heldBy('other', 'other')));
+  await restore();
+  assert.deepEqual(warnings, [
+    `claim db gets a new volume; change volumeName in its manifest from pv-db to ${volumeNameOf('db')}`,
+  ]);
 });

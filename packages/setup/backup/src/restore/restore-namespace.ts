@@ -8,13 +8,15 @@ import { readArchive } from '../archive/read-archive.js';
 import type { Reporter } from '../reporter.js';
 import { withTransit } from '../room/transit.js';
 import { withdrawnAccess } from './access.js';
-import { createObjects, findLiveObjects, type RestoreItem } from './create-objects.js';
+import { createObjects } from './create-objects.js';
 import { sectionsOfImages } from './image-blobs.js';
+import { findLiveObjects, findOtherOwners, type RestoreItem } from './live-objects.js';
 import { isImageCatalog, restoreNamespaceImages, savedImagesOf } from './namespace-images.js';
 import { objectsToRestore } from './namespace-objects.js';
 import { NamespaceReport } from './namespace-report.js';
 import { type ExtractedBackup, restoreClaimedVolumes } from './namespace-volumes.js';
 import { parseNodeMap } from './placement.js';
+import { bindRetainedVolumes } from './retained-volumes.js';
 
 const earlierBackupAdvice = 'restore an earlier backup; "flotilla backup list" shows those of a repository';
 
@@ -28,8 +30,8 @@ interface Options {
 }
 
 /**
- * Creates a namespace's missing objects, volumes and loaded images in a running cluster. Existing ones are never
- * changed, so a failed restore can be repeated.
+ * Creates a namespace's missing objects, volumes and loaded images in a running cluster. The content of existing
+ * ones is never changed, so a failed restore can be repeated.
  */
 export function restoreNamespace(plane: ControlPlane, source: AsyncIterable<Buffer>, options: Options): Promise<void> {
   const { namespace, nodePairs } = options;
@@ -68,24 +70,31 @@ async function restoreExtracted(restore: Restore): Promise<void> {
   const { objects, volumes } = await readSaved(restore);
   if (objects.some(({ kind, metadata }) => kind === 'Namespace' && metadata.deletionTimestamp !== undefined))
     await requireNamespace(restore);
-  const found = await findLiveObjects(client, chooseObjects(restore, objects, report), errors);
+  const chosen = chooseObjects(restore, objects, report);
+  const found = await findLiveObjects(client, chosen, errors);
+  const unserved = new Set(chosen.map(({ metadata }) => metadata.uid));
+  for (const { saved } of found) unserved.delete(saved.metadata.uid);
+  const otherOwners = await findOtherOwners(client, chosen);
   const allowed = restore.restoresAccess ? found : await withoutWithdrawnAccess(restore, found, report);
 
-  const items = await restoreClaimedVolumes(restore, allowed, volumes, errors);
+  const { items, retained } = await restoreClaimedVolumes(restore, allowed, volumes, errors);
   // The images precede the pods, which would otherwise pull whatever a registry has under their names.
   errors.push(...(await restoreNamespaceImages(restore, namespace)));
-  errors.push(...(await createObjects(items, reporter)));
+  const outcomes = await createObjects(items, { reporter, otherOwners, unserved, errors });
+  errors.push(...(await bindRetainedVolumes(client, retained, reporter)));
 
-  for (const item of items) report.addOutcome(item, errors.length > 0);
-  for (const volume of volumes.values())
-    if (volume.spec?.claimRef?.namespace === namespace) report.addVolume(volume, allowed, manifest);
+  for (const [{ saved }, outcome] of outcomes) report.addOutcome(saved, outcome);
+  for (const volume of volumes.values()) {
+    const isRetained = retained.some(({ spec }) => spec.volumeName === volume.metadata.name);
+    if (volume.spec?.claimRef?.namespace === namespace && !isRetained) report.addVolume(volume, allowed, manifest);
+  }
   for (const line of report.lines()) reporter.step(line);
 
   if (errors.length > 0)
     throw new ConfigError(`the restore is incomplete; correct these errors and run it again:\n  ${errors.join('\n  ')}`);
-  const kept = items.filter(({ existing }) => existing !== undefined).length;
+  const created = [...outcomes.values()].filter((outcome) => outcome === 'created').length;
   reporter.step(
-    `Restored namespace ${namespace}: ${items.length - kept} objects created, ${kept} existing ones left unchanged. Created objects have new UIDs and no old status`,
+    `Restored namespace ${namespace}: ${created} objects created, ${items.length - created} existing ones keep their content. Created objects have new UIDs and no old status`,
   );
 }
 
