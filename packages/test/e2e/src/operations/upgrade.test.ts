@@ -63,6 +63,13 @@ describe(`a control plane and a node of release ${lastRelease} are upgraded`, ()
   const sh = (name: string, script: string) => site.sh(name, `PATH=${prefix}/bin:$PATH; ${script}`);
   const containers = () => sh('cp', "kubectl get pods -l 'app in (app, db)' -o jsonpath={..containerID}");
 
+  const applySettings = (data: string) =>
+    sh(
+      'cp',
+      `echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: app}, data: {${data}}}' |
+        kubectl -n shop apply --server-side -f - -o jsonpath={.data}`,
+    );
+
   function runFromManual(name: string, command: string): Promise<string> {
     assert.ok(docsBlocks('packages/docs/upgrade.md').includes(`${command}\n`), `the manual has "${command}"`);
     return sh(name, command.replace('install.sh', current.installer));
@@ -120,6 +127,8 @@ describe(`a control plane and a node of release ${lastRelease} are upgraded`, ()
     client.start();
     assert.deepEqual(await client.takeFailures(), []);
     rowsBeforeBackup = await sh('cp', 'kubectl exec db-0 -- cat /data/rows');
+    await sh('cp', 'kubectl create namespace shop');
+    await applySettings('level: info, removed: "yes"');
     await sh('cp', 'flotilla backup create old.backup');
     const server = `https://${machines.address('cp')}:6443`;
     const kubeconfig = join(machines.stateDir('cp'), 'kubeconfig');
@@ -170,6 +179,12 @@ describe(`a control plane and a node of release ${lastRelease} are upgraded`, ()
   test('both machines are healthy, and no container has restarted', async () => {
     for (const name of ['cp', 'node']) await site.soon(name, `${prefix}/bin/flotilla status`);
     assert.equal(await containers(), firstContainers);
+  });
+
+  test("an object from the old release's backup takes its next server-side apply", async () => {
+    await sh('cp', 'kubectl -n shop delete configmap app; flotilla backup restore old.backup --namespace shop');
+    assert.equal(await sh('cp', 'kubectl -n shop get configmap app -o jsonpath={.data.removed}'), 'yes');
+    assert.equal(await applySettings('level: debug'), '{"level":"debug"}');
   });
 
   test("the old release's backup restores the volume, the Secret, the image and the site on a new machine", async () => {
