@@ -10,6 +10,7 @@ import {
 } from '@flotilla/api';
 import { handOverFields } from '@flotilla/api/internal/hand-over.js';
 import { writeAttemptsMax } from '../limits.js';
+import { restoreJobResult } from './finished-jobs.js';
 import type { RestoreItem } from './live-objects.js';
 
 export const fieldManager = 'flotilla-restore';
@@ -35,7 +36,7 @@ export function isUnfinished({ saved, existing }: Pick<RestoreItem, 'saved' | 'e
 }
 
 /**
- * Gives an object its saved owners and field managers.
+ * Gives an object its saved owners and field managers, and a Job its result.
  * @param known its last known state
  */
 export async function finishObject(item: RestoreItem, known: Persisted, uids: Uids): Promise<void> {
@@ -43,6 +44,8 @@ export async function finishObject(item: RestoreItem, known: Persisted, uids: Ui
   let live: Persisted | undefined = known;
   for (let attempt = 1; live?.metadata.uid === known.metadata.uid; attempt++) {
     try {
+      const isOwn = live.metadata.managedFields?.some(({ manager }) => manager === fieldManager);
+      if (isOwn) live = await restoreJobResult(item, live, { fieldManager });
       return await restoreManagers(item, await linkOwners(item, live, uids), uids);
     } catch (error) {
       const isOutdated = hasReason(error, 'Conflict') || hasReason(error, 'NotFound');

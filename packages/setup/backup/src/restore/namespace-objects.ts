@@ -13,6 +13,7 @@ import {
 } from '@flotilla/api';
 import { rootCaConfigMapName } from '@flotilla/api/internal/root-ca.js';
 import { SetMap } from '@flotilla/base';
+import { isFinishedJob } from './finished-jobs.js';
 import { isRecreated, unscheduled } from './pods.js';
 
 /**
@@ -42,6 +43,8 @@ const creationOrder = [
   '*',
   'ResourceQuota',
 ];
+
+const builtInJobController = 'kubernetes.io/job-controller';
 
 interface Kinds {
   'v1/Pod': Pod;
@@ -116,16 +119,17 @@ function dependentsFirst(objects: readonly Persisted[]): Persisted[] {
   return ordered;
 }
 
-function hasFinished(object: KubernetesObject): boolean | undefined {
+/** Whether the object has finished, and cannot be created without starting it. Another controller may resume a suspended Job. */
+function hasFinished(object: KubernetesObject): boolean {
   if (isKind(object, 'v1/Pod')) return podIsTerminal(object);
-  if (!isKind(object, 'batch/v1/Job')) return false;
-  return object.status?.conditions?.some(({ type, status }) => ['Complete', 'Failed'].includes(type) && status === 'True');
+  return isFinishedJob(object) && (object.spec?.managedBy ?? builtInJobController) !== builtInJobController;
 }
 
 /** How a created object differs from the saved one, besides its UID and the status that its controller computes again. */
 export function changeTo(saved: KubernetesObject): string | undefined {
   if (isTokenSecret(saved)) return 'Issued a new token';
   if (isKind(saved, 'v1/Pod') && saved.spec.nodeName !== undefined) return 'Scheduled again';
+  if (isFinishedJob(saved)) return 'Stay finished, without their pods and logs';
   if (isKind(saved, 'batch/v1/Job') && saved.status?.startTime !== undefined) return 'Started from the beginning';
   if (isKind(saved, 'apps/v1/StatefulSet') && saved.status?.currentRevision !== saved.status?.updateRevision)
     return 'All pods get the newest revision, although the rollout was unfinished';
@@ -157,7 +161,7 @@ export function withNewIdentity<T extends KubernetesObject>(object: T): T {
 export function toCreateBody(saved: KubernetesObject): KubernetesObject {
   const object = withNewIdentity(saved);
   if (isKind(object, 'v1/Pod')) return withoutPriority(unscheduled(object));
-  if (isKind(object, 'batch/v1/Job') && object.spec?.manualSelector !== true) return withoutGeneratedSelector(object);
+  if (isKind(object, 'batch/v1/Job')) return withoutGeneratedSelector(suspendedIfFinished(object));
   if (isTokenSecret(object)) return withoutToken(object);
   if (!isKind(object, 'v1/PersistentVolumeClaim')) return object;
   return withoutAnnotations(object, [
@@ -186,8 +190,12 @@ export function serviceFallbacks(service: Service): readonly Service[] {
   return [withoutIp, withoutPorts(spec), withoutPorts(withoutIp)].map((variant) => ({ ...service, spec: variant }));
 }
 
+function suspendedIfFinished(job: Job): Job {
+  return isFinishedJob(job) && job.spec !== undefined ? { ...job, spec: { ...job.spec, suspend: true } } : job;
+}
+
 function withoutGeneratedSelector(job: Job): Job {
-  if (job.spec === undefined) return job;
+  if (job.spec === undefined || job.spec.manualSelector === true) return job;
   const unlabelled = (metadata: Job['metadata'] = {}) => ({
     ...metadata,
     labels: omit(metadata.labels ?? {}, ['controller-uid', 'batch.kubernetes.io/controller-uid']),

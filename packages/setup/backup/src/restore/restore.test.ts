@@ -154,16 +154,21 @@ test('assigns volumes by --node, then by name, then to free nodes, and shares no
   assert.deepEqual(assign([node('x')], true), { a: 'x', b: 'x' });
 });
 
-test('a namespace is restored in dependency order, without finished work', () => {
+test('a namespace is restored in dependency order, without finished work that would start again', () => {
   const objects = [
     ...['ResourceQuota', 'Database', 'StatefulSet', 'PersistentVolumeClaim', 'Secret', 'Namespace'].map((kind) => ({ kind })),
-    { apiVersion: 'batch/v1', kind: 'Job', status: { conditions: [{ type: 'Complete', status: 'True' }] } },
+    ...[{}, { managedBy: 'example.com/queue' }].map((spec) => ({
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      spec,
+      status: { conditions: [{ type: 'Complete', status: 'True' }] },
+    })),
     { apiVersion: 'v1', kind: 'Pod', status: { phase: 'Succeeded' } },
   ].map((object) => ({ ...object, metadata: {} }) as never);
   const skipped: string[] = [];
   const kinds = objectsToRestore(objects, ({ kind }, reason) => skipped.push(`${kind}: ${reason}`)).map(({ kind }) => kind);
   assert.deepEqual(skipped, ['Job: finished work must not run again', 'Pod: finished work must not run again']);
-  assert.deepEqual(kinds, ['Namespace', 'Secret', 'PersistentVolumeClaim', 'StatefulSet', 'Database', 'ResourceQuota']);
+  assert.deepEqual(kinds, ['Namespace', 'Secret', 'PersistentVolumeClaim', 'Job', 'StatefulSet', 'Database', 'ResourceQuota']);
 });
 
 test('adds no keys to a host whose credentials were already issued', (t) => {

@@ -13,6 +13,7 @@ import { assertRestored } from '../testing/round-trip/compare.js';
 import { definitions } from '../testing/round-trip/operator.js';
 import { Shop } from '../testing/round-trip/shop.js';
 import { Tools } from '../testing/round-trip/tools.js';
+import { isFinishedJob } from './finished-jobs.js';
 import { restoreNamespace } from './restore-namespace.js';
 
 const { after, before, describe, test } = fileRequires(program('helm', 'kubectl'));
@@ -23,7 +24,7 @@ const pollMs = 500;
 
 /** Carries out a write of the restore, or lets it fail. */
 type Write = (request: RawRequest, send: (request: RawRequest) => Promise<unknown>) => Promise<unknown>;
-type Restore = (write?: Write) => Promise<void>;
+type Restore = (write?: Write, isIncluded?: (object: Persisted) => boolean) => Promise<void>;
 
 let tools: Tools;
 before(async () => {
@@ -64,7 +65,7 @@ async function roundTrip(seed: number, scenario: (restore: Restore, random: Rand
   const saved = await shop.settledObjects();
   await shop.delete();
 
-  await scenario((write) => restore(shop, saved, write), random, shop);
+  await scenario((write, isIncluded = () => true) => restore(shop, saved.filter(isIncluded), write), random, shop);
   await eventually(`seed ${seed} is restored`, async () => assertRestored(saved, await shop.objects()), convergeMs, pollMs);
   await restore(shop, saved, ({ method, path }) => assert.fail(`a repeated restore sends ${method} ${path}`));
 
@@ -72,6 +73,7 @@ async function roundTrip(seed: number, scenario: (restore: Restore, random: Rand
   await shop.assertVersion(2);
   await shop.rollBack();
   await shop.assertVersion(1, ['helm']);
+  await shop.assertNoJobRanAgain();
 }
 
 describe('a namespace comes back as it was, and each tool makes its next change', { concurrency: true }, () => {
@@ -84,11 +86,12 @@ describe('a namespace comes back as it was, and each tool makes its next change'
 
   test('after a restore that left itself as the manager, as 0.8 did, is repeated', () =>
     roundTrip(firstSeed + 3, async (restore, _, shop) => {
-      await restore((request, send) => {
+      const withoutHandOver: Write = (request, send) => {
         const isHandOver =
           JSON.stringify(request.body).includes('"managedFields"') || request.path.includes('/persistentvolumes/');
         return isHandOver ? Promise.resolve({}) : send({ ...request, query: { fieldManager: 'flotilla-backup' } });
-      });
+      };
+      await restore(withoutHandOver, (object) => !isFinishedJob(object));
       await assert.rejects(shop.tryServerSide(2), /conflicts? with "flotilla-backup"/);
       await restore();
     }));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { isRecord, type Persisted } from '@flotilla/api';
+import { isFinishedJob } from '../../restore/finished-jobs.js';
 import { titleOf } from '../../restore/live-objects.js';
 
 /** Every field in which a restored object may differ from the saved one. UIDs are new too, wherever they appear. */
@@ -8,7 +9,10 @@ const differences: readonly { readonly kind?: string; readonly path: readonly st
   { path: ['metadata', 'creationTimestamp'], reason: 'the API server assigns it' },
   { path: ['metadata', 'generation'], reason: 'the API server counts from 1' },
   { path: ['metadata', 'managedFields', '*', 'time'], reason: 'a controller may write again during the restore' },
-  { path: ['status'], reason: 'it describes what the deletion has destroyed, so its controller computes it again' },
+  {
+    path: ['status'],
+    reason: 'it describes what the deletion has destroyed, so its controller computes it again; a finished Job keeps it',
+  },
   { kind: 'Pod', path: ['spec', 'nodeName'], reason: 'the node may be gone, so the pod is scheduled again' },
   { kind: 'Secret', path: ['data', 'token'], reason: "the saved token names the ServiceAccount's old UID" },
   { kind: 'PersistentVolume', path: ['spec', 'claimRef', 'resourceVersion'], reason: 'it is that of the claim' },
@@ -51,7 +55,7 @@ function comparable(objects: readonly Persisted[]): ReadonlyMap<string, unknown>
     const copy: unknown = JSON.parse(text.replace(/\w{8}(-\w{4}){3}-\w{12}/g, (uid) => titles.get(uid) ?? uid));
 
     for (const { kind, path } of differences) if (kind === undefined || kind === object.kind) remove(copy, path);
-    byTitle.set(titleOf(object), copy);
+    byTitle.set(titleOf(object), isFinishedJob(object) ? [copy, object.status] : copy);
   }
   return byTitle;
 }

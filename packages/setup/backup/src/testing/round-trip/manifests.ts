@@ -19,7 +19,7 @@ export function application(name: string, namespace: string, random: Random): (v
     objectsOf(name, namespace, version, namesVolume).filter(({ kind }) => kinds.has(kind) || alwaysPresent.includes(kind));
 }
 
-const alwaysPresent = ['ConfigMap', 'ServiceAccount', 'Deployment', 'PersistentVolumeClaim'];
+const alwaysPresent = ['ConfigMap', 'ServiceAccount', 'Deployment', 'Job', 'PersistentVolumeClaim'];
 
 /** The volume of an application's claim. Backups do not have its data. */
 export function retainedVolume(name: string, namespace: string): object {
@@ -49,7 +49,7 @@ function objectsOf(name: string, namespace: string, version: Version, namesVolum
       spec: { ...podSpec, containers: [{ name: 'main', image: 'app:1', env }] },
     },
   });
-  const job = { template: { spec: { ...podSpec, restartPolicy: 'Never' } } };
+  const job = { backoffLimit: 0, template: { spec: { ...podSpec, restartPolicy: 'Never' } } };
   const ports = [{ name: 'http', port: 80 }, ...env.slice(1).map((key) => ({ name: key.name, port: 81 }))];
   const backend = { service: { name, port: { name: 'http' } } };
   const claim = {

@@ -4,10 +4,11 @@ import type { Random } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { eventually } from '@flotilla/testing';
 import { exportObjects } from '../../create/export-objects.js';
+import { isFinishedJob } from '../../restore/finished-jobs.js';
 import { titleOf } from '../../restore/live-objects.js';
 import { application, keysOf, retainedVolume, type Version } from './manifests.js';
 import { reconcile } from './operator.js';
-import type { Tools } from './tools.js';
+import { jobExitCodes, type Tools } from './tools.js';
 
 const deployers = ['helm', 'client-side', 'server-side'] as const;
 type Deployer = (typeof deployers)[number];
@@ -136,6 +137,12 @@ export class Shop {
     }
   }
 
+  async assertNoJobRanAgain(): Promise<void> {
+    const labelSelector = `job-name in (${Object.keys(jobExitCodes).join()})`;
+    const pods = await this.#client.resource(resourceTypes.pods).list({ namespace: this.namespace, labelSelector });
+    assert.deepEqual(pods.items, []);
+  }
+
   #manifests(name: Deployer, version: Version) {
     return this.#applications.get(name)!(version);
   }
@@ -148,7 +155,8 @@ function isSettled(object: Persisted): boolean {
     return hasRevision && status?.['observedGeneration'] === metadata.generation;
   }
   if (kind === 'PersistentVolumeClaim') return status?.['phase'] === 'Bound';
-  if (kind === 'Pod') return status?.['phase'] === 'Running';
+  if (kind === 'Pod') return status?.['phase'] !== 'Pending';
+  if (kind === 'Job' && metadata.name in jobExitCodes) return isFinishedJob(object);
   if (kind === 'Secret' && metadata.name === 'token') return 'token' in (data ?? {});
   return true;
 }

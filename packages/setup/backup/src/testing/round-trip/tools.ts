@@ -10,6 +10,9 @@ import { ApiClient, type ConnectionConfig, loadKubeconfig } from '@flotilla/clie
 import { systemClock, systemRandom } from '@flotilla/process';
 import { flotillaBundle } from '@flotilla/testing';
 
+/** The pods of other Jobs keep running. */
+export const jobExitCodes: Readonly<Record<string, number>> = { helm: 0, 'client-side': 1 };
+
 /** A `flotilla test-cluster`, and the real Helm and kubectl to deploy to it. */
 export class Tools {
   readonly directory = mkdtempSync(join(tmpdir(), 'flotilla-round-trip-'));
@@ -22,6 +25,10 @@ export class Tools {
   async start(): Promise<void> {
     const { value } = await createInterface(this.#child.stdout)[Symbol.asyncIterator]().next();
     this.#kubeconfig = JSON.parse(value).kubeconfigPath;
+    for (const [name, exitCode] of Object.entries(jobExitCodes)) {
+      const params = [{ labels: { 'job-name': name } }, { exitCode }];
+      this.#child.stdin.write(`${JSON.stringify({ method: 'setPodFate', params })}\n`);
+    }
     this.#connection = await loadKubeconfig(this.#kubeconfig);
   }
 
