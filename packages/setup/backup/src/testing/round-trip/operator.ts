@@ -13,7 +13,7 @@ const typeOf = (kind: string): ResourceType<Custom> => ({
   plural: `${kind.toLowerCase()}s`,
   namespaced: true,
 });
-export const databases = typeOf('Database');
+const databases = typeOf('Database');
 /** A Database owns one. It is listed after its owner, so the order of a backup would be wrong for it. */
 const shards = typeOf('Shard');
 
