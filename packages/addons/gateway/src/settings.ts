@@ -1,4 +1,5 @@
 import { type ConfigMap, gatewaySharing, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
+import { gatewaySettings } from '@flotilla/api/internal/gateway-settings.js';
 import { errorMessage } from '@flotilla/base';
 import type { Informer, InformerFactory } from '@flotilla/client';
 import { SourceRanges } from './access/source-ranges.js';
@@ -6,8 +7,7 @@ import type { HeaderStep } from './forward/change.js';
 import { readHsts } from './hsts.js';
 import { parseBoolean } from './ingress/annotation-reader.js';
 
-const namespace = 'kube-system';
-const name = 'flotilla-gateway';
+const { namespace, name } = gatewaySettings;
 
 export interface SettingValues {
   /** The proxies whose X-Forwarded-* headers are believed. */

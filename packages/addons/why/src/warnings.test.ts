@@ -151,3 +151,20 @@ test('a warning names the nodes that traffic avoids, by current reports about ex
     'Traffic avoids the pods on node c (unreachable from a, b)',
   ]);
 });
+
+test('a rejected setting of the gateways gets a warning until it is changed', () => {
+  const settings = make('ConfigMap', 'flotilla-gateway', {}, { resourceVersion: '7', managedFields: [{ time: ago(60) }] });
+  const rejection = (resourceVersion: string, count: number, secondsAgo: number) =>
+    make('Event', 'rejection', {
+      involvedObject: { uid: 'flotilla-gateway', resourceVersion },
+      reason: 'SettingRejected',
+      message: 'hsts-max-age is invalid',
+      count,
+      lastTimestamp: ago(secondsAgo),
+    });
+
+  assert.match(causes([settings, rejection('7', 1, 60)]), /rejected a setting: hsts-max-age is invalid/);
+  assert.match(causes([settings, rejection('5', 2, 60)]), /rejected a setting/);
+  assert.equal(causes([settings, rejection('5', 1, 60)]), '');
+  assert.equal(causes([settings, rejection('5', 2, 90)]), '');
+});

@@ -13,6 +13,7 @@ import { avoidanceWarnings } from './infrastructure/avoided-nodes.js';
 import { backupScheduleOf } from './infrastructure/backup.js';
 import { mayBeOnMachines } from './infrastructure/cluster-kind.js';
 import { inodesFix, scarcest } from './infrastructure/disk.js';
+import { gatewaySettingsWarnings } from './infrastructure/gateway-settings.js';
 import { lastCompleteBackup } from './infrastructure/restore-advice.js';
 import { settingsWarnings } from './infrastructure/settings.js';
 import { redundancyWarnings } from './infrastructure/store.js';
@@ -46,6 +47,7 @@ export function clusterWarnings(view: View): readonly Warning[] {
     ...backupWarnings(view),
     ...backupCheckWarnings(view),
     ...acmeWarnings(view),
+    ...gatewaySettingsWarnings(view),
     ...trustWarnings(view),
     ...operationWarnings(view),
     ...settingsWarnings(view),
