@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeImageArchive } from './image-archive.js';
 import { busyboxLayer } from './public-images.js';
@@ -6,19 +6,30 @@ import { docsBlock } from './readme.js';
 
 export const firstApplication = (text: string): string => docsBlock('packages/docs/first-application.md', text);
 
+/** Writes `myapp/` as the tutorial's first two steps do. */
+export function writeFirstApplication(directory: string): void {
+  mkdirSync(join(directory, 'myapp'), { recursive: true });
+  const files = { 'index.html': '<h1>', Dockerfile: 'FROM busybox', 'site.yaml': 'kind: Ingress' };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, 'myapp', name), firstApplication(text));
+}
+
 /**
- * Writes the tutorial's `myapp/`, and builds its image without Docker, which only the Compose test runs. The archive
- * also has a substitute for the README's nginx.
- * @returns a shell function that stands in for `docker save`
+ * Builds the tutorial's first image without Docker.
+ * @returns a script that stands in for a `docker` that has built it
  */
-export async function prepareFirstApplication(directory: string): Promise<string> {
-  const layer = await busyboxLayer(join(directory, 'myapp'));
+export async function dockerWithFirstApplication(directory: string): Promise<string> {
+  const layer = await busyboxLayer(mkdtempSync(join(directory, 'image-')));
   mkdirSync(join(layer, 'www'));
   writeFileSync(join(layer, 'www/index.html'), firstApplication('<h1>'));
-  writeFileSync(join(directory, 'myapp/app.yaml'), firstApplication('kind: Ingress'));
-  const archive = await writeImageArchive(layer, {
-    'myapp:1': { Env: ['PATH=/bin'], Cmd: JSON.parse(firstApplication('FROM ').replace(/.*CMD/s, '')) },
-    'nginx:1.29': { Env: ['PATH=/bin'], Cmd: ['httpd', '-f', '-h', '/www'], StopSignal: 'SIGKILL' },
-  });
-  return `docker() { cat ${archive}; }`;
+  const Cmd = JSON.parse(firstApplication('FROM busybox').replace(/.*CMD/s, ''));
+  const archive = await writeImageArchive(layer, { 'myapp:1': { Env: ['PATH=/bin'], Cmd } });
+
+  const inspection = { Id: 'myapp', Architecture: process.arch === 'x64' ? 'amd64' : process.arch };
+  return `#!/bin/sh
+case "$*" in
+  version) ;;
+  save*) cat ${archive} ;;
+  *myapp:1) echo '${JSON.stringify([inspection])}' ;;
+  *) exit 1 ;;
+esac`;
 }

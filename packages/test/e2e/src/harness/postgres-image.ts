@@ -4,6 +4,11 @@ import { busyboxLayer } from './public-images.js';
 
 export const postgresImage = 'localhost/postgres:1';
 
+/** What a substitute for the public image runs. It reads the same password, and uses the same volume. */
+export const postgresServer = `export PGDATA=/var/lib/postgresql/data/pg; echo "$POSTGRES_PASSWORD" >/tmp/password
+    [ -d $PGDATA ] || initdb --no-sync --pwfile=/tmp/password
+    printf 'local all all trust\\nhost all all all scram-sha-256\\n' >$PGDATA/pg_hba.conf; exec postgres -h 0.0.0.0`;
+
 /** Copies the server, its clients and their libraries, and prints the directory of the programs. */
 const copyPostgres = `
 version=$(ls -d /usr/lib/postgresql/*/bin/postgres | tail -n 1 | cut -d/ -f5)

@@ -7,6 +7,7 @@ import { checkout } from './cluster.js';
 import { Site } from './operations.js';
 import { buildPatroniImage } from './patroni-image.js';
 import { postgresPrograms } from './pgbench.js';
+import { postgresServer } from './postgres-image.js';
 import { docsBlock } from './readme.js';
 
 export const page = (name: string, text: string): string => docsBlock(`packages/docs/${name}.md`, text);
@@ -15,9 +16,7 @@ export const patienceMs = 400_000;
 const nodePort = 30_432;
 /** Substitutes for the tutorial's public images. The application serves once it has reached its database. */
 const images = {
-  'postgres:17': `export PGDATA=/var/lib/postgresql/data/pg; echo "$POSTGRES_PASSWORD" >/tmp/password
-    [ -d $PGDATA ] || initdb --no-sync --pwfile=/tmp/password
-    printf 'local all all trust\\nhost all all all scram-sha-256\\n' >$PGDATA/pg_hba.conf; exec postgres -h 0.0.0.0`,
+  'postgres:17': postgresServer,
   'miniflux/miniflux:2.2.19': `trap exit TERM; until psql "$DATABASE_URL" -Atc "select 'OK'" >/tmp/healthcheck; do sleep 2; done
     python3 -m http.server -d /tmp 8080 & wait`,
 };
@@ -116,7 +115,7 @@ export class ReplicatedSite {
     copyFileSync(join(checkout, 'packages/examples/postgres/postgres.yaml'), join(site.shared, 'postgres.yaml'));
     for (const vm of this.vms.slice(1)) await this.joinCluster(vm);
     await this.sh('kubectl wait nodes --all --for=condition=Ready --timeout=5m; flotilla image load patroni.tar');
-    await this.sh(siteWithoutHttps() + page('production', 'apply -f site.yaml'));
+    await this.sh(siteWithoutHttps() + page('production', 'deploy -f site.yaml'));
     await this.sh('kubectl -n site rollout status statefulset/db; kubectl -n site rollout status deployment/web');
     await this.sh(`kubectl -n site exec db-0 -- psql -c 'create table rows (id uuid primary key default gen_random_uuid())'`);
     await this.sh(page('replicated-database', 'kubectl apply') + page('replicated-database', 'pg_dump -U'));

@@ -2,11 +2,12 @@
 // @test reads=packages/docs/compose.md,packages/docs/first-application.md
 
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, releaseRun, requires, systemChanges } from '@flotilla/testing';
 import { output } from '../harness/command.js';
 import { type ComposeProject, useComposeProject } from '../harness/compose-project.js';
+import { firstApplication as tutorial, writeFirstApplication } from '../harness/first-application.js';
 import { kubectlBinaries } from '../harness/kubectl.js';
 import { docsBlock } from '../harness/readme.js';
 import { composeHosts } from '../harness/requirements.js';
@@ -16,7 +17,6 @@ const { after, before, describe, test } = fileRequires(systemChanges, composeHos
 
 const nodes = ['node-1', 'node-2', 'node-3'];
 const controlPlanes = ['control-plane-1', 'control-plane-2', 'control-plane-3'];
-const tutorial = (text: string): string => docsBlock('packages/docs/first-application.md', text);
 const manual = (text: string): string => docsBlock('packages/docs/compose.md', text);
 
 const example = { url: 'http://127.0.0.1:30080/', body: /hello-/ };
@@ -42,10 +42,7 @@ describe('docker compose up', () => {
 
   before(async () => {
     project = await useComposeProject();
-    mkdirSync(join(project.directory, 'myapp'));
-    write('myapp/index.html', tutorial('<h1>'));
-    write('myapp/Dockerfile', tutorial('FROM '));
-    write('myapp/app.yaml', tutorial('kind: Ingress'));
+    writeFirstApplication(project.directory);
     await project.shell(tutorial('docker build'));
     await project.shell(tutorial('docker compose up'));
     await compose('cp', 'control-plane-1:/pki/admin-external.conf', 'kubeconfig');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { shellWords } from '@flotilla/base';
-import { buildPostgresImage } from '../harness/postgres-image.js';
+import { buildPostgresImage, postgresServer } from '../harness/postgres-image.js';
 import { docsBlock } from '../harness/readme.js';
 import { bridge, type SystemdHost } from './host.js';
 import { alertsUrl, pathOf, prints, type TutorialCluster, tutorialPage } from './tutorial-cluster.js';
@@ -15,9 +15,7 @@ printf 'Content-Type: text/plain\\r\\nConnection: close\\r\\n\\r\\n%s' "$said"`;
  * database, and finishes its open requests on SIGTERM.
  */
 const images = {
-  'postgres:17': `export PGDATA=/var/lib/postgresql/data/pg; echo "$POSTGRES_PASSWORD" >/tmp/password
-    [ -d $PGDATA ] || initdb --no-sync --pwfile=/tmp/password
-    printf 'local all all trust\\nhost all all all scram-sha-256\\n' >$PGDATA/pg_hba.conf; exec postgres -h 0.0.0.0`,
+  'postgres:17': postgresServer,
   'miniflux/miniflux:2.2.19': `until psql "$DATABASE_URL" -c 'create table if not exists visits (number int primary key)'; do sleep 2; done
     echo OK >/tmp/healthcheck; mkdir /tmp/cgi-bin; printf %s ${shellWords(storeRow)} >/tmp/cgi-bin/visit; chmod +x /tmp/cgi-bin/visit
     trap 'while pidof visit; do sleep 1; done; exit' TERM; httpd -f -p 8080 -h /tmp & wait`,
@@ -70,7 +68,8 @@ export class TutorialSteps {
     assert.match(await cluster.onWorkstation(this.step('create cluster')), /^The cluster site is up\.$/m);
   }
 
-  async startSite(): Promise<void> {
+  /** @param hasDeploy false for a release that lacks `flotilla deploy` */
+  async startSite(hasDeploy = true): Promise<void> {
     const cluster = this.#cluster;
     // This stands in for the public registry.
     const archive = await buildPostgresImage(cluster.clone, images);
@@ -79,7 +78,7 @@ export class TutorialSteps {
     this.step('sudo -i');
     const acme = JSON.stringify(cluster.services.pebble.settings);
     await cluster.inRootShell(this.step('cat >site.yaml').replace('{ acceptTerms: "true" }', acme));
-    await cluster.inRootShell(this.step('flotilla apply'));
+    await cluster.inRootShell(this.step('flotilla deploy').replace('deploy', hasDeploy ? 'deploy' : 'apply'));
 
     assert.match(await cluster.onWorkstation(this.step('curl --fail')), /^OK$/m);
     for (const vm of cluster.vms) await cluster.isServedAt(vm.address);

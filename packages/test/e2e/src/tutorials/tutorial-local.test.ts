@@ -1,24 +1,40 @@
-// @test tier=release cluster=large
+// @test tier=release cluster=large timeout=30m
 // @test reads=README.md,packages/docs/*.md
 
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { codeIn, eventually, fileRequires, isolatedNetwork, program } from '@flotilla/testing';
+import { shellWords } from '@flotilla/base';
+import {
+  codeIn,
+  eventually,
+  feature,
+  fileRequires,
+  isolatedNetwork,
+  privileged,
+  program,
+  systemChanges,
+} from '@flotilla/testing';
 import { checkout } from '../harness/checkout.js';
 import { output } from '../harness/command.js';
-import { firstApplication, prepareFirstApplication } from '../harness/first-application.js';
+import { DockerEngine } from '../harness/docker-engine.js';
+import { firstApplication, writeFirstApplication } from '../harness/first-application.js';
+import { buildPostgresImage, postgresServer } from '../harness/postgres-image.js';
 import { docsBlock, docsBlocks } from '../harness/readme.js';
 import { namespaceHosts, recentKubectl } from '../harness/requirements.js';
 import { whyIsRight } from '../harness/why-rule.js';
 
-const { after, before, test } = fileRequires(isolatedNetwork, namespaceHosts, recentKubectl, program('busybox', 'curl'));
+const programs = program('busybox', 'curl', 'docker', 'docker-buildx', 'dockerd', 'openssl');
+const postgres = feature('PostgreSQL', () => existsSync('/usr/lib/postgresql'));
+const requirements = [systemChanges, privileged, isolatedNetwork, namespaceHosts, recentKubectl, programs, postgres];
+const { after, before, describe, test } = fileRequires(...requirements);
 
 let cwd: string;
+let engine: DockerEngine;
 
 function sh(script: string): Promise<string> {
-  const env = { FLOTILLA_STATE_DIR: `${cwd}/state`, PATH: `${cwd}/scripts:${process.env['PATH']}` };
+  const env = { ...engine.env, FLOTILLA_STATE_DIR: `${cwd}/state`, PATH: `${cwd}/scripts:${process.env['PATH']}` };
   // A failure before && would not end the script.
   return output('bash', ['-eo', 'pipefail', '-c', script.replaceAll(' && ', '; ')], { cwd, env, timeoutMs: 600_000 });
 }
@@ -27,27 +43,86 @@ const withEnv = (script: string) => sh(`eval "$(flotilla env)"\n${script}`);
 const inlineCommands = (page: string, pattern: RegExp) =>
   codeIn(join(checkout, 'packages/docs', page)).filter((code) => pattern.test(code));
 
+const prints = (script: string, pattern: RegExp) =>
+  eventually(`${script} prints ${pattern}`, async () => assert.match(await sh(script), pattern), 60_000, 1_000);
+
+/** Docker's postgres:17 starts no server, so the database would fail if that copy replaced the cluster's. */
+async function substitutePublicImages(): Promise<void> {
+  const nginx = 'echo "<h1>Welcome</h1>" >/tmp/index.html; trap exit TERM; httpd -f -p 80 -h /tmp & wait';
+  const archive = await buildPostgresImage(cwd, { 'postgres:17': postgresServer });
+  await sh(`flotilla image load ${archive}
+    path=/usr/local/bin:$(cd busybox; echo usr/lib/postgresql/*/bin | sed s,^,/,):/bin
+    for name in postgres:17 busybox:1.37 busybox:1.37-musl; do docker import --change "ENV PATH=$path" layer.tar $name; done
+    docker import --change ${shellWords(`CMD ${JSON.stringify(['/bin/sh', '-c', nginx])}`)} layer.tar nginx:1.29
+    flotilla image load nginx:1.29`);
+}
+
 before(() => {
+  engine = new DockerEngine();
   cwd = mkdtempSync(join(tmpdir(), 'flotilla-tutorial-'));
   mkdirSync(join(cwd, 'scripts'));
   for (const script of ['scripts/up', 'scripts/down', 'scripts/flotilla'])
     writeFileSync(join(cwd, script), `#!/bin/sh\nexec "${join(checkout, script)}" "$@"\n`, { mode: 0o755 });
 });
 after(() => sh('flotilla down --wipe --force').finally(() => rmSync(cwd, { recursive: true })));
+after(() => engine.remove());
 
 test("the README's first commands start a cluster, and print a link to the dashboard", async () => {
   const script = docsBlock('README.md', './scripts/up').replace(/^(sudo apt|\.\/scripts\/test) .*/gm, '');
   assert.match(await sh(script), /http:\/\/127\.0\.0\.1:8480\/login\//);
 });
 
-test('the first application responds through its Ingress, and its next steps work', async () => {
-  await sh(`${await prepareFirstApplication(cwd)}\n${firstApplication('./scripts/up')}`);
-  assert.equal(await sh(firstApplication('curl --fail')), firstApplication('<h1>'));
-  await withEnv('kubectl rollout status deployment/myapp');
-  assert.match(
-    await sh(inlineCommands('first-application.md', /^flotilla /).join('\n')),
-    /myapp-.*Running.*response:200.*\/login\//s,
-  );
+describe('the first application', () => {
+  const release = (): Promise<string> => sh(firstApplication('--secret'));
+  const databasePod = (): Promise<string> => withEnv('kubectl get pod db-0 -o jsonpath={.metadata.uid}');
+
+  before(async () => {
+    await engine.start('test');
+    await substitutePublicImages();
+  });
+
+  test('responds through its Ingress', async () => {
+    writeFirstApplication(cwd);
+    await sh(firstApplication('docker build'));
+    assert.match(await sh(firstApplication('./scripts/up')), /^.*http:\/\/myapp\.localhost:30081/m);
+    assert.equal(await sh(firstApplication('curl --fail')), firstApplication('<h1>'));
+  });
+
+  test('gets a database, a migration, a worker and a CronJob', async () => {
+    await sh(firstApplication('openssl rand'));
+    const files = { visit: '#!/bin/sh', Dockerfile: 'FROM postgres', 'backend.yaml': 'kind: CronJob' };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, 'myapp', name), firstApplication(text));
+
+    const printed = await release();
+    assert.match(printed, /Hello, visitor 1\n$/);
+    assert.ok(!printed.includes((await sh('cut -d= -f2 myapp/db.env')).trim()), printed);
+    await prints('flotilla logs -l app=worker', /worker 1$/m);
+    await withEnv('kubectl create job now --from=cronjob/clean-up; kubectl wait job/now --for=condition=Complete --timeout=2m');
+  });
+
+  test('gets a new page and a new greeting under the same tag, while the database keeps running', async () => {
+    const database = await databasePod();
+    await sh('sed -i s/first/second/ myapp/index.html; sed -i s/Hello/Welcome/ myapp/.env');
+    assert.match(await release(), /Welcome, visitor 2\n$/);
+    assert.match(await sh(firstApplication('curl --fail')), /My second application/);
+    assert.equal(await databasePod(), database);
+    assert.match(await release(), /Nothing to change/);
+  });
+
+  test('keeps serving during a broken release, whose printed command goes back', async () => {
+    await sh("sed -i '$s,/www,/missing,' myapp/Dockerfile");
+    const printed = await release().then(assert.fail, String);
+    assert.match(printed, /can't change directory to '\/missing'/);
+    assert.match(await sh(firstApplication('curl --fail')), /My second application/);
+
+    await sh(/^To go back: +(.*)/m.exec(printed)?.[1] ?? assert.fail(printed));
+    await withEnv('kubectl rollout status deployment/myapp --timeout=1s');
+  });
+
+  test('has next steps that work', async () => {
+    const commands = inlineCommands('first-application.md', /^flotilla (?!deploy)/);
+    assert.match(await sh(commands.join('\n')), /myapp-.*Running.*response:200.*\/login\//s);
+  });
 });
 
 test('the guided tour scales a Deployment, explains a pod that fits no node, and rolls back', async () => {

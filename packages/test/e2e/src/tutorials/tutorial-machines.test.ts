@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { fileRequires } from '@flotilla/testing';
 import { output } from '../harness/command.js';
-import { firstApplication, prepareFirstApplication } from '../harness/first-application.js';
+import { dockerWithFirstApplication, firstApplication, writeFirstApplication } from '../harness/first-application.js';
 import { startOpenIdProvider } from '../harness/openid-provider.js';
 import { docsBlock, docsBlocks } from '../harness/readme.js';
 import { whyIsRight } from '../harness/why-rule.js';
@@ -79,10 +79,10 @@ test("all of the tutorial's commands have run", () => {
 });
 
 test('the first application runs on machines', async () => {
-  const commands = firstApplication('ssh admin@')
-    .replace(/^ssh -N .*/m, '')
-    .replaceAll('203.0.113.11', vm1.address);
-  await cluster.onWorkstation(`${await prepareFirstApplication(clone)}\n${commands}`);
+  writeFirstApplication(clone);
+  cluster.write('bin/docker', await dockerWithFirstApplication(clone));
+  const printed = await cluster.onWorkstation(firstApplication('ssh -N').replace(/^ssh -N .*/m, ''));
+  assert.match(printed, /built by docker, to be loaded.*myapp\.localhost/s);
   const curl = `${firstApplication('curl --fail').trim()} --connect-to ::${vm1.address}:`;
   assert.equal(await cluster.inRootShell(curl), firstApplication('<h1>'));
 });

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { startHttpProxy } from '@flotilla/testing';
-import { prepareFirstApplication } from '../../harness/first-application.js';
+import { dockerWithFirstApplication } from '../../harness/first-application.js';
 import { bridge } from '../host.js';
 import { alertsUrl, prints, type TutorialCluster } from '../tutorial-cluster.js';
 import { publishNames, publishPort, serveRegistry } from './outside-servers.js';
@@ -18,8 +16,7 @@ async function runsImage(cluster: TutorialCluster, image: string, pullPolicy = '
 }
 
 export async function loadAndRemoveImage(cluster: TutorialCluster): Promise<void> {
-  const docker = await prepareFirstApplication(mkdtempSync(join(cluster.clone, 'image-')));
-  cluster.write('bin/docker', `#!/bin/sh\n${docker}\n[ $1 != save ] || docker`);
+  cluster.write('bin/docker', await dockerWithFirstApplication(cluster.clone));
   assert.match(
     await cluster.onWorkstation(`${span('images', '--kubeconfig site.kubeconfig')} 2>&1`),
     /Available on \w+, \w+, \w+/,
@@ -29,7 +26,7 @@ export async function loadAndRemoveImage(cluster: TutorialCluster): Promise<void
   assert.match(await cluster.inRootShell(span('images', 'remove --all-nodes')), /Untagged: docker.io\/library\/myapp:1/);
   await cluster.inRootShell(span('images', 'prune --all'));
   const left = await cluster.inRootShell(span('images', 'image list'), cluster.vm(-1));
-  assert.doesNotMatch(left, /myapp|nginx/);
+  assert.doesNotMatch(left, /myapp/);
 }
 
 export async function pullFromRegistries(cluster: TutorialCluster, t: TestContext): Promise<void> {
