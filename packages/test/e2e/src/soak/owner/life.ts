@@ -22,7 +22,8 @@ export async function openSite(cluster: TutorialCluster, isOnRelease: boolean, t
   const tutorial = new TutorialSteps(cluster);
   await cluster.start();
   await tutorial.createCluster();
-  await tutorial.startSite();
+  await tutorial.startSite(!isOnRelease);
+  await cluster.onWorkstation(tutorial.step('/root/site.yaml'));
   await mountShortToken({ cluster });
   await tutorial.turnOnBackupsAndAlerts();
   if (!isOnRelease) await shortenIntervals({ cluster });

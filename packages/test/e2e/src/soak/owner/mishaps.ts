@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@flotilla/testing';
 import { bridge, type SystemdHost } from '../../systemd/host.js';
-import { soon } from '../../systemd/recipes/owner.js';
+import { deployCommand } from './recipes/changes.js';
 import { backUp } from './recipes/repository.js';
 import { disturbingBackups, kubectl, setInDns, type Turn, withOutage } from './site.js';
 import type { MishapName } from './steps.js';
@@ -125,12 +125,15 @@ const bucketDown: Mishap = async ({ cluster }) => {
   await cluster.services.s3Host.setConnected(true);
 };
 
-/** The owner deploys from a registry that refuses connections, learns that from `why`, and rolls back. */
+/** The owner deploys from a registry that refuses connections, is told that, and goes back with the printed command. */
 const registryDown: Mishap = async (turn) => {
   const registry = `${bridge.address}:5000`;
-  await perform(turn, `kubectl -n site set image deployment/web web=${registry}/miniflux:${turn.number}`);
-  await soon(turn.cluster, 'flotilla why -n site || true', new RegExp(registry));
-  await perform(turn, 'kubectl -n site rollout undo deployment/web; kubectl -n site rollout status deployment/web');
+  await turn.cluster.onWorkstation(
+    `sed 's,image: miniflux.*,image: ${registry}/miniflux:${turn.number},' site.yaml >broken.yaml`,
+  );
+  const printed = await perform(turn, `! ${deployCommand('broken.yaml')}`, 'workstation');
+  assert.match(printed, new RegExp(`Error: .*${registry}`, 's'));
+  await perform(turn, /^To go back: +(.*)/m.exec(printed)?.[1] ?? assert.fail(printed), 'workstation');
 };
 
 /** A replaced machine boots with its old disk. It must do no harm, and neither must its reset. */

@@ -15,9 +15,21 @@ import { readFacts } from '../facts.js';
 import { json, type Turn } from '../site.js';
 import { perform } from '../terminal.js';
 
+/** The tutorial's command on the workstation, because the VM that has the manifest may have been replaced. */
+export function deployCommand(file: string): string {
+  return `scripts/${line('production', 'flotilla deploy').replace('site.yaml', file)} --kubeconfig site.kubeconfig`;
+}
+
 export async function deploy(turn: Turn): Promise<void> {
-  await perform(turn, `kubectl -n site set env deployment/web VERSION=${turn.number}`);
-  await perform(turn, line('production', 'rollout status'));
+  if (turn.site.isOnRelease) {
+    await perform(turn, `kubectl -n site set env deployment/web VERSION=${turn.number}`);
+    await perform(turn, line('production', 'rollout status'));
+    return;
+  }
+
+  const setVersion = `/name: VERSION/d; /name: CREATE_ADMIN/{p; s/CREATE_ADMIN.*"/VERSION, value: "${turn.number}"/}`;
+  await turn.cluster.onWorkstation(`sed -i '${setVersion}' site.yaml`);
+  await perform(turn, deployCommand('site.yaml'), 'workstation');
 }
 
 /** The manual of 0.7.0 says to repeat `init` and `join` with their original flags, and this owner has typed none. */
