@@ -111,6 +111,17 @@ test('a copy of unknown origin is not loaded, and the plan says how to use it', 
   assert.match(await assertReleases({ local: pulled }, undefined), /flotilla image load shop:1/);
 });
 
+test('the plan says that such a copy is skipped for a tag of the catalog, unless it is that image', async () => {
+  assert.match(await assertReleases({ local: pulled, images: [tagged] }, 'sha256:tagged'), /flotilla image load shop:1/);
+  assert.equal(await assertReleases({ local: pulled, images: [{ ...tagged, blobs: { [pulled.Id]: 1 } }] }, 'sha256:tagged'), '');
+});
+
+test('the plan says that a build with the name of an official image is skipped, and is silent about a pull', async () => {
+  assert.match(await assertReleases({ reference: 'nginx', local: built }, undefined), /not used; to use it, rename it/);
+  const local = { ...pulled, RepoDigests: [`nginx@${pulled.Id}`] };
+  assert.equal(await assertReleases({ reference: 'nginx', local }, undefined), '');
+});
+
 test('a tag of the catalog is pinned, also while the engine is stopped', async () => {
   await assertReleases({ images: [tagged], engineFailure: 'docker: stopped' }, 'sha256:tagged');
 });

@@ -22,6 +22,7 @@ import {
   isInContainerdStore,
   isOfficialImage,
   isPulled,
+  looksBuilt,
   pushedDigest,
 } from './origin.js';
 import type { Pin } from './workloads.js';
@@ -71,14 +72,8 @@ export async function chooseImage(
   // The catalog lists its oldest image first.
   const latest = catalog?.images.findLast((image) => image === tagged || image === running);
   const lacksBuild = !isOfficialImage(reference);
-  if (latest !== undefined && latest === tagged) return { pin: pinOf(latest), lacksBuild };
-
-  const [copy] = copies;
-  const unchecked: string[] = [];
-  if (copy !== undefined && !isPulled(reference, copy.inspection))
-    unchecked.push(
-      `whether ${copy.engine} built ${reference}, so its copy is not used; to use it, run "flotilla image load ${reference}"`,
-    );
+  const unchecked = copies.flatMap((copy) => skippedCopyNote(reference, copy, latest, nowMs) ?? []);
+  if (latest !== undefined && latest === tagged) return { pin: pinOf(latest), unchecked, lacksBuild };
 
   if (latest === undefined) {
     if (catalog === undefined && lacksBuild && !canBePushed(reference))
@@ -88,11 +83,28 @@ export async function chooseImage(
 
   // Otherwise the command would report success for a release without the new build.
   const [failure] = local.failures;
-  if (failure !== undefined && copy === undefined) {
+  if (failure !== undefined && copies.length === 0) {
     const remedy = `start the engine, or keep the running image by naming it ${reference}@${latest.digest}`;
     throw new ConfigError(`cannot check for a new build of ${reference} (${failure}); ${remedy}`);
   }
+  if (canBePushed(reference))
+    unchecked.push(`whether its registry has a newer ${reference}; to release a pushed image, give it a new tag`);
   return { pin: pinOf(latest), summary: 'stays as it runs, because this machine has no build of it', unchecked };
+}
+
+/** Says that a local copy is not used, unless it is known to be a pull or the chosen image. */
+function skippedCopyNote(
+  reference: string,
+  { engine, inspection }: LocalImage,
+  chosen: LoadedImage | undefined,
+  nowMs: number,
+): string | undefined {
+  if (isPulled(reference, inspection) || Object.hasOwn(chosen?.blobs ?? {}, imageId(inspection))) return undefined;
+
+  const doubt = `whether ${engine}'s ${reference} is your own build`;
+  if (!isOfficialImage(reference)) return `${doubt}, so it is not used; to use it, run "flotilla image load ${reference}"`;
+  if (!looksBuilt(reference, inspection, nowMs)) return undefined;
+  return `${doubt}: it has the name of a public image, so it is not used; to use it, rename it`;
 }
 
 async function chooseBuild(

@@ -9,7 +9,6 @@ import { type Choice, type ChoiceContext, chooseImage } from './choose-image.js'
 import { clusterImages } from './cluster-images.js';
 import { findLocalImages } from './engines.js';
 import { exportImage } from './export-image.js';
-import { isOfficialImage } from './origin.js';
 import { imageReferences, type Pin, pinImages } from './workloads.js';
 
 export interface ImagePlan {
@@ -65,8 +64,7 @@ async function chooseImages(
   const references = [...new Set(objects.flatMap(imageReferences))].filter(isTag);
   if (references.length === 0) return planOf(choices, []);
 
-  const ownReferences = references.filter((reference) => !isOfficialImage(reference));
-  const search = findLocalImages(ownReferences, { signal });
+  const search = findLocalImages(references, { signal });
   const cluster = clusterImages(client, signal);
   const [catalog, local] = await withProgress(() => 'Looking up the images', Promise.all([cluster.catalog(), search]));
 

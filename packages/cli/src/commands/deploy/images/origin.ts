@@ -46,7 +46,10 @@ export function isInContainerdStore({ Id, RepoDigests }: Inspection): boolean {
 }
 
 export function isBuiltLocally(reference: string, image: Inspection, nowMs: number): boolean {
-  if (isOfficialImage(reference)) return false;
+  return !isOfficialImage(reference) && looksBuilt(reference, image, nowMs);
+}
+
+export function looksBuilt(reference: string, image: Inspection, nowMs: number): boolean {
   // No registry has such a name, so nothing can be shadowed.
   if (repositoryOf(reference).startsWith('localhost/')) return true;
   if (image.ManifestType !== undefined) return isBuiltByPodman(reference, image);
