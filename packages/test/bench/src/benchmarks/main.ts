@@ -5,6 +5,7 @@ import { benchBackupPauses } from './backup-pauses.js';
 import { benchChurn } from './churn.js';
 import { benchCluster } from './cluster/bench-cluster.js';
 import { benchCompose } from './compose.js';
+import { benchDeploy } from './deploy.js';
 import { benchDistantCluster } from './distance/bench-distant-cluster.js';
 import { benchDistantTransfers } from './distance/bench-distant-transfers.js';
 import { benchDns } from './dns/bench-dns.js';
@@ -32,6 +33,7 @@ const benchmarks = [
   benchChurn,
   benchCluster,
   benchCompose,
+  benchDeploy,
   benchDistantCluster,
   benchDistantTransfers,
   benchDns,
