@@ -16,6 +16,14 @@ export function addManifestFlags(command: Command, { isOptional = false } = {}):
     .option('-n, --namespace <name>', "namespace (default: the context's)");
 }
 
+export type DryRunFlag = { readonly dryRun?: 'server' | 'none' };
+
+export function addDryRunFlag(command: Command): void {
+  command.addOption(
+    new Option('--dry-run <where>', 'let the server check the request, but change nothing').choices(['server', 'none']),
+  );
+}
+
 export function printWarning(text: string): void {
   console.error(`Warning: ${text}`);
 }

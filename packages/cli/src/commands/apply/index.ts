@@ -3,26 +3,38 @@ import { applyTarget, readManifestFiles, targetOf } from '@flotilla/cluster/inte
 import { ConfigError } from '@flotilla/process';
 import { displayName } from '../../resources.js';
 import { defineCommand } from '../command.js';
-import { addManifestFlags, type ManifestFlags, printWarning } from '../manifest-flags.js';
+import { Failures } from '../failures.js';
+import { addDryRunFlag, addManifestFlags, type DryRunFlag, type ManifestFlags, printWarning } from '../manifest-flags.js';
 
-export const apply = defineCommand<ManifestFlags>({
+export const apply = defineCommand<ManifestFlags & DryRunFlag>({
   name: 'apply',
   description: 'Create or update the objects of a manifest; removes fields that an earlier apply set and the manifest omits',
-  options: addManifestFlags,
+  options(command) {
+    addManifestFlags(command);
+    addDryRunFlag(command);
+  },
   async run(_, flags) {
     const client = await openCluster(flags);
     try {
-      const manifests = readManifestFiles(flags, printWarning);
-      if (manifests.length === 0) throw new ConfigError('no objects passed to apply');
+      const failures = new Failures();
+      const manifests = readManifestFiles(flags, printWarning, (error) => failures.report(error));
+      if (manifests.length === 0 && failures.exitCode === 0) throw new ConfigError('no objects passed to apply');
+
       const resourceOf = resourceMapper(client);
       const selection = { namespace: flags.namespace, defaultNamespace: client.defaultNamespace };
+      const dryRun = flags.dryRun === 'server';
       for (const manifest of manifests) {
-        const target = targetOf(manifest, await resourceOf(manifest.object), selection);
-        const { outcome, warnings } = await applyTarget(client, target);
-        for (const warning of warnings) printWarning(warning);
-        console.log(`${displayName(target.type)}/${target.name} ${outcome}`);
+        const { object, source } = manifest;
+        try {
+          const target = targetOf(manifest, await resourceOf(object), selection);
+          const { outcome, warnings } = await applyTarget(client, target, { dryRun });
+          for (const warning of warnings) printWarning(warning);
+          console.log(`${displayName(target.type)}/${target.name} ${outcome}${dryRun ? ' (server dry run)' : ''}`);
+        } catch (error) {
+          failures.report(error, `error when applying ${object.kind} "${object.metadata.name}" from ${source}`);
+        }
       }
-      return 0;
+      return failures.exitCode;
     } finally {
       await client.close();
     }

@@ -5,11 +5,31 @@ import { ConfigError } from '@flotilla/process';
 import { decodeYaml, parseManifestDocuments, type YamlDocument } from '@flotilla/yaml';
 import { jsonCommentProblem } from './json-comment.js';
 
+/** A document with services and no kind. */
+export class ComposeFileError extends ConfigError {
+  readonly path: string;
+
+  constructor(path: string) {
+    super(
+      `${path} is a Docker Compose file, not a Kubernetes manifest; see "first-application.md" in the manual for the equivalents`,
+    );
+    this.path = path;
+  }
+}
+
+type Warn = (warning: string) => void;
+/** Receives the error of a document that is not an object with a kind. The other documents are returned, unless it throws. */
+export type OnInvalid = (error: ConfigError) => void;
+
+export const rethrow: OnInvalid = (error) => {
+  throw error;
+};
+
 /**
  * Reads every document of a YAML or JSON file; `-` is standard input. Lists are flattened.
  * @throws ConfigError with kubectl's message
  */
-export function readManifests(path: string, warn?: (warning: string) => void): KubernetesObject[] {
+export function readManifests(path: string, warn?: Warn, onInvalid: OnInvalid = rethrow): KubernetesObject[] {
   let text: string;
   try {
     text = decodeYaml(readFileSync(path === '-' ? 0 : path));
@@ -19,14 +39,14 @@ export function readManifests(path: string, warn?: (warning: string) => void): K
       isMissing ? `the path "${path}" does not exist` : `error reading ${path === '-' ? 'STDIN' : path}: ${errorMessage(error)}`,
     );
   }
-  return parseManifests(text, path === '-' ? 'STDIN' : path, warn);
+  return parseManifests(text, path === '-' ? 'STDIN' : path, warn, onInvalid);
 }
 
 /**
  * @param path the source of the text, for messages
  * @param warn called for input that kubectl would drop or change silently
  */
-export function parseManifests(text: string, path: string, warn?: (warning: string) => void): KubernetesObject[] {
+export function parseManifests(text: string, path: string, warn?: Warn, onInvalid: OnInvalid = rethrow): KubernetesObject[] {
   const comment = jsonCommentProblem(text);
   if (comment !== undefined) throw new ConfigError(`error parsing ${path}: ${comment}`);
   let documents: readonly YamlDocument[];
@@ -37,21 +57,33 @@ export function parseManifests(text: string, path: string, warn?: (warning: stri
   }
   return documents.flatMap(({ value, duplicates }) => {
     for (const { message, isMerged } of duplicates) if (!isMerged) warn?.(`${path}: ${message}; the last value is used`);
-    return flatten(value, path);
+    return flatten(value, path, onInvalid);
   });
 }
 
-function flatten(value: unknown, path: string): KubernetesObject[] {
-  const invalid = (what: string) => new ConfigError(`error validating "${path}": error validating data: ${what}`);
-  if (!isRecord(value)) throw invalid('invalid object to validate');
-  const missing = ['apiVersion', 'kind'].filter((name) => typeof value[name] !== 'string' || value[name] === '');
-  if (missing.length > 0) {
-    const problems = missing.map((name) => `${name} not set`);
-    throw invalid(problems.length === 1 ? `${problems[0]}` : `[${problems.join(', ')}]`);
-  }
-  if (value['kind'] === 'List')
-    return (Array.isArray(value['items']) ? value['items'] : []).flatMap((item) => flatten(item, path));
+function flatten(value: unknown, path: string, onInvalid: OnInvalid): KubernetesObject[] {
+  const error = errorOf(value, path);
+  if (error !== undefined) onInvalid(error);
+  if (error !== undefined || !isRecord(value)) return [];
+
+  const { apiVersion, kind, items } = value;
+  if (kind === 'List') return (Array.isArray(items) ? items : []).flatMap((item) => flatten(item, path, onInvalid));
+  // The items of a typed list, as the API returns it, have no kind of their own.
+  if (String(kind).endsWith('List') && Array.isArray(items))
+    return items.flatMap((item) => flatten({ apiVersion, kind: String(kind).replace(/List$/, ''), ...item }, path, onInvalid));
+
   const metadata = isRecord(value['metadata']) ? value['metadata'] : {};
   // The cast needs no further checks, because the API server validates the remaining fields.
   return [{ ...value, metadata } as unknown as KubernetesObject];
+}
+
+function errorOf(value: unknown, path: string): ConfigError | undefined {
+  const invalid = (what: string) => new ConfigError(`error validating "${path}": error validating data: ${what}`);
+  if (!isRecord(value)) return invalid('invalid object to validate');
+  if (value['kind'] === undefined && isRecord(value['services'])) return new ComposeFileError(path);
+
+  const missing = ['apiVersion', 'kind'].filter((name) => typeof value[name] !== 'string' || value[name] === '');
+  if (missing.length === 0) return undefined;
+  const problems = missing.map((name) => `${name} not set`);
+  return invalid(problems.length === 1 ? `${problems[0]}` : `[${problems.join(', ')}]`);
 }

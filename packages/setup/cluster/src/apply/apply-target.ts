@@ -1,7 +1,10 @@
 import { definitions, equalJson, hasReason, isRecord, type KubernetesObject, type Persisted } from '@flotilla/api';
 import { threeWayPatch, withoutNulls } from '@flotilla/api/internal/apply.js';
+import { missingQuotes } from '@flotilla/api/internal/missing-quotes.js';
 import type { ApiClient } from '@flotilla/client';
+import { ConfigError } from '@flotilla/process';
 import { appliedEarlier, lastAppliedAnnotation, withLastApplied } from './last-applied.js';
+import { handedOver } from './server-side-applied.js';
 import type { Target } from './target.js';
 
 /** kubectl's own, because `kubectl apply --server-side` takes over the fields of only one client-side manager. */
@@ -24,11 +27,14 @@ export interface AppliedObject {
 
 /**
  * Creates or updates an object as `kubectl apply` does by default, with one write. Unknown fields are errors.
- * @throws StatusError, ConnectionError
+ * @throws ConfigError, StatusError, ConnectionError
  */
 export async function applyTarget(client: ApiClient, target: Target, options: ApplyOptions = {}): Promise<AppliedObject> {
   const { type, name, namespace, object } = target;
   const { dryRun = false, signal } = options;
+  const unquoted = missingQuotes(object);
+  if (unquoted !== undefined) throw new ConfigError(`${target.source}: ${unquoted}`);
+
   const resource = client.resource<KubernetesObject>(type);
   const before = await resource.get(name, { namespace, signal }).catch((error: unknown) => {
     if (hasReason(error, 'NotFound')) return undefined;
@@ -53,6 +59,8 @@ export async function applyTarget(client: ApiClient, target: Target, options: Ap
     ({ group, version, kind }) => group === type.group && version === type.version && kind === type.kind,
   )?.model;
   const patch = threeWayPatch(model, { earlier: appliedEarlier(before), desired: { ...desired }, live: before });
+  const managedFields = handedOver(before);
+  if (managedFields !== undefined && isRecord(patch['metadata'])) patch['metadata']['managedFields'] = managedFields;
   if (options.keepsReplicas && isRecord(patch['spec'])) delete patch['spec']['replicas'];
   const after = await resource.patch(name, patch, { ...write, type: model === undefined ? 'merge' : 'strategic' });
 

@@ -1,3 +1,4 @@
+export { ComposeFileError } from '../addons/read-manifests.js';
 export { type AppliedObject, type ApplyOptions, applyTarget } from './apply-target.js';
 export { type FileSelection, type Manifest, manifestFiles, readManifestFiles } from './manifest-files.js';
 export { type NamespaceSelection, type Target, targetOf } from './target.js';

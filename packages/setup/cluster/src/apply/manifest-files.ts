@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubernetesObject } from '@flotilla/api';
 import { ConfigError } from '@flotilla/process';
-import { readManifests } from '../addons/read-manifests.js';
+import { type OnInvalid, readManifests, rethrow } from '../addons/read-manifests.js';
 
 export type FileSelection = {
   /** Files and directories. `-` is standard input. */
@@ -26,7 +26,10 @@ export function manifestFiles({ filename, recursive = false }: FileSelection): s
 
   return filename.flatMap((path) => {
     if (/^https?:\/\//.test(path)) throw new ConfigError(`${path} is a URL; download the file first, or use kubectl`);
-    if (path === '-' || !statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
+    if (path === '-') return [path];
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined) throw new ConfigError(`the path "${path}" does not exist`);
+    if (!stats.isDirectory()) return [path];
 
     const files = filesIn(path, recursive);
     if (files.length > 0) return files;
@@ -46,11 +49,22 @@ function filesIn(directory: string, recursive: boolean): string[] {
 
 /**
  * Reads the objects of all selected files. Lists are flattened.
- * @throws ConfigError if any file cannot be read or parsed
+ * @param onInvalid also receives the error of a file that cannot be parsed, of which no object is returned
+ * @throws ConfigError
  */
-export function readManifestFiles(selection: FileSelection, warn?: (warning: string) => void): Manifest[] {
+export function readManifestFiles(
+  selection: FileSelection,
+  warn?: (warning: string) => void,
+  onInvalid: OnInvalid = rethrow,
+): Manifest[] {
   return manifestFiles(selection).flatMap((path) => {
     const source = path === '-' ? 'STDIN' : path;
-    return readManifests(path, warn).map((object) => ({ object, source }));
+    try {
+      return readManifests(path, warn, onInvalid).map((object) => ({ object, source }));
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      onInvalid(error);
+      return [];
+    }
   });
 }

@@ -1,4 +1,4 @@
-import { equalJson, isRecord, type KubernetesObject, parseJson } from '@flotilla/api';
+import { equalJson, isRecord, type KubernetesObject, type ManagedFieldsEntry, parseJson } from '@flotilla/api';
 
 /** `kubectl apply --server-side`, and `flotilla apply` up to release 0.8 and the test cluster. Others' fields are not ours to remove. */
 const managers = ['kubectl', 'flotilla'];
@@ -11,6 +11,20 @@ export function serverSideApplied(live: KubernetesObject): readonly unknown[] {
   );
   const others = entries.filter((entry) => !applied.includes(entry)).map(({ fieldsV1 }) => fieldsV1);
   return applied.map(({ fieldsV1 }) => extract(live, fieldsV1, others));
+}
+
+/**
+ * Gives kubectl the fields that an earlier release applied. A second owner would keep `kubectl apply --server-side` from removing them.
+ * @returns the new managedFields, or undefined to keep them
+ */
+export function handedOver(live: KubernetesObject): readonly ManagedFieldsEntry[] | undefined {
+  const entries = live.metadata.managedFields ?? [];
+  const [ours, kubectls] = ['flotilla', 'kubectl'].map((name) =>
+    entries.find(({ manager, operation, subresource }) => manager === name && operation === 'Apply' && !subresource),
+  );
+  if (ours === undefined) return undefined;
+  if (kubectls !== undefined) return entries.filter((entry) => entry !== ours);
+  return entries.map((entry) => (entry === ours ? { ...entry, manager: 'kubectl' } : entry));
 }
 
 /**
