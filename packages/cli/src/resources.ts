@@ -5,25 +5,25 @@ import { ConfigError } from '@flotilla/process';
 const discoveryTimeoutMs = 30_000;
 
 /**
- * Finds resources by what users type: `pods`, `pod`, `po`, `deployments.apps`, a category such as `all`, or several with commas.
- * @throws ConfigError with kubectl's message
+ * @returns a function that finds resources by what users type: `pods`, `pod`, `po`, `deployments.apps`, or a category such as `all`.
+ *   It throws a ConfigError with kubectl's message.
  */
-export async function findResources(client: ApiClient, text: string): Promise<readonly ServedResource[]> {
+export async function resourceFinder(client: ApiClient): Promise<(word: string) => readonly ServedResource[]> {
   const { resources, failed } = await discover(client, AbortSignal.timeout(discoveryTimeoutMs));
-  return text.split(',').flatMap((word) => {
+  return (word) => {
     const inCategory = resources.filter(({ categories }) => categories?.includes(word));
     const found = inCategory.length > 0 ? inCategory : resources.filter((resource) => isNamed(resource, word)).slice(0, 1);
     if (found.length > 0) return found;
     const unavailable = failed.size === 0 ? '' : `; discovery failed for ${[...failed.keys()].join(', ')}`;
     throw new ConfigError(`the server doesn't have a resource type "${word}"${unavailable}`);
-  });
+  };
 }
 
 /** Finds one resource by name. A built-in one needs no discovery, so it is found even if an aggregated API is down. */
 export async function findResource(client: ApiClient, word: string): Promise<ResourceNames> {
   const builtIn = definitions.find((definition) => isNamed(definition, word));
   if (builtIn !== undefined) return builtIn;
-  const [found, ...more] = await findResources(client, word);
+  const [found, ...more] = (await resourceFinder(client))(word);
   if (found === undefined || more.length > 0) throw new ConfigError(`"${word}" names several kinds; specify one`);
   return found;
 }

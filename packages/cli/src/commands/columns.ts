@@ -5,8 +5,11 @@
  */
 export function renderColumns(rows: readonly Readonly<Record<string, string>>[]): string {
   const titles = Object.keys(rows[0] ?? {});
-  const lines = [titles, ...rows.map((row) => titles.map((title) => row[title] ?? ''))];
-  const widths = titles.map((_, column) => Math.max(...lines.map((line) => line[column]?.length ?? 0)));
+  return alignColumns([titles, ...rows.map((row) => titles.map((title) => row[title] ?? ''))]);
+}
+
+export function alignColumns(lines: readonly (readonly string[])[]): string {
+  const widths = (lines[0] ?? []).map((_, column) => Math.max(...lines.map((line) => line[column]?.length ?? 0)));
   return lines
     .map((line) =>
       line

@@ -1,89 +1,109 @@
-import { jsonText, type PartialObjectMetadata, type Table } from '@flotilla/api';
-import { type ApiClient, resourcePath, type ServedResource } from '@flotilla/client';
+import { hasReason, jsonText, type KubernetesObject, type Table } from '@flotilla/api';
+import { withSortedKeys } from '@flotilla/api/internal/apply.js';
+import { type ApiClient, resourcePath } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
 import { stringifyYaml } from '@flotilla/yaml';
 import { Option } from 'commander';
-import { displayName, findResources } from '../../resources.js';
-import { renderColumns } from '../columns.js';
+import { displayName } from '../../resources.js';
 import { defineCommand } from '../command.js';
-import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
+import { Failures } from '../failures.js';
+import { printWarning } from '../manifest-flags.js';
+import { addObjectFlags, type ObjectFlags, type Selection, selectObjects } from '../select-objects.js';
+import { renderTables, type TableFlags } from './tables.js';
 
 const tableAccept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
-type Flags = KubeconfigFlags & {
-  readonly namespace?: string;
-  readonly allNamespaces: boolean;
-  readonly selector?: string;
-  readonly output?: 'wide' | 'json' | 'yaml';
-};
+type Flags = ObjectFlags & TableFlags & { readonly showManagedFields?: boolean };
+
+interface Query {
+  readonly client: ApiClient;
+  readonly selections: readonly Selection[];
+  readonly flags: Flags;
+  readonly failures: Failures;
+}
 
 export const get = defineCommand<Flags>({
   name: 'get',
-  arguments: '<kinds> [name]',
+  arguments: '[kinds] [names...]',
   description: 'Show objects: flotilla get pods -A -o wide',
   options(command) {
-    addKubeconfigFlag(command);
+    addObjectFlags(command);
     command
-      .option('-n, --namespace <name>', "namespace (default: the context's)")
-      .option('-A, --all-namespaces', 'list objects in all namespaces', false)
-      .option('-l, --selector <labels>', 'label selector')
-      .addOption(new Option('-o, --output <format>', 'output format').choices(['wide', 'json', 'yaml']));
+      .addOption(new Option('-o, --output <format>', 'output format').choices(['wide', 'name', 'json', 'yaml']))
+      .option('--no-headers', 'omit the titles of columns')
+      .option('--show-labels', 'add a column with the labels')
+      .option('--show-managed-fields', 'keep managedFields in JSON and YAML');
   },
-  async run([kinds = '', name], options) {
-    const client = await openCluster(options);
+  async run(args, flags) {
+    const client = await openCluster(flags);
     try {
-      const resources = await findResources(client, kinds);
-      const texts: string[] = [];
-      for (const resource of resources) {
-        const text = await show(client, resource, name, options, resources.length > 1);
-        if (text !== '') texts.push(text);
-      }
-      if (texts.length > 0) console.log(texts.join(options.output === 'yaml' ? '\n---\n' : '\n\n'));
-      else
-        console.error(
-          options.allNamespaces ? 'No resources found' : `No resources found in ${namespaceOf(client, options)} namespace.`,
-        );
-      return 0;
+      const failures = new Failures();
+      const query = { client, flags, failures, selections: await selectObjects(client, args, flags, failures) };
+      if (flags.output === undefined || flags.output === 'wide') await printTables(query);
+      else await printObjects(query);
+      return failures.exitCode;
     } finally {
       await client.close();
     }
   },
 });
 
-function namespaceOf(client: ApiClient, options: Flags): string {
-  return options.namespace ?? client.defaultNamespace;
-}
-
-async function show(
-  client: ApiClient,
-  resource: ServedResource,
-  name: string | undefined,
-  options: Flags,
-  several: boolean,
-): Promise<string> {
-  const path = resourcePath(resource, options.allNamespaces ? undefined : namespaceOf(client, options), name);
-  const query = { labelSelector: options.selector };
-  if (options.output === 'json' || options.output === 'yaml') {
-    const value = await client.request<object>({ method: 'GET', path, query });
-    return options.output === 'json' ? jsonText(value, 4) : stringifyYaml(value).replace(/\n$/, '');
-  }
-  const table = await client.request<Table>({ method: 'GET', path, query, headers: { accept: tableAccept } });
-  return renderTable(table, resource, options, several);
-}
-
-function renderTable(table: Table, resource: ServedResource, options: Flags, several: boolean): string {
-  const columns = (table.columnDefinitions ?? [])
-    .map((column, index) => ({ ...column, index }))
-    .filter((column) => column.priority === 0 || options.output === 'wide');
-  const prefix = several ? `${displayName(resource)}/` : '';
-  const rows = table.rows.map((row) => {
-    const cells: Record<string, string> = {};
-    if (options.allNamespaces && resource.namespaced)
-      cells['NAMESPACE'] = (row.object as PartialObjectMetadata).metadata.namespace ?? '';
-    for (const column of columns) {
-      cells[column.name.toUpperCase()] = `${column.name === 'Name' ? prefix : ''}${String(row.cells[column.index] ?? '<none>')}`;
-    }
-    return cells;
+async function printTables(query: Query): Promise<void> {
+  const { client, selections, flags, failures } = query;
+  const tables = await readEach(query, async ({ type, namespace, name }) => {
+    const table = await client.request<Table>({
+      method: 'GET',
+      path: resourcePath(type, namespace, name),
+      query: { labelSelector: flags.selector, fieldSelector: flags.fieldSelector },
+      headers: { accept: tableAccept },
+      onWarning: printWarning,
+    });
+    return [{ type, table }];
   });
-  return rows.length === 0 ? '' : renderColumns(rows);
+
+  const text = renderTables(tables, flags);
+  if (text !== '') return console.log(text);
+  if (flags.ignoreNotFound || failures.exitCode !== 0) return;
+
+  const namespace = selections.every(({ type }) => type.namespaced) ? selections[0]?.namespace : undefined;
+  console.error(namespace === undefined ? 'No resources found' : `No resources found in ${namespace} namespace.`);
+}
+
+async function printObjects(query: Query): Promise<void> {
+  const { client, selections, flags } = query;
+  const found = await readEach(query, async ({ type, namespace, name }) => {
+    const resource = client.resource<KubernetesObject>(type);
+    const options = { namespace, labelSelector: flags.selector, fieldSelector: flags.fieldSelector, onWarning: printWarning };
+    const objects = name === undefined ? (await resource.list(options)).items : [await resource.get(name, options)];
+    return objects.map((object) => ({ type, object }));
+  });
+
+  if (flags.output === 'name') {
+    for (const { type, object } of found) console.log(`${displayName(type)}/${object.metadata.name}`);
+    return;
+  }
+
+  const isSingle = selections.length === 1 && selections[0]?.name !== undefined;
+  if (found.length === 0 && (isSingle || flags.ignoreNotFound)) return;
+
+  const items = found.map(({ object }) => {
+    const { managedFields: _, ...metadata } = object.metadata;
+    return { ...object, metadata: flags.showManagedFields ? object.metadata : metadata };
+  });
+  const value = withSortedKeys(
+    isSingle ? items[0] : { apiVersion: 'v1', kind: 'List', metadata: { resourceVersion: '' }, items },
+  );
+  console.log(flags.output === 'json' ? jsonText(value, 4) : stringifyYaml(value).replace(/\n$/, ''));
+}
+
+async function readEach<T>({ selections, flags, failures }: Query, read: (selection: Selection) => Promise<T[]>): Promise<T[]> {
+  const results: T[][] = [];
+  for (const selection of selections) {
+    try {
+      results.push(await read(selection));
+    } catch (error) {
+      if (!(flags.ignoreNotFound && hasReason(error, 'NotFound'))) failures.report(error);
+    }
+  }
+  return results.flat();
 }

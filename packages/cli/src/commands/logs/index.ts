@@ -1,27 +1,29 @@
 import { pipeline } from 'node:stream/promises';
 import { hasReason, resourceTypes } from '@flotilla/api';
-import { errorMessage } from '@flotilla/base';
 import { type ApiClient, resourcePath } from '@flotilla/client';
 import { openCluster } from '@flotilla/cluster';
-import { ConfigError, parseDuration } from '@flotilla/process';
+import { ConfigError, durationFlag, integerFlag } from '@flotilla/process';
 import { defineCommand } from '../command.js';
 import { addKubeconfigFlag, type KubeconfigFlags } from '../kubeconfig-flag.js';
+import { chooseContainer, choosePod, resolveSubject } from './choose-pod.js';
 import { type LogSearch, searchLogs } from './search-logs.js';
 
 type LogFlags = KubeconfigFlags & {
   readonly namespace?: string;
   readonly container?: string;
   readonly selector?: string;
-  readonly since?: string;
+  /** In milliseconds; 0 for all lines. */
+  readonly since: number;
   readonly grep?: string;
-  readonly tail?: string;
+  readonly tail?: number;
   readonly follow: boolean;
   readonly previous: boolean;
+  readonly timestamps?: boolean;
 };
 
 export const logs = defineCommand<LogFlags>({
   name: 'logs',
-  arguments: '[pod]',
+  arguments: '[pod|kind/name] [container]',
   description:
     "Print a container's output, or search those of many pods, including deleted ones: flotilla logs -l app=web --since 1h --grep TEXT",
   options(command) {
@@ -30,31 +32,37 @@ export const logs = defineCommand<LogFlags>({
       .option('-n, --namespace <name>', "namespace (default: the context's)")
       .option('-c, --container <name>', 'container name, if the pod has several')
       .option('-l, --selector <labels>', 'label selector: search the logs of all matching pods')
-      .option('--since <duration>', 'only lines newer than this: 90s, 1h')
       .option('--grep <text>', 'only lines that contain this text, ignoring case')
       .option('-f, --follow', 'stream new lines', false)
       .option('-p, --previous', 'the log of the previous container instance', false)
-      .option('--tail <lines>', 'only the last lines');
+      .option('--timestamps', 'begin each line with its time');
+    durationFlag(command, 'since', 'only lines newer than this: 90s, 1h', '0s');
+    integerFlag(command, 'tail', 'only the last lines of each container; -1 for all', undefined, { min: -1 });
   },
-  async run([pod], flags) {
-    const isSearch = flags.selector !== undefined || flags.since !== undefined || flags.grep !== undefined;
-    if (pod === undefined && flags.selector === undefined) throw new ConfigError('specify a pod, or select pods with --selector');
+  async run([subject, container], flags) {
+    const isSearch = flags.selector !== undefined || flags.grep !== undefined;
+    if (subject === undefined && flags.selector === undefined)
+      throw new ConfigError('specify a pod, or select pods with --selector');
+    if (container !== undefined && flags.container !== undefined)
+      throw new ConfigError('name the container either with --container or after the pod, not both');
     if (isSearch && (flags.follow || flags.previous))
-      throw new ConfigError(
-        '--follow and --previous need a single pod, and cannot be combined with --selector, --since or --grep',
-      );
+      throw new ConfigError('--follow and --previous cannot be combined with --selector or --grep; name a pod, or use kubectl');
+
     const client = await openCluster(flags);
-    const search: LogSearch = {
-      pod,
-      namespace: flags.namespace ?? client.defaultNamespace,
-      container: flags.container,
-      selector: flags.selector ?? '',
-      text: flags.grep ?? '',
-      sinceMs: flags.since === undefined ? undefined : client.clock.wallMs() - durationOf(flags.since),
-    };
     try {
-      if (isSearch) await print(client, search, flags);
-      else await copy(client, search, flags);
+      const namespace = flags.namespace || client.defaultNamespace;
+      const found = subject === undefined ? {} : await resolveSubject(client, namespace, subject);
+      const search: LogSearch = {
+        namespace,
+        pod: found.pod,
+        container: container ?? flags.container,
+        selector: [found.selector, flags.selector].filter(Boolean).join(','),
+        text: flags.grep ?? '',
+        sinceMs: flags.since ? client.clock.wallMs() - flags.since : undefined,
+      };
+
+      if (!isSearch) await copy(client, search, flags);
+      else if (!(await print(client, search, flags))) await explainNoLines(client, search);
       return 0;
     } finally {
       await client.close();
@@ -62,37 +70,63 @@ export const logs = defineCommand<LogFlags>({
   },
 });
 
-async function print(client: ApiClient, search: LogSearch, { tail }: LogFlags): Promise<number> {
+/** @returns whether the search found any line */
+async function print(client: ApiClient, search: LogSearch, { tail = -1, timestamps }: LogFlags): Promise<boolean> {
   const found = await searchLogs(client, search);
-  const lines = tail === undefined ? found : found.slice(Math.max(0, found.length - Number(tail)));
-  const prefix = search.pod === undefined;
-  for (const { pod, container, text } of lines) console.log(prefix ? `${pod}/${container} ${text}` : text);
-  return found.length;
+  const counts = new Map<string, number>();
+  const newestFirst = [...found].reverse().filter(({ pod, container }) => {
+    const count = (counts.get(`${pod}/${container}`) ?? 0) + 1;
+    counts.set(`${pod}/${container}`, count);
+    return tail < 0 || count <= tail;
+  });
+
+  for (const { pod, container, time, text } of newestFirst.reverse()) {
+    const line = timestamps ? `${time} ${text}` : text;
+    console.log(search.pod === undefined ? `${pod}/${container} ${line}` : line);
+  }
+  return found.length > 0;
 }
 
-/** Streams a pod's log. For a deleted pod, prints the logs that its node has retained. */
+/** Tells a mistyped name from a search without a match. */
+async function explainNoLines(client: ApiClient, { namespace, pod, selector, container }: LogSearch): Promise<void> {
+  const fieldSelector = pod === undefined ? undefined : `metadata.name=${pod}`;
+  const { items } = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector, fieldSelector });
+  if (items.length === 0) return console.error(`No resources found in ${namespace} namespace.`);
+
+  const names = new Set(
+    items.flatMap(({ spec }) => [...spec.containers, ...(spec.initContainers ?? [])]).map(({ name }) => name),
+  );
+  if (container !== undefined && !names.has(container))
+    throw new ConfigError(`there is no container "${container}"; choose one of: ${[...names].join(', ')}`);
+}
+
+/** Streams one container's log. For a deleted pod, prints the logs that its node has retained. */
 async function copy(client: ApiClient, search: LogSearch, flags: LogFlags): Promise<void> {
-  const { pod = '', namespace, container } = search;
+  const { namespace } = search;
+  const pod = search.pod ?? (await choosePod(client, namespace, search.selector));
   const query = {
-    container,
-    tailLines: flags.tail,
-    follow: flags.follow ? true : undefined,
-    previous: flags.previous ? true : undefined,
+    container: search.container ?? (await defaultContainer(client, namespace, pod)),
+    tailLines: flags.tail === -1 ? undefined : flags.tail,
+    sinceSeconds: flags.since ? Math.ceil(flags.since / 1_000) : undefined,
+    follow: flags.follow || undefined,
+    previous: flags.previous || undefined,
+    timestamps: flags.timestamps,
   };
+
   try {
-    const path = resourcePath(resourceTypes.pods, namespace, pod, 'log');
-    const { body } = await client.stream({ method: 'GET', path, query });
+    const { body } = await client.stream({ method: 'GET', path: resourcePath(resourceTypes.pods, namespace, pod, 'log'), query });
     await pipeline(body, process.stdout, { end: false });
   } catch (error) {
-    if (!hasReason(error, 'NotFound') || (await print(client, search, flags)) === 0) throw error;
+    if (!hasReason(error, 'NotFound') || !(await print(client, { ...search, pod }, flags))) throw error;
   }
 }
 
-/** @throws ConfigError */
-function durationOf(text: string): number {
+async function defaultContainer(client: ApiClient, namespace: string, pod: string): Promise<string | undefined> {
   try {
-    return parseDuration(text);
+    return chooseContainer(await client.resource(resourceTypes.pods).get(pod, { namespace }));
   } catch (error) {
-    throw new ConfigError(`--since: ${errorMessage(error)}`);
+    // The log may be readable although the pod is not.
+    if (hasReason(error, 'NotFound', 'Forbidden')) return undefined;
+    throw error;
   }
 }

@@ -1,0 +1,68 @@
+import { type KubernetesObject, type LabelSelector, labelSelectorText, type Pod, resourceTypes } from '@flotilla/api';
+import { compareText } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { ConfigError } from '@flotilla/process';
+import { findResource } from '../../resources.js';
+
+const defaultContainerAnnotation = 'kubectl.kubernetes.io/default-container';
+/** The kinds whose selector is a map of labels. */
+const kindsWithLabelMap = ['Service', 'ReplicationController'];
+
+interface Selecting extends KubernetesObject {
+  readonly spec?: { readonly selector?: LabelSelector & Record<string, string> };
+}
+
+/** Resolves `POD`, `pod/POD`, or a workload such as `deploy/web` to its selector. */
+export async function resolveSubject(
+  client: ApiClient,
+  namespace: string,
+  subject: string,
+): Promise<{ readonly pod?: string; readonly selector?: string }> {
+  const [, kind, name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(subject) ?? [];
+  if (name === undefined) throw new ConfigError(`"${subject}" is neither a pod's name nor KIND/NAME`);
+  const type = await findResource(client, kind ?? 'pods');
+  if (type.kind === 'Pod') return { pod: name };
+
+  const { spec } = await client.resource<Selecting>(type).get(name, { namespace });
+  const given = spec?.selector ?? {};
+  const selector = labelSelectorText(kindsWithLabelMap.includes(type.kind) ? { matchLabels: given } : given);
+  if (selector === '') throw new ConfigError(`${subject} selects no pods; name a pod or a workload, or pass --selector`);
+  return { selector };
+}
+
+/** Chooses the pod that is most likely to have a log: started, then ready, then restarted most often, then the oldest. */
+export async function choosePod(client: ApiClient, namespace: string, selector: string): Promise<string> {
+  const { items } = await client.resource(resourceTypes.pods).list({ namespace, labelSelector: selector });
+  const [best] = [...items].sort(
+    (a, b) =>
+      progressOf(b) - progressOf(a) ||
+      restartsOf(b) - restartsOf(a) ||
+      compareText(a.metadata.creationTimestamp ?? '', b.metadata.creationTimestamp ?? ''),
+  );
+  if (best === undefined)
+    throw new ConfigError(`no pod has the labels ${selector}; to search the logs of deleted pods, pass them to --selector`);
+
+  if (items.length > 1) console.error(`Found ${items.length} pods, using pod/${best.metadata.name}`);
+  return best.metadata.name;
+}
+
+function progressOf({ metadata, status }: Pod): number {
+  if (status?.phase === 'Pending') return 0;
+  if (metadata.deletionTimestamp !== undefined) return 1;
+  return status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ? 3 : 2;
+}
+
+function restartsOf({ status }: Pod): number {
+  return Math.max(0, ...(status?.containerStatuses ?? []).map(({ restartCount }) => restartCount));
+}
+
+/** Chooses the container that the pod's annotation names, or else its first. */
+export function chooseContainer({ metadata, spec }: Pod): string | undefined {
+  const all = [...spec.containers, ...(spec.initContainers ?? [])];
+  const annotated = all.find(({ name }) => name === metadata.annotations?.[defaultContainerAnnotation]);
+  if (annotated !== undefined) return annotated.name;
+
+  const names = all.map(({ name }, index) => (index < spec.containers.length ? name : `${name} (init)`));
+  if (names.length > 1) console.error(`Defaulted container "${names[0]}" out of: ${names.join(', ')}`);
+  return names[0];
+}
