@@ -7,7 +7,9 @@ import type { Subcommand } from './command.js';
 import { errorLine } from './error-line.js';
 import { helpGroups } from './help-groups.js';
 import { subcommands } from './index.js';
-import { addSelectionFlags, selectCluster } from './select-cluster.js';
+import { fromKubectlSyntax, kubectlCommands } from './kubectl-syntax.js';
+import { reportRepeatedFlags } from './repeated-flags.js';
+import { addSelectionFlags, pathOf, selectCluster } from './select-cluster.js';
 
 const printingCommands = ['get', 'logs', 'env', 'version', 'completion'];
 /** Commands that log as daemons do, with stack traces. */
@@ -32,8 +34,11 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
   const program = await createProgram(wanted === undefined ? Object.values(subcommands) : [wanted], (code) => {
     exitCode = code;
   });
+  const command = program.commands.find((one) => one.name() === first);
   try {
-    await program.parseAsync(first === given ? argv : [first, ...rest], { from: 'user' });
+    const args =
+      command !== undefined && [...kubectlCommands, 'deploy', 'why'].includes(first) ? fromKubectlSyntax(command, rest) : rest;
+    await program.parseAsync(argv.length === 0 ? [] : [first, ...args], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) process.stderr.write(`${errorLine(error)}\n`);
     exitCode = error instanceof CommanderError ? error.exitCode : 1;
@@ -84,6 +89,9 @@ function addSubcommand(
     .description(subcommand.description);
   if (!subcommand.stateless) addSelectionFlags(command);
   subcommand.options?.(command);
+  reportRepeatedFlags(command, (text) => console.error(`Warning: ${text}`));
+  if (kubectlCommands.includes(pathOf(command)))
+    command.showHelpAfterError(`See "flotilla ${subcommand.name} --help". For other flags and formats, use kubectl.`);
   command.action(async () => {
     const selected = await selectCluster(command);
     const options = { ...command.opts(), ...selected };

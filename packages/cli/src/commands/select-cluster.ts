@@ -25,7 +25,7 @@ interface GivenFlags {
 
 type Selected = Partial<KubeconfigFlags> & { readonly unselectedName?: string };
 
-function pathOf(command: Command): string {
+export function pathOf(command: Command): string {
   return command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name();
 }
 
