@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import type { FileSelection } from '@flotilla/cluster/internal/apply.js';
 import { type Command, Option } from 'commander';
 import { addKubeconfigFlag, type KubeconfigFlags } from './kubeconfig-flag.js';
@@ -8,12 +9,17 @@ export type ManifestFlags = KubeconfigFlags & FileSelection & { readonly namespa
 export function addManifestFlags(command: Command, { isOptional = false } = {}): void {
   addKubeconfigFlag(command);
   const filename = new Option('-f, --filename <file>', 'YAML or JSON file, directory, or - for standard input; repeatable')
-    .argParser((value, earlier: readonly string[] = []) => [...earlier, ...value.split(',')])
+    .argParser((value, earlier: readonly string[] = []) => [...earlier, ...splitPaths(value)])
     .makeOptionMandatory(!isOptional);
   command
     .addOption(filename)
     .option('-R, --recursive', 'also read subdirectories')
     .option('-n, --namespace <name>', "namespace (default: the context's)");
+}
+
+/** kubectl takes a list with commas. A file may also have one in its name. */
+function splitPaths(value: string): readonly string[] {
+  return existsSync(value) ? [value] : value.split(',');
 }
 
 export type DryRunFlag = { readonly dryRun?: 'server' | 'none' };
