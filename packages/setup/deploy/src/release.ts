@@ -11,7 +11,7 @@ import { runSteps } from './run/run-steps.js';
 import { type Locked, type SessionOptions, withSession } from './run/with-session.js';
 import { awaitSite } from './site/site.js';
 
-export interface ImagePlan {
+interface ImagePlan {
   readonly lines: readonly string[];
   readonly unchecked: readonly string[];
   pin(object: KubernetesObject): KubernetesObject;
@@ -19,7 +19,7 @@ export interface ImagePlan {
   dispose(): void;
 }
 
-export interface ReleaseOptions extends SessionOptions, Input {
+interface ReleaseOptions extends SessionOptions, Input {
   planImages(client: ApiClient, objects: readonly KubernetesObject[], signal: AbortSignal): Promise<ImagePlan>;
 }
 
@@ -30,6 +30,7 @@ export interface ReleaseOptions extends SessionOptions, Input {
  */
 export async function release(options: ReleaseOptions): Promise<boolean> {
   const { client, signal } = options;
+  const startMs = client.clock.monotonicMs();
   const targets = await resolveTargets(client, options, signal);
 
   return withSession(options, mainNamespaces(targets), async (session) => {
@@ -55,16 +56,20 @@ export async function release(options: ReleaseOptions): Promise<boolean> {
       }
 
       await images.load(session.signal);
-      return await carryOut(session, plan, options);
+      return await carryOut(session, plan, options, startMs);
     } finally {
       images.dispose();
     }
   });
 }
 
-async function carryOut(session: Locked, { steps }: Plan, { signal, printError }: ReleaseOptions): Promise<boolean> {
+async function carryOut(
+  session: Locked,
+  { steps }: Plan,
+  { signal, printError }: ReleaseOptions,
+  startMs: number,
+): Promise<boolean> {
   const { clock } = session.client;
-  const startMs = clock.monotonicMs();
   const hasWork = steps.some(({ action }) => action !== 'keep');
   if (hasWork) session.print('');
 
@@ -77,7 +82,7 @@ async function carryOut(session: Locked, { steps }: Plan, { signal, printError }
     const { urls, warnings } = await awaitSite(session, steps);
     await confirmRelease(session, steps);
 
-    if (hasWork) session.print(`\nReleased in ${Math.round((clock.monotonicMs() - startMs) / 1_000)}s.`);
+    if (hasWork) session.print(`\nReleased in ${Math.ceil((clock.monotonicMs() - startMs) / 1_000)}s.`);
     for (const line of [...warnings.map((warning) => `Warning: ${warning}`), ...restartLines(session, steps), ...urls])
       session.print(line);
     return true;

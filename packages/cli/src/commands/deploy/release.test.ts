@@ -123,6 +123,34 @@ describe('the plan', { concurrency: true }, () => {
     assert.match(output, /Not checked: pod\/bare, because it needs serviceaccount\/own/);
   });
 
+  test('a Service or an Ingress that would lead nowhere is not applied', async () => {
+    const app = await newNamespace();
+    const service = (name: string, selected: string) =>
+      manifest('v1', 'Service', name, { spec: { selector: { app: selected }, ports: [{ port: 80 }] } });
+    const ingress = (name: string, number: number) =>
+      manifest('networking.k8s.io/v1', 'Ingress', name, { spec: { defaultBackend: { service: { name, port: { number } } } } });
+    assert.match(
+      await app.deploy([web(), service('web', 'web'), service('later', 'other')]),
+      /^ok.*Warning: service\/later selects app=other/s,
+    );
+
+    const output = await app.deploy([web(), service('web', 'wbe'), ingress('web', 8080), ingress('none', 80)]);
+    for (const problem of [/^threw/, /selects app=wbe/, /has no port 8080/, /service\/none, which is neither/])
+      assert.match(output, problem);
+  });
+
+  test('a published Service without pods fails the release, and one with pods gives the URL', async () => {
+    const app = await newNamespace();
+    const service = manifest('v1', 'Service', 'web', {
+      spec: { type: 'NodePort', selector: { app: 'web' }, ports: [{ port: 80 }] },
+    });
+    assert.match(await app.deploy([service]), /^failed.*service\/web does not lead to a pod.*No pod matches/s);
+    assert.match(
+      await app.deploy([service, web({ container: { ports: [{ containerPort: 80 }] } })]),
+      /^ok.*\nhttp:\/\/127.0.0.1:3\d{4}\/$/s,
+    );
+  });
+
   test('an autoscaler keeps its replicas, whether the manifest has some or drops them', async () => {
     const app = await newNamespace();
     const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
@@ -149,7 +177,7 @@ describe('Jobs', { concurrency: true }, () => {
     const broken = [job('exits'), web({ version: 'v2' })];
     assert.match(
       await app.deploy(broken),
-      /^failed.*exits with code 1.*Not applied: +deployment\/web\n.*not replaced.\nStays changed: +whatever job\/migrate did$/s,
+      /^failed.*exits with code 1.*Not applied: +deployment\/web\n.*not replaced\nStays changed: +whatever job\/migrate did$/s,
     );
     assert.match(await app.deploy(broken), /^failed.*run +job\/migrate +its last run failed/s);
     assert.deepEqual(await app.pods('web'), pods);

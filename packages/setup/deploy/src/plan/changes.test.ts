@@ -8,7 +8,7 @@ const cases: readonly (readonly [object, object, readonly string[]])[] = [
   [{ status: { replicas: 1 } }, { status: { replicas: 2 } }, []],
   [{ spec: { replicas: 2 } }, { spec: { replicas: 3 } }, ['replicas 2 → 3']],
   [container({ image: 'a' }), container({ image: 'b', env: [{ name: 'A', value: 'x' }] }), ['image', 'env']],
-  [{ data: { A: 'x', B: 'y' } }, { data: { A: 'z', C: 'y' } }, ['A', 'B', 'C']],
+  [{ data: { A: 'x', B: 'y' } }, { data: { A: 'z', C: 'y' } }, ['A', 'B removed', 'C']],
   [{}, { data: {} }, []],
   [{ spec: {} }, { spec: { podSelector: {} } }, ['podSelector']],
   [{}, { data: { A: '', B: '', C: '', D: '', E: '', F: '' } }, ['A', 'B', 'C', 'D', '2 more']],

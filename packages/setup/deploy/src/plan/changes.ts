@@ -48,6 +48,7 @@ export function describeChanges(paths: readonly Path[], before: KubernetesObject
   const names = new Set(
     withoutBookkeeping(paths).map((path) => {
       if (path.join('.') === 'spec.replicas') return `replicas ${fieldAt(before, ...path)} → ${fieldAt(after, ...path)}`;
+      if (path.length === 2 && path[0] === 'data' && fieldAt(after, ...path) === undefined) return `${path[1]} removed`;
       return path.find((key) => !wrappers.includes(key)) ?? path.at(-1) ?? '';
     }),
   );

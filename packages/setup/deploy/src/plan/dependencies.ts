@@ -94,7 +94,7 @@ export async function checkDependencies(checks: Checks, steps: readonly Step[]):
   return problems.filter((problem) => problem !== undefined);
 }
 
-function asForbidden(error: unknown): 'forbidden' {
+export function asForbidden(error: unknown): 'forbidden' {
   if (!hasReason(error, 'Forbidden')) throw error;
   return 'forbidden';
 }

@@ -7,6 +7,7 @@ import { readLive, type Session } from '../session.js';
 import { checkDependencies, isCustom } from './dependencies.js';
 import type { Checks } from './dry-run.js';
 import { plainStep, planConfiguration, planJob, planOther } from './plan-object.js';
+import { checkRouting } from './routing.js';
 import type { Plan, Step } from './step.js';
 
 /** Bounds the requests that a large release has in flight. */
@@ -52,7 +53,7 @@ export async function planRelease(session: Session, targets: readonly Target[]):
     return planOne(target, (live) => planOther(checks, target, live, configuration));
   });
 
-  problems.push(...(await checkDependencies(checks, steps)));
+  problems.push(...(await checkDependencies(checks, steps)), ...(await checkRouting(checks, steps)));
   if (unreadable.length > 0)
     problems.push(
       `you may not read ${distinct(unreadable).join(', ')}; release only what you may change, from a file of its own`,

@@ -30,10 +30,8 @@ export async function wayBackLines(
   if (ways.length > 0) {
     const revisions = ways.map(({ step, revision }) => `${nameOf(step)}@${revision.id}`);
     lines.push(`To go back:     ${session.command('deploy', '-n', session.home, `--rollback=${revisions.join(',')}`)}`);
-  } else if (written.some((step) => step.changesTemplate && isWorkload(step))) {
-    lines.push('To go back:     the cluster has no revision that is known to work; deploy the earlier files');
-  } else if (steps.some((step) => isWorkload(step) && step.live !== undefined) && written.length > 0) {
-    lines.push('The running pods were not replaced.');
+  } else {
+    lines.push(...withoutRollback(steps, written));
   }
 
   // An earlier attempt may have changed configuration that this one found unchanged.
@@ -49,8 +47,17 @@ export async function wayBackLines(
   };
   if (remaining.length > 0) lines.push(`Stays changed:  ${remaining.map(describe).join(', ')}`);
   if (configuration.length > 0)
-    lines.push('Every pod that starts from now on reads the changed configuration. To restore it, deploy the earlier files.');
+    lines.push('Every pod that starts from now on reads the changed configuration, until you deploy the earlier files.');
   return lines;
+}
+
+function withoutRollback(steps: readonly Step[], written: readonly Step[]): readonly string[] {
+  if (written.some((step) => step.changesTemplate && isWorkload(step)))
+    return ['To go back:     the cluster has no revision that is known to work; deploy the earlier files'];
+  if (written.length === 0 || !steps.some((step) => isWorkload(step) && step.live !== undefined)) return [];
+
+  const advice = written.some((step) => step.action === 'update') ? 'deploy the earlier files' : 'nothing to do';
+  return [`To go back:     ${advice}; the running pods were not replaced`];
 }
 
 async function wayBackOf(session: Session, step: Step, isWritten: boolean): Promise<WayBack | undefined> {

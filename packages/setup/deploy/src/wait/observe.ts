@@ -1,6 +1,6 @@
-import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { isJob, kindOf, type Named, nameIn, textAt } from '../objects.js';
+import { countAt, isJob, kindOf, type Named, nameIn, textAt } from '../objects.js';
 import { readLive, type Session } from '../session.js';
 import { isObserved, type Readiness, readinessOf } from './readiness.js';
 import { isOfRevision, isOwnedBy, listRevisions, listSelected } from './revisions.js';
@@ -25,7 +25,13 @@ export async function observe(session: Session, named: Named, last: Persisted): 
   const pods = await podsOf(session, named, object);
   const remaining = pods?.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   remaining?.sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
-  return { object, readiness: readinessOf(named, object), pods: remaining };
+
+  const readiness = readinessOf(named, object);
+  // A Deployment's status counts old and new pods together.
+  const isRollingOut = kindOf(named) === 'Deployment.apps' && readiness.state === 'waiting' && isObserved(object);
+  if (!isRollingOut || remaining === undefined) return { object, readiness, pods: remaining };
+  const text = `${remaining.filter(isReady).length} of ${countAt(object, 'spec', 'replicas')} new pods ready`;
+  return { object, readiness: { ...readiness, text }, pods: remaining };
 }
 
 /** A Job with `ttlSecondsAfterFinished` can finish and vanish between two polls. A watch replays its last state. */

@@ -1,0 +1,87 @@
+import { matchesLabelSelector, resourceTypes } from '@flotilla/api';
+import { fieldAt, identityOf, kindOf, listAt, nameIn, recordAt, textAt } from '../objects.js';
+import { readLive } from '../session.js';
+import { asForbidden, isCustom } from './dependencies.js';
+import type { Checks } from './dry-run.js';
+import type { Step } from './step.js';
+
+/**
+ * Finds the Services and Ingresses that would lead nowhere. Applying one would take a running site down.
+ * @returns the problems
+ */
+export async function checkRouting(checks: Checks, steps: readonly Step[]): Promise<readonly string[]> {
+  // An operator creates pods and Services that the release does not show.
+  if (steps.some(isCustom)) return [];
+
+  const checked = steps.filter(({ action }) => action !== 'keep');
+  const problems = await Promise.all([
+    ...checked.filter((step) => kindOf(step) === 'Service').map((step) => selectorProblems(checks, step, steps)),
+    ...checked.filter((step) => kindOf(step) === 'Ingress.networking.k8s.io').map((step) => backendProblems(checks, step, steps)),
+  ]);
+  return problems.flat();
+}
+
+async function selectorProblems(
+  { session, warnings }: Checks,
+  service: Step,
+  steps: readonly Step[],
+): Promise<readonly string[]> {
+  const selectorOf = (object: unknown) =>
+    Object.fromEntries(Object.entries(recordAt(object, 'spec', 'selector')).map(([key, value]) => [key, String(value)]));
+  const selectsOwnPods = (matchLabels: Readonly<Record<string, string>>) =>
+    steps.some((step) => step.namespace === service.namespace && matchesLabelSelector({ matchLabels }, podLabelsOf(step)));
+
+  const selector = selectorOf(service.result ?? service.object);
+  const labelSelector = Object.entries(selector)
+    .map((pair) => pair.join('='))
+    .join(',');
+  if (labelSelector === '' || service.result === undefined || selectsOwnPods(selector)) return [];
+
+  const options = { namespace: service.namespace, labelSelector, limit: 1, signal: session.signal };
+  const pods = await session.client.resource(resourceTypes.pods).list(options).catch(asForbidden);
+  if (pods === 'forbidden' || pods.items.length > 0) return [];
+
+  const text = `${nameIn(session.home, service)} selects ${labelSelector}, which no pod of the release or of the cluster has`;
+  const earlier = selectorOf(service.live);
+  if (Object.keys(earlier).length > 0 && selectsOwnPods(earlier)) return [text];
+  warnings.push(text);
+  return [];
+}
+
+function podLabelsOf(step: Step): Readonly<Record<string, string>> {
+  const template =
+    kindOf(step) === 'Pod'
+      ? step.object
+      : fieldAt(fieldAt(step.object, 'spec', 'jobTemplate') ?? step.object, 'spec', 'template');
+  return recordAt(template, 'metadata', 'labels') as Record<string, string>; // other values only fail to match
+}
+
+async function backendProblems({ session }: Checks, ingress: Step, steps: readonly Step[]): Promise<readonly string[]> {
+  const paths = listAt(ingress.object, 'spec', 'rules').flatMap((rule) => listAt(rule, 'http', 'paths'));
+  const backends = [fieldAt(ingress.object, 'spec', 'defaultBackend'), ...paths.map((path) => fieldAt(path, 'backend'))];
+
+  const problems: string[] = [];
+  for (const backend of backends) {
+    const name = textAt(backend, 'service', 'name');
+    if (!name) continue;
+
+    const named = { type: resourceTypes.services, name, namespace: ingress.namespace };
+    const own = steps.find((step) => identityOf(step) === identityOf(named));
+    const service = own?.object ?? (await readLive(session, named).catch(asForbidden));
+    if (
+      service === 'forbidden' ||
+      textAt(service, 'spec', 'type') === 'ExternalName' ||
+      textAt(service, 'spec', 'clusterIP') === 'None'
+    )
+      continue;
+
+    const port = fieldAt(backend, 'service', 'port', 'number') ?? fieldAt(backend, 'service', 'port', 'name');
+    const hasPort = listAt(service, 'spec', 'ports').some((entry) =>
+      [fieldAt(entry, 'port'), fieldAt(entry, 'name')].includes(port),
+    );
+    const subject = `${nameIn(session.home, ingress)} leads to ${nameIn(session.home, named)}`;
+    if (service === undefined) problems.push(`${subject}, which is neither in the release nor in the cluster`);
+    else if (!hasPort) problems.push(`${subject}, which has no port ${port}; use the Service's port, not the container's`);
+  }
+  return problems;
+}
