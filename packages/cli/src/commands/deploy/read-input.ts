@@ -28,5 +28,9 @@ function readEnvSecret(argument: string): EnvSecret {
   } catch (error) {
     throw new ConfigError(`--secret: cannot read ${source}: ${errorMessage(error)}`);
   }
-  return { name, source, values: parseEnvFile(text, source, process.env) };
+
+  const values = parseEnvFile(text, source, process.env);
+  // A failed export leaves an empty file, which would remove every key.
+  if (values.size === 0) throw new ConfigError(`--secret: ${source} has no variables; add some, or omit the flag`);
+  return { name, source, values };
 }

@@ -38,7 +38,7 @@ const rejected: readonly (readonly [string, RegExp])[] = [
   ['A="a"hunter2"', /follows the closing quote/],
   ['A=-----BEGIN\nhunter2+/', /line 2: want KEY=VALUE/],
   ['A=1\nhunter2\n', /line 2: the key has no "="/],
-  ['A=1\rB=hunter2\r', /carriage return/],
+  ['# comment\rB=hunter2\r', /carriage return/],
 ];
 for (const [text, message] of rejected) {
   test(`rejects ${JSON.stringify(dollars(text))} without quoting it`, () =>
@@ -53,7 +53,7 @@ test('any text is parsed or rejected, and a double-quoted value survives whateve
   const pieces = [...'A=:#"\'\\{}$-+? \t\r\nné'];
   for (let round = 0; round < 2_000; round++) {
     const text = Array.from({ length: round % 14 }, () => pick(random, pieces)).join('');
-    assert.deepEqual(parse(`A="${text.replace(/["\\$]/g, '\\$&')}"`), { A: text });
+    assert.deepEqual(parse(`A="${text.replace(/["\\$]/g, '\\$&')}"\n`), { A: text });
     try {
       parse(`A${text}`);
     } catch (error) {

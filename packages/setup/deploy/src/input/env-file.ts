@@ -26,6 +26,9 @@ const escapes: Readonly<Record<string, string>> = {
  * @throws ConfigError, which quotes nothing from the file, since any part of it may be a password
  */
 export function parseEnvFile(text: string, source: string, environment: Environment): ReadonlyMap<string, string> {
+  if (text.includes('\r') && !text.includes('\n'))
+    throw new ConfigError(`${source}: its lines end with a carriage return alone; save it with LF or CRLF line endings`);
+
   const values = new Map<string, string>();
   const fromEnvironment = (name: string) => (Object.hasOwn(environment, name) ? environment[name] : undefined);
   let position = 0;
@@ -54,7 +57,6 @@ export function parseEnvFile(text: string, source: string, environment: Environm
 
     if (text[position] !== '"' && text[position] !== "'") {
       const [value = ''] = (take(restOfLine)?.[0] ?? '').split(' #');
-      if (/\r(?!$)/.test(value)) fail('the line ends with a carriage return alone; save the file with LF or CRLF line endings');
       values.set(key, expand(value.trimEnd()));
       continue;
     }
