@@ -16,6 +16,7 @@ export function causeLines(session: Session, error: unknown): readonly string[] 
     ...found,
     cause: redactor.message(found.cause),
     evidence: found.evidence.map((line) => redactor.message(line)),
+    fix: { ...found.fix, text: redactor.message(found.fix.text) },
   }));
   const rendered = renderReport({ summary: '', findings, skipped: [] }).filter((piece) => typeof piece === 'string');
   const lines = [`Error: ${error.message}`, '', ...rendered.slice(0, -1), ...noteLines(session, error)];
