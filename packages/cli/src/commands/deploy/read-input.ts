@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
-import { type FileSelection, readManifestFiles } from '@flotilla/cluster/internal/apply.js';
+import { ComposeFileError, type FileSelection, manifestFiles, readManifestFiles } from '@flotilla/cluster/internal/apply.js';
 import { type EnvSecret, type Input, parseEnvFile } from '@flotilla/deploy/internal/index.js';
 import { ConfigError } from '@flotilla/process';
 import { decodeText, isDamagedOutsideComments } from '@flotilla/yaml';
@@ -9,8 +9,21 @@ import { printWarning } from '../manifest-flags.js';
 /** @throws ConfigError */
 export function readInput(flags: FileSelection & { readonly secret?: readonly string[] }): Omit<Input, 'namespace'> {
   const envSecrets = (flags.secret ?? []).map(readEnvSecret);
-  const manifests = readManifestFiles(flags, printWarning);
-  if (manifests.length === 0) throw new ConfigError(`there are no objects in ${flags.filename.join(', ')}`);
+
+  const composeFiles: ComposeFileError[] = [];
+  const manifests = manifestFiles(flags).flatMap((path) => {
+    try {
+      return readManifestFiles({ filename: [path] }, printWarning);
+    } catch (error) {
+      // A project's directory often has both, while its owner moves from one to the other.
+      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw error;
+      composeFiles.push(error);
+      return [];
+    }
+  });
+  if (manifests.length === 0) throw composeFiles[0] ?? new ConfigError(`there are no objects in ${flags.filename.join(', ')}`);
+
+  for (const { path } of composeFiles) printWarning(`skipping ${path}, which is a Docker Compose file`);
   return { manifests, envSecrets };
 }
 
