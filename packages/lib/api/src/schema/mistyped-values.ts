@@ -92,5 +92,3 @@ function isQuantity(text: string): boolean {
 function itemName(item: unknown): string | undefined {
   return isRecord(item) && typeof item['name'] === 'string' ? item['name'] : undefined;
 }
-
-export { mistypedValues as missingQuotes };

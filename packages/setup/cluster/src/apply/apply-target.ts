@@ -1,6 +1,6 @@
 import { definitions, equalJson, hasReason, isRecord, type KubernetesObject, type Persisted } from '@flotilla/api';
 import { threeWayPatch, withoutNulls } from '@flotilla/api/internal/apply.js';
-import { missingQuotes } from '@flotilla/api/internal/missing-quotes.js';
+import { mistypedValues } from '@flotilla/api/internal/mistyped-values.js';
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 import { appliedEarlier, lastAppliedAnnotation, withLastApplied } from './last-applied.js';
@@ -32,8 +32,8 @@ export interface AppliedObject {
 export async function applyTarget(client: ApiClient, target: Target, options: ApplyOptions = {}): Promise<AppliedObject> {
   const { type, name, namespace, object } = target;
   const { dryRun = false, signal } = options;
-  const unquoted = missingQuotes(object);
-  if (unquoted !== undefined) throw new ConfigError(`${target.source}: ${unquoted}`);
+  const mistake = mistypedValues(object);
+  if (mistake !== undefined) throw new ConfigError(`${target.source}: ${mistake}`);
 
   const resource = client.resource<KubernetesObject>(type);
   const before = await resource.get(name, { namespace, signal }).catch((error: unknown) => {
