@@ -14,6 +14,10 @@ export function mountPoints(): readonly string[] {
   return lines.flatMap((line) => line.split(' ')[4] ?? []).map(unescaped);
 }
 
+export function isWithin(path: string, directory: string): boolean {
+  return path === directory || path.startsWith(`${directory}/`);
+}
+
 export function isLink(path: string): boolean {
   try {
     return lstatSync(path).isSymbolicLink();

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '@flotilla/base';
 import { pathExists, readUnlessMissing, writeFileAtomic } from '@flotilla/system';
-import { danglingLinkProblem, mountPoints } from '@flotilla/system/internal/own-disk.js';
+import { danglingLinkProblem, isWithin, mountPoints } from '@flotilla/system/internal/own-disk.js';
 import type { StateDir } from '../state-dir.js';
 import { mountsName } from './layout.js';
 import { surveyState } from './survey.js';
@@ -11,8 +11,6 @@ type State = Pick<StateDir, 'root'>;
 
 /** The mount point that holds each directory on a disk of its own. Without its disk, a mount point looks like an empty directory. */
 type Mounts = Readonly<Record<string, string>>;
-
-const holds = (directory: string, path: string) => `${path}/`.startsWith(`${directory}/`);
 
 function directoriesOnOwnDisks(state: State): readonly string[] {
   return surveyState(state).flatMap(({ path, kind, isOnOwnDisk }) => (kind === 'directory' && isOnOwnDisk ? path : []));
@@ -32,7 +30,7 @@ function unmounted({ root }: State): Mounts {
   const mounts = mountPoints();
   // A copy of the state directory has the record of its original.
   const isMissing = ([path, mount]: readonly [string, string]) =>
-    holds(root, path) && !mounts.includes(mount) && pathExists(path) && holds(mount, realpathSync(path));
+    isWithin(path, root) && !mounts.includes(mount) && pathExists(path) && isWithin(realpathSync(path), mount);
   return Object.fromEntries(Object.entries(readRecord(join(root, mountsName))).filter(isMissing));
 }
 
@@ -42,7 +40,7 @@ export function recordMounts(state: State): void {
   const record = { ...unmounted(state) };
   // The record is on the disk of the state directory itself, so it could not tell that this one is missing.
   for (const path of directoriesOnOwnDisks(state).filter((path) => path !== state.root && pathExists(path))) {
-    const mount = mounts.find((candidate) => holds(candidate, realpathSync(path)));
+    const mount = mounts.find((candidate) => isWithin(realpathSync(path), candidate));
     if (mount !== undefined) record[path] ??= mount;
   }
 

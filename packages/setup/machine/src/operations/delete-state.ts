@@ -4,11 +4,9 @@ import type { StateDir } from '@flotilla/cluster';
 import { type StateEntry, surveyState } from '@flotilla/cluster/internal/disks.js';
 import { removeTree } from '@flotilla/supervisor';
 import { pathExists } from '@flotilla/system';
-import { isLink } from '@flotilla/system/internal/own-disk.js';
+import { isLink, isWithin } from '@flotilla/system/internal/own-disk.js';
 
 const namedMax = 5;
-
-const holds = (directory: string, path: string) => `${path}/`.startsWith(`${directory}/`);
 
 /** The owner's files and mounts, and the links through which the next cluster uses the same disks. */
 function isOwners({ path, kind, isOnOwnDisk }: StateEntry): boolean {
@@ -21,16 +19,16 @@ function isOwners({ path, kind, isOnOwnDisk }: StateEntry): boolean {
  * @param keeps selects more entries that stay
  */
 export async function deleteState(state: StateDir, top: string, keeps: (entry: StateEntry) => boolean): Promise<void> {
-  const all = surveyState(state).filter(({ path }) => holds(top, path));
+  const all = surveyState(state).filter(({ path }) => isWithin(path, top));
   const staying = all.filter((entry) => isOwners(entry) || keeps(entry));
-  const doomed = all.filter(({ path }) => !staying.some((entry) => holds(path, entry.path)));
+  const doomed = all.filter(({ path }) => !staying.some((entry) => isWithin(entry.path, path)));
   const directories = doomed.filter(({ kind }) => kind === 'directory');
-  const outermost = doomed.filter(({ path }) => !directories.some((outer) => outer.path !== path && holds(outer.path, path)));
+  const outermost = doomed.filter(({ path }) => !directories.some((outer) => outer.path !== path && isWithin(path, outer.path)));
 
   // These mark the directory as a cluster's, so an interrupted command can be repeated while they exist.
   const isMark = ({ path }: StateEntry) => Number(['cluster.json', 'pki'].includes(basename(path)));
   for (const tree of outermost.toSorted((a, b) => isMark(a) - isMark(b))) {
-    for (const entry of doomed) if (holds(tree.path, entry.path)) announce(entry);
+    for (const entry of doomed) if (isWithin(entry.path, tree.path)) announce(entry);
     await removeTree(tree.path);
   }
 }
@@ -65,7 +63,7 @@ export function hasDataOnOwnDisk(state: StateDir): boolean {
   const all = surveyState(state);
   const disks = all.filter(({ kind, isOnOwnDisk }) => kind === 'directory' && isOnOwnDisk);
   const isData = ({ kind, path }: StateEntry) => kind === 'volume' || (kind === 'own' && /\/store(-\d+)?\/member$/.test(path));
-  return all.some((entry) => isData(entry) && disks.some(({ path }) => holds(path, entry.path)));
+  return all.some((entry) => isData(entry) && disks.some(({ path }) => isWithin(entry.path, path)));
 }
 
 /** Whether a state directory is missing, or has only what `wipe` leaves of the owner's disks. */

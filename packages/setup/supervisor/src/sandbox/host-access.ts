@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
 import { isDiskFull } from '@flotilla/system';
-import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
+import { isOnOwnDisk, isWithin } from '@flotilla/system/internal/own-disk.js';
 import type { Problem } from '../system/problem.js';
 import { runTrial } from '../system/try-command.js';
 import { type OutputDirectory, statOf } from './named-paths.js';
@@ -27,10 +27,6 @@ export function systemMounts(): readonly string[] {
   const hasTool = (directory: string) =>
     directory.startsWith('/') && ['ip', 'arping'].some((name) => existsSync(join(directory, name)));
   return [...new Set([...systemPaths.filter(existsSync), ...(process.env['PATH'] ?? '').split(':').filter(hasTool)])];
-}
-
-export function isWithin(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(`${directory}/`);
 }
 
 /** Whether any user who has reached `top` can read the path below it. */
