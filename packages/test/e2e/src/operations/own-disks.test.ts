@@ -76,6 +76,18 @@ for (const layouts of sites) {
       assert.equal(await sh('kubectl get configmap mistake --ignore-not-found'), '');
     });
 
+    if (layouts.cp1[volumes] === 'mount')
+      test("without the volumes' disk, the database does not start empty, and a backup is partial", async () => {
+        await sh(`flotilla down --force; umount ${state}/${volumes}; flotilla start`);
+        await site.soon('cp1', 'kubectl get events --field-selector reason=FailedMount', /db-0.*does not exist/);
+        assert.match(await sh('flotilla why || true'), /disk of \S+volumes is not mounted/);
+        assert.match(await sh('flotilla backup create partial || echo "exit $?"'), /data-db-0.*exit 3/s);
+        assert.equal(await sh(`ls ${state}/${volumes}`), '');
+
+        await sh(`flotilla down --force; mount -o loop /var/lib/0.img ${state}/${volumes}; flotilla start`);
+        await hasRow();
+      });
+
     test('reset keeps the volume, and a restored cluster uses the same disks', async () => {
       const kept = /(\S+) has the only copy of pvc-/.exec(await sh('flotilla reset --force'))?.[1];
       assert.equal(await sh(`cat ${kept}/*/kept`), 'precious\n');
