@@ -1661,6 +1661,9 @@ importers:
       '@flotilla/client':
         specifier: workspace:*
         version: link:../../lib/client
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../../setup/cluster
       '@flotilla/images':
         specifier: workspace:*
         version: link:../../node/images

@@ -19,9 +19,10 @@ interface State {
 /**
  * Lists what a state directory holds, parents first. A directory that Flotilla has created is Flotilla's with all its entries.
  * On the owner's disk, only the names of the layout are.
+ * @param assumesShared judges every directory as if it were the owner's, which shows the names that the layout lacks
  * @throws if a directory cannot be read, because a reset deletes the volumes that it does not find
  */
-export function surveyState({ root }: State): readonly StateEntry[] {
+export function surveyState({ root }: State, { assumesShared = false } = {}): readonly StateEntry[] {
   const mounts = mountPoints();
 
   function* visit(directory: string, layout: Layout, isBelowOwnDisk: boolean): Generator<StateEntry> {
@@ -30,7 +31,7 @@ export function surveyState({ root }: State): readonly StateEntry[] {
     if (exists || isDisk) yield { path: directory, kind: 'directory', isOnOwnDisk: isDisk };
     if (!exists) return;
 
-    const isShared = isDisk || (isBelowOwnDisk && layout.isCommon === true);
+    const isShared = assumesShared || isDisk || (isBelowOwnDisk && layout.isCommon === true);
     for (const entry of readdirSync(directory, { withFileTypes: true })) {
       const path = join(directory, entry.name);
       const inner = layout.directories?.find(([name]) => name.test(entry.name))?.[1];

@@ -14,6 +14,7 @@ import { writeCurlCredentials } from './curl-credentials.js';
 import { kubectlBinaries } from './kubectl.js';
 import { logTails } from './log-tails.js';
 import type { OrdinaryUser } from './ordinary-user.js';
+import { assertNoUnknownNames, unknownNames } from './state-names.js';
 
 /** The executable under test, as users run it. */
 export const flotilla = fileURLToPath(new URL('../../../../../scripts/flotilla', import.meta.url));
@@ -257,11 +258,14 @@ export class TestCluster {
     if (this.namespace !== undefined) return this.deleteNamespace(this.namespace).finally(closeClients);
     this.#stopPrinting();
     await closeClients();
+    // Tests keep their own files at the top of the directory, and in the kubelets' directories.
+    const unknown = unknownNames(this.stateDir).filter((name) => name.includes('/') && !name.startsWith('data/kubelet'));
     const { code, stderr } = await this.flotilla('down', '--wipe', '--force');
     if (code !== 0) {
       rmSync(this.stateDir, { recursive: true, force: true });
       throw new Error(`down exited with ${code}: ${stderr}`);
     }
+    assertNoUnknownNames(unknown);
   }
 }
 

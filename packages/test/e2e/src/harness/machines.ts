@@ -9,6 +9,7 @@ import { eventually, printOnFailure } from '@flotilla/testing';
 import { checkout, flotilla } from './cluster.js';
 import { type CommandResult, output, run } from './command.js';
 import { logTails } from './log-tails.js';
+import { assertNoUnknownNames, unknownNames } from './state-names.js';
 
 interface Machine {
   readonly name: string;
@@ -328,11 +329,13 @@ export class TestMachines {
     this.#stopPrinting();
     for (const { holder } of this.#machines.values()) await kill(holder);
     await kill(this.#bridge);
+    const unknown = [...this.#machines.keys()].flatMap((name) => unknownNames(this.stateDir(name)));
     await eventually('the cgroups are removed', () =>
       output('find', ['/sys/fs/cgroup', '-depth', '-path', `*/${this.#cgroup}*`, '-type', 'd', '-exec', 'rmdir', '{}', '+']),
     );
     for (const disk of this.#disks) await eventually('the disk is unmounted', () => output('umount', [disk]));
     await eventually('the directory is deleted', () => rmSync(this.#folder, { recursive: true, force: true }));
+    assertNoUnknownNames(unknown);
   }
 
   #find(name: string): Machine {
