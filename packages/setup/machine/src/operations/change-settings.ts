@@ -6,7 +6,7 @@ import { readyMembers } from '../bootstrap/store-members.js';
 import { controlPlaneWaitMs } from '../limits.js';
 import { observeSettings, refuseWorker } from '../settings/facts.js';
 import { planRollout, planWithdrawal, type RolloutActions } from '../settings/plan-rollout.js';
-import { type Proposal, propose } from '../settings/propose.js';
+import { type ProposedChange, propose } from '../settings/propose.js';
 import { nextNumber, writeRecord } from '../settings/record-store.js';
 import type { SettingsRequest } from '../settings/request.js';
 import { setSchedulable } from '../settings/schedulable.js';
@@ -19,7 +19,7 @@ import { runOperation } from './run-operation.js';
 /** Shows what a request changes, and applies it on one machine at a time. After a failure or Ctrl-C, it takes the change back. */
 export function changeSettings(state: StateDir, request: SettingsRequest, options: RunOptions): Promise<void> {
   refuseWorker(state);
-  let proposal: Proposal | undefined;
+  let proposal: ProposedChange | undefined;
   const operation: Operation = {
     ...rollout,
     name: 'settings',

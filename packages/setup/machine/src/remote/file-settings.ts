@@ -10,7 +10,7 @@ import { clusterValues } from '../settings/machine-values.js';
 import { requestOfConfig, takesFile } from '../settings/read-request.js';
 import { type Entry, emptyRecord, type SettingsRecord } from '../settings/record.js';
 import { recordCopyName } from '../settings/record-store.js';
-import type { SettingsRequest, Wish } from '../settings/request.js';
+import type { RequestedAssignment, SettingsRequest } from '../settings/request.js';
 import { assign, assignmentsOf, isCopiedFile, nest } from '../settings/values.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import type { HostState } from './host-states.js';
@@ -35,7 +35,7 @@ export function requestOfClusterFile(
     nodeLoadBalancer: nodeLoadBalancer && /^[1t]/i.test(nodeLoadBalancer),
   });
 
-  const wishesOf = (host: RemoteHost): readonly Wish[] => {
+  const wishesOf = (host: RemoteHost): readonly RequestedAssignment[] => {
     // A control plane that the file has never listed as a worker may have been made schedulable elsewhere.
     const wasListed = recorded.some(
       ({ key, machine, origin, value }) =>

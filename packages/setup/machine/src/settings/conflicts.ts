@@ -5,7 +5,7 @@ import { settingsBytesMax } from '../limits.js';
 import { type SettingsFacts, sharedValues } from './facts.js';
 import { withClusterValues } from './machine-values.js';
 import { type Change, committed, type Entry, sharedEntries } from './record.js';
-import { nameOf, type SettingsRequest, type Wish } from './request.js';
+import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
 import { assign, isCopiedFile, isSameValue, sectionOf, type Values, valueText } from './values.js';
 
 /** With another value, the daemon is healthy but has left its data or identity behind, and going back does not repair that. */
@@ -37,16 +37,16 @@ export function checkFixed({ fixed = {} }: SettingsRequest, { settings }: Settin
 }
 
 /** @throws ConfigError if a cluster file would take back what a command has changed since */
-export function refuseConflicts(wishes: readonly Wish[], entries: readonly Entry[]): void {
+export function refuseConflicts(assignments: readonly RequestedAssignment[], entries: readonly Entry[]): void {
   const agrees = (stored: unknown, wanted: unknown) => {
     if (!isCopiedFile(stored)) return isSameValue(stored, isCopiedFile(wanted) ? wanted.path : wanted);
     return isCopiedFile(wanted) ? stored.content === wanted.content : stored.path === wanted;
   };
-  const conflicts = wishes.flatMap((wish) => {
-    const entry = entries.find(({ key, machine }) => key === wish.key && machine?.name === wish.machine);
-    if (entry?.origin !== 'command' || agrees(entry.value, wish.value)) return [];
+  const conflicts = assignments.flatMap((assignment) => {
+    const entry = entries.find(({ key, machine }) => key === assignment.key && machine?.name === assignment.machine);
+    if (entry?.origin !== 'command' || agrees(entry.value, assignment.value)) return [];
     const stored = isCopiedFile(entry.value) ? 'a file with other contents' : valueText(entry.value);
-    return `  ${nameOf(wish)}: ${valueText(wish.value)} in the file, but ${stored} in the cluster`;
+    return `  ${nameOf(assignment)}: ${valueText(assignment.value)} in the file, but ${stored} in the cluster`;
   });
   if (conflicts.length === 0) return;
   const fix =

@@ -2,7 +2,7 @@ import { type Plan, refuse, wait, waitStep } from '@flotilla/operations';
 import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { settingsTrial } from '../limits.js';
 import { lagOf, type Member, type SettingsFacts } from './facts.js';
-import type { Proposal } from './propose.js';
+import type { ProposedChange } from './propose.js';
 import { committed, type SettingsRecord } from './record.js';
 import { sectionOf } from './values.js';
 
@@ -16,7 +16,7 @@ export interface RolloutActions {
 const withinMs = 2 * settingsTrial.waitMsMax;
 
 /** Gives one machine after another its turn. The change becomes the cluster's once all that run have it. */
-export function planRollout(proposal: Proposal, facts: SettingsFacts, act: RolloutActions): Plan {
+export function planRollout(proposal: ProposedChange, facts: SettingsFacts, act: RolloutActions): Plan {
   const { revision, entries, decidedBy } = proposal;
   const { record, members } = facts;
   if (entries.length === 0 || record.revision >= revision) return planEnd(proposal, facts, act);
@@ -86,7 +86,7 @@ function refuseToLoseQuorum(next: Member, { members, servingStores }: SettingsFa
 }
 
 /** Taints change only now, so that a change that is taken back has not touched them. */
-function planEnd({ changesValues, entries }: Proposal, { members, record }: SettingsFacts, act: RolloutActions): Plan {
+function planEnd({ changesValues, entries }: ProposedChange, { members, record }: SettingsFacts, act: RolloutActions): Plan {
   const taints = members
     .filter((member) => willRunPods(member, entries) !== member.isSchedulable)
     .map(({ name, isSchedulable }) => ({
@@ -108,12 +108,12 @@ function planEnd({ changesValues, entries }: Proposal, { members, record }: Sett
   };
 }
 
-function willRunPods({ name, isSchedulable }: Member, entries: Proposal['entries']): boolean {
+function willRunPods({ name, isSchedulable }: Member, entries: ProposedChange['entries']): boolean {
   const entry = entries.find(({ key, machine }) => key === 'schedulable' && machine?.name === name);
   return entry === undefined ? isSchedulable : entry.value === true;
 }
 
-function warningsOf({ entries, machines }: Proposal, { members }: SettingsFacts): readonly string[] {
+function warningsOf({ entries, machines }: ProposedChange, { members }: SettingsFacts): readonly string[] {
   const changes = (section: string) => entries.some(({ key }) => sectionOf(key) === section);
   const controlPlanes = members.filter(({ controlPlane }) => controlPlane);
   const othersReady = controlPlanes.filter(({ isReady }) => isReady).length - 1;

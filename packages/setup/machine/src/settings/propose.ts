@@ -5,7 +5,7 @@ import { currentValues, eventualValues, type Member, type SettingsFacts, sharedV
 import { namesCopiedFile } from './keep-settings.js';
 import { takesFile } from './read-request.js';
 import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
-import { nameOf, type SettingsRequest, type Wish } from './request.js';
+import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
 import {
   appliesTo,
   defaultValues,
@@ -18,7 +18,7 @@ import {
   valueText,
 } from './values.js';
 
-export interface Proposal extends Change, Pick<SettingsRequest, 'decidedBy'> {
+export interface ProposedChange extends Change, Pick<SettingsRequest, 'decidedBy'> {
   /** The machines on which a value changes. */
   readonly machines: readonly string[];
   /** False if the entries only record that the cluster file has these values. */
@@ -28,7 +28,7 @@ export interface Proposal extends Change, Pick<SettingsRequest, 'decidedBy'> {
 }
 
 /** `isRemoval` on one machine returns it to the cluster's value. */
-type Decision = Wish & { readonly isRemoval?: boolean };
+type Decision = RequestedAssignment & { readonly isRemoval?: boolean };
 
 /** A value that an entry replaces: on a machine, or in what new machines get. */
 interface Effect {
@@ -40,7 +40,7 @@ interface Effect {
  * Works out what a request changes.
  * @throws ConfigError for a conflict or an invalid value
  */
-export function propose(request: SettingsRequest, facts: SettingsFacts, revision: number): Proposal {
+export function propose(request: SettingsRequest, facts: SettingsFacts, revision: number): ProposedChange {
   const { origin, decidedBy } = request;
   const isLive = ({ machine }: Entry) => machine === undefined || facts.members.some((member) => isSameTarget(member, machine));
   const recorded = facts.record.entries.filter(isLive);
@@ -74,13 +74,13 @@ function decide({ set, unset, addedSANs = [] }: SettingsRequest, facts: Settings
   const needsNames = [known, ...facts.members.map((member) => currentValues(member)['certSANs'])].some(lacksName);
   const names = needsNames ? [{ key: 'certSANs', value: [...new Set([...known, ...addedSANs])] }] : [];
 
-  const contradicted = set.find((wish) => unset.includes(nameOf(wish)));
+  const contradicted = set.find((assignment) => unset.includes(nameOf(assignment)));
   if (contradicted !== undefined)
     throw new ConfigError(`${nameOf(contradicted)} is both set and unset; remove it from one of the two`);
   const all: readonly Decision[] = [
     ...unset.flatMap((name) => removals(name, facts)),
     ...names,
-    ...set.map((wish) => ({ ...wish, value: chooseFile(wish, facts) })),
+    ...set.map((assignment) => ({ ...assignment, value: chooseFile(assignment, facts) })),
   ];
   const last = [...new Map(all.map((decision) => [nameOf(decision), decision])).values()];
   return last.sort((a, b) => Number(a.machine !== undefined) - Number(b.machine !== undefined));
@@ -97,16 +97,18 @@ function removals(name: string, facts: SettingsFacts): readonly Decision[] {
   const namesWholeMachine = name === 'machines' || facts.members.some((member) => name === `machines.${member.name}`);
   if (namesWholeMachine) throw new ConfigError(`--unset: name a setting or a section below "${name}"`);
 
-  const found = [...shared, ...own].filter((wish) => isWithin(nameOf(wish), name));
+  const found = [...shared, ...own].filter((assignment) => isWithin(nameOf(assignment), name));
   if (found.length === 0) throw new ConfigError(`--unset: "${name}" is not set; "flotilla settings" prints the settings`);
-  return found.map((wish) => ({ ...wish, isRemoval: true }));
+  return found.map((assignment) => ({ ...assignment, isRemoval: true }));
 }
 
 /** Keeps the cluster's copy of a file, unless the request has other contents. */
-function chooseFile(wish: Wish, facts: SettingsFacts): unknown {
-  const { key, value, machine } = wish;
+function chooseFile(assignment: RequestedAssignment, facts: SettingsFacts): unknown {
+  const { key, value, machine } = assignment;
   if (!takesFile(key)) return value;
-  const current = (machine === undefined ? sharedValues(facts) : eventualValues(findMember(wish, facts), facts.record))[key];
+  const current = (machine === undefined ? sharedValues(facts) : eventualValues(findMember(assignment, facts), facts.record))[
+    key
+  ];
   // Only the record has contents.
   const stored = facts.record.entries.find((entry) => isCopiedFile(current) && isSameValue(entry.value, current))?.value;
 
@@ -118,17 +120,18 @@ function chooseFile(wish: Wish, facts: SettingsFacts): unknown {
   if (namesCopiedFile(stored, value)) return stored;
   if (typeof value === 'string' && value !== '' && value !== current && !isAbsolute(value))
     throw new ConfigError(
-      `${nameOf(wish)}: the file ${value} does not exist; a relative path starts at the directory of the file that names it`,
+      `${nameOf(assignment)}: the file ${value} does not exist; a relative path starts at the directory of the file that names it`,
     );
   return value;
 }
 
-function findMember(wish: Wish, { members }: SettingsFacts): Member {
-  const member = members.find(({ name }) => name === wish.machine);
-  const fail = (reason: string) => new ConfigError(`${nameOf(wish)}: ${reason}`);
-  if (member === undefined) throw fail(`the cluster has no machine "${wish.machine}"; remove it, or see "flotilla get nodes"`);
+function findMember(assignment: RequestedAssignment, { members }: SettingsFacts): Member {
+  const member = members.find(({ name }) => name === assignment.machine);
+  const fail = (reason: string) => new ConfigError(`${nameOf(assignment)}: ${reason}`);
+  if (member === undefined)
+    throw fail(`the cluster has no machine "${assignment.machine}"; remove it, or see "flotilla get nodes"`);
   if (member.report === undefined) throw fail(`${member.name} runs an earlier release; upgrade it first`);
-  if (!appliesTo(wish.key, member)) throw fail(`${member.name} is not a control plane; remove the setting`);
+  if (!appliesTo(assignment.key, member)) throw fail(`${member.name} is not a control plane; remove the setting`);
   return member;
 }
 

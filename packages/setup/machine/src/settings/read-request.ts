@@ -11,7 +11,7 @@ import { type KubeadmConfig, parseConfig, textAt } from '../joining/config-file.
 import { settingsBytesMax } from '../limits.js';
 import { withoutDefaults } from './keep-settings.js';
 import { clusterValues } from './machine-values.js';
-import { nameOf, readWishes, type SettingsRequest, type Wish } from './request.js';
+import { nameOf, type RequestedAssignment, readAssignments, type SettingsRequest } from './request.js';
 import { nest, pathOf } from './values.js';
 
 /** The flags whose file is the same on every machine. A machine's own certificates and keys are never copied. */
@@ -75,7 +75,10 @@ export function requestOfConfig(
   ownFiles: readonly unknown[] = [],
 ): Pick<SettingsRequest, 'set' | 'addedSANs' | 'fixed'> {
   const settings = readSettings({}, config, 'unused');
-  const wishes = [...withoutDefaults({ ...clusterValues(settings), certSANs: [] }), ...readWishes(config.settings ?? {})];
+  const assignments = [
+    ...withoutDefaults({ ...clusterValues(settings), certSANs: [] }),
+    ...readAssignments(config.settings ?? {}),
+  ];
   const endpoint = textAt(config.cluster, 'controlPlaneEndpoint');
   const fixed = {
     ...givenCidrs({}, config),
@@ -85,14 +88,16 @@ export function requestOfConfig(
     endpoints: undefined,
   };
   return {
-    set: wishes.flatMap((wish) => (ownFiles.includes(wish.value) ? wish : withFiles([wish], directory))),
+    set: assignments.flatMap((assignment) =>
+      ownFiles.includes(assignment.value) ? assignment : withFiles([assignment], directory),
+    ),
     addedSANs: settings.certSANs,
     fixed,
   };
 }
 
 /** A flag's value is text. Any other is YAML. */
-function readPair(pair: string): readonly Wish[] {
+function readPair(pair: string): readonly RequestedAssignment[] {
   const [name = '', text] = pair.split(/=(.*)/s);
   if (text === undefined) throw new ConfigError(`--set: want NAME=VALUE, such as kubelet.maxPods=200, not "${pair}"`);
   let value: unknown = text;
@@ -101,26 +106,26 @@ function readPair(pair: string): readonly Wish[] {
   } catch (error) {
     throw new ConfigError(`--set ${name}: ${errorMessage(error)}`);
   }
-  return readWishes(nest({ [name]: value ?? null }));
+  return readAssignments(nest({ [name]: value ?? null }));
 }
 
 /** Adds the contents of the files that exist here. The cluster may have a copy of the others. */
-export function withFiles(wishes: readonly Wish[], directory: string): readonly Wish[] {
-  return wishes.map((wish) => {
-    const { key, value: path } = wish;
-    if (!takesFile(key) || typeof path !== 'string' || path === '') return wish;
+export function withFiles(assignments: readonly RequestedAssignment[], directory: string): readonly RequestedAssignment[] {
+  return assignments.map((assignment) => {
+    const { key, value: path } = assignment;
+    if (!takesFile(key) || typeof path !== 'string' || path === '') return assignment;
     try {
       const stats = statSync(resolve(directory, path), { throwIfNoEntry: false });
-      if (stats === undefined || (stats.isDirectory() && isAbsolute(path))) return wish;
+      if (stats === undefined || (stats.isDirectory() && isAbsolute(path))) return assignment;
       if (!stats.isFile() || stats.size > settingsBytesMax)
         throw new Error(`want a file of at most ${settingsBytesMax / 1_024} KiB`);
       const bytes = readFileSync(resolve(directory, path));
       if (bytes.length === 0 || !isUtf8(bytes)) throw new Error('it is empty, or is not UTF-8 text');
-      return { ...wish, value: { path, id: randomBytes(6).toString('hex'), content: bytes.toString() } };
+      return { ...assignment, value: { path, id: randomBytes(6).toString('hex'), content: bytes.toString() } };
     } catch (error) {
       // The path may be meant for the machines, where root reads it.
-      if (isAbsolute(path) && error instanceof Error && 'code' in error && error.code === 'EACCES') return wish;
-      throw new ConfigError(`${nameOf(wish)}: cannot copy ${path}: ${errorMessage(error)}`);
+      if (isAbsolute(path) && error instanceof Error && 'code' in error && error.code === 'EACCES') return assignment;
+      throw new ConfigError(`${nameOf(assignment)}: cannot copy ${path}: ${errorMessage(error)}`);
     }
   });
 }

@@ -8,13 +8,13 @@ import type { Origin } from './record.js';
 import { flatten, isCopiedFile, keyOf, machineKeys, type Values } from './values.js';
 
 /** A value for all machines, or for the one that is named. */
-export interface Wish extends Assignment {
+export interface RequestedAssignment extends Assignment {
   readonly machine?: string | undefined;
 }
 
 export interface SettingsRequest {
   readonly origin: Origin;
-  readonly set: readonly Wish[];
+  readonly set: readonly RequestedAssignment[];
   /** Settings or whole sections, such as `kubelet.maxPods` or `machines.vm1.kubeletArgs`. */
   readonly unset: readonly string[];
   /** Names to add to the API servers' certificates. */
@@ -28,7 +28,8 @@ export interface SettingsRequest {
   readonly decidedBy?: string | undefined;
 }
 
-export const nameOf = ({ key, machine }: Wish): string => (machine === undefined ? key : `machines.${machine}.${key}`);
+export const nameOf = ({ key, machine }: RequestedAssignment): string =>
+  machine === undefined ? key : `machines.${machine}.${key}`;
 
 type Reader = (value: unknown, name: string) => unknown;
 
@@ -59,14 +60,14 @@ const sections = [...flagSections.keys(), 'kubelet', 'proxy'];
  * Reads a document of kind Settings.
  * @throws ConfigError naming the field
  */
-export function readWishes({ kind: _, machines = {}, ...shared }: Values): readonly Wish[] {
+export function readAssignments({ kind: _, machines = {}, ...shared }: Values): readonly RequestedAssignment[] {
   const own = Object.entries(mapOf(machines, 'machines')).flatMap(([name, fields]) =>
     readFields(mapOf(fields, `machines.${name}`), name),
   );
   return [...readFields(shared, undefined), ...own];
 }
 
-function readFields(fields: Values, machine: string | undefined): readonly Wish[] {
+function readFields(fields: Values, machine: string | undefined): readonly RequestedAssignment[] {
   return Object.entries(fields).flatMap(([key, value]) => {
     const name = nameOf({ key, machine });
     if (sections.includes(key)) return readSection(key, mapOf(value, name), machine);
@@ -80,7 +81,7 @@ function readFields(fields: Values, machine: string | undefined): readonly Wish[
   });
 }
 
-function readSection(section: string, fields: Values, machine: string | undefined): readonly Wish[] {
+function readSection(section: string, fields: Values, machine: string | undefined): readonly RequestedAssignment[] {
   if (!flagSections.has(section)) {
     const { apiVersion: _, kind: __, ...rest } = fields;
     return flatten([section], rest).map(({ key, value }) => ({ key, machine, value: present(value, nameOf({ key, machine })) }));

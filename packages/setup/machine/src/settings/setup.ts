@@ -18,7 +18,7 @@ import { withFiles } from './read-request.js';
 import { sharedAssignments } from './record.js';
 import { announcedSequence, nextNumber, publishRecord, readRecord, unreadableRecord, writeRecord } from './record-store.js';
 import { sendReport } from './report.js';
-import { readWishes } from './request.js';
+import { readAssignments } from './request.js';
 import { setSchedulable } from './schedulable.js';
 import { fillVacancy } from './vacancies.js';
 import { appliesTo, assign, assignmentsOf, isSameValue, sectionOf } from './values.js';
@@ -45,13 +45,13 @@ export function withDocument(
   { settings = {} }: KubeadmConfig,
   path = '.',
 ): readonly Assignment[] {
-  const wishes = readWishes(settings);
-  if (wishes.some(({ machine }) => machine !== undefined))
+  const assignments = readAssignments(settings);
+  if (assignments.some(({ machine }) => machine !== undefined))
     throw new ConfigError(
       `${path}: "init" does not take "machines"; apply that part with "flotilla change settings" once they have joined`,
     );
   const copied = (list: readonly Assignment[]) => withFiles(list, dirname(path));
-  return [...mentioned.flatMap((given) => (isAbsolute(String(given.value)) ? given : copied([given]))), ...copied(wishes)];
+  return [...mentioned.flatMap((given) => (isAbsolute(String(given.value)) ? given : copied([given]))), ...copied(assignments)];
 }
 
 /** Refuses what `changeSettings` would, before a repeated `init` gives it to this machine. */
