@@ -259,6 +259,17 @@ describe('configuration', { concurrency: true }, () => {
     }
   });
 
+  test('a changed Secret shows only its keys, and runs no Job again', async () => {
+    const app = await newNamespace();
+    const readers = [workload('Job', 'migrate', { version: 'done', container: readsSecret }), web({ container: readsSecret })];
+    await ok(app.deploy([...readers, secret({ A: 'first' })]));
+    assert.deepEqual((await app.deploy([...readers, secret({ A: 'second' })], { isDryRun: true })).split('\n').slice(2), [
+      '  update  secret/app      A',
+      '  update  deployment/web  restart for secret/app',
+      '  1 unchanged',
+    ]);
+  });
+
   test('a StatefulSet keeps its pods until the printed command runs', async () => {
     const app = await newNamespace();
     const db = workload('StatefulSet', 'db', { container: readsSecret });
@@ -350,6 +361,37 @@ describe('the way back', { concurrency: true }, () => {
     await ok(app.follow(failure, { account }));
     assert.equal(await imageOf(app, 'deployments/web'), 'app:v2');
   });
+});
+
+describe('a release that is interrupted at a write, and repeated', { concurrency: true }, () => {
+  const objectsOf = (value: string, version: string) => [secret({ A: value }), job(version), web({ container: readsSecret })];
+
+  // The Secret, the Job's deletion and its creation, the Deployment, and the record of success.
+  for (const position of [1, 2, 3, 4, 5]) {
+    test(`ends as an uninterrupted one does: write ${position}`, async () => {
+      const app = await newNamespace();
+      await ok(app.deploy(objectsOf('first', 'done')));
+      const pods = [await app.pods('web'), await app.pods('migrate')];
+
+      const aborter = new AbortController();
+      let writes = Number.NEGATIVE_INFINITY;
+      const onLine = (line: string) => {
+        if (line.startsWith('Plan')) writes = 0;
+      };
+      const onRequest = (method: string) => {
+        if (method !== 'GET' && ++writes === position) setImmediate(() => aborter.abort());
+      };
+      const second = objectsOf('second', 'done2');
+      await app.deploy(second, { signal: aborter.signal, onLine, onRequest });
+
+      await ok(app.deploy(second));
+      for (const [index, name] of ['web', 'migrate'].entries()) {
+        assert.equal((await app.pods(name)).length, 1);
+        assert.notDeepEqual(await app.pods(name), pods[index]);
+      }
+      assert.match(await app.deploy(second), /^ok\nNothing to change/);
+    });
+  }
 });
 
 describe('the lock', { concurrency: true }, () => {

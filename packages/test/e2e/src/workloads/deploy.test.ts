@@ -37,7 +37,7 @@ spec:
         - name: web
           image: ${toolsImage}
           command: [sh, -c, 'echo $GREETING >/version; ${start}; ${serve}']
-          envFrom: [{ secretRef: { name: app } }]
+          envFrom: [{ secretRef: { name: app } }, { secretRef: { name: outside } }]
           volumeMounts: [{ name: state, mountPath: /state }]
           readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 }
 ---
@@ -52,6 +52,7 @@ let directory: string;
 let url = '';
 before(async () => {
   cluster = await useSharedCluster('one node', 'releases');
+  await cluster.kubectl(['create', 'secret', 'generic', 'outside', '--from-literal=TOKEN=battery-staple']);
   directory = mkdtempSync(join(tmpdir(), 'flotilla-releases-'));
 });
 after(async () => {
@@ -76,12 +77,12 @@ test('a release outlasts one crash, and ends with a URL that serves', async () =
   await serves('hello');
 });
 
-test('a release that keeps crashing names the error without the password, and its way back works', async () => {
-  const crash = 'echo "Error: cannot sign in with $PASSWORD"; exit 1';
+test('a release that keeps crashing names the error without any password, and its way back works', async () => {
+  const crash = 'echo "Error: cannot sign in with $PASSWORD or $TOKEN"; exit 1';
   const { code, stdout, stderr } = await cluster.flotilla('deploy', ...prepare('hello', crash));
   assert.equal(code, 1);
-  assert.match(stderr, /exits with code 1: Error: cannot sign in with \*\*\*/);
-  assert.doesNotMatch(stdout + stderr, /correct-horse/);
+  assert.match(stderr, /exits with code 1: Error: cannot sign in with \*\*\* or \*\*\*/);
+  assert.doesNotMatch(stdout + stderr, /correct-horse|battery-staple/);
   await serves('hello');
 
   const [, command = 'false'] = /^To go back: +(.*)$/m.exec(stderr) ?? [];

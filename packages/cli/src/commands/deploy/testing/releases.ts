@@ -11,6 +11,8 @@ export interface RunOptions extends Partial<Pick<SessionOptions, 'isDryRun' | 't
   readonly account?: string;
   readonly clock?: Clock;
   onLine?(line: string): void;
+  /** Called before each request. */
+  onRequest?(method: string): void;
 }
 
 /** Releases into one namespace of a test cluster. The output of a release begins with `ok`, `failed` or `threw`. */
@@ -68,8 +70,10 @@ export class Releases {
       account,
     } = options;
     const connection = await loadKubeconfig(this.#cluster.kubeconfigPath);
-    const moreHeaders = () =>
-      account === undefined ? {} : { 'impersonate-user': `system:serviceaccount:${this.namespace}:${account}` };
+    const moreHeaders = (method: string) => {
+      options.onRequest?.(method);
+      return account === undefined ? {} : { 'impersonate-user': `system:serviceaccount:${this.namespace}:${account}` };
+    };
     const client = new ApiClient({ connection, clock, random: systemRandom, log: silentLogger, moreHeaders });
 
     const lines: string[] = [];
