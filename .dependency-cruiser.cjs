@@ -63,6 +63,8 @@ const directoryLayers = {
 
   'cluster-sim': [['faults'], ['checks'], ['workload']],
 
+  deploy: [['input', 'wait'], ['plan'], ['run', 'site']],
+
   machine: [
     ['distribution', 'joining', 'preflight', 'steps'],
     ['bootstrap'],
