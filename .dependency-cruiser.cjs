@@ -59,7 +59,7 @@ const directoryLayers = {
 
   cli: [['commands']],
 
-  cluster: [['topology'], ['addons', 'pki'], ['manifests']],
+  cluster: [['topology'], ['addons', 'pki'], ['apply', 'manifests']],
 
   'cluster-sim': [['faults'], ['checks'], ['workload']],
 
@@ -147,7 +147,7 @@ const directoryLayers = {
 
   'store-client': [['contract', 'failover', 'local'], ['etcd', 'native'], ['detect']],
 
-  why: [['infrastructure'], ['pods'], ['kinds']],
+  why: [['infrastructure', 'logs'], ['pods'], ['kinds']],
 };
 
 const directoryRules = Object.keys(allowed).flatMap((name) => {

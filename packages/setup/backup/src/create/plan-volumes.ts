@@ -14,6 +14,7 @@ import {
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { kubeletPath, volumeTitle } from '../access/nodes.js';
+import { isStandardVolume, standardProvisioner } from '../access/standard-volumes.js';
 import { type BackupOmission, type SavedVolume, sections } from '../archive/format.js';
 import { restoreIdOf } from '../archive/restore-id.js';
 import { nodeSilenceMs } from '../limits.js';
@@ -27,8 +28,6 @@ export interface CopyGroup {
 
 type Volume = Persisted<PersistentVolume>;
 type Claim = Persisted<PersistentVolumeClaim>;
-
-const standardProvisioner = 'flotilla.local/folder';
 
 /**
  * Asks each node which of its volumes it can copy, before any pod is paused. The notes name all other volumes.
@@ -158,10 +157,6 @@ async function askNode(
   } catch (error) {
     return hasReason(error, 'NotFound') ? 'its kubelet does not support backups; upgrade it' : errorMessage(error).trim();
   }
-}
-
-export function isStandardVolume({ metadata }: PersistentVolume): boolean {
-  return metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === standardProvisioner;
 }
 
 /** The note for a volume that its node cannot copy. Those in use, and those of Flotilla's provisioner, belong in every backup. */

@@ -9,7 +9,6 @@ import type { Repository } from '../locations/repository.js';
 import { isSameLocation } from '../locations/repository-settings.js';
 import { LockedError } from '../locations/restic.js';
 import { scheduledRepository } from '../locations/scheduled-repository.js';
-import { goneError, recordUse } from '../locations/used-repositories.js';
 import type { Reporter } from '../reporter.js';
 import {
   type BackupOutcome,
@@ -21,6 +20,7 @@ import {
 } from '../schedule-state/schedule.js';
 import type { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { publish, type Status, timeText, writeStatus } from './publish.js';
+import { goneError, recordUse } from './used-repositories.js';
 
 interface Run {
   readonly plane: ControlPlane;

@@ -6,13 +6,13 @@ import { type ControlPlane, encryptionConfigOf } from '../access/control-plane.j
 import { readKeys } from '../access/keys.js';
 import { defaultRetention, scheduleIntervalMsMin } from '../limits.js';
 import { directoryOf, isSameLocation, type RepositorySettings } from '../locations/repository-settings.js';
-import { openForBackups, recordUse } from '../locations/used-repositories.js';
 import type { Reporter } from '../reporter.js';
 import { exclusively } from '../schedule-state/exclusively.js';
 import type { Schedule, Settings } from '../schedule-state/schedule.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { shareOwnSchedule } from './own-schedule.js';
 import { publish, statusName, timeText, writeStatus } from './publish.js';
+import { openForBackups, recordUse } from './used-repositories.js';
 
 /** What is left out stays as it is in the schedule that is replaced. */
 export interface ScheduleRequest {

@@ -3,13 +3,13 @@ import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import type { ControlPlane } from '../access/control-plane.js';
+import { NoRepositoryError, RemainsError, UnopenedError } from '../locations/presence.js';
+import { Repository } from '../locations/repository.js';
+import { canonicalLocation, type RepositorySettings } from '../locations/repository-settings.js';
+import { ResticCommands } from '../locations/restic-commands.js';
 import type { Reporter } from '../reporter.js';
 import { exclusively } from '../schedule-state/exclusively.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
-import { NoRepositoryError, RemainsError, UnopenedError } from './presence.js';
-import { Repository } from './repository.js';
-import { canonicalLocation, type RepositorySettings } from './repository-settings.js';
-import { ResticCommands } from './restic-commands.js';
 
 /** Has a key for each repository that the cluster has used. It is an API object, so that a restored cluster has it too. */
 const record = { name: 'flotilla-used-repositories', namespace: 'kube-system' } as const;
