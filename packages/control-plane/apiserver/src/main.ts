@@ -1,5 +1,5 @@
 import { defineDaemon } from '@flotilla/process';
-import { type ApiServerFlags, addFlags } from './config.js';
+import { type ApiServerFlags, addFlags, checkFlags } from './config.js';
 import { switchableGates } from './feature-gates.js';
 import { flagTable } from './flag-table.js';
 
@@ -10,6 +10,10 @@ export const daemon = defineDaemon<ApiServerFlags>({
   flagTable,
   featureGates: switchableGates,
   options: addFlags,
+  async check(flags) {
+    checkFlags(flags);
+    return [];
+  },
   async run(flags, context) {
     const { runApiServer } = await import('./run.js');
     await runApiServer(flags, context);

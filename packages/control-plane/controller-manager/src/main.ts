@@ -23,6 +23,11 @@ export const daemon = defineDaemon<Flags>({
   flagTable,
   featureGates: [],
   options: (command) => addFlags(command, `${leaseNamespace}/${component}`),
+  async check(flags) {
+    chosen(flags);
+    settingsOf(flags, { rootCa: undefined, serviceAccountKey: undefined });
+    return absentControllers(flags.controllers);
+  },
   async run(flags, context) {
     const controllers = chosen(flags);
     warnIgnored(context.log, absentControllers(flags.controllers));

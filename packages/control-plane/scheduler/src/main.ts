@@ -53,6 +53,11 @@ export const daemon = defineDaemon<Flags>({
     addDelegatedAccessFlags(command);
     addLeaderElectionFlags(command, `${leaseNamespace}/${component}`);
   },
+  async check(flags) {
+    const read = await readSchedulerConfig(flags.config);
+    checkProfiles({ ...read, timing: { ...defaultTiming, ...read.timing } });
+    return [];
+  },
   async run(flags, context) {
     const read = await readSchedulerConfig(flags.config);
     const timing = { ...defaultTiming, ...read.timing, unschedulableMaxMs: flags.podMaxInUnschedulablePodsDuration };

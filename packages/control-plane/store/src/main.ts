@@ -19,6 +19,10 @@ export const daemon = defineDaemon<StoreFlags>({
     addStoreFlags(command);
     addSnapshotCommands(command);
   },
+  async check(flags) {
+    readConfig(flags);
+    return readFeatureGates(flags.featureGates).ignored;
+  },
   async run(flags, context) {
     warnIgnored(context.log, readFeatureGates(flags.featureGates).ignored);
     restrictTls(flags);

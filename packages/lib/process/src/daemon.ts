@@ -61,6 +61,12 @@ export interface Daemon {
   /** Adds the flags, and subcommands where there are any. */
   options(command: Command): void;
   /**
+   * Makes those checks of `run` that need neither the daemon's files nor its network, and changes nothing.
+   * @returns the settings that `run` would ignore
+   * @throws ConfigError
+   */
+  check?(options: never, isGiven: IsGiven): Promise<readonly IgnoredSetting[]>;
+  /**
    * Runs until the context's signal aborts.
    * @param options the parsed flags, camel-cased as commander does
    * @param isGiven whether an option (`maxPods`) was set explicitly, even to its default value
@@ -74,7 +80,10 @@ const shutdownGraceMs = 15_000;
 
 /** Defines a daemon whose `run` receives typed options. Its `options(command)` must declare flags that match `Options`. */
 export function defineDaemon<Options>(
-  daemon: Omit<Daemon, 'run'> & { run(options: Options, context: DaemonContext, isGiven?: IsGiven): Promise<void> },
+  daemon: Omit<Daemon, 'run' | 'check'> & {
+    check?(options: Options, isGiven: IsGiven): Promise<readonly IgnoredSetting[]>;
+    run(options: Options, context: DaemonContext, isGiven?: IsGiven): Promise<void>;
+  },
 ): Daemon {
   return daemon;
 }

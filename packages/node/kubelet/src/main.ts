@@ -135,6 +135,15 @@ export const daemon = defineDaemon<KubeletFlags>({
         stopPodsOf((self.optsWithGlobals() as KubeletFlags).rootDir, remove),
       );
   },
+  async check(flags, isGiven) {
+    const members = flags.config === undefined ? {} : await readConfigurationFile(flags.config);
+    const unknown: string[] = [];
+    // The files of --config-dir may complete a setting that is invalid alone.
+    const tolerate = flags.configDir ? () => {} : undefined;
+    const { settings } = readConfig(flags, { members, isGiven, tolerate, warn: (fields) => void unknown.push(...fields) });
+    const ignored = unknown.map((setting) => ({ setting, reason: 'it does not implement this field' }));
+    return [...ignored, ...checkGatesOfFile(settings.featureGates)];
+  },
   async run(flags, { clock, random, log, metrics, signal: stopped, flagValues, featureGates }, isGiven) {
     const terminationRequested = new Promise((resolve) => process.on('SIGUSR2', resolve));
     const terminated = new AbortController();

@@ -81,6 +81,7 @@ export const daemon = defineDaemon<Options & WireguardFlags>({
         process.stdout.write(`${JSON.stringify(problems)}\n`);
       });
   },
+  check: async (options) => readConfig(options).ignored,
   run: (options, context, isGiven) => withConfigErrors(() => run(options, context, isGiven?.('serviceClusterIpRange') === false)),
 });
 

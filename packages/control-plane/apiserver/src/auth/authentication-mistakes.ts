@@ -29,7 +29,7 @@ export function checkIssuers(issuers: readonly OidcOptions[], accountIssuers: re
   }
 }
 
-/** Unlike in Kubernetes, an issuer may repeat: `init` and `up` append a user's issuers to the default one. */
+/** Unlike in Kubernetes, an issuer may repeat, as in the flags that earlier releases of `init` and `up` have saved. */
 export function checkAccountIssuers(issuers: readonly string[], report: ReportMistake): void {
   for (const issuer of issuers)
     if (issuer.includes(':') && !URL.canParse(issuer))
