@@ -22,6 +22,7 @@ import { keyFileNames } from './credential-names.js';
 import { isReplacedEncryptionArg } from './encryption-args.js';
 import { nodeBalancer, nodeBalancerUrl } from './node-balancer.js';
 import { nodeLoadBalancerArgs } from './node-load-balancer.js';
+import { withOwnerArgs } from './owner-args.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths, StoreMember } from './process-spec.js';
 import { type Assignment, type CopiedFile, type SettingsProgress, withCopiedFile } from './settings.js';
 import { type WireguardSettings, wireguardArgs } from './wireguard.js';
@@ -190,7 +191,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
   return componentsOf(machine, plan).map((part) => {
     const spec = withCheckpoints(part(plan, host), paths);
     const { component } = spec;
-    const args = [...spec.args.filter(isKept), ...(own[component] ?? []), ...(settings.extraArgs[component] ?? [])];
+    const args = withOwnerArgs([...spec.args.filter(isKept), ...(own[component] ?? [])], settings.extraArgs[component] ?? []);
     const configuration = configurations.get(component);
     return {
       ...spec,

@@ -14,6 +14,7 @@ import type { Cluster, Host } from './cluster.js';
 import { apiserver, controllerManager, keepImagesFlag, kubelet, loadbalancer, proxy, scheduler, store } from './components.js';
 import { isReplacedEncryptionArg } from './encryption-args.js';
 import { type ForwardedPorts, forwardedAddresses } from './external-addresses.js';
+import { withOwnerArgs } from './owner-args.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths } from './process-spec.js';
 
 /** Two replicas survive the loss of one host; more would only cost memory. */
@@ -156,5 +157,5 @@ export function withExtraArgs(specs: readonly ProcessSpec[], extraArgs: ExtraArg
     ...extraArgs,
     'port-forwarder': ['doors', 'port-forwarder'].flatMap((name) => extraArgs[name] ?? []),
   };
-  return specs.map((spec) => ({ ...spec, args: [...spec.args.filter(isKept), ...(extra[spec.component] ?? [])] }));
+  return specs.map((spec) => ({ ...spec, args: withOwnerArgs(spec.args.filter(isKept), extra[spec.component] ?? []) }));
 }

@@ -4,6 +4,7 @@ import type { Check, CheckContext } from './check.js';
 import { containerStart, images, isolation, resourceLimits, userIds } from './container-checks.js';
 import { firewall } from './firewall/index.js';
 import { connectionTracking, egress, ipv6, networkPolicies, overlap, services, vxlan, wireguard } from './network-checks.js';
+import { settings } from './settings-check.js';
 
 /** All checks that `flotilla doctor` runs. `up`, `init`, `join` and `status` print their failures as warnings. */
 const checks: readonly Check[] = [
@@ -21,6 +22,7 @@ const checks: readonly Check[] = [
   wireguard,
   vxlan,
   overlap,
+  settings,
 ];
 
 /**
