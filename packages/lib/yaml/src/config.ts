@@ -8,6 +8,8 @@ import type { Source } from './yaml-text.js';
 export interface ConfigOptions {
   /** Whether the field at this path holds a string. The default knows Kubernetes' formats. */
   readonly isStringField?: (path: readonly string[]) => boolean;
+  /** Whether the field at this path keeps any scalar as it is typed, also `1.30` and `true`. */
+  readonly isTextField?: (path: readonly string[]) => boolean;
   /** If true, the last of duplicate keys wins, as in a kubeconfig. By default, duplicate keys are an error. */
   readonly allowsDuplicates?: boolean;
 }
@@ -36,9 +38,9 @@ function isKnownStringField(path: readonly string[]): boolean {
  * @throws YamlError, or an Error for bytes in another encoding
  */
 export function parseConfigDocuments(source: Source, options: ConfigOptions = {}): readonly unknown[] {
-  const { isStringField = isKnownStringField, allowsDuplicates = false } = options;
+  const { isStringField = isKnownStringField, isTextField, allowsDuplicates = false } = options;
   const keepsText = (path: readonly string[], text: string) =>
-    (isStringInYaml12(text) || /^0\d/.test(text)) && isStringField(path);
+    isTextField?.(path) === true || ((isStringInYaml12(text) || /^0\d/.test(text)) && isStringField(path));
   return contentsOf(decodeYaml(source), { keepsText, textKeys: true }, allowsDuplicates);
 }
 

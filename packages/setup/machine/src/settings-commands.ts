@@ -1,7 +1,8 @@
 export { changeSettings } from './operations/change-settings.js';
-export { previewCluster } from './remote/create-cluster.js';
+export { previewCluster } from './remote/preview-cluster.js';
+export { checkSetupValues, checkValues } from './settings/check-values.js';
 export { isFirstSetup, keepSettings, keptText, lackingText, machineMentions, withoutDefaults } from './settings/keep-settings.js';
-export { clusterValues } from './settings/machine-values.js';
+export { clusterValues, withAssignments } from './settings/machine-values.js';
 export { readSettingsText } from './settings/print-settings.js';
 export { readRequest } from './settings/read-request.js';
 export type { SettingsRequest } from './settings/request.js';

@@ -9,8 +9,8 @@ const reasons: Readonly<Record<string, string>> = {
   network: 'machines may have adopted the settings, and only another change takes them back',
   'rotate-ca': 'control planes may have issued credentials with the new keys',
   'secrets-encrypt': 'Secrets may be encrypted with the new key',
-  init: 'the machine is partly set up, which only "flotilla reset" undoes',
-  join: 'the machine is partly set up, which only "flotilla reset" undoes',
+  init: 'the machine is partly set up',
+  join: 'the machine is partly set up',
 };
 
 export function planForwardOnly({ name, command, step }: UnfinishedOperation): Planner {

@@ -4,6 +4,7 @@ import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.j
 import { changeSettings, readRequest, type SettingsRequest } from '@flotilla/machine/internal/settings.js';
 import { listFlag } from '@flotilla/process';
 import { Option } from 'commander';
+import { loadDaemon } from '../../daemons.js';
 import { interruptible } from '../backup/signals.js';
 import { defineCommand } from '../command.js';
 import { addOperationFlags, forwardedFlags, type OperationFlags } from '../operation-flags.js';
@@ -32,7 +33,7 @@ export const settings = defineCommand<Flags>({
     const request: SettingsRequest = forwarded ? JSON.parse(await text(process.stdin)) : readRequest(path, set, unset);
     if (forwarded) hangUpWithOutput();
     if (filename === undefined) {
-      await interruptible((signal) => changeSettings(new StateDir(stateDir), request, { print, dryRun, signal }));
+      await interruptible((signal) => changeSettings(new StateDir(stateDir), request, { print, dryRun, signal, loadDaemon }));
       return 0;
     }
     const args = ['change', 'settings', '--forwarded', ...forwardedFlags({ 'dry-run': dryRun })];

@@ -12,6 +12,7 @@ import {
 } from '@flotilla/machine';
 import { previewCluster } from '@flotilla/machine/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
+import { loadDaemon } from '../../daemons.js';
 import { exitOnSignals } from '../backup/signals.js';
 import { defineCommand, type SubcommandGroup } from '../command.js';
 import { connectOverSsh } from '../run-over-ssh.js';
@@ -39,12 +40,12 @@ const cluster = defineCommand<CreateClusterFlags>({
     addIgnorePreflightFlag(command);
   },
   async run(_, options) {
+    const archives = (options.archive ?? []).flatMap((path) => verifiedArchives(path));
     if (options.dryRun) {
-      await connectOverSsh(options.filename, console.log, previewCluster);
+      await connectOverSsh(options.filename, console.log, (remote) => previewCluster(remote, archives, loadDaemon));
       return 0;
     }
     const file = readClusterFile(options.filename);
-    const archives = (options.archive ?? []).flatMap((path) => verifiedArchives(path));
     const width = Math.max(...[...file.stores, ...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));
     const ignored = options.ignorePreflightErrors;
     exitOnSignals();
@@ -53,6 +54,7 @@ const cluster = defineCommand<CreateClusterFlags>({
       (host, line) => console.log(`${host.padEnd(width)}  ${line}`),
       archives,
       ignored,
+      loadDaemon,
     );
     const target = resolve(options.kubeconfig ?? `${file.name}.kubeconfig`);
     writePrivate(target, kubeconfig);

@@ -60,6 +60,7 @@ import {
   assignmentsOf,
   canRollOut,
   changeSettings,
+  checkSetupValues,
   checkSharedMentions,
   clusterValues,
   isFirstSetup,
@@ -71,6 +72,7 @@ import {
 } from '@flotilla/machine/internal/settings.js';
 import { booleanFlag, ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
+import { loadDaemon } from '../../daemons.js';
 import { exitOnSignals, interruptible } from '../backup/signals.js';
 import { defineCommand } from '../command.js';
 
@@ -170,13 +172,14 @@ export const init = defineCommand<Flags>({
     if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
     checkPreparedRestore(state, { cluster: clusterOf(machine), specs });
     refuseOtherCluster(state, machine);
+    for (const warning of await checkSetupValues(before, machine, loadDaemon)) console.error(warning);
     const checks = await preflightChecks(state, machine, specs, dryRun);
     if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, print);
 
     const changesCluster = before !== undefined && !isFirstSetup(before) && shared.length > 0;
     if (changesCluster) checkSharedMentions(before, shared);
     const request = { origin: 'command', set: shared, unset: [], decidedBy: machine.host.name } as const;
-    const rollOut = () => interruptible((signal) => changeSettings(state, request, { print, dryRun, signal }));
+    const rollOut = () => interruptible((signal) => changeSettings(state, request, { print, dryRun, signal, loadDaemon }));
     if (dryRun) {
       if (changesCluster && (await canRollOut(state))) await rollOut();
       print(dryRunReport(state, specs));

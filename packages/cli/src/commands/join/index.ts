@@ -42,9 +42,17 @@ import {
   wireguardAdvice,
   withClient,
 } from '@flotilla/machine';
-import { keepSettings, keptText, lackingText, machineMentions, retrySettings } from '@flotilla/machine/internal/settings.js';
+import {
+  checkSetupValues,
+  keepSettings,
+  keptText,
+  lackingText,
+  machineMentions,
+  retrySettings,
+} from '@flotilla/machine/internal/settings.js';
 import { ConfigError, listFlag, systemClock } from '@flotilla/process';
 import { printWarnings, withAddOnRuntime } from '@flotilla/supervisor';
+import { loadDaemon } from '../../daemons.js';
 import { defineCommand } from '../command.js';
 
 type Flags = MachineFlags & {
@@ -143,6 +151,7 @@ export const join = defineCommand<Flags>({
       const { before = [], after = [] } = flags.addHostsEntry ? hostsEntrySteps(state, machine, plan.server) : {};
       refusePreparedRestore(state);
       refuseOtherCluster(state, machine, await isRejoining(state, client, info));
+      for (const warning of await checkSetupValues(earlier, machine, loadDaemon)) console.error(warning);
       await refuseTakenName(client, host, state);
       const specs = machineProcesses(machine, { pki, data });
       const isFirst = false;

@@ -5,7 +5,7 @@ import type { Host, Machine, Plan } from '@flotilla/cluster';
 import { ConfigError, listFlag } from '@flotilla/process';
 import { primaryAddress, readNetworkInfo } from '@flotilla/system';
 import type { Command } from 'commander';
-import { argsAt, listAt, textAt, valueAt } from '../joining/config-file.js';
+import { argsAt, listAt, textAt, textsAt, valueAt } from '../joining/config-file.js';
 import { hasAddress } from './address-change.js';
 
 /** Flags that `init` and `join` share, with kubeadm's names. */
@@ -100,7 +100,7 @@ export function readMachineOptions(
         ? undefined
         : readTaints(config),
     kubeletArgs: argsAt(config, 'nodeRegistration.kubeletExtraArgs'),
-    ignored: [...flags.ignorePreflightErrors, ...listAt(config, 'nodeRegistration.ignorePreflightErrors').map(String)],
+    ignored: [...flags.ignorePreflightErrors, ...textsAt(config, 'nodeRegistration.ignorePreflightErrors')],
   };
 }
 

@@ -80,7 +80,7 @@ test('reconfiguring a machine with a different CIDR fails with an error that nam
   refuseOtherCluster(state, saved);
   assert.throws(
     () => refuseOtherCluster(state, machine('10.97.0.0/16')),
-    /the Service CIDR 10\.96\.0\.0\/16; run "flotilla reset"/,
+    /the Service CIDR 10\.96\.0\.0\/16; keep these CIDRs(?!.*reset)/,
   );
 });
 

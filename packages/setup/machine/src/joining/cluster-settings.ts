@@ -11,7 +11,7 @@ import {
 import { ConfigError, kubernetesRelease } from '@flotilla/process';
 import { stringifyYaml } from '@flotilla/yaml';
 import { type Cidrs, standardCidrs } from '../standard-cidrs.js';
-import { argsAt, type KubeadmConfig, listAt, parseConfig, textAt } from './config-file.js';
+import { argsAt, type KubeadmConfig, parseConfig, textAt, textsAt } from './config-file.js';
 import { readStoreSettings } from './external-store.js';
 
 /** Maps kubeadm's names of the components that take `extraArgs` to Flotilla's. */
@@ -87,7 +87,7 @@ export function readSettings(
     ),
     podSubnet,
     serviceSubnet,
-    certSANs: [...new Set([...listAt(cluster, 'apiServer.certSANs').map(String), ...(flags.apiserverCertExtraSans ?? [])])],
+    certSANs: [...new Set([...textsAt(cluster, 'apiServer.certSANs'), ...(flags.apiserverCertExtraSans ?? [])])],
     extraArgs,
   };
 }

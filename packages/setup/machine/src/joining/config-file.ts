@@ -4,6 +4,7 @@ import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
 import { type ConfigPart, checkFields } from './config-fields.js';
+import { isTextField } from './text-fields.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -63,7 +64,7 @@ export function parseConfig(text: string, path: string, warn?: (warning: string)
 
 function readDocuments(text: string, path: string): readonly unknown[] {
   try {
-    return parseConfigDocuments(text);
+    return parseConfigDocuments(text, { isTextField });
   } catch (error) {
     throw new ConfigError(`${path}: ${errorMessage(error)}`);
   }
@@ -106,6 +107,16 @@ export function listAt(fields: Fields, path: string): readonly unknown[] {
   return value;
 }
 
+/** @throws ConfigError if the value is not a list, or an item is a map, a list or empty */
+export function textsAt(fields: Fields, path: string): readonly string[] {
+  return listAt(fields, path).map((item, i) => textOf(item, `${path}[${i}]`));
+}
+
+function textOf(value: unknown, path: string): string {
+  if (typeof value === 'object') throw new ConfigError(`${path}: want text, not ${JSON.stringify(value)}`);
+  return String(value);
+}
+
 /**
  * Reads an `extraArgs` field as `--name=value` flags. It may be a map (kubeadm v1beta3) or a list of names
  * and values (v1beta4).
@@ -118,7 +129,7 @@ export function argsAt(fields: Fields, path: string): readonly string[] {
       throw new ConfigError(`${path}: want items with name and value, not ${JSON.stringify(item)}`);
     return [item['name'], item['value'] ?? ''];
   });
-  return pairs.map(([name, given]) => `--${String(name)}=${String(given)}`);
+  return pairs.map(([name, given]) => `--${String(name)}=${textOf(given, `${path}.${String(name)}`)}`);
 }
 
 export function valueAt(fields: Fields, path: string): unknown {

@@ -1,7 +1,7 @@
 import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/process';
 import { checkTokenOptions, parseToken, readTtl, type TokenOptions } from './bootstrap-token.js';
-import { type KubeadmConfig, listAt, textAt } from './config-file.js';
+import { type KubeadmConfig, listAt, textAt, textsAt } from './config-file.js';
 
 export interface ConfiguredToken {
   /** The bootstrap token, `id.secret`; if undefined, a random one is generated. */
@@ -29,8 +29,7 @@ export function readTokens(
   return [flagged, ...others].map((fields) => {
     const token = textAt(fields, 'token');
     if (token !== undefined) parseToken(token);
-    const list = (name: 'usages' | 'groups') =>
-      listAt(fields, name).length === 0 ? defaults[name] : listAt(fields, name).map(String);
+    const list = (name: 'usages' | 'groups') => (listAt(fields, name).length === 0 ? defaults[name] : textsAt(fields, name));
 
     const ttlMs = readTtl('--token-ttl', textAt(fields, 'ttl'));
     const expires = textAt(fields, 'expires');

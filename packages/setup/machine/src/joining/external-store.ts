@@ -2,7 +2,7 @@ import { isIPv4 } from 'node:net';
 import { isAbsolute } from 'node:path';
 import type { ClusterSettings, ExternalStore } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { type KubeadmConfig, listAt, textAt, valueAt } from './config-file.js';
+import { type KubeadmConfig, textAt, textsAt, valueAt } from './config-file.js';
 
 /**
  * Reads where the store runs: in an external etcd, or on dedicated hosts.
@@ -24,7 +24,7 @@ export function readStoreSettings(
     throw new ConfigError(
       `etcd.external cannot be combined with ${has('etcd.local') ? 'etcd.local' : '--store-hosts'}; remove one`,
     );
-  const endpoints = listAt(cluster, 'etcd.external.endpoints').map(String);
+  const endpoints = textsAt(cluster, 'etcd.external.endpoints');
   if (endpoints.length === 0) throw new ConfigError('etcd.external.endpoints: list at least one URL');
   const wrong = endpoints.find((url) => !/^https?:\/\/[^/]/.test(url) || !URL.canParse(url));
   if (wrong !== undefined) throw new ConfigError(`etcd.external.endpoints: invalid URL "${wrong}", want https://host:port`);

@@ -4,7 +4,10 @@ import type { Plan } from '@flotilla/operations';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { readyMembers } from '../bootstrap/store-members.js';
 import { controlPlaneWaitMs } from '../limits.js';
-import { observeSettings, refuseWorker } from '../settings/facts.js';
+import { changedMachines } from '../settings/changed-machines.js';
+import { checkValues, type LoadDaemon } from '../settings/check-values.js';
+import { observeSettings, refuseWorker, type SettingsFacts } from '../settings/facts.js';
+import { tokenSteps } from '../settings/keep-tokens.js';
 import { planRollout, planWithdrawal, type RolloutActions } from '../settings/plan-rollout.js';
 import { type ProposedChange, propose } from '../settings/propose.js';
 import { nextNumber, writeRecord } from '../settings/record-store.js';
@@ -16,9 +19,30 @@ import { waitFor } from '../wait-for.js';
 import { rollout } from './rollout.js';
 import { runOperation } from './run-operation.js';
 
+type Options = RunOptions & { readonly loadDaemon: LoadDaemon };
+
 /** Shows what a request changes, and applies it on one machine at a time. After a failure or Ctrl-C, it takes the change back. */
-export function changeSettings(state: StateDir, request: SettingsRequest, options: RunOptions): Promise<void> {
+export async function changeSettings(state: StateDir, request: SettingsRequest, options: Options): Promise<void> {
   refuseWorker(state);
+  let rest: SettingsRequest | undefined;
+  await runChange(state, options, async (proposeFor, facts) => {
+    const proposal = proposeFor(request);
+    const machines = changedMachines(proposal, facts);
+    const lines = await checkValues(machines, options.loadDaemon);
+    const steps = tokenSteps(request, machines);
+    rest = options.dryRun ? undefined : steps?.rest;
+    const first = steps === undefined || options.dryRun ? proposal : proposeFor(steps.accept);
+    return { ...first, lines: [...first.lines, ...lines, ...(steps === undefined ? [] : [steps.line])] };
+  });
+  if (rest !== undefined) await runChange(state, options, async (proposeFor) => proposeFor(rest ?? request));
+}
+
+/** @param choose decides on the change, once all machines have the same settings */
+function runChange(
+  state: StateDir,
+  options: RunOptions,
+  choose: (proposeFor: (request: SettingsRequest) => ProposedChange, facts: SettingsFacts) => Promise<ProposedChange>,
+): Promise<void> {
   let proposal: ProposedChange | undefined;
   const operation: Operation = {
     ...rollout,
@@ -29,7 +53,7 @@ export function changeSettings(state: StateDir, request: SettingsRequest, option
       // A command that was killed has left its trial, and this one must start from settings that all machines have.
       if (proposal === undefined && facts.record.trial !== undefined) return planWithdrawal(facts, act);
       if (proposal === undefined) {
-        proposal = propose(request, facts, nextNumber(facts.record));
+        proposal = await choose((request) => propose(request, facts, nextNumber(facts.record)), facts);
         for (const line of proposal.lines) options.print(`[${options.dryRun ? 'dry-run' : 'settings'}] ${line}`);
       }
       if (!proposal.entries.some(({ key }) => sectionOf(key) === 'etcdArgs')) return planRollout(proposal, facts, act);

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import {
+  defaultDnsDomain,
   hasStoreMember,
   keepsCidrs,
   type Machine,
@@ -217,7 +218,14 @@ export function refuseOtherCluster(state: StateDir, machine: Machine, isReturnin
   const { machine: before } = saved;
   const other = (what: string) =>
     new ConfigError(`${state.root} ${what}; run "flotilla reset" to delete it, or use another --state-dir`);
-  if (saved.storeHost !== undefined) throw other('contains a store member');
+  // A machine that serves a cluster is never told to delete its data.
+  const inUse = (what: string, advice: string) =>
+    before === undefined || (before.isRetired !== true && before.setup?.isFirst !== true)
+      ? new ConfigError(`${state.root} ${what}; ${advice}`)
+      : other(what);
+  const putBack = 'put the earlier value back, because only a new cluster can have another';
+  const retire = 'to give it another role or cluster, first take it out of this one with "flotilla retire"';
+  if (saved.storeHost !== undefined) throw inUse('contains a store member', retire);
   if (before === undefined) throw other('contains a local cluster created by "flotilla up"');
   if (before.isRetired === true && before.controlPlane) throw other('contains a control plane that was retired or replaced');
   const keepsSubnets = (['podSubnet', 'serviceSubnet'] as const).every((key) =>
@@ -232,11 +240,14 @@ export function refuseOtherCluster(state: StateDir, machine: Machine, isReturnin
     const advice = adviceFor(before, machine, isReturning);
     if (advice !== undefined) throw new ConfigError(`${state.root} ${already}; ${advice}`);
     if (hasStoreMember(before) !== hasStoreMember(machine))
-      throw other('contains a control plane with a different etcd topology, and its data cannot be migrated');
-    if (before.settings.dnsDomain !== machine.settings.dnsDomain) throw other('contains a cluster with a different DNS domain');
+      throw inUse('contains a control plane with a different etcd topology', putBack);
+    if (before.settings.dnsDomain !== machine.settings.dnsDomain)
+      throw inUse(`contains a cluster with the DNS domain ${before.settings.dnsDomain ?? defaultDnsDomain}`, putBack);
     return;
   }
-  throw other(`${already}, with the pod CIDR ${before.settings.podSubnet} and the Service CIDR ${before.settings.serviceSubnet}`);
+  if (before.controlPlane !== machine.controlPlane) throw inUse(already, retire);
+  const cidrs = `the pod CIDR ${before.settings.podSubnet} and the Service CIDR ${before.settings.serviceSubnet}`;
+  throw inUse(`${already}, with ${cidrs}`, `keep these CIDRs, which cannot change; ${retire}`);
 }
 
 /** The way to a different name, address or endpoint that keeps the data. */

@@ -5,7 +5,7 @@ import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { parseTextDocuments } from '@flotilla/yaml';
-import { listAt, textAt } from '../joining/config-file.js';
+import { listAt, textAt, textsAt } from '../joining/config-file.js';
 import { checkDocument } from '../joining/field-rules.js';
 import { clusterFields } from './cluster-fields.js';
 import { type InitPlan, readInitPlan, readPort } from './init-plan.js';
@@ -93,7 +93,7 @@ function readRoles(file: Fields) {
   }
   const members = (...groups: readonly string[]) =>
     hostsOf(
-      groups.flatMap((group) => listAt(file, `spec.roleGroups.${group}`)),
+      groups.flatMap((group) => textsAt(file, `spec.roleGroups.${group}`)),
       hosts,
     );
   const controlPlanes = members('control-plane', 'master');
@@ -145,8 +145,8 @@ function readHost(host: unknown, index: number): RemoteHost {
 }
 
 /** Looks up the hosts that a role group lists, expanding name ranges such as `node[2:10]`. */
-function hostsOf(names: readonly unknown[], hosts: readonly RemoteHost[]): readonly RemoteHost[] {
-  const single = names.map(String).flatMap((name) => {
+function hostsOf(names: readonly string[], hosts: readonly RemoteHost[]): readonly RemoteHost[] {
+  const single = names.flatMap((name) => {
     const [, stem, from = '', to] = /^(.*)\[(\d{1,5}):(\d{1,5})\]$/.exec(name) ?? [];
     if (stem === undefined) return [name];
     if (Number(to) < Number(from)) throw new ConfigError(`spec.roleGroups: the range "${name}" is empty`);

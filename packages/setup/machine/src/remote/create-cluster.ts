@@ -9,6 +9,9 @@ import { withTemporary } from '@flotilla/system/internal/with-temporary.js';
 import { hostsEntryScript } from '../bootstrap/hosts-entry.js';
 import { joinConfiguration } from '../bootstrap/join-command.js';
 import { type Archive, installedArchive } from '../distribution/archive.js';
+import type { LoadDaemon } from '../settings/check-values.js';
+import type { SettingsRequest } from '../settings/request.js';
+import { checkFile } from './check-file.js';
 import { checkHosts } from './check-hosts.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { createStore } from './create-store.js';
@@ -20,14 +23,13 @@ import {
   isFixedFlag,
   readFileSettings,
 } from './file-settings.js';
-import { readHostStates } from './host-states.js';
+import { type HostState, readHostStates } from './host-states.js';
 import { endpointFlags } from './init-plan.js';
 import { packageInstaller } from './install.js';
 import { archiveInstaller } from './install-archive.js';
 import { runcSupplier } from './install-runc.js';
 import { prepareHost } from './prepare-host.js';
 import { allOrEveryError, flotilla, RemoteMachines, stateDir } from './remote-machines.js';
-import type { RemoteCluster } from './run-on-machines.js';
 import type { RemoteShell } from './ssh.js';
 import { unfinishedJoins, verifyCluster } from './verify-cluster.js';
 import { forWorkstation } from './workstation-kubeconfig.js';
@@ -37,6 +39,7 @@ import { forWorkstation } from './workstation-kubeconfig.js';
  * @param report receives a line for each step of each machine
  * @param archives what to install, one for each architecture; by default, this installation
  * @param ignored the names of preflight checks whose errors become warnings
+ * @param load lets the daemons check the file's settings before any host changes
  * @returns the administrator's kubeconfig
  * @throws ConfigError that names each machine that failed
  */
@@ -45,14 +48,14 @@ export async function createCluster(
   report: (host: string, line: string) => void,
   archives: readonly Archive[] = [],
   ignored: readonly string[] = [],
+  load?: LoadDaemon,
 ): Promise<string> {
   const [first, ...others] = file.controlPlanes;
   if (first === undefined) throw new ConfigError('a cluster needs a control plane');
   const uploads = file.uploads.map(([local, remote]) => [remote, readUpload(local)] as const);
   const machines = new RemoteMachines([...file.stores, ...file.controlPlanes, ...file.nodes], report);
   try {
-    const states = await readHostStates(machines, file);
-    const settings = await readFileSettings(machines, file, states);
+    const { states, settings } = await readCheckedFile(machines, file, archives, load);
     await installEverywhere(machines, file, archives, () => checkHosts(machines, file, states, ignored));
     await createStore(machines, file.stores, first, ignored);
     const joined = states.filter(({ progress }) => progress === 'member').map(({ host }) => host);
@@ -145,20 +148,26 @@ function ownSettingFlags({ both }: ClusterFile, host: RemoteHost): readonly stri
 }
 
 /**
- * Shows which hosts `createCluster` would add, and which settings it would change.
- * @throws ConfigError for a conflict
+ * Reads the hosts and the file's settings, and changes nothing.
+ * @throws ConfigError if the cluster cannot become what the file says
  */
-export async function previewCluster({ file, machines }: RemoteCluster): Promise<void> {
+export async function readCheckedFile(
+  machines: RemoteMachines,
+  file: ClusterFile,
+  archives: readonly Archive[],
+  load: LoadDaemon | undefined,
+): Promise<{ readonly states: readonly HostState[]; readonly settings: SettingsRequest }> {
   const states = await readHostStates(machines, file);
   const settings = await readFileSettings(machines, file, states);
-  for (const { host, role, progress } of states)
-    if (progress !== 'member') machines.report(host.name, `[dry-run] Install Flotilla, and become a ${role}`);
+  const isThisRelease = archives.every(({ version }) => version === flotillaVersion);
+  for (const warning of await checkFile(file, states, settings, isThisRelease ? load : undefined))
+    machines.warn(file.controlPlanes[0]?.name ?? '', warning);
+  return { states, settings };
+}
 
-  const members = states.filter(({ progress }) => progress === 'member').map(({ host }) => host);
-  const first = file.controlPlanes.find((host) => members.includes(host));
-  if (first === undefined) return;
-  if (await canChangeSettings(machines, first)) await applyFileSettings(machines, first, settings, members, '--dry-run');
-  else machines.report(first.name, '[dry-run] The settings can be compared only after the upgrade');
+/** The releases that the hosts get. Without archives, that is this one. */
+export function versionsOf(archives: readonly Archive[]): readonly string[] {
+  return archives.length > 0 ? archives.flatMap(({ version }) => version ?? []) : [flotillaVersion];
 }
 
 /** Returns the API endpoint's domain if it needs an entry in each machine's /etc/hosts, otherwise undefined. */
@@ -170,7 +179,7 @@ export function localDomain(
   return address === undefined || isIPv4(address) ? domain : undefined;
 }
 
-function readUpload(path: string): string {
+export function readUpload(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
@@ -193,7 +202,7 @@ async function installEverywhere(
   const running: RemoteShell[] = [];
   await withTemporary(folder, async () => {
     const archives = given.length > 0 ? given : [installedArchive()].filter((own) => own !== undefined);
-    const versions = archives.length > 0 ? archives.flatMap(({ version }) => version ?? []) : [flotillaVersion];
+    const versions = versionsOf(archives);
     await allOrEveryError(
       machines.shells.map(async ({ host }) => {
         const saved = await machines.saved(host);

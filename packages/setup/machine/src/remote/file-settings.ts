@@ -14,6 +14,7 @@ import type { RequestedAssignment, SettingsRequest } from '../settings/request.j
 import { assign, assignmentsOf, isCopiedFile, nest } from '../settings/values.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import type { HostState } from './host-states.js';
+import { initFlag } from './init-plan.js';
 import { flotilla, type RemoteMachines, stateDir } from './remote-machines.js';
 
 /**
@@ -25,14 +26,12 @@ export function requestOfClusterFile(
   recorded: readonly Entry[],
   ownFiles: readonly string[] = [],
 ): SettingsRequest {
-  const flag = (name: string) => file.initFlags.find((text) => text.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
+  const flag = (name: string) => initFlag(file, name);
   const { set } = requestOfConfig(parseConfig(file.initConfig, 'the cluster file'), file.directory ?? '.', ownFiles);
   const nodeLoadBalancer = flag('node-load-balancer');
-  if (nodeLoadBalancer !== undefined && !/^(1|t|true|0|f|false)$/i.test(nodeLoadBalancer))
-    throw new ConfigError(`spec.network.nodeLoadBalancer: want true or false, not "${nodeLoadBalancer}"`);
   const network = assignmentsOf({
     loadBalancerAddresses: flag('load-balancer-addresses')?.split(','),
-    nodeLoadBalancer: nodeLoadBalancer && /^[1t]/i.test(nodeLoadBalancer),
+    nodeLoadBalancer: nodeLoadBalancer && nodeLoadBalancer === 'true',
   });
 
   const wishesOf = (host: RemoteHost): readonly RequestedAssignment[] => {

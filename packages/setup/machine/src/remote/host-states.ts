@@ -65,12 +65,12 @@ function conflictOf({ host, role, saved }: HostState, endpoint: string | undefin
   if (machine !== undefined && machine.settings.controlPlaneEndpoint !== endpoint) {
     const ifSame =
       endpoint === undefined ? 'list one of its control planes first' : `run "flotilla change endpoint ${endpoint}" there`;
-    return `belongs to the cluster at ${machine.settings.controlPlaneEndpoint}; if that is this cluster, ${ifSame}, and otherwise run "flotilla reset" there`;
+    return `belongs to the cluster at ${machine.settings.controlPlaneEndpoint}; if that is this cluster, ${ifSame}, and otherwise correct the file, or take the machine out of that cluster with "flotilla retire"`;
   }
   const machineRole = machine?.controlPlane ? 'control plane' : 'node';
   const actualRole = machine === undefined ? 'store host' : machineRole;
   if (actualRole !== role)
-    return `is a ${actualRole}, but the file lists it as a ${role}; correct the file, or retire and reset the machine first`;
+    return `is a ${actualRole}, but the file lists it as a ${role}; correct the file, or first take it out of the cluster with "flotilla retire"`;
   if (identity.name !== host.name) return `has joined as "${identity.name}", and a machine keeps its name; correct the file`;
   if (identity.address !== host.internalAddress)
     return `has joined with the address ${identity.address}; set that as its internalAddress, or run "flotilla change address ${host.internalAddress}" there`;

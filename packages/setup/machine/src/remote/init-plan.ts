@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { ConfigError } from '@flotilla/process';
 import { checkEndpoint } from '../joining/cluster-settings.js';
-import { listAt, textAt } from '../joining/config-file.js';
+import { textAt, textsAt } from '../joining/config-file.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -44,18 +44,18 @@ export function readInitPlan(file: Fields, stores: readonly { readonly internalA
     'pod-network-cidr': textAt(file, 'spec.network.kubePodsCIDR'),
     'service-cidr': textAt(file, 'spec.network.kubeServiceCIDR'),
     'service-dns-domain': textAt(file, 'spec.kubernetes.dnsDomain'),
-    'apiserver-cert-extra-sans': listAt(file, 'spec.kubernetes.apiserverCertExtraSans').join(','),
-    'load-balancer-addresses': listAt(file, 'spec.network.loadBalancerAddresses').join(','),
-    'node-load-balancer': textAt(file, 'spec.network.nodeLoadBalancer'),
-    wireguard: textAt(file, 'spec.network.wireguard'),
+    'apiserver-cert-extra-sans': textsAt(file, 'spec.kubernetes.apiserverCertExtraSans').join(','),
+    'load-balancer-addresses': textsAt(file, 'spec.network.loadBalancerAddresses').join(','),
+    'node-load-balancer': readBoolean(file, 'spec.network.nodeLoadBalancer'),
+    wireguard: readBoolean(file, 'spec.network.wireguard'),
     'pod-routing': textAt(file, 'spec.network.podRouting'),
     'dns-port': textAt(file, 'spec.network.dnsPort'),
     'store-hosts': stores.map(({ internalAddress }) => internalAddress).join(','),
   };
 
   const extraArgs = (field: string, ...more: readonly string[]) => ({
-    extraArgs: [...more, ...listAt(file, `spec.kubernetes.${field}`)].map((arg) => {
-      const [name, value = 'true'] = String(arg).replace(/^--/, '').split(/=(.*)/s);
+    extraArgs: [...more, ...textsAt(file, `spec.kubernetes.${field}`)].map((arg) => {
+      const [name, value = 'true'] = arg.replace(/^--/, '').split(/=(.*)/s);
       return { name, value };
     }),
   });
@@ -86,6 +86,18 @@ export function readInitPlan(file: Fields, stores: readonly { readonly internalA
   };
 }
 
+/** The value of one of the flags for `flotilla init`. */
+export function initFlag({ initFlags }: Pick<InitPlan, 'initFlags'>, name: string): string | undefined {
+  return initFlags.find((text) => text.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
+}
+
+function readBoolean(file: Fields, path: string): string | undefined {
+  const text = textAt(file, path);
+  if (text === undefined) return undefined;
+  if (!/^(1|t|true|0|f|false)$/i.test(text)) throw new ConfigError(`${path}: want true or false, not "${text}"`);
+  return String(/^[1t]/i.test(text));
+}
+
 function readCount(file: Fields, path: string): number | undefined {
   const text = textAt(file, path);
   if (text !== undefined && !/^[1-9]\d*$/.test(text)) throw new ConfigError(`${path}: want a positive integer, not "${text}"`);
@@ -96,7 +108,7 @@ function readExternalEtcd(file: Fields): Pick<InitPlan, 'uploads'> & { readonly 
   const type = textAt(file, 'spec.etcd.type') ?? 'kubekey';
   if (!['kubekey', 'kubeadm', 'external'].includes(type))
     throw new ConfigError(`spec.etcd.type: want kubekey, kubeadm or external, not "${type}"`);
-  const endpoints = listAt(file, 'spec.etcd.external.endpoints');
+  const endpoints = textsAt(file, 'spec.etcd.external.endpoints');
   if ((type === 'external') !== endpoints.length > 0)
     throw new ConfigError('spec.etcd: set both "type: external" and external.endpoints, or neither');
   if (type !== 'external') return { uploads: [] };

@@ -5,7 +5,7 @@ import { initialNetwork, readNetworkFlags } from '../joining/network-settings.js
 import { initialWireguard } from '../joining/wireguard-settings.js';
 import type { Cidrs } from '../standard-cidrs.js';
 import type { ClusterFile } from './cluster-file.js';
-import { endpointFlags } from './init-plan.js';
+import { endpointFlags, initFlag } from './init-plan.js';
 
 /**
  * The settings that the cluster has or, as far as they decide its ports and networks, will get from `flotilla init`.
@@ -17,13 +17,14 @@ export async function plannedSettings(
   chooseCidrs: (given: Partial<Cidrs>) => Promise<Cidrs>,
 ): Promise<{ readonly settings: ClusterSettings; readonly bindPort: number }> {
   const flags = [...file.initFlags, ...endpointFlags(file.endpoint, existing?.controlPlaneEndpoint)];
-  const flag = (name: string) => flags.find((text) => text.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
+  const flag = (name: string) => initFlag({ initFlags: flags }, name);
   const bindPort = Number(flag('apiserver-bind-port') ?? 6443);
   if (existing !== undefined) return { settings: existing, bindPort };
 
   const podSubnet = flag('pod-network-cidr');
   const serviceSubnet = flag('service-cidr');
   const virtualIp = flag('virtual-ip');
+  const serviceDnsDomain = flag('service-dns-domain');
   const cidrs = await chooseCidrs({ ...(podSubnet && { podSubnet }), ...(serviceSubnet && { serviceSubnet }) });
   const network = readNetworkFlags({ podRouting: flag('pod-routing'), dnsPort: flag('dns-port') }, bindPort);
 
@@ -32,10 +33,11 @@ export async function plannedSettings(
       podNetworkCidr: cidrs.podSubnet,
       serviceCidr: cidrs.serviceSubnet,
       ...(virtualIp && { virtualIp }),
+      ...(serviceDnsDomain && { serviceDnsDomain }),
       controlPlaneEndpoint: flag('control-plane-endpoint') ?? file.controlPlanes[0]?.internalAddress ?? '',
       storeHosts: file.stores.map(({ internalAddress }) => internalAddress),
       networkSettings: initialNetwork(network, undefined, 0),
-      wireguardSettings: initialWireguard(/^(1|t|true)$/i.test(flag('wireguard') ?? ''), undefined, 0, bindPort),
+      wireguardSettings: initialWireguard(flag('wireguard') === 'true', undefined, 0, bindPort),
     },
     parseConfig(file.initConfig, 'the cluster file'),
     '',

@@ -8,6 +8,7 @@ import { ConfigError } from '@flotilla/process';
 import { decodeYaml, parseConfigDocuments } from '@flotilla/yaml';
 import { checkEndpoint, givenCidrs, readSettings } from '../joining/cluster-settings.js';
 import { type KubeadmConfig, parseConfig, textAt } from '../joining/config-file.js';
+import { isTextField } from '../joining/text-fields.js';
 import { settingsBytesMax } from '../limits.js';
 import { withoutDefaults } from './keep-settings.js';
 import { clusterValues } from './machine-values.js';
@@ -102,7 +103,8 @@ function readPair(pair: string): readonly RequestedAssignment[] {
   if (text === undefined) throw new ConfigError(`--set: want NAME=VALUE, such as kubelet.maxPods=200, not "${pair}"`);
   let value: unknown = text;
   try {
-    if (!flagSections.has(pathOf(name).at(-2) ?? '')) [value] = parseConfigDocuments(text);
+    if (!flagSections.has(pathOf(name).at(-2) ?? ''))
+      [value] = parseConfigDocuments(text, { isTextField: (path) => isTextField([...pathOf(name), ...path]) });
   } catch (error) {
     throw new ConfigError(`--set ${name}: ${errorMessage(error)}`);
   }

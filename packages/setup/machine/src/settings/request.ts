@@ -43,6 +43,11 @@ const text = (wanted: string, isValid: (text: string) => boolean) => (value: unk
 const list = (wanted: string, isValid: (text: string) => boolean) => (value: unknown, name: string) =>
   Array.isArray(value) ? value.map((item) => text(wanted, isValid)(item, name)) : wrong(name, 'a list, such as [a, b]', value);
 
+const runtime: Reader = (value, name) => {
+  if (typeof value !== 'string') return wrong(name, 'auto, builtin or a CRI socket', value);
+  return value === 'auto' || value === 'builtin' ? value : readRuntime(value);
+};
+
 const singleSettings: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ['certSANs', list('a DNS name or an address', (name) => isIP(name) !== 0 || /^(\*\.)?[\w.-]+$/.test(name))],
   ['clusterName', text('letters, digits and "._-:@/"', (name) => /^[\w.:@/-]+$/.test(name))],
@@ -52,7 +57,7 @@ const singleSettings: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ['nodeLoadBalancer', boolean],
   ['schedulable', boolean],
   ['externalIP', text('a public IPv4 address', (ip) => isIPv4(ip) && !/^(0|127)\./.test(ip))],
-  ['criSocket', (value) => (value === 'auto' || value === 'builtin' ? value : readRuntime(String(value)))],
+  ['criSocket', runtime],
 ]);
 const sections = [...flagSections.keys(), 'kubelet', 'proxy'];
 

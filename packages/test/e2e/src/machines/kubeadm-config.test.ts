@@ -33,7 +33,9 @@ test('init succeeds once an invalid kubeadm configuration is fixed, and joining 
   t.after(() => machines.end());
   const script = 'echo "$0" >/run/config && flotilla init --config /run/config --image-repository registry.example.com';
   const init = (apiServer: string) => machines.run('cp1', ['sh', '-c', script, configuration(apiServer)]);
-  assert.match((await init('{ extraArgs: [{ name: misspelt, value: a }] }')).stderr, /apiserver keeps failing: .*misspelt/);
+  assert.match((await init('{ extraArgs: [{ name: misspelt, value: a }] }')).stderr, /apiserver rejects its .*misspelt/);
+  const missingFile = '{ extraArgs: [{ name: token-auth-file, value: /missing }] }';
+  assert.match((await init(missingFile)).stderr, /apiserver keeps failing: .*missing/);
   const { code, stdout, stderr } = await init('{}');
   assert.equal(code, 0, stderr);
   assert.match(stderr, /"etcd.local.dataDir" of ClusterConfiguration is ignored: .*\nWarning: --image-repository is ignored/);

@@ -38,7 +38,7 @@ describe('a cluster of machines, from the installed package', () => {
     [joinControlPlane = [], joinNode = []] = commands.map((line) => line.trim().split(' '));
     assert.ok(joinControlPlane.includes('--control-plane') && joinNode.length > 4, printed);
     const other = await machines.run('cp1', ['flotilla', 'init', '--pod-network-cidr=10.1.0.0/16']);
-    assert.match(other.stderr, /already a control plane of the cluster at 10\.77\.0\.100:6443.*flotilla reset/);
+    assert.match(other.stderr, /already a control plane of the cluster at 10\.77\.0\.100:6443.*keep these CIDRs/);
   });
 
   test('the ConfigMaps that kubeadm join needs are readable with the bootstrap token', async () => {

@@ -63,9 +63,10 @@ describe("the settings of a cluster from the tutorial's cluster file", () => {
 
   test('a bad value reaches one machine, and leaves the settings as they were', async () => {
     const settings = await site.sh('vm1', 'flotilla settings');
-    const change = () => site.fromWorkstation('flotilla change settings -f cluster.yaml --set apiServerArgs.event-ttl=soon');
+    const change = () =>
+      site.fromWorkstation('flotilla change settings -f cluster.yaml --set apiServerArgs.token-auth-file=/missing');
     const restarted = await recipes.restartedBy(vms, () =>
-      recipes.withVisitors(vms, () => assert.rejects(change, /vm2 has returned to its earlier settings.*event-ttl/)),
+      recipes.withVisitors(vms, () => assert.rejects(change, /vm2 has returned to its earlier settings.*missing/)),
     );
     assert.deepEqual(restarted, ['vm2/apiserver']);
     assert.equal(await site.fromWorkstation('flotilla settings -f cluster.yaml'), settings);

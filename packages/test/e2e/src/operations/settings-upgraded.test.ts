@@ -61,7 +61,7 @@ describe(`the settings of a cluster that release ${release} made with init and j
   test('a value that stops the only API server, or locks its machine out, is taken back', async () => {
     const settings = await sh('flotilla settings');
     await recipes.withVisitors(['cp1', 'n1'], async () => {
-      for (const flag of ['event-ttl=soon', 'client-ca-file=/var/lib/flotilla/pki/front-proxy-ca.crt'])
+      for (const flag of ['token-auth-file=/missing', 'client-ca-file=/var/lib/flotilla/pki/front-proxy-ca.crt'])
         await assert.rejects(
           sh(`flotilla change settings --set apiServerArgs.${flag}`),
           /cp1 has returned to its earlier settings/,
