@@ -1,6 +1,6 @@
 import { type Condition, equalJson, type Persisted, type Pod, type PodDisruptionBudget, scaledValue } from '@flotilla/api';
 import { podIsReady, withCondition } from '@flotilla/controller-kit';
-import { onePerReplica } from '../../shared/pods/replicas.js';
+import { replicasOf } from '../../shared/pods/replicas.js';
 
 type Budget = Persisted<PodDisruptionBudget>;
 type Status = NonNullable<PodDisruptionBudget['status']>;
@@ -55,7 +55,9 @@ export function planBudget(
   const { disrupted, notDeleted, recheckAfterMs } = disruptedPods(budget, pods, nowMs);
   const healthy = ({ metadata }: Persisted<Pod>) =>
     metadata.deletionTimestamp === undefined && !Object.hasOwn(disrupted, metadata.name);
-  const currentHealthy = onePerReplica(pods.filter(healthy)).filter(podIsReady).length;
+  // A substitute does not count, because the replacement of an evicted pod may preempt it.
+  const originals = replicasOf(pods).map(({ original }) => original);
+  const currentHealthy = originals.filter(healthy).filter(podIsReady).length;
   const { expectedPods, desiredHealthy } = wanted;
   const disruptionsAllowed = expectedPods <= 0 ? 0 : Math.max(0, currentHealthy - desiredHealthy);
   const { generation = 0 } = budget.metadata;

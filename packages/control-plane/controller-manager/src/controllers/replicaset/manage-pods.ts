@@ -61,7 +61,7 @@ async function manageSubstitutes<O extends KubernetesObject & ReplicaOwner>(
   signal: AbortSignal,
 ): Promise<void> {
   const { pods, recorder, clock } = deps;
-  const plan = planSubstitutes(owner, replicas, deps, clock.wallMs());
+  const plan = planSubstitutes(owner, replicas, replicasOf(relatedPods(owner, pods)), deps, clock.wallMs());
   if (plan.delete.length > 0) await pods.delete(owner, plan.delete, signal);
   if (mayCreate && plan.createFor.length > 0) await createSubstitutes(owner, plan.createFor, deps, signal);
   if (plan.lacksQuota) {

@@ -45,7 +45,8 @@ function plan({
 }: Situation) {
   const owner = makeObject(kinds.replicaSets, 'web-1', { spec: { template: { spec: { containers: [] } } } }, { ownerReferences });
   const caches = { nodes: cacheOf(...nodes), deployments: cacheOf(deployment), quotas: cacheOf(...quotas) };
-  return planSubstitutes(owner, [{ original: pod, substitutes }], caches, Date.parse(createdAt));
+  const replicas = [{ original: pod, substitutes }];
+  return planSubstitutes(owner, replicas, replicas, caches, Date.parse(createdAt));
 }
 
 function withHostPath(initContainers: Container[]) {

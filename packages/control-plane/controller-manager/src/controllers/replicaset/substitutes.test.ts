@@ -26,6 +26,10 @@ interface Workload {
   readonly template?: object;
   /** What admission adds to the template. */
   readonly admitted?: object;
+  /** The node of each replica. */
+  readonly nodes?: string;
+  /** The nodes whose replicas are ready. By default only `a`, so that its loss takes the site down. */
+  readonly ready?: string;
 }
 
 const labels = { app: 'web' };
@@ -41,8 +45,8 @@ const mounting = (source: object, ...readOnly: boolean[]) => ({
   containers: [{ ...container, volumeMounts: readOnly.map((readOnly, at) => ({ name: 'v', mountPath: `/${at}`, readOnly })) }],
 });
 
-/** The Deployment and Service `web`, with ready replicas on the nodes `a` and `b`. Further pods go to `c`, and wait for `setReady`. */
-async function setUp(t: TestContext, { deployment, template, admitted }: Workload = {}) {
+/** The Deployment and Service `web`, with replicas on the nodes `a` and `b`. Further pods go to `c`, and wait for `setReady`. */
+async function setUp(t: TestContext, { deployment, template, admitted, nodes = 'ab', ready = 'a' }: Workload = {}) {
   const running = await startControllers([
     deploymentController,
     replicaSetController,
@@ -52,7 +56,7 @@ async function setUp(t: TestContext, { deployment, template, admitted }: Workloa
   t.after(() => running.stop());
   const { cluster } = running;
   const { storage } = cluster;
-  const placements = ['a', 'b'];
+  const placements = [...nodes];
   const create = storage.create.bind(storage);
   t.mock.method(storage, 'create', (kind: typeof kinds.pods, namespace: string, object: Pod) => {
     if (kind.kind !== 'Pod') return create(kind, namespace, object);
@@ -92,10 +96,10 @@ async function setUp(t: TestContext, { deployment, template, admitted }: Workloa
   }
   storage.create(kinds.services, 'default', { metadata: { name: 'web' }, spec: { selector: labels, ports: [{ port: 80 }] } });
   const podTemplate = { metadata: { labels }, spec: { serviceAccountName: 'default', containers: [container], ...template } };
-  const spec = { replicas: 2, selector: { matchLabels: labels }, template: podTemplate, ...deployment };
+  const spec = { replicas: nodes.length, selector: { matchLabels: labels }, template: podTemplate, ...deployment };
   storage.create(kinds.deployments, 'default', { metadata: { name: 'web' }, spec });
   await settle();
-  for (const node of 'ab') await setReady(node);
+  for (const node of ready) await setReady(node);
 
   return {
     ...running,
@@ -127,11 +131,12 @@ async function setUp(t: TestContext, { deployment, template, admitted }: Workloa
   };
 }
 
-/** Node `a` is lost, its pod is unready, and the substitute on `c` serves. */
+/** Node `a` is lost, its pod is unready, and the substitute on `c` serves. The replica on `b` has become ready since. */
 async function duringOutage(t: TestContext, workload?: Workload) {
   const site = await setUp(t, workload);
   await site.setNode('a', { isLost: true });
   await site.setReady('c');
+  await site.setReady('b');
   await site.setReady('a', false);
   return site;
 }
@@ -141,9 +146,48 @@ test('a replica of a lost node stays beside its substitute, and the two count as
   await site.setNode('a', { isLost: true });
   assert.equal(site.layout(), 'a b c+');
   await site.setReady('a', false);
-  assert.deepEqual(site.counts(), [2, 2, 1]);
+  assert.deepEqual(site.counts(), [2, 2, undefined]);
   await site.setReady('c');
-  assert.deepEqual([site.layout(), site.counts()], ['a b c+', [2, 2, 2]]);
+  assert.deepEqual([site.layout(), site.counts()], ['a b c+', [2, 2, 1]]);
+});
+
+for (const [nodes, ready, layout] of [
+  ['ab', 'ab', 'a b'],
+  ['abc', 'abc', 'a b c'],
+  ['abc', 'ac', 'a b c'],
+  ['aabb', 'ab', 'a a b b'],
+  ['aab', 'ab', 'a a b c+ c+'],
+  ['aa', 'a', 'a a c+ c+'],
+  ['abb', 'a', 'a b b c+'],
+] as const) {
+  test(`the loss of a leaves the pods ${layout} if the replicas are on ${nodes}, and ready on ${ready}`, async (t) => {
+    const site = await setUp(t, { nodes, ready });
+    await site.setNode('a', { isLost: true });
+    assert.equal(site.layout(), layout);
+  });
+}
+
+test('a lost replica gets its substitute when the last other replica fails later', async (t) => {
+  const site = await setUp(t, { ready: 'ab' });
+  await site.setNode('a', { isLost: true });
+  await site.setReady('b', false);
+  assert.equal(site.layout(), 'a b c+');
+});
+
+test("the ready replicas of a Deployment's other ReplicaSet count", async (t) => {
+  const site = await setUp(t, { ready: 'ab' });
+  await site.change({ template: { metadata: { labels }, spec: { containers: [{ ...container, image: 'next' }] } } });
+  await site.setNode('c', { isLost: true });
+  assert.equal(site.layout(), 'a b c');
+});
+
+test('a disruption budget does not count a ready substitute', async (t) => {
+  const site = await duringOutage(t);
+  const spec = { minAvailable: 1, selector: { matchLabels: labels } };
+  site.storage.create(kinds.podDisruptionBudgets, 'default', { metadata: { name: 'web' }, spec });
+  await site.settle();
+  const { status } = site.storage.get(kinds.podDisruptionBudgets, 'default', 'web') as PodDisruptionBudget;
+  assert.deepEqual([status?.expectedPods, status?.currentHealthy, status?.disruptionsAllowed], [2, 1, 0]);
 });
 
 type Site = Awaited<ReturnType<typeof setUp>>;
@@ -192,6 +236,7 @@ test('a substitute becomes the replica when the original is evicted', async (t) 
 
 test('a replica gets a second substitute when the node of the first is lost too', async (t) => {
   const site = await duringOutage(t);
+  await site.setReady('b', false);
   site.placements.push('b');
   await site.setNode('c', { isLost: true });
   assert.equal(site.layout(), 'a b b+ c+');
@@ -199,9 +244,9 @@ test('a replica gets a second substitute when the node of the first is lost too'
 
 test('when a replica with two substitutes is evicted, one of them goes and no other pod', async (t) => {
   const site = await duringOutage(t);
+  await site.setReady('b', false);
   await site.setNode('c', { isLost: true });
   await site.setReady('c');
-  await site.setReady('b', false);
   const { name } = site.podsOn('a')[0]!.metadata;
   await site.client.resource(resourceTypes.pods).delete(name, { namespace: 'default', gracePeriodSeconds: 0 });
   await site.setNode('c');
@@ -248,6 +293,7 @@ test('a disruption budget and an autoscaler count a ready original and its subst
   site.storage.create(kinds.podDisruptionBudgets, 'default', { metadata: { name: 'web' }, spec });
   await site.setNode('a', { isLost: true });
   await site.setReady('c');
+  await site.setReady('b');
   const { status } = site.storage.get(kinds.podDisruptionBudgets, 'default', 'web') as PodDisruptionBudget;
   assert.deepEqual([status?.expectedPods, status?.currentHealthy, status?.disruptionsAllowed], [2, 2, 0]);
 
@@ -276,7 +322,7 @@ for (const [subject, spec, layout] of [
 }
 
 test('an endpoint of a lost node is withdrawn only while its Service has another', async (t) => {
-  const site = await setUp(t);
+  const site = await setUp(t, { ready: 'ab' });
   await site.setNode('a', { isLost: true });
   assert.equal(site.endpoints(), 'b');
   await site.setNode('b', { isLost: true });
@@ -287,7 +333,7 @@ test('an endpoint of a lost node is withdrawn only while its Service has another
 });
 
 test('an endpoint with a DNS name of its own is not withdrawn', async (t) => {
-  const site = await setUp(t, { template: { hostname: 'db', subdomain: 'web' } });
+  const site = await setUp(t, { ready: 'ab', template: { hostname: 'db', subdomain: 'web' } });
   await site.setNode('a', { isLost: true });
   assert.equal(site.endpoints(), 'a b');
 });
@@ -299,7 +345,7 @@ const harmless: Readonly<Record<string, Workload>> = {
   'an unrelated toleration': { template: { tolerations: [toleration(5, 'gpu')] } },
 };
 const waiting: Readonly<Record<string, Workload>> = {
-  'no other replica': { deployment: { replicas: 1 } },
+  'no other replica': { nodes: 'a' },
   'the strategy Recreate': { deployment: { strategy: { type: 'Recreate' } } },
   'no surge': { deployment: { strategy: { rollingUpdate: { maxSurge: '0%' } } } },
   'the default toleration in its template': { template: { tolerations: [toleration(300)] } },

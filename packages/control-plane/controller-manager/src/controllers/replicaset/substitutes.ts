@@ -11,9 +11,10 @@ import {
 } from '@flotilla/api';
 import { isLost, lostConditionOf } from '@flotilla/api/internal/lost-nodes.js';
 import { joinKey, namespaceIndex, type ObjectReader } from '@flotilla/client';
-import { controllerOf, msUntilAvailable } from '@flotilla/controller-kit';
+import { controllerOf, msUntilAvailable, podIsReady } from '@flotilla/controller-kit';
 import { podsOf, type Replica } from '../../shared/pods/replicas.js';
 import { taintsOf, unreachableTaint } from '../../shared/taints.js';
+import { desiredReplicas } from '../deployment/rollout-limits.js';
 import type { ReplicaOwner } from './plan.js';
 import { mayHaveSubstitute } from './replaceable.js';
 
@@ -47,10 +48,12 @@ export function isOnLostNode({ spec }: Pod, { nodes }: SubstituteCaches): boolea
 /**
  * Plans the additional pods of a Deployment's ReplicaSet. It never deletes an original: that is left to the original's
  * toleration, as in Kubernetes. All that it needs is in the API, so a new leader continues where the last one stopped.
+ * @param related the replicas of all of the Deployment's ReplicaSets, including this one
  */
 export function planSubstitutes(
   owner: Persisted & ReplicaOwner,
   replicas: readonly Replica[],
+  related: readonly Replica[],
   caches: SubstituteCaches,
   nowMs: number,
 ): SubstitutePlan {
@@ -60,7 +63,9 @@ export function planSubstitutes(
 
   const deployment = deploymentOf(owner, caches);
   const template = owner.spec?.template?.spec;
-  if (deployment === undefined || template === undefined) return { createFor: [], delete: needless, lacksQuota: false };
+  if (deployment === undefined || template === undefined || !isMostlyDown(deployment, related, caches)) {
+    return { createFor: [], delete: needless, lacksQuota: false };
+  }
 
   const wanted = replicas
     .filter(({ substitutes }) => substitutes.length < substitutesMax)
@@ -69,6 +74,16 @@ export function planSubstitutes(
     .filter((pod) => mayHaveSubstitute(pod, template, deployment, caches.nodes.list()));
   const createFor = wanted.filter((pod) => !isUnderQuota(pod, caches));
   return { createFor, delete: needless, lacksQuota: createFor.length < wanted.length };
+}
+
+/**
+ * Whether more than half of the replicas are lost, or none of the others is ready. An additional pod takes memory that it has
+ * seldom requested, so a Deployment that still serves with half of its replicas gets none.
+ */
+function isMostlyDown(deployment: Deployment, replicas: readonly Replica[], caches: SubstituteCaches): boolean {
+  const others = replicas.map(({ original }) => original).filter((pod) => !isOnLostNode(pod, caches));
+  const lostCount = replicas.length - others.length;
+  return 2 * lostCount > desiredReplicas(deployment) || !others.some(podIsReady);
 }
 
 /** Peers keep avoiding a node for a while after its return. Until then, the original does not get their traffic. */
