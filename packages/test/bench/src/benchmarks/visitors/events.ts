@@ -43,6 +43,19 @@ export const events: Readonly<Record<string, SiteEvent>> = {
   'power-cut': async (context) => watchLoss(context, await context.site.cluster.powerOffVictim()),
   partition: async (context) => watchLoss(context, await context.site.cluster.partitionVictim()),
 
+  async 'all-replicas-lost'({ site, lossSeconds, replacementSeconds }) {
+    const [, ...others] = site.cluster.nodes;
+    await site.kubectl(['cordon', ...others]);
+    await site.kubectl(['rollout', 'restart', 'deployment', ...tiers]);
+    for (const tier of tiers) await site.kubectl(['rollout', 'status', 'deployment', tier]);
+    await site.settled();
+    await site.kubectl(['uncordon', ...others]);
+
+    const repair = await site.cluster.powerOffVictim();
+    const [replacedAfterSeconds] = await Promise.all([timeReplacement(site, replacementSeconds), sleep(lossSeconds * 1_000)]);
+    return { repair, replacedAfterSeconds };
+  },
+
   async reboot({ site }) {
     const repair = defined(await site.cluster.shutDownVictim?.(), 'the victim is a machine');
     await sleep(bootMs);
@@ -145,9 +158,10 @@ function control(disturb: (context: Context) => Promise<void>): SiteEvent {
   };
 }
 
-async function watchLoss({ site, lossSeconds, replacementSeconds }: Context, repair: Repair): Promise<Outcome> {
-  const [replacedAfterSeconds] = await Promise.all([timeReplacement(site, replacementSeconds), sleep(lossSeconds * 1_000)]);
-  return { repair, replacedAfterSeconds };
+/** The site is spread, so it gets no substitutes, and there is no replacement to wait for. */
+async function watchLoss({ lossSeconds }: Context, repair: Repair): Promise<Outcome> {
+  await sleep(lossSeconds * 1_000);
+  return { repair };
 }
 
 /** @returns the seconds until all replicas are ready on other nodes than the victim, or NaN beyond the limit */
