@@ -5,7 +5,7 @@ import {
   resourceTypes,
   trustedNamespacesAnnotation,
 } from '@flotilla/api';
-import { gateways } from './kinds/gateway.js';
+import { gateways } from './kinds/gateway-types.js';
 import { eventTime, type View } from './view.js';
 
 const objectsListedMax = 100;

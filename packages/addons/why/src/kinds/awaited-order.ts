@@ -1,30 +1,71 @@
-import { acmeNames, type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
-import { ingressTlsSecrets, optsOutOfAcme, servedIngresses } from '@flotilla/api/internal/acme-selection.js';
+import { acmeNames, gatewayControllerName, type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
+import {
+  ingressTlsSecrets,
+  listenerTlsSecrets,
+  optsOutOfAcme,
+  servedIngresses,
+  type TlsSecret,
+} from '@flotilla/api/internal/acme-selection.js';
 import { type Finding, finding, refInSameNamespace } from '../finding.js';
 import { slowSettlingSeconds } from '../limits.js';
 import { isRecent, type View } from '../view.js';
+import { type GatewayObject, gatewayClasses, gateways, listenerSets } from './gateway-types.js';
 
-/** Whether the ACME controller is to issue a missing Secret. Undefined if the user may not see whether ACME is enabled. */
-export function awaitsAcme(view: View, ingress: Persisted<Ingress>, secretName: string): boolean | undefined {
-  const entriesOf = (user: Ingress) => ingressTlsSecrets(user).filter((entry) => entry.secretName === secretName);
-  const all = view.list(resourceTypes.ingresses, ingress.metadata.namespace) ?? [ingress];
-  const classes = view.list(resourceTypes.ingressClasses);
-  const users = (classes === undefined ? all : servedIngresses(all, classes)).filter((user) => entriesOf(user).length > 0);
-  if (users.some(optsOutOfAcme) || users.flatMap(entriesOf).every(({ hosts }) => hosts.length === 0)) return false;
+/** A TLS Secret, and an object of the built-in gateway that names it. */
+interface SecretUse extends TlsSecret {
+  readonly source: Persisted;
+}
 
+/**
+ * Whether the ACME controller is to issue a missing Secret. Undefined if the user may not see whether ACME is enabled.
+ * @param user an Ingress, Gateway or ListenerSet that names the Secret
+ */
+export function awaitsAcme(view: View, user: Persisted, secretName: string): boolean | undefined {
   const settings = settingsOf(view);
   if (settings === null) return false;
-  return settings === undefined || classes === undefined ? undefined : true;
+
+  const all = [...ingressUses(view, user), ...listenerUses(view, user.metadata.namespace)];
+  const uses = all.filter((use) => use.secretName === secretName);
+  if (uses.some(({ source }) => optsOutOfAcme(source)) || uses.every(({ hosts }) => hosts.length === 0)) return false;
+
+  return settings === undefined || view.list(resourceTypes.ingressClasses) === undefined ? undefined : true;
+}
+
+function ingressUses(view: View, user: Persisted): readonly SecretUse[] {
+  const known = user.kind === 'Ingress' ? [user as Persisted<Ingress>] : [];
+  const all = view.list(resourceTypes.ingresses, user.metadata.namespace) ?? known;
+  const classes = view.list(resourceTypes.ingressClasses);
+  const served = classes === undefined ? all : servedIngresses(all, classes);
+  return served.flatMap((source) => ingressTlsSecrets(source).map((secret) => ({ ...secret, source })));
+}
+
+function listenerUses(view: View, namespace: string | undefined): readonly SecretUse[] {
+  const parentOf = ({ spec }: GatewayObject) =>
+    spec?.parentRef && view.get(gateways, spec.parentRef.namespace ?? namespace, spec.parentRef.name);
+  const isServed = (gateway: GatewayObject | null | undefined) => {
+    const className = gateway?.spec?.gatewayClassName;
+    return (
+      className !== undefined && view.get(gatewayClasses, undefined, className)?.spec?.controllerName === gatewayControllerName
+    );
+  };
+
+  const served = [
+    ...(view.list(gateways, namespace) ?? []).filter(isServed),
+    ...(view.list(listenerSets, namespace) ?? []).filter((set) => isServed(parentOf(set))),
+  ];
+  return served.flatMap((source) =>
+    listenerTlsSecrets(source.spec?.listeners ?? [], namespace).map((secret) => ({ ...secret, source })),
+  );
 }
 
 /** The controller places one order at a time, so a new Secret can wait for its record. */
-export function unrecordedOrder(view: View, ingress: Persisted<Ingress>, secretName: string): Finding {
-  const changes = [ingress, settingsOf(view) ?? ingress].flatMap(({ metadata }) => [
+export function unrecordedOrder(view: View, user: Persisted, secretName: string): Finding {
+  const changes = [user, settingsOf(view) ?? user].flatMap(({ metadata }) => [
     metadata.creationTimestamp,
     ...(metadata.managedFields ?? []).map(({ time }) => time),
   ]);
   const isNormal = changes.some((time) => isRecent(view, time, slowSettlingSeconds));
-  return finding(ingress, {
+  return finding(user, {
     reason: 'CertificateNotIssued',
     isNormal,
     cause: `The certificate in Secret "${secretName}" has not been issued`,
@@ -32,7 +73,7 @@ export function unrecordedOrder(view: View, ingress: Persisted<Ingress>, secretN
     fix: isNormal
       ? 'Wait for the order, which usually takes less than a minute.'
       : "Wait if many certificates are being ordered. Otherwise read the controller manager's log.",
-    root: refInSameNamespace(ingress, 'Secret', secretName),
+    root: refInSameNamespace(user, 'Secret', secretName),
   });
 }
 

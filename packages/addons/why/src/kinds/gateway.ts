@@ -1,35 +1,11 @@
-import type { KubernetesObject, Persisted, ResourceType } from '@flotilla/api';
-import { type Analysis, asNormal, finding, isProblem } from '../finding.js';
-import { type Condition, conditionOf, type View } from '../view.js';
+import { type Persisted, resourceTypes } from '@flotilla/api';
+import { listenerTlsSecrets } from '@flotilla/api/internal/acme-selection.js';
+import { type Analysis, asNormal, type Finding, finding, isProblem } from '../finding.js';
+import { conditionOf, type View } from '../view.js';
+import { awaitsAcme, unrecordedOrder } from './awaited-order.js';
 import { certificateProblems, listenerCertificateProblems } from './certificate.js';
 import { gatewayRejection, hostUsers } from './gateway-events.js';
-
-interface Conditions {
-  readonly conditions?: readonly Condition[];
-}
-
-interface Listener {
-  readonly name: string;
-  readonly tls?: { readonly certificateRefs?: readonly { readonly name: string }[] };
-}
-
-/** A Gateway, ListenerSet or BackendTLSPolicy. */
-interface GatewayObject extends KubernetesObject {
-  readonly spec?: { readonly gatewayClassName?: string; readonly listeners?: readonly Listener[] };
-  readonly status?: Conditions & {
-    readonly listeners?: readonly (Conditions & { readonly name: string })[];
-    readonly ancestors?: readonly Conditions[];
-  };
-}
-
-export const gatewayApi = { group: 'gateway.networking.k8s.io', version: 'v1', namespaced: true } as const;
-export const gateways: ResourceType<GatewayObject> = { ...gatewayApi, kind: 'Gateway', plural: 'gateways' };
-export const listenerSets: ResourceType<GatewayObject> = { ...gatewayApi, kind: 'ListenerSet', plural: 'listenersets' };
-export const backendTlsPolicies: ResourceType<GatewayObject> = {
-  ...gatewayApi,
-  kind: 'BackendTLSPolicy',
-  plural: 'backendtlspolicies',
-};
+import type { Conditions, GatewayObject } from './gateway-types.js';
 
 /** The fix for each reason of a Gateway API condition. */
 const fixes: readonly (readonly [RegExp, string])[] = [
@@ -65,11 +41,15 @@ export function analyseGatewayObject(view: View, object: Persisted<GatewayObject
   const parts = [
     ...listeners.flatMap((listener) => {
       const title = `Listener ${listener.name} of ${subject}`;
-      return failures(title, listener).flatMap((found) =>
-        found.reason === 'InvalidCertificateRef' && isBeingIssued(view, object, listener.name)
-          ? [...failures(title, listener, ['Accepted']), asNormal(found)]
-          : found,
-      );
+      return failures(title, listener).flatMap((found) => {
+        if (found.reason !== 'InvalidCertificateRef') return found;
+
+        const unaccepted = failures(title, listener, ['Accepted']);
+        if (isBeingIssued(view, object, listener.name)) return [...unaccepted, asNormal(found)];
+
+        const awaited = awaitedOrder(view, object, listener.name);
+        return awaited === undefined ? found : [...unaccepted, awaited];
+      });
     }),
     ...ancestors.flatMap((ancestor) => failures(subject, ancestor)),
   ];
@@ -90,4 +70,15 @@ function isBeingIssued(view: View, object: Persisted<GatewayObject>, listener: s
   const secrets = object.spec?.listeners?.find(({ name }) => name === listener)?.tls?.certificateRefs ?? [];
   const findings = secrets.flatMap(({ name }) => certificateProblems(view, object, name));
   return findings.length > 0 && !findings.some(isProblem);
+}
+
+/** Explains a listener's missing Secret that ACME is to issue, until the order has a record. */
+function awaitedOrder(view: View, object: Persisted<GatewayObject>, listener: string): Finding | undefined {
+  const { namespace } = object.metadata;
+  const listeners = object.spec?.listeners?.filter(({ name }) => name === listener) ?? [];
+  const secretName = listenerTlsSecrets(listeners, namespace)[0]?.secretName;
+  if (secretName === undefined || view.get(resourceTypes.secrets, namespace, secretName) !== null) return undefined;
+  if (certificateProblems(view, object, secretName).length > 0) return undefined;
+
+  return awaitsAcme(view, object, secretName) === true ? unrecordedOrder(view, object, secretName) : undefined;
 }

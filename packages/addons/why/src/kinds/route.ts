@@ -3,8 +3,9 @@ import { type Analysis, type Finding, finding, isProblem } from '../finding.js';
 import { count, didYouMean } from '../text.js';
 import { type Condition, conditionOf, namesOf, type View } from '../view.js';
 import { followBackend } from './backend.js';
-import { gatewayApi as api, fixFor, gateways, listenerSets } from './gateway.js';
+import { fixFor } from './gateway.js';
 import { gatewayRejection, hostUsers } from './gateway-events.js';
+import { gatewayApi as api, gatewayClasses, gateways, listenerSets } from './gateway-types.js';
 
 interface Reference {
   readonly kind?: string;
@@ -24,7 +25,6 @@ interface Route extends KubernetesObject {
 export const routeTypes: readonly ResourceType<Route>[] = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'].map(
   (kind) => ({ ...api, kind, plural: `${kind.toLowerCase()}s` }),
 );
-const gatewayClasses: ResourceType = { ...api, kind: 'GatewayClass', plural: 'gatewayclasses', namespaced: false };
 const apiVersion = `${api.group}/${api.version}`;
 
 export function analyseRoute(view: View, route: Persisted<Route>): Analysis {

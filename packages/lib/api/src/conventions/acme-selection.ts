@@ -18,10 +18,35 @@ export function servedIngresses<T extends Ingress>(ingresses: readonly T[], clas
   return ingresses.filter((ingress) => names.includes(ingressClassOf(ingress)));
 }
 
+export interface TlsSecret {
+  readonly secretName: string;
+  readonly hosts: readonly string[];
+}
+
 /** A TLS entry without hostnames covers those of the rules. */
-export function ingressTlsSecrets({
-  spec,
-}: Ingress): readonly { readonly secretName: string; readonly hosts: readonly string[] }[] {
+export function ingressTlsSecrets({ spec }: Ingress): readonly TlsSecret[] {
   const ruleHosts = (spec.rules ?? []).flatMap(({ host }) => host || []);
   return (spec.tls ?? []).flatMap(({ secretName, hosts = ruleHosts }) => (secretName ? { secretName, hosts } : []));
+}
+
+interface SecretReference {
+  readonly group?: string;
+  readonly kind?: string;
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+export interface TlsListener {
+  readonly hostname?: string;
+  readonly tls?: { readonly mode?: string; readonly certificateRefs?: readonly SecretReference[] };
+}
+
+/** The first Secret of each listener that has a hostname and terminates TLS. */
+export function listenerTlsSecrets(listeners: readonly TlsListener[], ownNamespace: string | undefined): readonly TlsSecret[] {
+  return listeners.flatMap(({ hostname, tls }) => {
+    const { group = '', kind = 'Secret', namespace = ownNamespace, name } = tls?.certificateRefs?.[0] ?? {};
+    // A ReferenceGrant allows reading another namespace's Secret, not writing it.
+    const isOwn = group === '' && kind === 'Secret' && namespace === ownNamespace && typeof name === 'string';
+    return hostname && isOwn && tls?.mode !== 'Passthrough' ? { secretName: name, hosts: [hostname] } : [];
+  });
 }

@@ -7,22 +7,24 @@ import {
   type LabelSelector,
   type Persisted,
 } from '@flotilla/api';
-import { ingressTlsSecrets, servedIngresses } from '@flotilla/api/internal/acme-selection.js';
+import {
+  ingressTlsSecrets,
+  listenerTlsSecrets,
+  servedIngresses,
+  type TlsListener,
+  type TlsSecret,
+} from '@flotilla/api/internal/acme-selection.js';
 import { joinKey, keyOf } from '@flotilla/client';
 import { type HostClaim, hostClaim, ingressHostClaims, isChallengePath } from '@flotilla/controller-kit';
 
 export const gatewayApiKinds: readonly string[] = ['GatewayClass', 'Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'];
 
 interface Reference {
-  readonly group?: string;
-  readonly kind?: string;
   readonly namespace?: string;
   readonly name: string;
 }
 
-interface Listener {
-  readonly hostname?: string;
-  readonly tls?: { readonly mode?: string; readonly certificateRefs?: readonly Reference[] };
+interface Listener extends TlsListener {
   readonly allowedRoutes?: { readonly namespaces?: { readonly from?: string; readonly selector?: LabelSelector } };
 }
 
@@ -60,7 +62,7 @@ export interface RoutingObjects {
 export interface HostUse {
   readonly source: Persisted;
   readonly claims: readonly HostClaim[];
-  readonly secrets: readonly { readonly secretName: string; readonly hosts: readonly string[] }[];
+  readonly secrets: readonly TlsSecret[];
 }
 
 /** Reads the objects that the built-in gateway serves, on any of its addresses. */
@@ -116,13 +118,7 @@ function listenerUse(source: Persisted<GatewayApiObject>, labelsOf: RoutingObjec
     const reservation = { ...claim, admits: (namespace: string) => allowsNamespace(allowed, source, namespace, labelsOf) };
     return listener.tls ? [reservation, { ...claim, use: 'certificate' } as const] : reservation;
   });
-  const secrets = listeners.flatMap(({ hostname, tls }) => {
-    const { group = '', kind = 'Secret', namespace = source.metadata.namespace, name } = tls?.certificateRefs?.[0] ?? {};
-    // A ReferenceGrant allows reading another namespace's Secret, not writing it.
-    const isOwn = group === '' && kind === 'Secret' && namespace === source.metadata.namespace && typeof name === 'string';
-    return hostname && isOwn && tls?.mode !== 'Passthrough' ? { secretName: name, hosts: [hostname] } : [];
-  });
-  return { source, claims, secrets };
+  return { source, claims, secrets: listenerTlsSecrets(listeners, source.metadata.namespace) };
 }
 
 /** As in the gateway, a route that only solves ACME challenges claims nothing. A rule without matches serves every path. */
