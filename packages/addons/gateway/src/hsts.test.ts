@@ -49,7 +49,11 @@ async function configure(settings: Readonly<Record<string, string>>, problem = '
   const mark = `change-${changes++}`;
   const data = { ...settings, [mark]: '' };
   gateway.cluster.storage.update(kinds.configMaps, 'kube-system', metadata.name, { metadata, data }, false);
-  await gateway.warned(metadata.name, new RegExp(`^SettingRejected: ${problem}.*${mark}\\b`), 'kube-system');
+  await gateway.warned(
+    metadata.name,
+    new RegExp(`^SettingRejected: ${problem}.*${mark}\\b.* \\(resourceVersion \\d+\\)$`),
+    'kube-system',
+  );
 }
 
 test("HSTS is off by default, and a pod's own header passes", async () => {

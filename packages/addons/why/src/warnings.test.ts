@@ -153,18 +153,17 @@ test('a warning names the nodes that traffic avoids, by current reports about ex
 });
 
 test('a rejected setting of the gateways gets a warning until it is changed', () => {
-  const settings = make('ConfigMap', 'flotilla-gateway', {}, { resourceVersion: '7', managedFields: [{ time: ago(60) }] });
-  const rejection = (resourceVersion: string, count: number, secondsAgo: number) =>
+  // Removing a key leaves the times in managedFields as they were.
+  const settings = make('ConfigMap', 'flotilla-gateway', {}, { resourceVersion: '7', managedFields: [{ time: ago(90) }] });
+  const rejectionOf = (version: string) =>
     make('Event', 'rejection', {
-      involvedObject: { uid: 'flotilla-gateway', resourceVersion },
+      involvedObject: { uid: 'flotilla-gateway', resourceVersion: '5' },
       reason: 'SettingRejected',
-      message: 'hsts-max-age is invalid',
-      count,
-      lastTimestamp: ago(secondsAgo),
+      message: `hsts-max-age is invalid (resourceVersion ${version})`,
+      count: 2,
+      lastTimestamp: ago(60),
     });
 
-  assert.match(causes([settings, rejection('7', 1, 60)]), /rejected a setting: hsts-max-age is invalid/);
-  assert.match(causes([settings, rejection('5', 2, 60)]), /rejected a setting/);
-  assert.equal(causes([settings, rejection('5', 1, 60)]), '');
-  assert.equal(causes([settings, rejection('5', 2, 90)]), '');
+  assert.match(causes([settings, rejectionOf('7')]), /rejected a setting: hsts-max-age is invalid$/);
+  assert.equal(causes([settings, rejectionOf('6')]), '');
 });

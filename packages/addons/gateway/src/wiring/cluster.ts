@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { hostname } from 'node:os';
 import { gatewaySharing, type Persisted, resourceTypes } from '@flotilla/api';
-import { gatewaySettings } from '@flotilla/api/internal/gateway-settings.js';
+import { gatewaySettings, rejectedVersionSuffix } from '@flotilla/api/internal/gateway-settings.js';
 import { afterLeavingService, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { connectWithCheckpoints } from '@flotilla/controller-kit/daemon';
@@ -65,8 +65,10 @@ export async function watchCluster(options: Options, context: DaemonContext) {
   const slices = factory.informer(resourceTypes.endpointSlices);
   const settings = new Settings(optional, {
     changed: () => events.emit('settingsChanged'),
-    rejected: (configMap, message) =>
-      recorder.warning(configMap, gatewaySettings.rejectedReason, message.slice(0, eventMessageMax)),
+    rejected: (configMap, message) => {
+      const suffix = rejectedVersionSuffix(configMap.metadata.resourceVersion);
+      recorder.warning(configMap, gatewaySettings.rejectedReason, message.slice(0, eventMessageMax - suffix.length) + suffix);
+    },
   });
   const shared = new SharedService(services, options.publishAddresses, () => events.emit('sharedServiceChanged'));
   const gatewayKinds = new GatewayKinds(optional, {

@@ -1,6 +1,6 @@
-import { type Event, resourceTypes } from '@flotilla/api';
-import { gatewaySettings } from '@flotilla/api/internal/gateway-settings.js';
-import { eventsOf, eventTime, type View } from '../view.js';
+import { resourceTypes } from '@flotilla/api';
+import { gatewaySettings, rejectedVersionSuffix } from '@flotilla/api/internal/gateway-settings.js';
+import { eventsOf, type View } from '../view.js';
 
 const { namespace, name, rejectedReason } = gatewaySettings;
 
@@ -9,20 +9,16 @@ export function gatewaySettingsWarnings(view: View): readonly Readonly<Record<'r
   const settings = view.get(resourceTypes.configMaps, namespace, name);
   if (!settings) return [];
 
-  const { resourceVersion, managedFields = [] } = settings.metadata;
-  const isCurrent = (event: Event) => {
-    if (event.involvedObject.resourceVersion === resourceVersion) return true;
-    // A repeated event keeps the version at which it first occurred, so only its time tells.
-    const isRepeated = (event.count ?? 1) > 1;
-    return isRepeated && managedFields.every(({ time = '' }) => Date.parse(time) <= Date.parse(eventTime(event)));
-  };
-  const rejection = eventsOf(view, settings).find((event) => event.reason === rejectedReason && isCurrent(event));
+  const suffix = rejectedVersionSuffix(settings.metadata.resourceVersion);
+  const rejection = eventsOf(view, settings).find(
+    ({ reason, message }) => reason === rejectedReason && message?.endsWith(suffix),
+  );
   if (rejection === undefined) return [];
 
   return [
     {
       reason: 'GatewaySettingRejected',
-      cause: `The gateways have rejected a setting: ${rejection.message}`,
+      cause: `The gateways have rejected a setting: ${rejection.message?.slice(0, -suffix.length)}`,
       fix: `Correct it with "kubectl -n ${namespace} edit configmap ${name}".`,
     },
   ];

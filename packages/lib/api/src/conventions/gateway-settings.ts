@@ -5,3 +5,8 @@ export const gatewaySettings = {
   /** The reason of the event with which a gateway rejects a key. */
   rejectedReason: 'SettingRejected',
 } as const;
+
+/** Ends the message of a rejection. Without it, the event of an earlier version would be repeated, and keep that version. */
+export function rejectedVersionSuffix(resourceVersion: string): string {
+  return ` (resourceVersion ${resourceVersion})`;
+}
