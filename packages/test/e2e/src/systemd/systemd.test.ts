@@ -34,6 +34,7 @@ interface Release {
 
 const releases: readonly Release[] = [
   { commit: lastRelease, version: lastReleaseVersion, servesHttps: true, placesGateways: true },
+  { commit: '67b3e653', version: '0.7.0', servesHttps: true, placesGateways: true },
   { commit: '97b67288', version: '0.6.0', servesHttps: true, placesGateways: true },
   { commit: '0817265d', version: '0.5.0', servesHttps: true, placesGateways: true },
   { commit: 'e8d1eb9a', version: '0.4', servesHttps: true },
