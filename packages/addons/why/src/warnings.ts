@@ -15,7 +15,7 @@ import { mayBeOnMachines } from './infrastructure/cluster-kind.js';
 import { inodesFix, scarcest } from './infrastructure/disk.js';
 import { gatewaySettingsWarnings } from './infrastructure/gateway-settings.js';
 import { lastCompleteBackup } from './infrastructure/restore-advice.js';
-import { settingsWarnings } from './infrastructure/settings.js';
+import { settingsWarnings, unsignedConfigWarnings } from './infrastructure/settings.js';
 import { redundancyWarnings } from './infrastructure/store.js';
 import { quotaWarnings } from './infrastructure/store-capacity.js';
 import { isFirstAttempt } from './kinds/certificate.js';
@@ -51,6 +51,7 @@ export function clusterWarnings(view: View): readonly Warning[] {
     ...trustWarnings(view),
     ...operationWarnings(view),
     ...settingsWarnings(view),
+    ...unsignedConfigWarnings(view),
     ...alertWarnings(view),
   ];
 }

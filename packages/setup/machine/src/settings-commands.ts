@@ -1,3 +1,4 @@
+export { downloadJoiningConfig } from './bootstrap/joining-config.js';
 export { changeSettings } from './operations/change-settings.js';
 export { previewCluster } from './remote/preview-cluster.js';
 export { checkSetupValues, checkValues } from './settings/check-values.js';
@@ -8,5 +9,6 @@ export { readRequest } from './settings/read-request.js';
 export type { SettingsRequest } from './settings/request.js';
 export { retrySettings } from './settings/retry.js';
 export { canRollOut, checkSharedMentions, withDocument } from './settings/setup.js';
+export { signSettingsHere } from './settings/sign-settings.js';
 export { readVacancies } from './settings/vacancies.js';
 export { assignmentsOf } from './settings/values.js';

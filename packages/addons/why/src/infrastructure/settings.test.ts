@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
 import { make, viewOf } from '../testing/objects.js';
-import { settingsWarnings } from './settings.js';
+import { settingsWarnings, unsignedConfigWarnings } from './settings.js';
 
 const config = make(
   'ConfigMap',
@@ -28,4 +28,10 @@ test('a machine that lacks a change is named, with the reason', () => {
 test('a machine that has the change, or runs another kubelet, is not named', () => {
   assert.equal(advice({ revision: 2 }, false), '');
   assert.equal(advice(undefined, true, 'v1.36.0'), '');
+});
+
+test('only a cluster without a signed configuration is told to sign it', () => {
+  const metadata = { namespace: 'kube-system', annotations: { [settingsAnnotations.unsigned]: 'true' } };
+  assert.match(unsignedConfigWarnings(viewOf([make('ConfigMap', 'kubeadm-config', {}, metadata)]))[0]?.fix ?? '', /--sign/);
+  assert.deepEqual(unsignedConfigWarnings(viewOf([config])), []);
 });

@@ -27,3 +27,16 @@ export function settingsWarnings(view: View): readonly { reason: string; subject
     };
   });
 }
+
+/** Warns of an upgraded cluster whose machines still trust the ConfigMap `kubeadm-config`. */
+export function unsignedConfigWarnings(view: View): readonly { reason: string; cause: string; fix: string }[] {
+  const config = view.get(resourceTypes.configMaps, 'kube-system', 'kubeadm-config');
+  if (config?.metadata.annotations?.[settingsAnnotations.unsigned] === undefined) return [];
+  return [
+    {
+      reason: 'UnsignedConfiguration',
+      cause: 'In this upgraded cluster, whoever can write ConfigMaps in kube-system decides what root runs on a joining machine',
+      fix: 'Upgrade every control plane, and run "flotilla change settings --sign" on one. It lists what it signs, and restarts nothing.',
+    },
+  ];
+}

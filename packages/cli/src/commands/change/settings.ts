@@ -1,8 +1,8 @@
 import { text } from 'node:stream/consumers';
 import { StateDir } from '@flotilla/cluster';
 import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
-import { changeSettings, readRequest, type SettingsRequest } from '@flotilla/machine/internal/settings.js';
-import { listFlag } from '@flotilla/process';
+import { changeSettings, readRequest, type SettingsRequest, signSettingsHere } from '@flotilla/machine/internal/settings.js';
+import { ConfigError, listFlag } from '@flotilla/process';
 import { Option } from 'commander';
 import { loadDaemon } from '../../daemons.js';
 import { interruptible } from '../backup/signals.js';
@@ -13,6 +13,7 @@ import { connectOverSsh } from '../run-over-ssh.js';
 type Flags = OperationFlags & {
   readonly set?: readonly string[];
   readonly unset: readonly string[];
+  readonly sign?: boolean;
   readonly forwarded?: boolean;
 };
 
@@ -26,10 +27,18 @@ export const settings = defineCommand<Flags>({
     const collect = (pair: string, earlier: readonly string[] = []) => [...earlier, pair];
     addOperationFlags(command)
       .option('--set <name=value>', 'a setting, such as kubelet.maxPods=200; can be repeated', collect)
+      .option('--sign', 'list and sign the configuration of a cluster from before 0.9, so that machines trust no ConfigMap')
       .addOption(new Option('--forwarded', 'read the request of a workstation, with its files, from standard input').hideHelp());
     listFlag(command, 'unset', 'settings or whole sections to remove, such as apiServerArgs.event-ttl');
   },
-  async run([path], { stateDir, filename, dryRun, set = [], unset, forwarded }) {
+  async run([path], { stateDir, filename, dryRun, set = [], unset, forwarded, sign }) {
+    if (sign) {
+      if (path !== undefined || set.length + unset.length > 0)
+        throw new ConfigError('--sign changes no setting; run it without a file, --set and --unset');
+      await signHereOrOverSsh(new StateDir(stateDir), filename, dryRun);
+      return 0;
+    }
+
     const request: SettingsRequest = forwarded ? JSON.parse(await text(process.stdin)) : readRequest(path, set, unset);
     if (forwarded) hangUpWithOutput();
     if (filename === undefined) {
@@ -43,6 +52,12 @@ export const settings = defineCommand<Flags>({
     return 0;
   },
 });
+
+async function signHereOrOverSsh(state: StateDir, filename: string | undefined, dryRun: Flags['dryRun']): Promise<void> {
+  if (filename === undefined) return signSettingsHere(state, { print, dryRun });
+  const args = ['change', 'settings', '--sign', ...forwardedFlags({ 'dry-run': dryRun })];
+  await connectOverSsh(filename, print, async (cluster) => cluster.flotilla(await chooseControlPlane(cluster), args));
+}
 
 /** Over SSH, Ctrl-C on the workstation only closes the output. The command must then take its change back, as for a closed terminal. */
 function hangUpWithOutput(): void {

@@ -1,6 +1,5 @@
 import { hasReason } from '@flotilla/api';
 import { refusePreparedRestore } from '@flotilla/backup';
-import type { ApiClient } from '@flotilla/client';
 import { controlPlaneTaint, type Machine, machineProcesses, StateDir } from '@flotilla/cluster';
 import {
   addKubeadmFlags,
@@ -14,7 +13,6 @@ import {
   type Discovery,
   discoverByFile,
   discoverCluster,
-  downloadSettings,
   dryRunReport,
   firewallCheck,
   hostsEntrySteps,
@@ -44,6 +42,7 @@ import {
 } from '@flotilla/machine';
 import {
   checkSetupValues,
+  downloadJoiningConfig,
   keepSettings,
   keptText,
   lackingText,
@@ -73,6 +72,8 @@ interface JoinPlan {
   readonly server: string;
   /** Authenticates the machine until it has a certificate. */
   readonly token: BootstrapToken;
+  /** The owner's file outranks what the cluster publishes. */
+  readonly isByFile?: boolean;
   discover(ownAddress: string): Promise<Discovery>;
 }
 
@@ -122,13 +123,15 @@ export const join = defineCommand<Flags>({
     const check = (checks: readonly Check[]) => runChecks(skipped.includes('preflight') ? [] : checks, options.ignored, print);
 
     if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
-    const { info, clusterMs } = await plan.discover(options.host.address);
+    const { info: discovered, clusterMs } = await plan.discover(options.host.address);
     await check([clockCheck(systemClock.wallMs(), clusterMs)]);
     const { id, secret } = plan.token;
+    const { settings, info: published, warning } = await readCluster(plan, discovered);
+    if (warning !== undefined) console.error(warning);
+    const info = plan.isByFile ? discovered : published;
     // Also try the API server used for discovery, so that joining works while the control plane endpoint is down.
     const servers = flags.addHostsEntry ? [plan.server] : [...new Set([info.server, plan.server])];
     return withClient(connect({ servers, ca: info.ca, token: `${id}.${secret}` }), async (client) => {
-      const settings = await readCluster(client, id);
       const controlPlane = certificateKey !== undefined;
       const taints = options.taints ?? (controlPlane ? [controlPlaneTaint] : []);
       const { host, externalIp, bindPort, runtime, kubeletArgs } = options;
@@ -199,7 +202,12 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
     const { info, token: inFile } = await discoverByFile(file);
     const token = bootstrapToken ?? inFile;
     if (token === undefined) throw new ConfigError(`--tls-bootstrap-token is required, because ${file} has no token`);
-    return { server: info.server, token: parseToken(token), discover: async () => ({ info, clusterMs: undefined }) };
+    return {
+      server: info.server,
+      isByFile: true,
+      token: parseToken(token),
+      discover: async () => ({ info, clusterMs: undefined }),
+    };
   }
 
   const endpoint = argument ?? textAt(fields, 'discovery.bootstrapToken.apiServerEndpoint');
@@ -244,13 +252,13 @@ function readCertificateKey(flags: Flags, { join: fields }: KubeadmConfig): Buff
   return controlPlane && keyText !== undefined ? parseCertificateKey(keyText) : undefined;
 }
 
-async function readCluster(client: ApiClient, tokenId: string) {
+async function readCluster({ server, token }: JoinPlan, info: Discovery['info']) {
   try {
-    return await downloadSettings(client);
+    return await downloadJoiningConfig(server, `${token.id}.${token.secret}`, info);
   } catch (error) {
     if (!hasReason(error, 'Unauthorized', 'Forbidden')) throw error;
     throw new ConfigError(
-      `the cluster rejected the token "${tokenId}": it has expired or is not valid for joining; create a new one with "flotilla token create" on a control plane`,
+      `the cluster rejected the token "${token.id}": it has expired or is not valid for joining; create a new one with "flotilla token create" on a control plane`,
     );
   }
 }

@@ -8,6 +8,8 @@ export const settingsAnnotations = {
   sequence: 'flotilla.local/settings-sequence',
   /** On that ConfigMap: the last change that any machine had to apply. A machine with an earlier revision lags. */
   required: 'flotilla.local/settings-required',
+  /** On that ConfigMap: present while machines trust it, because the cluster has no signed configuration. Only warnings depend on it. */
+  unsigned: 'flotilla.local/unsigned',
   /** On a Node: a `SettingsReport`, as JSON. */
   report: 'flotilla.local/settings',
 } as const;

@@ -24,6 +24,7 @@ import { sufficientQuotaBytes } from './store-quota.js';
 /** Store keys that describe the old cluster's machines. They are not restored, because the new machines write their own. */
 const machineKeys = [
   /^(?:minions|csinodes|volumeattachments)\//,
+  /^clusterroles\/flotilla:signed-config$/,
   /^leases\/(?:kube-node-lease|kube-system)\//,
   /^(?:configmaps\/kube-system\/kubeadm-config|configmaps\/kube-public\/cluster-info|secrets\/kube-system\/kubeadm-certs)$/,
 ];

@@ -26,9 +26,9 @@ export function keepChangedEndpoint(settings: ClusterSettings, before: ClusterSe
 
 /** Stores an endpoint in `cluster-info` and `kubeadm-config`, unless they have a later one. */
 export async function publishEndpoint(client: ApiClient, pki: string, endpoint: EndpointSettings): Promise<void> {
-  const current = await downloadSettings(client);
+  const current = await downloadSettings(client, pki);
   if ((current.endpointRevision ?? 0) >= (endpoint.endpointRevision ?? 0)) return;
   const settings = withEndpoint(current, endpoint);
   await allowNodesToJoin(client, settings, pki);
-  await uploadSettings(client, settings);
+  await uploadSettings(client, settings, pki);
 }

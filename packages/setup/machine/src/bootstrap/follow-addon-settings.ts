@@ -11,7 +11,7 @@ export async function withCurrentAddons(state: StateDir, machine: Machine, warn:
   try {
     const { disabledAddons = [], nodeLoadBalancer = false } = await withClient(
       machine.controlPlane ? openCluster({ stateDir: state.root }) : connectAsKubelet(state, machine),
-      downloadSettings,
+      (client) => downloadSettings(client, state.pki),
     );
     return { ...machine, settings: { ...machine.settings, disabledAddons, nodeLoadBalancer } };
   } catch (error) {

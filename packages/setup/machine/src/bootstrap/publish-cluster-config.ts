@@ -40,9 +40,10 @@ import { parseWireguardSettings, wireguardKeys, wireguardSettingsText } from '..
 import { certificateKeyTtlMs, signerFailoverMs } from '../limits.js';
 import { waitFor } from '../wait-for.js';
 import { rotatedFiles } from './key-files.js';
+import { downloadKubeconfig, readSignedConfig, updateSignedConfig } from './signed-config.js';
 
 export const settingsMap = { name: 'kubeadm-config', namespace: 'kube-system' } as const;
-const infoMap = { name: 'cluster-info', namespace: 'kube-public' } as const;
+export const infoMap = { name: 'cluster-info', namespace: 'kube-public' } as const;
 const kubeletMap = { name: 'kubelet-config', namespace: 'kube-system' } as const;
 export const certsSecret = { name: 'kubeadm-certs', namespace: 'kube-system' } as const;
 const manifests = join(checkoutRoot, 'packages/setup/machine/manifests');
@@ -63,10 +64,10 @@ function externalFiles(store: ExternalStore | undefined): readonly (readonly [ke
   return Object.entries(files).flatMap(([name, path]) => (path === undefined ? [] : [[name, path] as const]));
 }
 
-/** Stores the settings for joining machines in the ConfigMap `kubeadm-config`. */
-export async function uploadSettings(client: ApiClient, settings: ClusterSettings): Promise<void> {
+/** The data of the ConfigMap `kubeadm-config`. */
+export function settingsData(settings: ClusterSettings): Readonly<Record<string, string>> {
   const { virtualIp, kubeletConfiguration = '', proxyConfiguration = '', storeHosts = [], loadBalancerAddresses = [] } = settings;
-  const data = {
+  return {
     ClusterConfiguration: writeSettings(settings),
     KubeletConfiguration: kubeletConfiguration,
     KubeProxyConfiguration: proxyConfiguration,
@@ -80,27 +81,71 @@ export async function uploadSettings(client: ApiClient, settings: ClusterSetting
     // Release 0.4 rejects an empty value. It never sees one, because a change needs every machine to be upgraded.
     ...((virtualIp ?? settings.endpointRevision) !== undefined && { VirtualIP: virtualIp ?? '' }),
   };
+}
+
+/**
+ * Stores the settings for joining machines in the signed configuration and in `kubeadm-config`.
+ * @param pki has the key that signs; without it, only the ConfigMap changes
+ */
+export async function uploadSettings(client: ApiClient, settings: ClusterSettings, pki?: string): Promise<void> {
+  const data = settingsData(settings);
+  if (pki !== undefined) await updateSignedConfig(client, pki, (signed) => ({ data: { ...signed.data, ...data } }));
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: settingsMap, data } as ConfigMap);
 }
 
-/** @throws ConfigError if the cluster was not created by `init` */
-export async function downloadSettings(client: ApiClient): Promise<ClusterSettings> {
-  const { name, namespace } = settingsMap;
-  const map = await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace });
+/**
+ * Changes some keys of the signed configuration and of `kubeadm-config`. A null removes its key.
+ * @param resourceVersion the version that the ConfigMap must still have
+ */
+export async function patchSettings(
+  client: ApiClient,
+  pki: string,
+  data: Readonly<Record<string, string | null>>,
+  resourceVersion?: string,
+): Promise<void> {
+  await updateSignedConfig(client, pki, (signed) => {
+    const merged = Object.entries({ ...signed.data, ...data });
+    return { data: Object.fromEntries(merged.filter((entry): entry is [string, string] => entry[1] !== null)) };
+  });
+  await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { metadata: { resourceVersion }, data }, settingsMap);
+}
+
+/**
+ * @param pki has the CAs that verify the signed configuration; without it, the result is that of the unsigned `kubeadm-config`
+ * @throws ConfigError if the cluster was not created by `init`
+ */
+export async function downloadSettings(client: ApiClient, pki?: string): Promise<ClusterSettings> {
+  const signed = pki === undefined ? undefined : await readSignedConfig(client, pki);
+  const { data = {} } = signed ?? (await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap));
+  return parseSettingsData(data);
+}
+
+/** The reverse of `settingsData`. */
+export function parseSettingsData(data: Readonly<Record<string, string>>): ClusterSettings {
   const { ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration, VirtualIP, StoreHosts, LoadBalancerAddresses } =
-    map.data ?? {};
+    data;
   const list = (text = '') => text.split(',').filter((item) => item !== '');
-  const endpointRevision = Number(map.data?.['EndpointRevision'] ?? 0);
+  const endpointRevision = Number(data['EndpointRevision'] ?? 0);
   const settings = parseSettings([ClusterConfiguration, KubeletConfiguration, KubeProxyConfiguration].join('\n---\n'), {
     ...(VirtualIP && { virtualIp: VirtualIP }),
-    disabledAddons: storedDisabledAddons(map.data?.[disabledAddonsKey]),
-    nodeLoadBalancer: map.data?.['NodeLoadBalancer'] === 'true',
-    wireguardSettings: parseWireguardSettings(map.data?.[wireguardKeys.settings]),
-    networkSettings: parseNetworkSettings(map.data?.[networkKey]),
+    disabledAddons: storedDisabledAddons(data[disabledAddonsKey]),
+    nodeLoadBalancer: data['NodeLoadBalancer'] === 'true',
+    wireguardSettings: parseWireguardSettings(data[wireguardKeys.settings]),
+    networkSettings: parseNetworkSettings(data[networkKey]),
     storeHosts: list(StoreHosts),
     loadBalancerAddresses: list(LoadBalancerAddresses),
   });
   return endpointRevision > 0 ? { ...settings, endpointRevision } : settings;
+}
+
+/** What `cluster-info` says: the endpoint and the CAs. */
+export function infoKubeconfig({ controlPlaneEndpoint }: ClusterSettings, pki: string): string {
+  const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`)).toString('base64');
+  const cluster = { server: `https://${controlPlaneEndpoint}`, 'certificate-authority-data': authority };
+  return stringifyYaml(
+    { apiVersion: 'v1', kind: 'Config', clusters: [{ name: '', cluster }], contexts: [], users: [], preferences: {} },
+    { sortKeys: false },
+  );
 }
 
 /**
@@ -110,12 +155,8 @@ export async function downloadSettings(client: ApiClient): Promise<ClusterSettin
 export async function allowNodesToJoin(client: ApiClient, settings: ClusterSettings, pki: string): Promise<void> {
   for (const object of readManifests(join(manifests, 'joining.yaml'))) await createOrReplace(client, object);
   await allowProxyCertificates(client);
-  const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`)).toString('base64');
-  const cluster = { server: `https://${settings.controlPlaneEndpoint}`, 'certificate-authority-data': authority };
-  const kubeconfig = stringifyYaml(
-    { apiVersion: 'v1', kind: 'Config', clusters: [{ name: '', cluster }], contexts: [], users: [], preferences: {} },
-    { sortKeys: false },
-  );
+  const kubeconfig = infoKubeconfig(settings, pki);
+  await updateSignedConfig(client, pki, () => ({ kubeconfig }));
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: infoMap, data: { kubeconfig } } as ConfigMap);
   const kubelet = kubeletSettings(dnsAddressOf(settings), settings.dnsDomain);
   await applyObject(client, { apiVersion: 'v1', kind: 'ConfigMap', metadata: kubeletMap, data: { kubelet } } as ConfigMap);
@@ -128,6 +169,9 @@ export async function allowProxyCertificates(client: ApiClient): Promise<void> {
 
 /** @throws ConfigError if the cluster was not created by `init` */
 export async function readClusterInfo(client: ApiClient): Promise<ClusterInfo> {
+  const kubeconfig = await downloadKubeconfig(client);
+  if (kubeconfig !== undefined) return parseClusterInfo({ kubeconfig });
+
   const { name, namespace } = infoMap;
   try {
     return parseClusterInfo((await client.resource<ConfigMap>(resourceTypes.configMaps).get(name, { namespace })).data ?? {});

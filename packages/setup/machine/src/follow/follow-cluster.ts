@@ -14,7 +14,7 @@ import { internalAddress, isControlPlane, isRetired, retirement } from '@flotill
 import { systemClock } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { adminConnection, connect, kubeletConnection } from '../bootstrap/api-clients.js';
-import { markControlPlane, settingsMap } from '../bootstrap/publish-cluster-config.js';
+import { markControlPlane } from '../bootstrap/publish-cluster-config.js';
 import { withStore } from '../bootstrap/store-members.js';
 import { findSuccessor } from '../identity/find-successor.js';
 import { storeMemberOf } from '../identity/local-member.js';
@@ -25,6 +25,7 @@ import { restartDaemons } from '../settings/restart-daemons.js';
 import { isRunningElsewhere, readEntries } from '../steps/journal.js';
 import { hasBeenSetUp } from '../steps/preconditions.js';
 import { recordMemberJoined, recordMemberLeaving } from './expected-members.js';
+import { followConfig } from './follow-config.js';
 import { followEndpoint } from './follow-endpoint.js';
 import { followNetwork } from './follow-network.js';
 import { SettingsFollower } from './follow-settings.js';
@@ -104,7 +105,7 @@ async function followOnce(
     else if (node !== undefined) await followPublishedCa(state, client, node);
     if (node === undefined) return;
 
-    const settings = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
+    const settings = await followConfig(client, state.pki, machine.controlPlane, log);
     await followEndpoint(state, machine, client, node, settings, log);
     await followWireguard(state, client, node, settings);
     await followNetwork(state, client, node, settings);

@@ -34,7 +34,7 @@ export async function followEndpoint(
   const isBehind = published > own;
   if (!isBehind && adoptedRevision(node) >= own) return;
   if (isBehind && controlPlane && !(await hasTurn(client, host.name, published))) return;
-  const settings = isBehind ? withEndpoint(machine.settings, await downloadSettings(client)) : machine.settings;
+  const settings = isBehind ? withEndpoint(machine.settings, await downloadSettings(client, state.pki)) : machine.settings;
   await new HostsEntryKeeper(state, machine).adopt(settings, log);
   // A lookup can take seconds. If a command has saved this machine meanwhile, the next round starts from that.
   if (!isDeepStrictEqual(state.load()?.machine, machine)) return;

@@ -1,11 +1,11 @@
-import { type ConfigMap, type Node, resourceTypes } from '@flotilla/api';
+import type { ConfigMap, Node } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
 import { networkAnnotation, networkKey, networkOfNode, networkSettingsText, parseNetworkSettings } from '@flotilla/system';
 import { announceNetwork } from '../bootstrap/announce-network.js';
 import { saveMachine } from '../bootstrap/configure-machine.js';
-import { settingsMap } from '../bootstrap/publish-cluster-config.js';
+import { patchSettings } from '../bootstrap/publish-cluster-config.js';
 
 /** This machine's part of `flotilla change network`. A control plane that is ahead of the cluster, as after a restore, updates it. */
 export async function followNetwork(
@@ -14,17 +14,14 @@ export async function followNetwork(
   node: Node,
   { data = {}, metadata }: ConfigMap,
 ): Promise<void> {
-  const configMaps = client.resource(resourceTypes.configMaps);
   const machine = state.load()?.machine;
   const published = parseNetworkSettings(data[networkKey]);
   const own = machine?.settings.network;
   const network = own !== undefined && own.revision > (published?.revision ?? 0) ? own : published;
   if (machine === undefined || network === undefined) return;
   const text = networkSettingsText(network);
-  if (network !== published && machine.controlPlane) {
-    const patch = { metadata: { resourceVersion: metadata.resourceVersion }, data: { [networkKey]: text } };
-    await configMaps.patch(settingsMap.name, patch, settingsMap);
-  }
+  if (network !== published && machine.controlPlane)
+    await patchSettings(client, state.pki, { [networkKey]: text }, metadata.resourceVersion);
   const next = { ...machine, settings: { ...machine.settings, network } };
   const isBehind = network.revision !== own?.revision;
   if (isBehind) saveMachine(state, next);

@@ -1,10 +1,9 @@
-import { resourceTypes } from '@flotilla/api';
 import { type Machine, placeOf, type StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
 import { saveStoreHost } from '../bootstrap/address-change.js';
 import { asAdmin } from '../bootstrap/api-clients.js';
 import { saveMachine } from '../bootstrap/configure-machine.js';
-import { settingsMap } from '../bootstrap/publish-cluster-config.js';
+import { patchSettings } from '../bootstrap/publish-cluster-config.js';
 import { withStore } from '../bootstrap/store-members.js';
 import { storeMemberOf } from '../identity/local-member.js';
 
@@ -52,8 +51,5 @@ export async function followStoreHosts(state: StateDir, machine: Machine): Promi
 
 /** Tells the control planes that join later. */
 export async function publishStoreHosts({ pki }: StateDir, addresses: readonly string[]): Promise<void> {
-  const { name, namespace } = settingsMap;
-  await asAdmin(pki, 'store the configuration', (client) =>
-    client.resource(resourceTypes.configMaps).patch(name, { data: { StoreHosts: addresses.join(',') } }, { namespace }),
-  );
+  await asAdmin(pki, 'store the configuration', (client) => patchSettings(client, pki, { StoreHosts: addresses.join(',') }));
 }

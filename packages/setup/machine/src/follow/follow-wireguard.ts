@@ -4,7 +4,7 @@ import type { Machine, StateDir } from '@flotilla/cluster';
 import { ControlClient, firewallPreflight } from '@flotilla/supervisor';
 import { wireguard } from '@flotilla/system';
 import { saveMachine } from '../bootstrap/configure-machine.js';
-import { settingsMap } from '../bootstrap/publish-cluster-config.js';
+import { patchSettings } from '../bootstrap/publish-cluster-config.js';
 import {
   parseWireguardSettings,
   wireguardKeys,
@@ -21,7 +21,6 @@ export async function followWireguard(
   node: Node,
   { data = {}, metadata }: ConfigMap,
 ): Promise<void> {
-  const configMaps = client.resource(resourceTypes.configMaps);
   const machine = state.load()?.machine;
   if (machine === undefined) return;
 
@@ -32,11 +31,8 @@ export async function followWireguard(
   const published = parseWireguardSettings(data[wireguardKeys.settings]);
   const own = machine.settings.wireguard;
   if (own !== undefined && own.revision > (published?.revision ?? 0)) {
-    const patch = {
-      metadata: { resourceVersion: metadata.resourceVersion },
-      data: { [wireguardKeys.settings]: wireguardSettingsText(own) },
-    };
-    if (machine.controlPlane) await configMaps.patch(settingsMap.name, patch, settingsMap);
+    const patch = { [wireguardKeys.settings]: wireguardSettingsText(own) };
+    if (machine.controlPlane) await patchSettings(client, state.pki, patch, metadata.resourceVersion);
   } else if (published !== undefined) {
     const revision = String(published.revision);
     const isBehind = published.revision !== own?.revision;

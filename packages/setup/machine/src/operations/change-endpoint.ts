@@ -110,7 +110,7 @@ function ofNode(state: StateDir, machine: Machine, endpoint: string): Operation 
           await startService(state);
           await withClient(connectAsKubelet(state, machine), (client) =>
             waitFor('this node to be Ready', nodeWaitMs, async () => {
-              const { endpointRevision = 0 } = await downloadSettings(client);
+              const { endpointRevision = 0 } = await downloadSettings(client, state.pki);
               const node = await client.resource(resourceTypes.nodes).get(machine.host.name);
               return (isReady(node) && adoptedRevision(node) >= endpointRevision) || undefined;
             }),

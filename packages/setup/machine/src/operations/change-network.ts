@@ -1,9 +1,9 @@
-import { isReady, resourceTypes } from '@flotilla/api';
+import { isReady } from '@flotilla/api';
 import type { StateDir } from '@flotilla/cluster';
 import { awaitFollowers, olderMachine, type Plan, type RolloutFacts } from '@flotilla/operations';
 import { formerNetwork, type NetworkSettings, networkKey, networkOfNode, networkSettingsText, vxlan } from '@flotilla/system';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
-import { settingsMap } from '../bootstrap/publish-cluster-config.js';
+import { patchSettings } from '../bootstrap/publish-cluster-config.js';
 import { changeNetworkCommand, hasNetwork, type NetworkChange } from '../joining/network-settings.js';
 import type { Operation } from '../steps/operation.js';
 import { observeRollout, rollout } from './rollout.js';
@@ -13,7 +13,7 @@ export function changeNetwork(state: StateDir, wanted: NetworkChange): Operation
   const publish = (next: NetworkSettings) =>
     withClient(connectAsAdmin(state.pki), async (client) => {
       const data = { [networkKey]: networkSettingsText(next) };
-      await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { data }, settingsMap);
+      await patchSettings(client, state.pki, data);
       return undefined;
     });
   return {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { isReady, type Node, resourceTypes, WireguardTopology } from '@flotilla/api';
+import { isReady, type Node, WireguardTopology } from '@flotilla/api';
 import type { StateDir, WireguardSettings } from '@flotilla/cluster';
 import {
   awaitFollowers,
@@ -13,7 +13,7 @@ import {
   waitStep,
 } from '@flotilla/operations';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
-import { settingsMap } from '../bootstrap/publish-cluster-config.js';
+import { patchSettings } from '../bootstrap/publish-cluster-config.js';
 import { wireguardKeys, wireguardProgress, wireguardSettingsText } from '../joining/wireguard-settings.js';
 import type { Operation, Print } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
@@ -35,7 +35,7 @@ export function changeWireguard(state: StateDir, enabled: boolean, mtu: number |
   const checkId = randomUUID();
   const publish: Publish = (data) =>
     withClient(connectAsAdmin(state.pki), async (client) => {
-      await client.resource(resourceTypes.configMaps).patch(settingsMap.name, { data }, settingsMap);
+      await patchSettings(client, state.pki, data);
       return undefined;
     });
   const operation: Operation = {

@@ -13,7 +13,7 @@ export function observeRollout(state: StateDir): Promise<RolloutFacts> {
   if (!loadMachine(state).controlPlane) throw new ConfigError('this changes the whole cluster; run it on a control plane');
   return withClient(connectAsAdmin(state.pki), async (client) => {
     const { items: nodes } = await client.resource(resourceTypes.nodes).list();
-    return { nodes, settings: await downloadSettings(client), nowMs: systemClock.wallMs() };
+    return { nodes, settings: await downloadSettings(client, state.pki), nowMs: systemClock.wallMs() };
   });
 }
 

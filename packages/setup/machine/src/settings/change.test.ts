@@ -181,8 +181,26 @@ test('differences from before the record survive a change, and printing and appl
   model.machines.set('cp2', testMachine('cp2', { 'apiServerArgs.audit-policy-file': policy, 'apiServerArgs.v': ['1', '02'] }));
   await model.change(set('apiServerArgs.event-ttl=2h', 'kubelet.evictionHard.memory\\.available=1Gi'));
   const printed = settingsText(model.facts);
-  assert.match(printed, /memory\.available: 1Gi.*cp2:\s+apiServerArgs:\s+audit-policy-file/s);
+  assert.match(printed, /# +machines\.cp2\.apiServerArgs\.audit-policy-file.*memory\.available: 1Gi/s);
   assert.match(await model.change(file(printed)), /No setting changes/);
+});
+
+test('printing and applying the settings signs no value that only a report claims', async () => {
+  const model = new Model();
+  model.machines.set('cp2', testMachine('cp2', { 'apiServerArgs.event-ttl': '7h' }));
+  const printed = settingsText(model.facts);
+  assert.match(printed, /# Unverified.*\n# +machines\.cp2\.apiServerArgs\.event-ttl: 7h\n/);
+  await model.change(file(printed));
+  assert.deepEqual(model.record.entries, []);
+});
+
+test('a command that signs a value lists it, even if a report claims it already', async () => {
+  const model = new Model();
+  model.machines.set('cp2', testMachine('cp2', { 'apiServerArgs.event-ttl': '7h' }));
+  const request = set('machines.cp2.apiServerArgs.event-ttl=7h');
+  assert.match(await model.change(request), /event-ttl: signing 7h \(cp2\)\nThe settings are changed/);
+  assert.doesNotMatch(settingsText(model.facts), /Unverified/);
+  assert.equal(await model.change(request), 'No setting changes');
 });
 
 test('a named file reaches only control planes, and restarts only its daemon, when its contents change', async () => {

@@ -1,15 +1,14 @@
-import { createPrivateKey, hkdfSync, randomBytes, sign, verify } from 'node:crypto';
-import { ConfigError, certificatesIn } from '@flotilla/process';
+import { createPrivateKey, hkdfSync, randomBytes } from 'node:crypto';
+import { ConfigError } from '@flotilla/process';
+import { isSignedByCa, signWithCa } from '../bootstrap/ca-signature.js';
 import { decrypt, encrypt } from '../joining/certificate-key.js';
 import { forWorkers, type SettingsRecord } from './record.js';
 
 /** The data of the Secret that holds the record, in base64. */
 type Envelope = Readonly<Record<string, string>>;
 
-/** Keeps the CA's signature from being valid for anything else, such as a certificate. */
 const purpose = 'flotilla settings 1';
-const signedBytes = ({ workers, controlPlanes }: Envelope) => Buffer.from(`${purpose}\n${workers}\n${controlPlanes}`);
-const digestFor = (keyType: string | undefined) => (keyType?.startsWith('ed') ? null : 'sha256');
+const signedText = ({ workers, controlPlanes }: Envelope) => `${purpose}\n${workers}\n${controlPlanes}`;
 
 function encryptionKey(caKey: string): Buffer {
   const material = createPrivateKey(caKey).export({ type: 'pkcs8', format: 'der' });
@@ -25,8 +24,7 @@ export function seal(record: SettingsRecord, caKey: string): Envelope {
     workers: Buffer.from(JSON.stringify(forWorkers(record))).toString('base64'),
     controlPlanes: encrypt(JSON.stringify(record), encryptionKey(caKey), randomBytes(12)).toString('base64'),
   };
-  const key = createPrivateKey(caKey);
-  return { ...parts, signature: sign(digestFor(key.asymmetricKeyType), signedBytes(parts), key).toString('base64') };
+  return { ...parts, signature: signWithCa(signedText(parts), caKey) };
 }
 
 /**
@@ -35,10 +33,7 @@ export function seal(record: SettingsRecord, caKey: string): Envelope {
  */
 export function unseal(envelope: Envelope, caBundle: string, caKey?: string): SettingsRecord | undefined {
   const bytesOf = (name: string) => Buffer.from(envelope[name] ?? '', 'base64');
-  const isSigned = certificatesIn(caBundle).some(({ publicKey }) =>
-    verify(digestFor(publicKey.asymmetricKeyType), signedBytes(envelope), publicKey, bytesOf('signature')),
-  );
-  if (!isSigned) return undefined;
+  if (!isSignedByCa(signedText(envelope), envelope['signature'] ?? '', caBundle)) return undefined;
   if (caKey === undefined) return JSON.parse(bytesOf('workers').toString());
   try {
     return JSON.parse(decrypt(bytesOf('controlPlanes'), encryptionKey(caKey)));

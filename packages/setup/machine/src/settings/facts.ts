@@ -4,11 +4,13 @@ import type { ApiClient } from '@flotilla/client';
 import type { ClusterSettings, StateDir } from '@flotilla/cluster';
 import { internalAddress, isControlPlane, isRetired, runsFlotilla } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
-import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
+import { downloadSettings, parseSettingsData } from '../bootstrap/publish-cluster-config.js';
+import { readSignedConfig } from '../bootstrap/signed-config.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { clusterValues } from './machine-values.js';
 import { entriesFor, type SettingsRecord, sharedAssignments, type Target } from './record.js';
 import { readRecord, type StoredRecord, unreadableRecord } from './record-store.js';
+import { reportOf } from './report.js';
 import { isSchedulable } from './schedulable.js';
 import { assign, type Values } from './values.js';
 
@@ -24,6 +26,10 @@ export interface Member extends Target {
 export interface SettingsFacts {
   readonly record: SettingsRecord;
   readonly settings: ClusterSettings;
+  /** False if `settings` are those of the unsigned `kubeadm-config`. */
+  readonly isSigned?: boolean;
+  /** The control plane that observes. Its values are from its own disk, and those of the others from their unsigned reports. */
+  readonly local?: { readonly name: string; readonly values: Values };
   /** In the order in which they take a change. */
   readonly members: readonly Member[];
   /** The addresses of the store members that serve. They are probed only for a change that restarts them. */
@@ -36,9 +42,19 @@ export async function observeSettings(state: StateDir, client: ApiClient): Promi
   const { items } = await client.resource(resourceTypes.nodes).list();
   const members = items.filter((node) => runsFlotilla(node) && !isRetired(node)).map(memberOf);
   // This control plane follows the others, so that a bad value does not stop the API server that the command uses.
-  const own = loadMachine(state).host.name;
+  const machine = loadMachine(state);
+  const own = machine.host.name;
   const rank = ({ name, controlPlane }: Member) => (controlPlane ? Number(name === own) : 2);
-  return { ...stored, settings: await downloadSettings(client), members: members.sort((a, b) => rank(a) - rank(b)) };
+  members.sort((a, b) => rank(a) - rank(b));
+
+  const local = { name: own, values: reportOf(machine).values };
+  const withLocalValues = (member: Member): Member =>
+    member.name === own && member.report !== undefined
+      ? { ...member, report: { ...member.report, values: local.values } }
+      : member;
+  const signed = await readSignedConfig(client, state.pki);
+  const settings = signed === undefined ? await downloadSettings(client) : parseSettingsData(signed.data);
+  return { ...stored, settings, isSigned: signed !== undefined, local, members: members.map(withLocalValues) };
 }
 
 export function refuseWorker(state: StateDir): void {

@@ -4,7 +4,8 @@ import { stringifyYaml } from '@flotilla/yaml';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { refuseStopped } from '../steps/preconditions.js';
 import { eventualValues, lagOf, type Member, observeSettings, refuseWorker, type SettingsFacts, sharedValues } from './facts.js';
-import { nameOf } from './request.js';
+import { nameOf, type RequestedAssignment } from './request.js';
+import { isVerified, unverifiedShared } from './unverified.js';
 import { appliesTo, assign, difference, isCopiedFile, machineKeys, nest, pathOf, type Values, valueText } from './values.js';
 
 /** @param fileKey selects the contents of that setting's file instead */
@@ -26,6 +27,13 @@ export async function readSettingsText(state: StateDir, fileKey: string | undefi
 export function settingsText(facts: SettingsFacts): string {
   const { controlPlaneEndpoint, podSubnet, serviceSubnet } = facts.settings;
   const machines = facts.members.toSorted((a, b) => a.name.localeCompare(b.name)).map((member) => describe(member, facts));
+  const claimed = unverifiedShared(facts);
+  const shared = assign(
+    sharedValues(facts),
+    claimed.map(({ key }) => ({ key })),
+  );
+  const unverified = [...claimed, ...machines.flatMap((machine) => machine.unverified)];
+
   const comments = [
     'Edit this file, and apply it with "flotilla change settings FILE". Deleting a line changes nothing: use --unset NAME.',
     `The endpoint is ${controlPlaneEndpoint}, the pod CIDR ${podSubnet} and the Service CIDR ${serviceSubnet}; see "flotilla change --help".`,
@@ -34,9 +42,15 @@ export function settingsText(facts: SettingsFacts): string {
       : ['Warning: a change is unfinished, so some machines have settings that may be taken back']),
     ...machines.flatMap(({ warnings }) => warnings).map((text) => `Warning: ${text}`),
   ];
+  if (unverified.length > 0)
+    comments.push(
+      'Unverified: only a Node or a ConfigMap, which others can write, claims these values. They stay as they are. To sign one that is yours, use --set.',
+      ...unverified.map((assignment) => `  ${nameOf(assignment)}: ${valueText(assignment.value)}`),
+    );
+
   const document = {
     kind: 'Settings',
-    ...printable(sharedValues(facts)),
+    ...printable(shared),
     machines: Object.fromEntries(machines.map(({ name, own }) => [name, printable(own)])),
   };
   return (
@@ -45,10 +59,17 @@ export function settingsText(facts: SettingsFacts): string {
   );
 }
 
-function describe(member: Member, facts: SettingsFacts): { name: string; own: Values; warnings: readonly string[] } {
+interface Description {
+  readonly name: string;
+  readonly own: Values;
+  readonly unverified: readonly RequestedAssignment[];
+  readonly warnings: readonly string[];
+}
+
+function describe(member: Member, facts: SettingsFacts): Description {
   const { name } = member;
   if (member.report === undefined)
-    return { name, own: {}, warnings: [`${name} runs an earlier release, and does not report its settings`] };
+    return { name, own: {}, unverified: [], warnings: [`${name} runs an earlier release, and does not report its settings`] };
 
   const shared = { ...sharedValues(facts), criSocket: 'auto' };
   const differences = difference(shared, eventualValues(member, facts.record)).filter(({ key }) => appliesTo(key, member));
@@ -56,9 +77,17 @@ function describe(member: Member, facts: SettingsFacts): { name: string; own: Va
     ({ key, value }) => value !== undefined && (pathOf(key).length > 1 || machineKeys.includes(key)),
   );
   const warnings = differences
-    .filter((entry) => !own.includes(entry))
+    .filter((entry) => !own.includes(entry) && !unverifiedShared(facts).some(({ key }) => key === entry.key))
     .map(({ key, value }) => `on ${name}, ${key} is ${valueText(value)}; applying this file gives it the cluster's value`);
-  return { name, own: assign({}, own), warnings: [lagOf(member, facts.record.required) ?? [], warnings].flat() };
+
+  // Applying a machine's reported taint, address or runtime signs nothing, unless the command lists it as a change.
+  const printed = own.filter((assignment) => machineKeys.includes(assignment.key) || isVerified(member, assignment, facts));
+  return {
+    name,
+    own: assign({}, printed),
+    unverified: own.filter((assignment) => !printed.includes(assignment)).map((assignment) => ({ ...assignment, machine: name })),
+    warnings: [lagOf(member, facts.record.required) ?? [], warnings].flat(),
+  };
 }
 
 function printable(values: Values): Values {

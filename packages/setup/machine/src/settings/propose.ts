@@ -6,6 +6,7 @@ import { namesCopiedFile } from './keep-settings.js';
 import { takesFile } from './read-request.js';
 import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
 import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
+import { isVerified, unverifiedShared } from './unverified.js';
 import {
   appliesTo,
   defaultValues,
@@ -55,7 +56,10 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
   const mayDiffer = (entry: Entry) =>
     !recorded.some(({ key, machine }) => key === entry.key && machine === undefined) &&
     unknown.some((member) => entriesFor(member, [entry]).length > 0);
-  const entries = candidates.filter((entry) => effective.includes(entry) || mayDiffer(entry) || changesRecord(entry, recorded));
+  const confirming = candidates.filter((entry) => !effective.includes(entry) && confirmsClaim(entry, facts));
+  const entries = candidates.filter(
+    (entry) => effective.includes(entry) || confirming.includes(entry) || mayDiffer(entry) || changesRecord(entry, recorded),
+  );
   checkChange(
     { revision, entries },
     effective.map(({ key }) => key),
@@ -63,8 +67,14 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
   );
 
   const machines = effective.flatMap((entry) => effectsOf(entry, facts)).flatMap(({ machine }) => machine ?? []);
-  const lines = [...effective.flatMap((entry) => changeLines(entry, facts)), ...remarks(request, candidates, facts)];
-  return { revision, entries, machines: [...new Set(machines)], changesValues: effective.length > 0, lines, decidedBy };
+  const lines = [
+    ...effective.flatMap((entry) => changeLines(entry, facts)),
+    ...entries.filter((entry) => !effective.includes(entry)).map(recordingLine),
+    ...remarks(request, candidates, facts),
+  ];
+  // A machine may lack a value that was only claimed, and then has to apply it.
+  const changesValues = effective.length + confirming.length > 0;
+  return { revision, entries, machines: [...new Set(machines)], changesValues, lines, decidedBy };
 }
 
 /** One decision for each setting, of which the last counts. Those for all machines come first. */
@@ -110,7 +120,9 @@ function chooseFile(assignment: RequestedAssignment, facts: SettingsFacts): unkn
     key
   ];
   // Only the record has contents.
-  const stored = facts.record.entries.find((entry) => isCopiedFile(current) && isSameValue(entry.value, current))?.value;
+  const stored = facts.record.entries.find(
+    (entry) => entry.key === key && isCopiedFile(current) && isSameValue(entry.value, current),
+  )?.value;
 
   if (isCopiedFile(value)) {
     // Each machine has its own file at that path. They may differ, and their owner may edit them in place.
@@ -187,6 +199,18 @@ function changesRecord(entry: Entry, recorded: readonly Entry[]): boolean {
   // kubectl or a repeated `join` has given the machine this value already.
   if (old !== undefined && !isSameValue(old.value, entry.value)) return true;
   return !machineKeys.includes(entry.key) && entry.isOwn !== old?.isOwn;
+}
+
+/** Whether an entry signs a value that, so far, only a report or an unsigned ConfigMap claims. */
+function confirmsClaim(entry: Entry, facts: SettingsFacts): boolean {
+  if (entry.machine === undefined) return unverifiedShared(facts).some(({ key }) => key === entry.key);
+  const member = facts.members.find((candidate) => isSameTarget(candidate, entry.machine));
+  return member !== undefined && entry.isOwn === true && !machineKeys.includes(entry.key) && !isVerified(member, entry, facts);
+}
+
+/** Nothing is signed without being listed, because a report that shows no difference may be forged. */
+function recordingLine({ key, value, machine }: Entry): string {
+  return `${key}: signing ${valueText(value)} (${machine?.name ?? 'all machines'})`;
 }
 
 function changeLines(entry: Entry, facts: SettingsFacts): readonly string[] {

@@ -5,7 +5,6 @@ import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
 import type { ApiClient } from '@flotilla/client';
 import {
   applyAddons,
-  certificateNames,
   checkoutRoot,
   clusterOf,
   createOrReplace,
@@ -15,8 +14,10 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
+import { readCaKey } from '../bootstrap/ca-signature.js';
 import { readCaBundle } from '../bootstrap/key-files.js';
 import { downloadSettings, settingsMap, uploadSettings } from '../bootstrap/publish-cluster-config.js';
+import { readSignedConfig, updateSignedConfig } from '../bootstrap/signed-config.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { seal, unseal } from './envelope.js';
 import { clusterValues, withClusterValues } from './machine-values.js';
@@ -38,8 +39,6 @@ export interface StoredRecord {
   readonly isOutdated: boolean;
 }
 
-const readCaKey = ({ pki }: StateDir) => readFileSync(join(pki, `${certificateNames.ca}.key`), 'utf8');
-
 export function announcedSequence({ metadata }: ConfigMap): number {
   return Number(metadata.annotations?.[settingsAnnotations.sequence]) || 0;
 }
@@ -59,7 +58,7 @@ export async function readRecord(state: StateDir, client: ApiClient, isControlPl
   const secret = await client.resource(resourceTypes.secrets).get(recordSecret.name, recordSecret).catch(ignoreNotFound);
   const bundle = readCaBundle(state.pki);
   const signed = unseal(secret?.data ?? {}, bundle);
-  const published = isControlPlane ? unseal(secret?.data ?? {}, bundle, readCaKey(state)) : signed;
+  const published = isControlPlane ? unseal(secret?.data ?? {}, bundle, readCaKey(state.pki)) : signed;
 
   const isPublished = published !== undefined && published.sequence >= copy.sequence;
   const record = isPublished ? published : copy;
@@ -99,25 +98,32 @@ export async function publishRecord(
 
   const secrets = client.resource(resourceTypes.secrets);
   const metadata = { ...recordSecret, ...(resourceVersion !== undefined && { resourceVersion }) };
-  const secret: Secret = { apiVersion: 'v1', kind: 'Secret', metadata, data: seal(record, readCaKey(state)) };
+  const secret: Secret = { apiVersion: 'v1', kind: 'Secret', metadata, data: seal(record, readCaKey(state.pki)) };
   await (resourceVersion === undefined ? secrets.create(secret) : secrets.update(secret));
   saveCopy(state, record);
   await announceRecord(state, client, record);
 }
 
-/** Updates what derives from the record: `kubeadm-config`, which joining machines read first, and the add-ons' objects. */
+/** Updates what derives from the record: the configuration, which joining machines read first, and the add-ons' objects. */
 export async function announceRecord(state: StateDir, client: ApiClient, record: SettingsRecord): Promise<void> {
   const configMaps = client.resource(resourceTypes.configMaps);
   const { metadata } = await configMaps.get(settingsMap.name, settingsMap);
   const announced = Number(metadata.annotations?.[settingsAnnotations.revision]) || 0;
-  const entries = sharedEntries(record).filter(({ revision }) => revision > announced);
-  if (entries.length > 0) {
-    const current = await downloadSettings(client);
+  const signed = await readSignedConfig(client, state.pki);
+  const entriesAfter = (known: number) => sharedEntries(record).filter(({ revision }) => revision > known);
+
+  // Others can write the annotation, so it does not decide what is signed.
+  const entries = entriesAfter(signed?.revision ?? announced);
+  const changesAddons = [...entries, ...entriesAfter(announced)].some(({ key }) => addonKeys.includes(key));
+  if (entries.length > 0 || changesAddons) {
+    const current = await downloadSettings(client, state.pki);
     const settings = withClusterValues(current, assign(clusterValues(current), entries));
-    await uploadSettings(client, settings);
-    if (entries.some(({ key }) => addonKeys.includes(key)))
-      await applyAddons(client, clusterOf({ ...loadMachine(state), settings }), state.pki);
+    await uploadSettings(client, settings, state.pki);
+    if (changesAddons) await applyAddons(client, clusterOf({ ...loadMachine(state), settings }), state.pki);
   }
+  if (signed !== undefined && signed.revision < record.revision)
+    await updateSignedConfig(client, state.pki, ({ revision }) => ({ revision: Math.max(revision, record.revision) }));
+
   const annotations = {
     [settingsAnnotations.sequence]: String(record.sequence),
     [settingsAnnotations.revision]: String(record.revision),

@@ -1,13 +1,21 @@
 import { dirname, isAbsolute } from 'node:path';
 import { ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { controlPlaneTaint, type Machine, type StateDir } from '@flotilla/cluster';
+import { type ClusterSettings, controlPlaneTaint, type Machine, type StateDir } from '@flotilla/cluster';
 import { retryLostRaces } from '@flotilla/cluster/internal/addons.js';
 import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
 import { saveMachine } from '../bootstrap/configure-machine.js';
-import { downloadSettings, markControlPlane, settingsMap, uploadSettings } from '../bootstrap/publish-cluster-config.js';
+import {
+  downloadSettings,
+  infoKubeconfig,
+  markControlPlane,
+  settingsData,
+  settingsMap,
+  uploadSettings,
+} from '../bootstrap/publish-cluster-config.js';
+import { hasForeignConfig, readSignedConfig, signConfig } from '../bootstrap/signed-config.js';
 import type { KubeadmConfig } from '../joining/config-file.js';
 import { readEntries } from '../steps/journal.js';
 import { loadMachine } from '../steps/preconditions.js';
@@ -79,11 +87,29 @@ export async function publishInitSettings(
   shared: readonly Assignment[],
 ): Promise<void> {
   const { settings, setup } = machine;
-  const published = await downloadSettings(client).catch(ignoreNotFound);
+  const { pki } = state;
+  const isForeign = await hasForeignConfig(client, pki);
+  const published = isForeign ? undefined : await downloadSettings(client, pki).catch(ignoreNotFound);
+  // A cluster that has only an unsigned `kubeadm-config` keeps it, until its owner opts in.
+  const startsSigning =
+    isForeign || (setup?.isFirst === true && (published === undefined || (await readSignedConfig(client, pki)) !== undefined));
+  const upload = async (next: ClusterSettings, revision: number) => {
+    if (startsSigning)
+      await signConfig(client, pki, { data: settingsData(next), revision, kubeconfig: infoKubeconfig(next, pki) });
+    await uploadSettings(client, next, pki);
+  };
+
   await retryLostRaces(async () => {
     const stored = await readRecord(state, client, true);
     if (setup?.isFirst !== true) {
-      await uploadSettings(client, setup && published ? withClusterValues(settings, clusterValues(published)) : settings);
+      const ownKeys = stored.record.entries.filter(({ isOwn, machine: target }) => isOwn && target?.name === machine.host.name);
+      const withoutOwn = assign(
+        clusterValues(settings),
+        ownKeys.map(({ key }) => ({ key })),
+      );
+      const values = published === undefined ? withoutOwn : clusterValues(published);
+      // The revision 0 has the record's entries added when the record is next published.
+      await upload(setup === undefined ? settings : withClusterValues(settings, values), 0);
       // After a replacement of the CA, machines can join only once the record is signed again.
       if (!stored.isPublished && !stored.isOutdated && stored.record.sequence > 0) await publishRecord(state, client, stored);
       return;
@@ -95,7 +121,7 @@ export async function publishInitSettings(
       published === undefined ? {} : clusterValues(published),
       nextNumber(stored.record),
     );
-    await uploadSettings(client, withClusterValues(settings, assign(clusterValues(settings), sharedAssignments(record))));
+    await upload(withClusterValues(settings, assign(clusterValues(settings), sharedAssignments(record))), record.revision);
     await writeRecord(state, client, stored, record);
     saveMachine(state, { ...loadMachine(state), settingsProgress: { revision: record.revision, sequence: record.revision } });
   });
@@ -106,11 +132,14 @@ export async function publishInitSettings(
  * @param client has the machine's own credentials
  */
 export async function withRecordedSettings(state: StateDir, client: ApiClient, machine: Machine): Promise<Machine> {
+  // This also saves the machine's copy, before its daemons start.
+  const signed = await readSignedConfig(client, state.pki);
   if (machine.setup?.isFirst === false) return machine;
+
   const config = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
-  if (announcedSequence(config) === 0) return machine;
+  if (signed === undefined && announcedSequence(config) === 0) return machine;
   const { record, isPublished } = await readRecord(state, client, machine.controlPlane);
-  if (!isPublished) throw unreadableRecord();
+  if (!isPublished || record.revision < (signed?.revision ?? 0)) throw unreadableRecord();
 
   const givenToJoin = (machine.setup?.undo ?? assignmentsOf(machineValues(machine)))
     .map(({ key }) => key)

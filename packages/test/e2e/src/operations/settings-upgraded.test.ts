@@ -55,7 +55,13 @@ describe(`the settings of a cluster that release ${release} made with init and j
     await sh('flotilla upgrade apply', 'n1');
     await recipes.check(['cp1'], ['n1']);
     await site.soon('cp1', '! flotilla why 2>&1 | grep "latest settings"');
-    assert.match(await sh('flotilla settings'), /event-ttl: 2h.*n1:\s+kubeletArgs:\s+node-labels: disk=ssd/s);
+    assert.match(await sh('flotilla settings'), /# +machines\.n1\.kubeletArgs\.node-labels: disk=ssd.*event-ttl: 2h/s);
+  });
+
+  test('the cluster warns until its owner signs its configuration', async () => {
+    await site.soon('cp1', 'flotilla status', /change settings --sign/);
+    assert.match(await sh('flotilla change settings --sign'), /event-ttl.*The configuration is signed/s);
+    await site.soon('cp1', '! flotilla why 2>&1 | grep -e --sign');
   });
 
   test('a value that stops the only API server, or locks its machine out, is taken back', async () => {

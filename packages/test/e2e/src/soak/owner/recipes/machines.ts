@@ -21,6 +21,7 @@ export async function upgrade(turn: Turn): Promise<void> {
   if (!site.isOnRelease) return;
 
   site.isOnRelease = false;
+  await cluster.inRootShell('flotilla change settings --sign');
   turn.changes.push(/^(settings|switches)\./, /^bindings\.[\w-]*\/(flotilla|system):(?!user)/);
   turn.changes.push(/^flags\.authorization-mode$/); // 0.7.0 does not show the default
   await shortenIntervals(site);

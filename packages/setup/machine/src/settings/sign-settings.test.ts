@@ -1,0 +1,195 @@
+// @test bundle
+
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { resourceTypes } from '@flotilla/api';
+import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
+import { silentLogger } from '@flotilla/base';
+import { FakeCluster } from '@flotilla/client/testing';
+import { type Machine, StateDir, writePrivate } from '@flotilla/cluster';
+import { TestAuthority } from '@flotilla/process/testing';
+import { saveMachine } from '../bootstrap/configure-machine.js';
+import { readJoiningConfig } from '../bootstrap/joining-config.js';
+import { readCaBundle } from '../bootstrap/key-files.js';
+import {
+  allowNodesToJoin,
+  downloadSettings,
+  infoMap,
+  patchSettings,
+  readClusterInfo,
+  settingsMap,
+  uploadSettings,
+} from '../bootstrap/publish-cluster-config.js';
+import { signedConfigRole } from '../bootstrap/signed-config.js';
+import { followConfig } from '../follow/follow-config.js';
+import { testMachine } from '../testing/test-machine.js';
+import { observeSettings } from './facts.js';
+import { clusterValues } from './machine-values.js';
+import { settingsText } from './print-settings.js';
+import { committed } from './record.js';
+import { nextNumber, readRecord, recordSecret, writeRecord } from './record-store.js';
+import { publishInitSettings, withRecordedSettings } from './setup.js';
+import { signSettings } from './sign-settings.js';
+
+const own = { 'kubelet.maxPods': 50 };
+const edited = testMachine('cp1', { ...own, 'kubelet.staticPodPath': '/tmp' }).settings;
+const inSetup = (machine: Machine, isFirst: boolean) => ({ ...machine, setup: { isFirst, setsTaints: false, undo: [] } });
+
+function trust({ pki }: StateDir, { pair }: TestAuthority): void {
+  writePrivate(join(pki, 'ca.crt'), readFileSync(pair.certFile, 'utf8'));
+  writePrivate(join(pki, 'ca.key'), readFileSync(pair.keyFile, 'utf8'));
+}
+
+async function start(t: TestContext, age: 'new' | 'upgraded') {
+  const api = await FakeCluster.start();
+  t.after(() => api.stop());
+  const client = api.client();
+  const authority = new TestAuthority();
+  const newState = (name: string) => {
+    const state = new StateDir(mkdtempSync(join(tmpdir(), 'signed-')));
+    t.after(() => rmSync(state.root, { recursive: true }));
+    saveMachine(state, testMachine(name, own));
+    trust(state, authority);
+    return state;
+  };
+
+  const state = newState('cp1');
+  const machine = testMachine('cp1', own);
+  if (age === 'new') await publishInitSettings(state, client, inSetup(machine, true), []);
+  else await uploadSettings(client, machine.settings);
+  await allowNodesToJoin(client, machine.settings, state.pki);
+
+  const lines: string[] = [];
+  return {
+    client,
+    state,
+    newState,
+    lines,
+    configMaps: client.resource(resourceTypes.configMaps),
+    roles: client.resource(resourceTypes.clusterRoles),
+    joining: () => readJoiningConfig(client, { server: 'https://other:6443', ca: readCaBundle(state.pki) }),
+    follow: () => followConfig(client, state.pki, true, silentLogger),
+    sign: (dryRun = false) => signSettings(state, client, { print: (line) => void lines.push(line), dryRun }),
+  };
+}
+
+test('a new cluster gives a joining machine nothing from the ConfigMaps', async (t) => {
+  const { client, joining } = await start(t, 'new');
+  await uploadSettings(client, edited);
+  const { settings, info, warning } = await joining();
+  assert.deepEqual(
+    [clusterValues(settings), info.server, warning],
+    [clusterValues(testMachine('n1', own).settings), 'https://api:6443', undefined],
+  );
+});
+
+test('a node follows a signed change, and no edit of the ConfigMaps', async (t) => {
+  const { client, state, configMaps, newState } = await start(t, 'new');
+  await patchSettings(client, state.pki, { StoreHosts: '192.0.2.7' });
+  await configMaps.patch(settingsMap.name, { data: { StoreHosts: '192.0.2.8', WireGuard: 'off' } }, settingsMap);
+  await configMaps.patch(infoMap.name, { data: { kubeconfig: '' } }, infoMap);
+
+  const { data = {} } = await followConfig(client, newState('n1').pki, false, silentLogger);
+  assert.deepEqual([data['StoreHosts'], data['WireGuard']], ['192.0.2.7', undefined]);
+  assert.equal((await readClusterInfo(client)).ca, readCaBundle(state.pki));
+});
+
+test('a control plane takes edits of the ConfigMaps back', async (t) => {
+  const { client, configMaps, follow } = await start(t, 'new');
+  const read = () => Promise.all([settingsMap, infoMap].map(async (map) => (await configMaps.get(map.name, map)).data));
+  const before = await read();
+  await uploadSettings(client, edited);
+  await configMaps.patch(infoMap.name, { data: { kubeconfig: '' } }, infoMap);
+  await follow();
+  assert.deepEqual(await read(), before);
+});
+
+test('neither a change of the settings nor a repeated init signs an edit of the ConfigMap', async (t) => {
+  const { client, state, joining } = await start(t, 'new');
+  await uploadSettings(client, edited);
+  const stored = await readRecord(state, client, true);
+  const revision = nextNumber(stored.record);
+  const entries = [{ key: 'kubelet.maxPods', value: 60, revision, origin: 'command' as const }];
+  await writeRecord(state, client, stored, committed(stored.record, { revision, entries }));
+  await uploadSettings(client, edited);
+  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), []);
+
+  assert.deepEqual(
+    clusterValues((await joining()).settings),
+    clusterValues(testMachine('n1', { 'kubelet.maxPods': 60 }).settings),
+  );
+});
+
+test('a machine does not join without the record, or with an earlier one', async (t) => {
+  const { client, state, configMaps, newState } = await start(t, 'new');
+  const secrets = client.resource(resourceTypes.secrets);
+  const joinNode = () => withRecordedSettings(newState('n1'), client, inSetup(testMachine('n1'), true));
+  const { data } = await secrets.get(recordSecret.name, recordSecret);
+  const stored = await readRecord(state, client, true);
+  await writeRecord(state, client, stored, { ...stored.record, revision: nextNumber(stored.record) });
+  await joinNode();
+
+  await secrets.patch(recordSecret.name, { data }, recordSecret);
+  await assert.rejects(joinNode, /flotilla-settings is missing/);
+  await secrets.delete(recordSecret.name, recordSecret);
+  await configMaps.patch(settingsMap.name, { metadata: { annotations: { [settingsAnnotations.sequence]: null } } }, settingsMap);
+  await assert.rejects(joinNode, /flotilla-settings is missing/);
+});
+
+test('a machine keeps its copy if the signed configuration is deleted, and a control plane restores that', async (t) => {
+  const { client, roles, newState, follow, joining } = await start(t, 'new');
+  const { pki } = newState('n1');
+  const before = await downloadSettings(client, pki);
+  await roles.delete(signedConfigRole);
+  await uploadSettings(client, edited);
+  assert.deepEqual(await downloadSettings(client, pki), before);
+
+  await follow();
+  assert.deepEqual((await joining()).settings, before);
+});
+
+test('after a replacement of the CA, no machine joins until a control plane has signed again', async (t) => {
+  const { client, state, follow, joining } = await start(t, 'new');
+  trust(state, new TestAuthority());
+  await assert.rejects(joining, /is not signed by this machine's CA/);
+  await follow();
+  await joining();
+
+  trust(state, new TestAuthority());
+  rmSync(join(state.pki, 'signed-config.json'));
+  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), []);
+  assert.equal(clusterValues((await joining()).settings)['kubelet.maxPods'], 50);
+});
+
+test('an upgraded cluster keeps its ConfigMap, with warnings, until its owner signs what is listed', async (t) => {
+  const { client, state, configMaps, lines, follow, joining, sign, newState } = await start(t, 'upgraded');
+  const isMarked = async () => {
+    await follow();
+    return settingsAnnotations.unsigned in ((await configMaps.get(settingsMap.name, settingsMap)).metadata.annotations ?? {});
+  };
+  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), []);
+  await sign(true);
+  const before = await joining();
+  assert.match(before.warning ?? '', /change settings --sign/);
+  assert.equal(await isMarked(), true);
+
+  await sign();
+  assert.match(lines.join('\n'), /\[settings\] Signing.*"maxPods":50/s);
+  const after = await joining();
+  assert.deepEqual([after.settings, after.warning, await isMarked()], [before.settings, undefined, false]);
+  await withRecordedSettings(newState('n1'), client, inSetup(testMachine('n1'), true));
+});
+
+test('a value that only the ConfigMap claims is neither signed nor printed as a setting', async (t) => {
+  const { client, state, sign } = await start(t, 'upgraded');
+  await uploadSettings(client, edited);
+  await assert.rejects(sign, /nothing was signed.*kubelet.staticPodPath: \/tmp/s);
+  const lines = settingsText(await observeSettings(state, client)).split('\n');
+  assert.deepEqual(
+    lines.filter((line) => line.includes('/tmp')),
+    ['#   kubelet.staticPodPath: /tmp'],
+  );
+});
