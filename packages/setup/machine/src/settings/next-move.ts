@@ -1,9 +1,10 @@
 import type { Machine } from '@flotilla/cluster';
-import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment, SettingsProgress } from '@flotilla/cluster/internal/settings.js';
 import { machineValues, withAssignments } from './machine-values.js';
-import { entriesFor, type SettingsRecord } from './record.js';
+import { type Change, entriesFor, type SettingsRecord } from './record.js';
 import { difference } from './values.js';
 
+/** One arrow of a machine's state diagram in README.md. */
 export interface Move {
   /** `settle` needs no trial, because it changes nothing, or returns to settings that have worked. */
   readonly kind: 'try' | 'catch up' | 'settle';
@@ -15,38 +16,52 @@ export interface Move {
 
 /** Decides which settings a machine should have now. */
 export function nextMove(machine: Machine, record: SettingsRecord): Move | undefined {
-  const { revision = 0, sequence = 0, trial: applied } = machine.settingsProgress ?? {};
+  const { sequence = 0, trial: applied } = machine.settingsProgress ?? {};
   // An earlier record is from a snapshot, or was replayed by someone who can write the Secret.
   if (record.sequence <= sequence) return undefined;
 
-  const target = { name: machine.host.name, id: machine.id, controlPlane: machine.controlPlane };
-  const missed = entriesFor(target, record.entries, revision);
-  const withoutTrial = withAssignments(machine, applied?.undo ?? []);
-  const trial = record.trial?.machines.includes(target.name) ? record.trial : undefined;
-  const next = withAssignments(machine, [...(applied?.undo ?? []), ...missed, ...entriesFor(target, trial?.entries ?? [])]);
-  const undo = difference(machineValues(next), machineValues(machine));
+  if (record.trial?.machines.includes(machine.host.name)) return takeTurn(machine, record, record.trial);
 
-  if (trial !== undefined) {
-    // The missed entries count as part of the trial, which may be the correction of one that fails here.
-    const tried = { revision: trial.revision, undo: difference(machineValues(next), machineValues(withoutTrial)) };
-    const settingsProgress = { revision, sequence: record.sequence, trial: tried };
-    return { kind: undo.length > 0 ? 'try' : 'settle', revision: trial.revision, machine: { ...next, settingsProgress }, undo };
-  }
-  if (applied !== undefined && record.revision < applied.revision) {
-    // The trial was called off. A machine that has missed entries reads this record once more, to catch up.
-    const settingsProgress = { revision, sequence: record.sequence - (revision < record.revision ? 1 : 0) };
-    return {
-      kind: 'settle',
-      revision,
-      machine: { ...withoutTrial, settingsProgress },
-      undo: difference(machineValues(withoutTrial), machineValues(machine)),
-    };
-  }
-  const settingsProgress = { revision: record.revision, sequence: record.sequence };
-  return {
-    kind: undo.length > 0 ? 'catch up' : 'settle',
-    revision: record.revision,
-    machine: { ...next, settingsProgress },
-    undo,
-  };
+  const isCalledOff = applied !== undefined && record.revision < applied.revision;
+  if (isCalledOff) return leaveTrial(machine, record);
+
+  const progress = { revision: record.revision, sequence: record.sequence };
+  return moveTo(machine, withEntries(machine, missedEntries(machine, record)), 'catch up', record.revision, progress);
+}
+
+/** The missed entries count as part of the trial, which may be the correction of one that fails here. */
+function takeTurn(machine: Machine, record: SettingsRecord, trial: Change): Move {
+  const next = withEntries(machine, [...missedEntries(machine, record), ...entriesFor(targetOf(machine), trial.entries)]);
+  const tried = { revision: trial.revision, undo: undoOf(next, withoutTrial(machine)) };
+  const progress = { revision: revisionOf(machine), sequence: record.sequence, trial: tried };
+  return moveTo(machine, next, 'try', trial.revision, progress);
+}
+
+/** Returns to the settings from before a trial. They have worked, so any missed entries wait for a move of their own. */
+function leaveTrial(machine: Machine, record: SettingsRecord): Move {
+  const revision = revisionOf(machine);
+  // Leave this record unacknowledged, so that the next round reads it again and applies the missed entries.
+  // Every earlier record stays refused.
+  const hasMissedEntries = revision < record.revision;
+  const sequence = hasMissedEntries ? record.sequence - 1 : record.sequence;
+  return moveTo(machine, withoutTrial(machine), 'settle', revision, { revision, sequence });
+}
+
+function moveTo(machine: Machine, next: Machine, kind: Move['kind'], revision: number, settingsProgress: SettingsProgress): Move {
+  const undo = undoOf(next, machine);
+  return { kind: undo.length > 0 ? kind : 'settle', revision, machine: { ...next, settingsProgress }, undo };
+}
+
+const revisionOf = (machine: Machine) => machine.settingsProgress?.revision ?? 0;
+const targetOf = ({ host, id, controlPlane }: Machine) => ({ name: host.name, id, controlPlane });
+const undoOf = (next: Machine, before: Machine) => difference(machineValues(next), machineValues(before));
+const withoutTrial = (machine: Machine) => withEntries(machine, []);
+
+function missedEntries(machine: Machine, { entries }: SettingsRecord): readonly Assignment[] {
+  return entriesFor(targetOf(machine), entries, revisionOf(machine));
+}
+
+/** Takes back any trial that the machine has applied, and then applies the entries. */
+function withEntries(machine: Machine, entries: readonly Assignment[]): Machine {
+  return withAssignments(machine, [...(machine.settingsProgress?.trial?.undo ?? []), ...entries]);
 }

@@ -1,24 +1,16 @@
 import { isAbsolute } from 'node:path';
 import { ConfigError } from '@flotilla/process';
 import { checkChange, checkFixed, refuseConflicts } from './conflicts.js';
+import { changeLines, recordingLine, remarks, replacedValues } from './describe-change.js';
 import { currentValues, eventualValues, type Member, type SettingsFacts, sharedValues } from './facts.js';
 import { namesCopiedFile } from './keep-settings.js';
 import { takesFile } from './read-request.js';
 import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
 import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
 import { isVerified, unverifiedShared } from './unverified.js';
-import {
-  appliesTo,
-  defaultValues,
-  isCopiedFile,
-  isSameValue,
-  isWithin,
-  machineKeys,
-  pathOf,
-  sectionOf,
-  valueText,
-} from './values.js';
+import { appliesTo, defaultValues, isCopiedFile, isSameValue, isWithin, machineKeys, pathOf, sectionOf } from './values.js';
 
+/** A change that is not in the record yet. */
 export interface ProposedChange extends Change, Pick<SettingsRequest, 'decidedBy'> {
   /** The machines on which a value changes. */
   readonly machines: readonly string[];
@@ -26,15 +18,6 @@ export interface ProposedChange extends Change, Pick<SettingsRequest, 'decidedBy
   readonly changesValues: boolean;
   /** What changes where, and what stays although the owner may not expect it. */
   readonly lines: readonly string[];
-}
-
-/** `isRemoval` on one machine returns it to the cluster's value. */
-type Decision = RequestedAssignment & { readonly isRemoval?: boolean };
-
-/** A value that an entry replaces: on a machine, or in what new machines get. */
-interface Effect {
-  readonly machine?: string;
-  readonly from: unknown;
 }
 
 /**
@@ -48,9 +31,9 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
   checkFixed(request, facts);
   if (origin === 'cluster file') refuseConflicts(request.set, recorded);
 
-  const decisions = decide(request, facts);
-  const candidates = decisions.map((decision) => ({ ...entryOf(decision, decisions, facts), revision, origin }));
-  const effective = candidates.filter((entry) => effectsOf(entry, facts).length > 0);
+  const assignments = assignmentsToMake(request, facts);
+  const candidates = assignments.map((assignment) => ({ ...entryOf(assignment, assignments, facts), revision, origin }));
+  const effective = candidates.filter((entry) => replacedValues(entry, facts).length > 0);
   // A machine of an earlier release may have any value, so it needs an entry even where all others have the wanted one.
   const unknown = facts.members.filter(({ report }) => report === undefined);
   const mayDiffer = (entry: Entry) =>
@@ -66,7 +49,7 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
     facts,
   );
 
-  const machines = effective.flatMap((entry) => effectsOf(entry, facts)).flatMap(({ machine }) => machine ?? []);
+  const machines = effective.flatMap((entry) => replacedValues(entry, facts)).flatMap(({ machine }) => machine ?? []);
   const lines = [
     ...effective.flatMap((entry) => changeLines(entry, facts)),
     ...entries.filter((entry) => !effective.includes(entry)).map(recordingLine),
@@ -77,8 +60,11 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
   return { revision, entries, machines: [...new Set(machines)], changesValues, lines, decidedBy };
 }
 
-/** One decision for each setting, of which the last counts. Those for all machines come first. */
-function decide({ set, unset, addedSANs = [] }: SettingsRequest, facts: SettingsFacts): readonly Decision[] {
+/** One assignment for each setting, of which the last counts. Those for all machines come first. */
+function assignmentsToMake(
+  { set, unset, addedSANs = [] }: SettingsRequest,
+  facts: SettingsFacts,
+): readonly RequestedAssignment[] {
   const known = facts.settings.certSANs;
   const lacksName = (names: unknown) => Array.isArray(names) && addedSANs.some((name) => !names.includes(name));
   const needsNames = [known, ...facts.members.map((member) => currentValues(member)['certSANs'])].some(lacksName);
@@ -87,17 +73,17 @@ function decide({ set, unset, addedSANs = [] }: SettingsRequest, facts: Settings
   const contradicted = set.find((assignment) => unset.includes(nameOf(assignment)));
   if (contradicted !== undefined)
     throw new ConfigError(`${nameOf(contradicted)} is both set and unset; remove it from one of the two`);
-  const all: readonly Decision[] = [
+  const all: readonly RequestedAssignment[] = [
     ...unset.flatMap((name) => removals(name, facts)),
     ...names,
     ...set.map((assignment) => ({ ...assignment, value: chooseFile(assignment, facts) })),
   ];
-  const last = [...new Map(all.map((decision) => [nameOf(decision), decision])).values()];
+  const last = [...new Map(all.map((assignment) => [nameOf(assignment), assignment])).values()];
   return last.sort((a, b) => Number(a.machine !== undefined) - Number(b.machine !== undefined));
 }
 
 /** An earlier removal counts as known, so that a command can be repeated. */
-function removals(name: string, facts: SettingsFacts): readonly Decision[] {
+function removals(name: string, facts: SettingsFacts): readonly RequestedAssignment[] {
   const everywhere = [sharedValues(facts), ...facts.members.map(currentValues)].flatMap((values) => Object.keys(values));
   const keys = [...new Set([...everywhere, ...facts.record.entries.map(({ key }) => key)])];
   const shared = keys.filter((key) => !machineKeys.includes(key)).map((key) => ({ key, value: defaultValues[key] }));
@@ -149,46 +135,36 @@ function findMember(assignment: RequestedAssignment, { members }: SettingsFacts)
 
 const targetOf = ({ name, id, controlPlane }: Target): Target => ({ name, id, controlPlane });
 
-function entryOf(decision: Decision, all: readonly Decision[], facts: SettingsFacts): Omit<Entry, 'revision' | 'origin'> {
-  const { key, value, isRemoval } = decision;
-  const decisionFor = (name: string | undefined) => all.find((other) => other.key === key && other.machine === name);
-  if (decision.machine === undefined) {
-    const hasOwn = (member: Member) => decisionFor(member.name) !== undefined || hasOwnValue(member, decision, facts);
+function entryOf(
+  assignment: RequestedAssignment,
+  all: readonly RequestedAssignment[],
+  facts: SettingsFacts,
+): Omit<Entry, 'revision' | 'origin'> {
+  const { key, value, isRemoval } = assignment;
+  const assignmentFor = (name: string | undefined) => all.find((other) => other.key === key && other.machine === name);
+  if (assignment.machine === undefined) {
+    const hasOwn = (member: Member) => assignmentFor(member.name) !== undefined || hasOwnValue(member, assignment, facts);
     return { key, value, except: facts.members.filter(hasOwn).map(targetOf) };
   }
 
-  const member = findMember(decision, facts);
+  const member = findMember(assignment, facts);
   const machine = targetOf(member);
   if (isRemoval) {
-    const shared = decisionFor(undefined) ?? { value: sharedValues(facts)[key] };
+    const shared = assignmentFor(undefined) ?? { value: sharedValues(facts)[key] };
     return { key, machine, value: shared.value ?? defaultValues[key] };
   }
   const isClusterWide = pathOf(key).length === 1 && !machineKeys.includes(key);
-  if (isClusterWide) throw new ConfigError(`${nameOf(decision)}: this is a setting of the whole cluster; set ${key}`);
+  if (isClusterWide) throw new ConfigError(`${nameOf(assignment)}: this is a setting of the whole cluster; set ${key}`);
   return { key, machine, value, isOwn: true };
 }
 
 /** A kubelet's flags may also come from its `join`. Any other difference without an entry is a change that never reached the machine. */
-function hasOwnValue(member: Member, { key, value }: Decision, facts: SettingsFacts): boolean {
+function hasOwnValue(member: Member, { key, value }: RequestedAssignment, facts: SettingsFacts): boolean {
   if (facts.record.entries.some((old) => old.key === key && old.isOwn && isSameTarget(old.machine, member))) return true;
   const own = eventualValues(member, facts.record)[key];
   return (
     sectionOf(key) === 'kubeletArgs' && ![undefined, value, sharedValues(facts)[key]].some((other) => isSameValue(own, other))
   );
-}
-
-function effectsOf(entry: Entry, facts: SettingsFacts): readonly Effect[] {
-  const onMachines = facts.members
-    .filter((member) => member.report !== undefined && entriesFor(member, [entry]).length > 0)
-    .flatMap((member) => {
-      // A running machine that has failed to catch up tries again.
-      const states = [...(member.isReady ? [currentValues(member)] : []), eventualValues(member, facts.record)];
-      const differing = states.find((values) => !isSameValue(values[entry.key], entry.value));
-      return differing === undefined ? [] : { machine: member.name, from: differing[entry.key] };
-    });
-  const shared = sharedValues(facts)[entry.key];
-  const changesShared = entry.machine === undefined && !isSameValue(shared, entry.value);
-  return onMachines.length === 0 && changesShared ? [{ from: shared }] : onMachines;
 }
 
 /** Whether an entry that changes no value still changes who decides on that value. */
@@ -206,60 +182,4 @@ function confirmsClaim(entry: Entry, facts: SettingsFacts): boolean {
   if (entry.machine === undefined) return unverifiedShared(facts).some(({ key }) => key === entry.key);
   const member = facts.members.find((candidate) => isSameTarget(candidate, entry.machine));
   return member !== undefined && entry.isOwn === true && !machineKeys.includes(entry.key) && !isVerified(member, entry, facts);
-}
-
-/** Nothing is signed without being listed, because a report that shows no difference may be forged. */
-function recordingLine({ key, value, machine }: Entry): string {
-  return `${key}: signing ${valueText(value)} (${machine?.name ?? 'all machines'})`;
-}
-
-function changeLines(entry: Entry, facts: SettingsFacts): readonly string[] {
-  const byOldValue = new Map<string, readonly string[]>();
-  for (const { machine = 'new machines', from } of effectsOf(entry, facts))
-    byOldValue.set(valueText(from), [...(byOldValue.get(valueText(from)) ?? []), machine]);
-
-  const to = valueText(entry.value);
-  const lines = [...byOldValue].map(
-    ([from, names]) =>
-      `${entry.key}: ${from} -> ${from === to && isCopiedFile(entry.value) ? 'new contents' : to} (${names.join(', ')})`,
-  );
-  if (isCopiedFile(entry.value)) lines.push(`After you edit ${entry.value.path}, run this command again`);
-  return lines;
-}
-
-function remarks({ origin }: SettingsRequest, entries: readonly Entry[], facts: SettingsFacts): readonly string[] {
-  const local = entries
-    .filter(({ key, value }) => takesFile(key) && typeof value === 'string' && value !== '')
-    .map(({ key, value }) => `${key}: each machine reads its own ${value}; to copy one file to all, name it by a relative path`);
-
-  const separate = entries
-    .filter(({ except = [] }) => except.length > 0)
-    .map(
-      ({ key, except = [] }) =>
-        `${key} is set separately for ${except.map(({ name }) => name).join(', ')}, as machines.NAME.${key}`,
-    );
-
-  // A file that was printed and edited has lost these lines on purpose. `init` says the same for a cluster file.
-  const sections = entries.filter(({ machine }) => machine === undefined).map(({ key }) => sectionOf(key));
-  const kept = Object.keys(sharedValues(facts)).filter(
-    (key) => sections.includes(sectionOf(key)) && !entries.some((entry) => entry.key === key),
-  );
-  return [
-    ...local,
-    ...separate,
-    ...evictionWarnings(entries, facts),
-    ...(kept.length > 0 && origin === 'command' ? [`Not mentioned, and kept: ${kept.join(', ')}`] : []),
-  ];
-}
-
-/** As in Kubernetes, the first threshold that is set replaces all the default ones. */
-function evictionWarnings(entries: readonly Entry[], facts: SettingsFacts): readonly string[] {
-  const merge = 'kubelet.mergeDefaultEvictionSettings';
-  const isThreshold = (key: string) => isWithin(key, 'kubelet.evictionHard');
-  const earlier = Object.keys(sharedValues(facts));
-  const given = entries.filter(({ value }) => value !== undefined).map(({ key }) => key);
-  if (!given.some(isThreshold) || earlier.some(isThreshold) || [...earlier, ...given].includes(merge)) return [];
-  return [
-    `Warning: kubelet.evictionHard turns off the default thresholds that it does not list; to keep them, set ${merge}=true`,
-  ];
 }

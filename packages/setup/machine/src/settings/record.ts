@@ -22,16 +22,21 @@ export interface Entry extends Assignment {
   readonly except?: readonly Target[];
 }
 
+/** The entries of one command. */
 export interface Change {
+  /** Names the change, and orders it among the others. It is the time of its start, in milliseconds. */
   readonly revision: number;
   readonly entries: readonly Entry[];
 }
 
 /** What the owner has decided. A setting without an entry stays as each machine has it. */
-export interface SettingsRecord extends Change {
-  /** Increases with each write. */
+export interface SettingsRecord {
+  /** That of the last finished change. A machine applies the entries that are newer than its own revision. */
+  readonly revision: number;
+  readonly entries: readonly Entry[];
+  /** Orders the writes of the record, of which a change has several: each turn, and its end. It keeps a machine from acting on an older record. */
   readonly sequence: number;
-  /** The last revision that changed a machine. */
+  /** The last revision that changed a value. Only warnings and waits use it: a machine that lacks only later ones is not behind. */
   readonly required: number;
   /** An unfinished change, and the machines whose turn has come. */
   readonly trial?: (Change & { readonly machines: readonly string[] }) | undefined;

@@ -10,6 +10,8 @@ import { flatten, isCopiedFile, keyOf, machineKeys, type Values } from './values
 /** A value for all machines, or for the one that is named. */
 export interface RequestedAssignment extends Assignment {
   readonly machine?: string | undefined;
+  /** From `--unset`. On one machine, it returns that machine to the cluster's value. */
+  readonly isRemoval?: boolean;
 }
 
 export interface SettingsRequest {
