@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterRole, hasReason, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
@@ -47,6 +47,11 @@ function readCopy(pki: string): SignedConfig | undefined {
 
 function saveCopy(pki: string, config: SignedConfig): void {
   if (config.sequence > (readCopy(pki)?.sequence ?? 0)) writePrivate(copyPath(pki), JSON.stringify(config));
+}
+
+/** For a first `init` or `join`. A copy may be left from another cluster, and would outrank this one's configuration. */
+export function forgetSignedConfig(pki: string): void {
+  rmSync(copyPath(pki), { force: true });
 }
 
 /** Without the ClusterRole, a node or a bootstrap token also lacks the permission to look for it. */

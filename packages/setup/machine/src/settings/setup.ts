@@ -15,7 +15,7 @@ import {
   settingsMap,
   uploadSettings,
 } from '../bootstrap/publish-cluster-config.js';
-import { hasForeignConfig, readSignedConfig, signConfig } from '../bootstrap/signed-config.js';
+import { forgetSignedConfig, hasForeignConfig, readSignedConfig, signConfig } from '../bootstrap/signed-config.js';
 import type { KubeadmConfig } from '../joining/config-file.js';
 import { readEntries } from '../steps/journal.js';
 import { loadMachine } from '../steps/preconditions.js';
@@ -88,6 +88,7 @@ export async function publishInitSettings(
 ): Promise<void> {
   const { settings, setup } = machine;
   const { pki } = state;
+  if (setup?.isFirst) forgetSignedConfig(pki);
   const isForeign = await hasForeignConfig(client, pki);
   const published = isForeign ? undefined : await downloadSettings(client, pki).catch(ignoreNotFound);
   // A cluster that has only an unsigned `kubeadm-config` keeps it, until its owner opts in.
@@ -132,6 +133,7 @@ export async function publishInitSettings(
  * @param client has the machine's own credentials
  */
 export async function withRecordedSettings(state: StateDir, client: ApiClient, machine: Machine): Promise<Machine> {
+  if (machine.setup?.isFirst) forgetSignedConfig(state.pki);
   // This also saves the machine's copy, before its daemons start.
   const signed = await readSignedConfig(client, state.pki);
   if (machine.setup?.isFirst === false) return machine;

@@ -193,3 +193,10 @@ test('a value that only the ConfigMap claims is neither signed nor printed as a 
     ['#   kubelet.staticPodPath: /tmp'],
   );
 });
+
+test("a machine that joins drops its copy of another cluster's configuration", async (t) => {
+  const [{ client }, former] = [await start(t, 'upgraded'), await start(t, 'new')];
+  await patchSettings(former.client, former.state.pki, { StoreHosts: '192.0.2.7' });
+  await withRecordedSettings(former.state, client, inSetup(testMachine('cp1'), true));
+  assert.equal((await downloadSettings(client, former.state.pki)).storeHosts, undefined);
+});
