@@ -52,8 +52,8 @@ export async function signSettings(state: StateDir, client: ApiClient, { print, 
   const machine = loadMachine(state);
   const settings = withClusterValues(machine.settings, sharedValues(facts));
   const data = settingsData(settings);
-  say('Signing this configuration, which new machines get:');
-  for (const [key, text] of Object.entries(data)) if (text !== '') print(`  ${key}: ${indented(text)}`);
+  say("Signing this machine's CAs and this configuration, which new machines get:");
+  for (const [key, text] of Object.entries(data)) if (text !== '') print(`  ${key}:${indented(text)}`);
   for (const { key, value } of difference(clusterValues(settings), clusterValues(machine.settings)))
     if (value !== undefined && appliesTo(key, machine))
       say(`Not signed, and kept on ${machine.host.name}: ${key}: ${valueText(value)}`);
@@ -67,5 +67,5 @@ export async function signSettings(state: StateDir, client: ApiClient, { print, 
 }
 
 function indented(text: string): string {
-  return text.includes('\n') ? `\n${text.trimEnd().replace(/^/gm, '    ')}` : text;
+  return text.includes('\n') ? `\n${text.trimEnd().replace(/^/gm, '    ')}` : ` ${text}`;
 }
