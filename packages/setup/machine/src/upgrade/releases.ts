@@ -33,6 +33,22 @@ export interface Release {
 /** Newest first. */
 export const releases: readonly Release[] = [
   {
+    name: '0.9',
+    advisories: {
+      'An overwritten backup repository': [],
+      'Backups deleted by a repeated schedule': [],
+      'Restored objects reject their next apply': [],
+      'Forged reports of settings': [],
+    },
+    changes: {
+      Deploying: [],
+      'Gateway and dashboard': [],
+      'Values of settings': [],
+      Backups: [],
+    },
+    nodeSwitches: [],
+  },
+  {
     name: '0.8',
     advisories: {
       'Pods deleted after a short outage': [],
