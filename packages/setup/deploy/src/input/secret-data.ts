@@ -1,4 +1,5 @@
 import { isRecord, type KubernetesObject } from '@flotilla/api';
+import { mistypedValues } from '@flotilla/api/internal/mistyped-values.js';
 import { ConfigError } from '@flotilla/base';
 import { fieldAt, recordAt } from '../objects.js';
 
@@ -8,6 +9,9 @@ import { fieldAt, recordAt } from '../objects.js';
  * @throws ConfigError
  */
 export function withEncodedData(secret: KubernetesObject, source: string): KubernetesObject {
+  const mistake = mistypedValues(secret);
+  if (mistake !== undefined) throw new ConfigError(`${source}: ${mistake}`);
+
   const invalid = (problem: string) => new ConfigError(`${source}: secret/${secret.metadata.name}: ${problem}`);
   const entriesOf = (field: string) => {
     if (!isRecord(fieldAt(secret, field) ?? {})) throw invalid(`${field} must be a map of keys to values`);
