@@ -36,13 +36,13 @@ export function withMemoryUnits(view: View, pod: Persisted<Pod>, findings: reado
 
 /** @param container undefined for the limit of the whole pod */
 function wrongUnit(view: View, pod: Persisted<Pod>, container: string | undefined, limit = '0'): readonly Finding[] {
-  const bytes = quantityValue(limit);
-  if (bytes === 0 || bytes >= memoryLimitBytesMin) return [];
+  const meant = correctedMemoryLimit(limit);
+  if (meant === undefined) return [];
 
+  const bytes = quantityValue(limit);
   const owner = `${container === undefined ? '' : `container ${container} of `}pod ${pod.metadata.name}`;
   const isMilli = limit.endsWith('m');
   const size = isMilli && Number.parseInt(limit, 10) < 1_000 ? 'less than one byte' : `only ${count(bytes, 'byte')}`;
-  const meant = probablyMeant(limit);
   return [
     finding(pod, {
       reason: 'MemoryUnit',
@@ -62,8 +62,15 @@ function wrongUnit(view: View, pod: Persisted<Pod>, container: string | undefine
   ];
 }
 
-/** The API stores 1000m as 1, and 1000 as 1k. A number too small for mebibytes stands for gibibytes. */
-function probablyMeant(limit: string): string {
+/**
+ * What a memory limit in the wrong unit probably means. Undefined if the limit is plausible.
+ * @param limit as the API stores it, which turns 1000m into 1, and 1000 into 1k
+ */
+export function correctedMemoryLimit(limit: string): string | undefined {
+  const bytes = quantityValue(limit);
+  if (bytes === 0 || bytes >= memoryLimitBytesMin) return undefined;
+
+  // A number too small for mebibytes stands for gibibytes.
   const number = Number.parseInt(limit, 10);
   return number < 16 ? `${number}Gi` : `${number}Mi`;
 }

@@ -6,6 +6,7 @@ import { identityOf, isConfiguration, isJob, kindOf, nameIn } from '../objects.j
 import { readLive, type Session } from '../session.js';
 import { checkDependencies, isCustom } from './dependencies.js';
 import type { Checks } from './dry-run.js';
+import { memoryLimitProblems } from './memory-limits.js';
 import { plainStep, planConfiguration, planJob, planOther } from './plan-object.js';
 import { checkRouting } from './routing.js';
 import type { Plan, Step } from './step.js';
@@ -31,7 +32,10 @@ export async function planRelease(session: Session, targets: readonly Target[]):
       if (kindOf(target) === 'Secret') session.redactor.addSecret(live);
       if (live?.metadata.deletionTimestamp !== undefined && !isJob(target))
         throw new ConfigError(`${name} is being deleted; wait until it is gone`);
-      return await plan(live);
+
+      const step = await plan(live);
+      problems.push(...memoryLimitProblems(step));
+      return step;
     } catch (error) {
       const isRejection = error instanceof ConfigError || (error instanceof StatusError && !isTransientError(error));
       if (!isRejection || hasReason(error, 'Unauthorized')) throw error;

@@ -1,0 +1,25 @@
+import { canonicalQuantity } from '@flotilla/api';
+import { correctedMemoryLimit } from '@flotilla/why/internal/memory-unit.js';
+import { fieldAt, listAt, podSpecOf, shortName, textAt } from '../objects.js';
+import type { Step } from './step.js';
+
+/**
+ * Finds memory limits in the wrong unit, such as Docker's `512m`. The API accepts them, but no container starts with one.
+ * @param step of an object that the API has accepted, so that its quantities are valid
+ */
+export function memoryLimitProblems(step: Step): readonly string[] {
+  if (step.action === 'keep') return [];
+
+  const podSpec = podSpecOf(step, step.object);
+  return [podSpec, ...listAt(podSpec, 'initContainers'), ...listAt(podSpec, 'containers')].flatMap((owner) => {
+    const limit = fieldAt(owner, 'resources', 'limits', 'memory');
+    if (typeof limit !== 'string' && typeof limit !== 'number') return [];
+
+    const meant = correctedMemoryLimit(canonicalQuantity(String(limit).trim()));
+    if (meant === undefined) return [];
+
+    const subject = owner === podSpec ? 'the pod' : `container ${textAt(owner, 'name')}`;
+    const reason = 'In Kubernetes, "m" means thousandths of a byte, and a number without a unit means bytes';
+    return `${step.source}: ${shortName(step)}: the memory limit ${limit} of ${subject} is too small to start; write ${meant}. ${reason}`;
+  });
+}
