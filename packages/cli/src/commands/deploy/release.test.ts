@@ -42,6 +42,18 @@ function interruptAt(pattern: RegExp) {
 const stuck: WorkloadOptions = { version: 'stuck', container: { resources: { requests: { cpu: '999' } } } };
 
 describe('the plan', { concurrency: true }, () => {
+  test('a memory limit in the wrong unit is refused before the migration runs', async () => {
+    const app = await newNamespace();
+    const limitedTo = (memory: string | number) => [job('done'), web({ container: { resources: { limits: { memory } } } })];
+    for (const limit of ['512m', 512]) {
+      const problem = `app.yaml: deployment/web: the memory limit ${limit} of container main is too small to start; write 512Mi`;
+      assert.match(await app.deploy(limitedTo(limit)), new RegExp(`^threw.*nothing was changed:\\n  ${problem}`, 's'));
+    }
+    assert.deepEqual(await app.list('jobs'), []);
+
+    for (const limit of ['512Mi', '512M', 0]) await ok(app.deploy(limitedTo(limit), { isDryRun: true }));
+  });
+
   test('a dry run shows the order and changes nothing, and so does a repetition', async () => {
     const app = await newNamespace();
     const objects = [workload('StatefulSet', 'db'), job('done'), web({ container: readsSecret }), secret({ A: '1' })];
@@ -177,7 +189,7 @@ describe('Jobs', { concurrency: true }, () => {
     const broken = [job('exits'), web({ version: 'v2' })];
     assert.match(
       await app.deploy(broken),
-      /^failed.*exits with code 1.*Not applied: +deployment\/web\n.*not replaced\nStays changed: +whatever job\/migrate did$/s,
+      /^failed.*exits with code 1.*flotilla logs -n ns-\d+ migrate-\w+ -c main\n.*Not applied: +deployment\/web\n.*not replaced\nStays changed: +whatever job\/migrate did$/s,
     );
     assert.match(await app.deploy(broken), /^failed.*run +job\/migrate +its last run failed/s);
     assert.deepEqual(await app.pods('web'), pods);
@@ -207,7 +219,7 @@ describe('Jobs', { concurrency: true }, () => {
 
   test('a Job that cannot start is replaced by its correction', async () => {
     const app = await newNamespace();
-    assert.match(await app.deploy([workload('Job', 'migrate', stuck)]), /^failed.*job\/migrate has not ended. To stop it/s);
+    assert.match(await app.deploy([workload('Job', 'migrate', stuck)]), /^failed.*job\/migrate has not ended.* To stop it/s);
     await ok(app.deploy([job('done')]));
   });
 

@@ -1,5 +1,5 @@
 import { errorMessage } from '@flotilla/base';
-import { renderReport } from '@flotilla/why';
+import { type Fix, renderReport } from '@flotilla/why';
 import { countAt, isJob, kindOf, nameIn, shortName, textAt } from '../objects.js';
 import type { Session } from '../session.js';
 import { lacksProbe } from '../wait/judge.js';
@@ -16,11 +16,18 @@ export function causeLines(session: Session, error: unknown): readonly string[] 
     ...found,
     cause: redactor.message(found.cause),
     evidence: found.evidence.map((line) => redactor.message(line)),
-    fix: { ...found.fix, text: redactor.message(found.fix.text) },
+    fix: { ...withOwnLogsCommand(session, found.fix), text: redactor.message(found.fix.text) },
   }));
   const rendered = renderReport({ summary: '', findings, skipped: [] }).filter((piece) => typeof piece === 'string');
   const lines = [`Error: ${error.message}`, '', ...rendered.slice(0, -1), ...noteLines(session, error)];
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
+}
+
+/** A release needs no kubectl, which may also point to another cluster. `flotilla logs` takes the same arguments. */
+function withOwnLogsCommand(session: Session, fix: Fix): Fix {
+  const [, namespace, quotedArguments] = /^kubectl -n ([a-z0-9-]+) logs (.+)$/.exec(fix.command ?? '') ?? [];
+  if (namespace === undefined) return fix;
+  return { ...fix, command: `${session.command('logs', '-n', namespace)} ${quotedArguments}` };
 }
 
 function noteLines(session: Session, { subject, observation, isTimeout }: NotReadyError): readonly string[] {
@@ -33,7 +40,8 @@ function noteLines(session: Session, { subject, observation, isTimeout }: NotRea
   if (pods === undefined)
     lines.push(`You may not see its pods or their logs. Someone who may finds the cause with: ${commandOn('why')}`);
   if (isTimeout) lines.push('It continues in the cluster. To keep waiting, repeat this command, or raise --timeout.');
-  if (isJob(subject) && readiness.state === 'waiting') lines.push(`${name} has not ended. To stop it: ${commandOn('delete')}`);
+  if (isJob(subject) && readiness.state === 'waiting')
+    lines.push(`${name} has not ended, and the cluster keeps trying to run it. To stop it: ${commandOn('delete')}`);
 
   const isRolling = kindOf(subject) === 'Deployment.apps' && textAt(object, 'spec', 'strategy', 'type') === 'RollingUpdate';
   const hasHadPods = Number(textAt(object, 'metadata', 'annotations', 'deployment.kubernetes.io/revision')) > 1;
