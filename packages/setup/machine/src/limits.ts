@@ -48,6 +48,16 @@ export const settingsTrial = {
   rejectionsMax: 5,
   stalledMs: 60_000,
   waitMsMax: 180_000,
+  /** How long a check may fail after a machine's daemons have restarted. */
+  recoveryMs: 20_000,
+  probeMs: 2_000,
+  /** The checks sample at most this many ports and Secrets. */
+  portsMax: 100,
+  secretsMax: 20,
+  /** How long a command waits for a record that an otherwise working API cannot read. */
+  unreadableMs: 5_000,
+  /** A machine gives up an unfinished change once it has not read the record for this long. It outlasts `stalledMs` on another. */
+  abandonMs: 120_000,
 } as const;
 /** The size of the settings with their files. Their Secret holds 1 MiB, and during a change up to four copies. */
 export const settingsBytesMax = 200 * 1_024;

@@ -1,7 +1,14 @@
 import { text } from 'node:stream/consumers';
 import { StateDir } from '@flotilla/cluster';
 import { chooseControlPlane } from '@flotilla/machine/internal/change-machines.js';
-import { changeSettings, readRequest, type SettingsRequest, signSettingsHere } from '@flotilla/machine/internal/settings.js';
+import {
+  changeSettings,
+  checkNames,
+  parseCheckNames,
+  readRequest,
+  type SettingsRequest,
+  signSettingsHere,
+} from '@flotilla/machine/internal/settings.js';
 import { ConfigError, listFlag } from '@flotilla/process';
 import { Option } from 'commander';
 import { loadDaemon } from '../../daemons.js';
@@ -13,6 +20,7 @@ import { connectOverSsh } from '../run-over-ssh.js';
 type Flags = OperationFlags & {
   readonly set?: readonly string[];
   readonly unset: readonly string[];
+  readonly skipCheck: readonly string[];
   readonly sign?: boolean;
   readonly forwarded?: boolean;
 };
@@ -30,8 +38,9 @@ export const settings = defineCommand<Flags>({
       .option('--sign', 'list and sign the configuration of a cluster from before 0.9, so that machines trust no ConfigMap')
       .addOption(new Option('--forwarded', 'read the request of a workstation, with its files, from standard input').hideHelp());
     listFlag(command, 'unset', 'settings or whole sections to remove, such as apiServerArgs.event-ttl');
+    listFlag(command, 'skip-check', `checks that are not to stop this change: ${checkNames.join(', ')}`);
   },
-  async run([path], { stateDir, filename, dryRun, set = [], unset, forwarded, sign }) {
+  async run([path], { stateDir, filename, dryRun, set = [], unset, skipCheck, forwarded, sign }) {
     if (sign) {
       if (path !== undefined || set.length + unset.length > 0)
         throw new ConfigError('--sign changes no setting; run it without a file, --set and --unset');
@@ -39,7 +48,9 @@ export const settings = defineCommand<Flags>({
       return 0;
     }
 
-    const request: SettingsRequest = forwarded ? JSON.parse(await text(process.stdin)) : readRequest(path, set, unset);
+    const request: SettingsRequest = forwarded
+      ? JSON.parse(await text(process.stdin))
+      : { ...readRequest(path, set, unset), skippedChecks: parseCheckNames(skipCheck) };
     if (forwarded) hangUpWithOutput();
     if (filename === undefined) {
       await interruptible((signal) => changeSettings(new StateDir(stateDir), request, { print, dryRun, signal, loadDaemon }));

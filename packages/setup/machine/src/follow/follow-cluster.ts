@@ -22,6 +22,7 @@ import { yieldToSuccessor } from '../identity/replaced-machine.js';
 import { followPublishedCa, republishCa } from '../keys/follow-ca.js';
 import { followMs, followTrialMs } from '../limits.js';
 import { restartDaemons } from '../settings/restart-daemons.js';
+import { trySettings } from '../settings/try-settings.js';
 import { isRunningElsewhere, readEntries } from '../steps/journal.js';
 import { hasBeenSetUp } from '../steps/preconditions.js';
 import { recordMemberJoined, recordMemberLeaving } from './expected-members.js';
@@ -40,7 +41,9 @@ import { KeptClient } from './kept-client.js';
 export async function followCluster(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
   const kept = new KeptClient(connect);
   signal.addEventListener('abort', () => void kept.close());
-  const follower = new SettingsFollower(state, log, (next) => restartDaemons(state, next, signal));
+  const follower = new SettingsFollower(state, log, (next, skippedChecks) =>
+    skippedChecks === undefined ? restartDaemons(state, next, signal) : trySettings(state, next, skippedChecks, signal),
+  );
   let hasFollowed = false;
   while (!signal.aborted) {
     try {

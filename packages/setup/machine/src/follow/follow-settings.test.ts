@@ -7,12 +7,13 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { resourceTypes } from '@flotilla/api';
 import { settingsReportOf } from '@flotilla/api/internal/settings.js';
-import { silentLogger } from '@flotilla/base';
+import { ManualClock, silentLogger } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
 import { type Machine, StateDir, writePrivate } from '@flotilla/cluster';
 import { TestAuthority } from '@flotilla/process/testing';
 import { saveMachine } from '../bootstrap/configure-machine.js';
 import { settingsMap, uploadSettings } from '../bootstrap/publish-cluster-config.js';
+import { settingsTrial } from '../limits.js';
 import { machineValues } from '../settings/machine-values.js';
 import { emptyRecord } from '../settings/record.js';
 import { readRecord, recordSecret, writeRecord } from '../settings/record-store.js';
@@ -51,12 +52,20 @@ async function start(t: TestContext, problemOf: (next: Machine) => string | unde
   await writeRecord(state, client, await readRecord(state, client, true), { ...emptyRecord, revision: 1, entries });
 
   const restarts: unknown[] = [];
+  const skipped: unknown[] = [];
+  const clock = new ManualClock();
   const newFollower = () =>
-    new SettingsFollower(state, silentLogger, async (next) => {
-      saveMachine(state, next);
-      restarts.push(machineValues(next)['kubelet.maxPods']);
-      return problemOf(next);
-    });
+    new SettingsFollower(
+      state,
+      silentLogger,
+      async (next, skippedChecks) => {
+        skipped.push(skippedChecks);
+        saveMachine(state, next);
+        restarts.push(machineValues(next)['kubelet.maxPods']);
+        return problemOf(next);
+      },
+      clock,
+    );
   const follower = newFollower();
   const follow = async () => {
     await follower.follow(
@@ -66,7 +75,7 @@ async function start(t: TestContext, problemOf: (next: Machine) => string | unde
     );
     return settingsReportOf(await nodes.get('cp1'));
   };
-  return { client, state, restarts, follow, newFollower, newState };
+  return { client, state, restarts, skipped, clock, follower, follow, newFollower, newState };
 }
 
 test("a control plane gets a file that the Secret's readers cannot see", async (t) => {
@@ -131,4 +140,34 @@ test('a failed change is tried again on request', async (t) => {
   const retried = retrySettings(state);
   assert.equal((await follow())?.revision, 1);
   await retried;
+});
+
+/** A control plane that has applied an unfinished change. */
+async function startTrial(t: TestContext) {
+  const started = await start(t);
+  const { client, state, follow } = started;
+  await follow();
+  const tried = [{ key: 'kubelet.maxPods', value: 60, revision: 2, origin: 'command' as const, skippedChecks: ['pods'] }];
+  const stored = await readRecord(state, client, true);
+  await writeRecord(state, client, stored, { ...stored.record, trial: { revision: 2, entries: tried, machines: ['cp1'] } });
+  assert.equal((await follow())?.trial, 2);
+  return started;
+}
+
+test('a machine skips only the checks that its change names', async (t) => {
+  assert.deepEqual((await startTrial(t)).skipped, [[], ['pods']]);
+});
+
+test('a machine gives up an unfinished change only once it cannot read the record', async (t) => {
+  const { restarts, clock, follower, follow } = await startTrial(t);
+  await follower.fallBack();
+  clock.advance(settingsTrial.abandonMs);
+  await follow();
+  await follower.fallBack();
+  assert.deepEqual(restarts, [50, 60]);
+
+  clock.advance(settingsTrial.abandonMs);
+  await follower.fallBack();
+  assert.match((await follow())?.failure?.message ?? '', /could not read the record/);
+  assert.deepEqual(restarts, [50, 60, 50]);
 });

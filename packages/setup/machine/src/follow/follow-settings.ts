@@ -1,23 +1,26 @@
 import { type ConfigMap, isReady, type Node, resourceTypes } from '@flotilla/api';
 import { settingsReportOf } from '@flotilla/api/internal/settings.js';
-import type { Logger } from '@flotilla/base';
+import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { Machine, StateDir } from '@flotilla/cluster';
 import { controlPlaneLabel } from '@flotilla/operations';
 import { systemClock } from '@flotilla/process';
 import { removeUnusedFiles, saveMachine } from '../bootstrap/configure-machine.js';
 import { readCaBundle } from '../bootstrap/key-files.js';
-import { recordCheckMs } from '../limits.js';
+import { recordCheckMs, settingsTrial } from '../limits.js';
 import { withAssignments } from '../settings/machine-values.js';
 import { type Move, nextMove } from '../settings/next-move.js';
-import { emptyRecord, type SettingsRecord } from '../settings/record.js';
+import { emptyRecord, entriesFor, type SettingsRecord } from '../settings/record.js';
 import { announcedSequence, announceRecord, publishRecord, readCopy, readRecord, saveCopy } from '../settings/record-store.js';
 import { type Attempt, sendReport } from '../settings/report.js';
 import { endRetry, isRetryRequested } from '../settings/retry.js';
 import { loadMachine } from '../steps/preconditions.js';
 
-/** Saves a machine and restarts its changed daemons. It returns why they do not work. */
-type Restart = (next: Machine) => Promise<string | undefined>;
+/**
+ * Saves a machine and restarts its changed daemons. It returns why they do not work.
+ * @param skippedChecks undefined for settings that have worked before, which need no checks
+ */
+type Restart = (next: Machine, skippedChecks?: readonly string[]) => Promise<string | undefined>;
 
 /** This machine's part of `flotilla change settings`. It takes a bad setting back on its own, because that may have stopped the API. */
 export class SettingsFollower {
@@ -27,8 +30,14 @@ export class SettingsFollower {
   #known = { record: emptyRecord, caBundle: '', readMs: 0 };
   /** A change that has failed is tried again only on request or after a restart of the supervisor, since each attempt interrupts a daemon. */
   readonly #failed = new Map<number, Attempt['failure']>();
+  readonly #clock: Clock;
+  /** Since when this machine has had an unfinished change, and could not read what became of it. */
+  #cutOffSinceMs: number | undefined;
+  /** The unfinished change that it has given up for that reason. */
+  #abandoned: Attempt['failure'];
 
-  constructor(state: StateDir, log: Logger, restart: Restart) {
+  constructor(state: StateDir, log: Logger, restart: Restart, clock: Clock = systemClock) {
+    this.#clock = clock;
     this.#state = state;
     this.#log = log;
     this.#restart = restart;
@@ -41,9 +50,20 @@ export class SettingsFollower {
   /** Returns to the settings that worked, if an attempt has failed or a reboot has interrupted it. This needs no API. False if they fail too. */
   async fallBack(): Promise<boolean> {
     const machine = this.#state.load()?.machine;
-    if (machine?.settingsProgress?.fallback === undefined || machine.isRetired === true) return true;
+    if (machine?.settingsProgress === undefined || machine.isRetired === true) return true;
     const { fallback, ...settingsProgress } = machine.settingsProgress;
-    return this.#settle({ ...withAssignments(machine, fallback), settingsProgress });
+    if (fallback !== undefined) return this.#settle({ ...withAssignments(machine, fallback), settingsProgress });
+
+    // As in the `try` mode of Talos, a change that nobody can confirm ends by itself.
+    const { revision, sequence, trial } = settingsProgress;
+    if (trial === undefined) return true;
+    this.#cutOffSinceMs ??= this.#clock.monotonicMs();
+    if (this.#clock.monotonicMs() - this.#cutOffSinceMs < settingsTrial.abandonMs) return true;
+
+    this.#log.warn({}, 'cannot read the record of the settings; giving up the unfinished change');
+    this.#abandoned = { revision: trial.revision, message: 'it could not read the record of the settings any more' };
+    // Leave the last record unacknowledged, so that the machine reports its failure once it can.
+    return this.#settle({ ...withAssignments(machine, trial.undo), settingsProgress: { revision, sequence: sequence - 1 } });
   }
 
   async follow(client: ApiClient, node: Node, config: ConfigMap): Promise<void> {
@@ -51,23 +71,29 @@ export class SettingsFollower {
     if (isRetry) this.#failed.clear();
 
     const record = await this.#read(client, announcedSequence(config));
+    this.#cutOffSinceMs = undefined;
     const move = nextMove(loadMachine(this.#state), record);
-    const failure = () => (move === undefined || move.kind === 'settle' ? undefined : this.#failed.get(move.revision));
+    const failure = () => {
+      if (move === undefined || move.kind === 'settle') return undefined;
+      // If the change has become the cluster's meanwhile, the machine was only cut off, and catches up.
+      if (move.kind === 'try' && move.revision === this.#abandoned?.revision) return this.#abandoned;
+      return this.#failed.get(move.revision);
+    };
     const isDue = move !== undefined && failure() === undefined && (await hasTurn(client, move, record));
 
     if (isDue && move.undo.length === 0) saveMachine(this.#state, move.machine);
-    else if (isDue) await (move.kind === 'settle' ? this.#settle(move.machine) : this.#try(client, move));
+    else if (isDue) await (move.kind === 'settle' ? this.#settle(move.machine) : this.#try(client, move, record));
     if (isRetry && (isDue || move === undefined)) endRetry(this.#state);
     await sendReport(client, loadMachine(this.#state), { failure: failure() }, isDue ? undefined : node);
   }
 
-  async #try(client: ApiClient, { kind, machine, revision, undo }: Move): Promise<void> {
+  async #try(client: ApiClient, { kind, machine, revision, undo }: Move, record: SettingsRecord): Promise<void> {
     const before = loadMachine(this.#state);
     await sendReport(client, before, { trying: revision });
     this.#log.info({ settings: undo.map(({ key }) => key) }, 'applying changed settings');
 
     const settingsProgress = { revision: 0, sequence: 0, ...before.settingsProgress, fallback: undo };
-    const problem = await this.#restart({ ...machine, settingsProgress });
+    const problem = await this.#restart({ ...machine, settingsProgress }, skippedChecksOf(before, record));
     if (problem === undefined) {
       // The settings work, so an `init` or `join` that failed earlier has nothing left to take back.
       const { setup, ...saved } = loadMachine(this.#state);
@@ -94,7 +120,8 @@ export class SettingsFollower {
     const known = this.#known;
     const caBundle = readCaBundle(state.pki);
     const readMs = systemClock.monotonicMs();
-    const needsCheck = controlPlane && (caBundle !== known.caBundle || readMs - known.readMs > recordCheckMs);
+    const isDue = controlPlane && (caBundle !== known.caBundle || readMs - known.readMs > recordCheckMs);
+    const needsCheck = isDue || known.record.trial?.machines.includes(loadMachine(state).host.name) === true;
     const latest = Math.max(known.record.sequence, readCopy(state).sequence);
     if (latest === 0 && announced === 0) return emptyRecord;
     if (announced === latest && announced === known.record.sequence && !needsCheck) return known.record;
@@ -111,6 +138,12 @@ export class SettingsFollower {
     this.#known = { record, caBundle, readMs };
     return record;
   }
+}
+
+function skippedChecksOf({ host, id, controlPlane, settingsProgress }: Machine, record: SettingsRecord): readonly string[] {
+  const entries = [...record.entries, ...(record.trial?.machines.includes(host.name) ? record.trial.entries : [])];
+  const applied = entriesFor({ name: host.name, id, controlPlane }, entries, settingsProgress?.revision);
+  return applied.flatMap(({ skippedChecks = [] }) => skippedChecks);
 }
 
 /** A control plane catches up while no other restarts its daemons. Those that return together go in the order of their names. */

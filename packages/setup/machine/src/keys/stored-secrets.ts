@@ -16,6 +16,7 @@ interface StoredSecret {
   readonly name: string;
   /** Undefined if it is not encrypted. */
   readonly keyName: string | undefined;
+  readonly provider: string | undefined;
 }
 
 /** A Secret has up to 1 MiB. */
@@ -49,17 +50,27 @@ function readConfig(state: StateDir): string {
   return pathExists(path) ? readFileSync(path, 'utf8') : '';
 }
 
-function readSecrets(state: StateDir, members?: readonly string[]): Promise<readonly StoredSecret[]> {
+/**
+ * The keys that the stored objects of a resource name, each as `PROVIDER:NAME`, or `identity` for none.
+ * @param resource as in an EncryptionConfiguration. Any but `secrets` and `configmaps` stands for all objects.
+ */
+export async function storedKeyLabels(state: StateDir, resource: string): Promise<ReadonlySet<string>> {
+  const stored = await readSecrets(state, undefined, ['secrets', 'configmaps'].includes(resource) ? resource : '');
+  return new Set(stored.map(({ provider, keyName }) => (keyName === undefined ? 'identity' : `${provider}:${keyName}`)));
+}
+
+function readSecrets(state: StateDir, members?: readonly string[], directory = 'secrets'): Promise<readonly StoredSecret[]> {
   const [apiServer] = apiServersOf(state);
-  const prefix = Buffer.from(`/${flagOf(apiServer, 'etcd-prefix') ?? 'registry'}/secrets/`.replaceAll(/\/+/g, '/'));
+  const prefix = Buffer.from(`/${flagOf(apiServer, 'etcd-prefix') ?? 'registry'}/${directory}/`.replaceAll(/\/+/g, '/'));
   const read = async (store: KeyValueStore) => {
     const secrets: StoredSecret[] = [];
     for (let start = prefix; ; ) {
       const { kvs, more } = await store.range({ key: start, rangeEnd: prefixEnd(prefix), limit: pageItems });
       for (const { key, value } of kvs) {
         const [namespace = '', name = ''] = Buffer.from(key.subarray(prefix.length)).toString().split('/');
-        const keyName = /^k8s:enc:\w+:v\d:([^:]+):/.exec(Buffer.from(value.subarray(0, prefixBytesMax)).toString())?.[1];
-        secrets.push({ namespace, name, keyName });
+        const [, provider, keyName] =
+          /^k8s:enc:(\w+):v\d:([^:]+):/.exec(Buffer.from(value.subarray(0, prefixBytesMax)).toString()) ?? [];
+        secrets.push({ namespace, name, keyName, provider });
         start = Buffer.concat([key, Buffer.of(0)]);
       }
       if (!more) return secrets;

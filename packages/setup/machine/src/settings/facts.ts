@@ -7,6 +7,7 @@ import { ConfigError } from '@flotilla/process';
 import { downloadSettings, parseSettingsData } from '../bootstrap/publish-cluster-config.js';
 import { readSignedConfig } from '../bootstrap/signed-config.js';
 import { loadMachine } from '../steps/preconditions.js';
+import type { FailedCheck } from './checks/names.js';
 import { clusterValues } from './machine-values.js';
 import { entriesFor, type SettingsRecord, sharedAssignments, type Target } from './record.js';
 import { readRecord, type StoredRecord, unreadableRecord } from './record-store.js';
@@ -34,6 +35,8 @@ export interface SettingsFacts {
   readonly members: readonly Member[];
   /** The addresses of the store members that serve. They are probed only for a change that restarts them. */
   readonly servingStores?: readonly string[];
+  /** A check that passed on a machine before its turn, and fails now. */
+  readonly failedCheck?: (FailedCheck & { readonly machine: string }) | undefined;
 }
 
 export async function observeSettings(state: StateDir, client: ApiClient): Promise<SettingsFacts & StoredRecord> {

@@ -1,6 +1,7 @@
 import { type Plan, refuse, wait, waitStep } from '@flotilla/operations';
 import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { settingsTrial } from '../limits.js';
+import { failureText } from './checks/names.js';
 import { lagOf, type Member, type SettingsFacts } from './facts.js';
 import type { ProposedChange } from './propose.js';
 import { committed, type SettingsRecord } from './record.js';
@@ -10,6 +11,8 @@ export interface RolloutActions {
   /** Replaces the record that the facts have. */
   write(record: SettingsRecord): Promise<void>;
   setSchedulable(name: string, isWanted: boolean): Promise<void>;
+  /** Records what works on a machine. */
+  beforeTurn?(member: Member): Promise<void>;
 }
 
 /** A machine may wait once for the new settings, and once more for the earlier ones. */
@@ -35,6 +38,14 @@ export function planRollout(proposal: ProposedChange, facts: SettingsFacts, act:
       `correct the setting, or see "flotilla why node/${lost.name}"`,
     );
 
+  const { failedCheck } = facts;
+  if (failedCheck !== undefined) {
+    const text = `on ${failedCheck.machine} ${failureText(failedCheck)}`;
+    if (failedCheck.isFinal) return refuse(text, 'correct the setting, and run the command again');
+    const run = () => wait(`${failedCheck.machine} to recover: ${failedCheck.reason}`);
+    return { kind: 'steps', steps: [{ id: 'check', title: `Check ${failedCheck.machine}`, run }] };
+  }
+
   // A machine that stops being ready while it restarts is not off: the new setting may be the cause.
   const isPresent = ({ isReady, report }: Member) => isReady || report?.trying === revision;
   const turns = record.trial?.machines ?? [];
@@ -48,13 +59,18 @@ export function planRollout(proposal: ProposedChange, facts: SettingsFacts, act:
   if (refusal !== undefined) return refusal;
 
   const catchingUp = members.find(({ isReady, report }) => isReady && (report?.trying ?? revision) !== revision);
-  const apply = ({ name }: Member): PlannedStep => ({
+  const apply = (member: Member): PlannedStep => ({
     id: 'apply',
-    title: `Apply the change on ${name}`,
+    title: `Apply the change on ${member.name}`,
     withinMs,
     async run() {
       if (catchingUp !== undefined) return wait(`${catchingUp.name} to apply an earlier change`);
-      if (!turns.includes(name)) await act.write({ ...record, trial: { revision, entries, machines: [...turns, name] } });
+
+      const { name } = member;
+      if (!turns.includes(name)) {
+        await act.beforeTurn?.(member);
+        await act.write({ ...record, trial: { revision, entries, machines: [...turns, name] } });
+      }
       return wait(`${name} to restart the daemons whose settings change`);
     },
   });
@@ -119,16 +135,15 @@ function warningsOf({ entries, machines }: ProposedChange, { members }: Settings
   const othersReady = controlPlanes.filter(({ isReady }) => isReady).length - 1;
   const isTried = members.some(({ name, isReady }) => isReady && machines.includes(name));
   if (!isTried) return ['no running machine can try this change; each takes it back on its own if it fails there'];
-  return [
-    ...(changes('apiServerArgs') && othersReady < 1 ? ['the API stops while its only server restarts; pods keep running'] : []),
-    ...(changes('etcdArgs') && 2 * othersReady <= controlPlanes.length
-      ? ['the store has no quorum while a member restarts; pods keep running']
-      : []),
-    ...(changes('schedulable') && !members.some((member) => willRunPods(member, entries))
-      ? ['no machine will take new pods']
-      : []),
-    ...(changes('criSocket') ? ['pods in the previous runtime are stopped without their grace period'] : []),
-  ];
+
+  const warnings: string[] = [];
+  const keepsQuorum = 2 * othersReady > controlPlanes.length;
+  const takesPods = members.some((member) => willRunPods(member, entries));
+  if (changes('apiServerArgs') && othersReady < 1)
+    warnings.push('the API stops while its only server restarts; pods keep running');
+  if (changes('etcdArgs') && !keepsQuorum) warnings.push('the store has no quorum while a member restarts; pods keep running');
+  if (changes('schedulable') && !takesPods) warnings.push('no machine will take new pods');
+  return warnings;
 }
 
 /** Takes an unfinished change back, one machine at a time. A machine that is off does so when it returns. */

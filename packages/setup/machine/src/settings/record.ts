@@ -20,6 +20,8 @@ export interface Entry extends Assignment {
   readonly isOwn?: boolean;
   /** Without `machine`: those that have their own value. */
   readonly except?: readonly Target[];
+  /** The checks that a machine leaves out when it applies this entry. */
+  readonly skippedChecks?: readonly string[];
 }
 
 /** The entries of one command. */

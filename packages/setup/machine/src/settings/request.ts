@@ -28,6 +28,8 @@ export interface SettingsRequest {
    * and only then give each other one its files and repeat `join` there.
    */
   readonly decidedBy?: string | undefined;
+  /** The checks that are not to take this change back. */
+  readonly skippedChecks?: readonly string[];
 }
 
 export const nameOf = ({ key, machine }: RequestedAssignment): string =>

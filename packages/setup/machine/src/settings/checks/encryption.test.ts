@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { pick, seededRandom } from '@flotilla/base';
+import { refuseDroppedKeys } from './encryption.js';
+import { droppedKeys, type EncryptionRules, keysFor, readEncryptionRules, withKeysForReading } from './encryption-file.js';
+
+const key = (type: string, name: string, secret = name) => ({ [type]: { keys: [{ name, secret: btoa(secret) }] } });
+const [ours, earlier, theirs, identity] = [
+  key('secretbox', 'ours'),
+  key('secretbox', 'earlier'),
+  key('aescbc', 'key1'),
+  { identity: {} },
+];
+type Providers = EncryptionRules[number]['providers'];
+const rule = (resource: string, ...providers: Providers) => ({ resources: [resource], providers });
+
+function check(next: EncryptionRules, stored: readonly string[] = [], skipped: readonly string[] = []): Promise<void> {
+  const current = [rule('secrets', ours, earlier, identity)];
+  return refuseDroppedKeys(current, next, async () => new Set(stored), { currentPath: '/pki/keys.json', skipped });
+}
+
+test('a file that lacks a key in use is refused', async () => {
+  const lacking: readonly EncryptionRules[] = [
+    [],
+    [rule('secrets', theirs, identity)],
+    [rule('secrets', key('secretbox', 'ours', 'another secret'))],
+    [rule('secrets', key('secretbox', 'renamed', 'ours'))],
+    [rule('secrets', key('aesgcm', 'ours'))],
+    [rule('secret', ours, identity)],
+    [rule('*.', theirs, identity), rule('secrets', ours)],
+  ];
+  for (const next of lacking)
+    await assert.rejects(check(next, [], ['secrets']), /lacks the key secretbox:ours, which encrypts secrets.*keys\.json/);
+});
+
+test('a key that only reads may go once nothing stored names it', async () => {
+  await check([rule('secrets', theirs, ours)], ['secretbox:ours']);
+  await assert.rejects(check([rule('secrets', ours)], ['secretbox:earlier']), /lacks the key secretbox:earlier/);
+  await assert.rejects(check([rule('secrets', ours)], ['identity']), /add "identity: \{\}"/);
+});
+
+test('a resource that is newly encrypted must stay readable', async () => {
+  await check([rule('*.*', theirs, ours, identity)]);
+  await assert.rejects(check([rule('*.*', theirs, ours)]), /cannot read the \*\.\* that are not encrypted/);
+});
+
+test('the file with the new keys writes as the current one does, and reads all that either can', () => {
+  const random = seededRandom(1);
+  const resources = ['secrets', 'configmaps', 'deployments.apps', 'jobs.batch'];
+  const provider = () => pick<Providers[number]>(random, [ours, earlier, theirs, identity]);
+  const file = () => [0, 1].map(() => rule(pick(random, [...resources, '*.', '*.apps', '*.*']), provider(), provider()));
+
+  for (let round = 0; round < 500; round++) {
+    const [current, next] = [file(), file()];
+    const both = readEncryptionRules('both', withKeysForReading(current, next));
+    assert.deepEqual([...droppedKeys(current, both), ...droppedKeys(next, both)], []);
+    for (const resource of resources) assert.deepEqual(keysFor(both, resource)[0], keysFor(current, resource)[0]);
+  }
+});
+
+test('an error does not quote the file', () => {
+  for (const text of [
+    'secret: [hunter2',
+    'resources: [hunter2]',
+    '{resources: [{resources: [a], providers: [{aescbc: {keys: hunter2}}]}]}',
+  ])
+    assert.throws(
+      () => readEncryptionRules('keys.yaml', text),
+      ({ message }: Error) => /keys\.yaml/.test(message) && !/hunter2/.test(message),
+    );
+});

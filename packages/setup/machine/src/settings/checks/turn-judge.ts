@@ -1,0 +1,51 @@
+import type { Clock } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { settingsTrial } from '../../limits.js';
+import type { Member, SettingsFacts } from '../facts.js';
+import type { ProposedChange } from '../propose.js';
+import { type Recheck, takeBaseline } from './baseline.js';
+import type { CheckName } from './names.js';
+
+/**
+ * The command's own checks of the machines that have had their turn. They find what shows only later, or is caused by
+ * another machine's turn, and they cover machines of release 0.8, which check only their daemons.
+ */
+export class TurnJudge {
+  readonly #change: ProposedChange;
+  readonly #names: readonly CheckName[];
+  readonly #clock: Clock;
+  readonly #rechecks = new Map<string, Recheck>();
+  #failingSinceMs: number | undefined;
+
+  constructor(change: ProposedChange, clock: Clock) {
+    const skipped = change.entries.flatMap(({ skippedChecks = [] }) => skippedChecks);
+    this.#change = change;
+    this.#names = (['ports', 'pods'] as const).filter((name) => !skipped.includes(name));
+    this.#clock = clock;
+  }
+
+  async beforeTurn(client: ApiClient, member: Member): Promise<void> {
+    this.#rechecks.set(member.name, await takeBaseline(client, member, this.#names));
+    this.#failingSinceMs = undefined;
+  }
+
+  /** Checks between two turns, and after the last. A failure becomes final if it lasts. */
+  async judge(client: ApiClient, { record, members }: SettingsFacts): Promise<SettingsFacts['failedCheck']> {
+    const { revision, decidedBy } = this.#change;
+    const begun = members.filter(({ name, isReady }) => isReady && record.trial?.machines.includes(name));
+    const hasEnded = ({ report }: Member) => report?.trial === revision || report?.failure?.revision === revision;
+    if (!begun.every(hasEnded)) return undefined;
+
+    for (const { name } of begun.filter(({ name }) => decidedBy === undefined || name === decidedBy)) {
+      const failed = await this.#rechecks.get(name)?.(client);
+      if (failed === undefined) continue;
+
+      const nowMs = this.#clock.monotonicMs();
+      this.#failingSinceMs ??= nowMs;
+      const hasLasted = nowMs - this.#failingSinceMs >= settingsTrial.recoveryMs;
+      return { ...failed, machine: name, isFinal: failed.isFinal === true || hasLasted };
+    }
+    this.#failingSinceMs = undefined;
+    return undefined;
+  }
+}
