@@ -35,3 +35,8 @@ test('only a cluster without a signed configuration is told to sign it', () => {
   assert.match(unsignedConfigWarnings(viewOf([make('ConfigMap', 'kubeadm-config', {}, metadata)]))[0]?.fix ?? '', /--sign/);
   assert.deepEqual(unsignedConfigWarnings(viewOf([config])), []);
 });
+
+test('a check that has failed in an unfinished change is named, with its fix', () => {
+  const failure = { revision: 3, message: 'the check "ports" fails' };
+  assert.match(advice({ revision: 2, failure }), /n1 has taken back .*the check "ports" fails.*flotilla cancel/);
+});

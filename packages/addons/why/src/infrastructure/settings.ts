@@ -5,14 +5,19 @@ import { conditionOf, type View } from '../view.js';
 /** Names the machines that do not have the cluster's settings yet. */
 export function settingsWarnings(view: View): readonly { reason: string; subject: string; cause: string; fix: string }[] {
   const config = view.get(resourceTypes.configMaps, 'kube-system', 'kubeadm-config');
-  const required = Number(config?.metadata.annotations?.[settingsAnnotations.required] ?? 0);
-  if (!(required > 0)) return [];
+  const required = Number(config?.metadata.annotations?.[settingsAnnotations.required] ?? 0) || 0;
 
   return (view.list(resourceTypes.nodes) ?? []).flatMap((node) => {
     const { name } = node.metadata;
     const report = settingsReportOf(node);
     const isFollower = node.status?.nodeInfo?.kubeletVersion?.includes('flotilla') === true;
-    if (!isFollower || (report?.revision ?? 0) >= required) return [];
+    if (!isFollower) return [];
+    if ((report?.revision ?? 0) >= required) {
+      if (report?.failure === undefined) return [];
+      const cause = `${name} has taken back an unfinished change of the settings: ${report.failure.message}`;
+      const fix = 'Correct the setting and run "flotilla change settings" again, or run "flotilla cancel".';
+      return { reason: 'SettingsTakenBack', subject: name, cause, fix };
+    }
 
     const warning = { reason: 'SettingsBehind', subject: name, cause: `${name} does not have the cluster's latest settings` };
     if (report?.failure !== undefined) {
