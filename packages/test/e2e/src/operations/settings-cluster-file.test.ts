@@ -66,7 +66,7 @@ describe("the settings of a cluster from the tutorial's cluster file", () => {
     const change = () =>
       site.fromWorkstation('flotilla change settings -f cluster.yaml --set apiServerArgs.token-auth-file=/missing');
     const restarted = await recipes.restartedBy(vms, () =>
-      recipes.withVisitors(vms, () => assert.rejects(change, /vm2 has returned to its earlier settings.*missing/)),
+      recipes.withVisitors(vms, () => assert.rejects(change, /vm2 has returned to its earlier settings.*token-auth-file/)),
     );
     assert.deepEqual(restarted, ['vm2/apiserver']);
     assert.equal(await site.fromWorkstation('flotilla settings -f cluster.yaml'), settings);
