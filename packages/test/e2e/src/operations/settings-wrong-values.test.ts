@@ -47,7 +47,8 @@ describe('wrong settings on a machine with a site', () => {
     await sh('kubectl get secrets -A; kubectl create secret generic probe; kubectl delete secret probe');
     await site.soon('cp1', `${visit()}:80 && ${visit()}:30080`);
     assert.equal(await runningPods(), pods);
-    assert.doesNotMatch(await sh('flotilla status || true'), /unfinished|flotilla cancel/);
+    // The machine's report of its failure ends once it has read the withdrawal.
+    await site.soon('cp1', '! flotilla status | grep "unfinished\\|flotilla cancel"');
   }
 
   /** @returns the command's output */
