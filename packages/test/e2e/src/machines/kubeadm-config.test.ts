@@ -59,9 +59,14 @@ test('init succeeds once an invalid kubeadm configuration is fixed, and joining 
     await machines.output('n1', 'sh', '-c', `${join} --dry-run && ls /var/lib`),
     /flotilla kubelet .*Nothing was changed\n$/s,
   );
-  await machines.output('n1', 'sh', '-c', join);
   const kubectl = (...args: readonly string[]) =>
     machines.output('cp1', 'kubectl', '--kubeconfig=/var/lib/flotilla/kubeconfig', ...args);
+  const unsigned = {
+    KubeletConfiguration: '{apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, podsPerCore: 1}',
+  };
+  await kubectl('-n', 'kube-system', 'patch', 'configmap', 'kubeadm-config', '-p', JSON.stringify({ data: unsigned }));
+  assert.doesNotMatch(await machines.output('n1', 'sh', '-c', `${join} 2>&1`), /unsigned/);
+
   const get = (path: string) => kubectl('get', 'nodes', '-o', `jsonpath={${path}}`);
   assert.equal(await kubectl('config', 'current-context'), 'kubernetes-admin@prod\n');
   await eventually(
