@@ -194,6 +194,18 @@ test('printing and applying the settings signs no value that only a report claim
   assert.deepEqual(model.record.entries, []);
 });
 
+test("printing and applying the settings signs no machine's reported address, with or without an entry for it", async () => {
+  const model = new Model();
+  await model.change(set('machines.cp2.externalIP=203.0.113.1'));
+  const { entries } = model.record;
+  for (const name of ['cp2', 'n1']) {
+    const { settingsProgress } = model.machines.get(name) ?? assert.fail();
+    model.machines.set(name, { ...testMachine(name, { externalIP: '203.0.113.9' }), settingsProgress });
+  }
+  await model.change(file(settingsText(model.facts)));
+  assert.deepEqual(model.record.entries, entries);
+});
+
 test('a command that signs a value lists it, even if a report claims it already', async () => {
   const model = new Model();
   model.machines.set('cp2', testMachine('cp2', { 'apiServerArgs.event-ttl': '7h' }));

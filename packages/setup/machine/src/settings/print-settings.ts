@@ -5,7 +5,7 @@ import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { refuseStopped } from '../steps/preconditions.js';
 import { eventualValues, lagOf, type Member, observeSettings, refuseWorker, type SettingsFacts, sharedValues } from './facts.js';
 import { nameOf, type RequestedAssignment } from './request.js';
-import { isVerified, unverifiedShared } from './unverified.js';
+import { isClaim, unverifiedShared } from './unverified.js';
 import { appliesTo, assign, difference, isCopiedFile, machineKeys, nest, pathOf, type Values, valueText } from './values.js';
 
 /** @param fileKey selects the contents of that setting's file instead */
@@ -80,8 +80,7 @@ function describe(member: Member, facts: SettingsFacts): Description {
     .filter((entry) => !own.includes(entry) && !unverifiedShared(facts).some(({ key }) => key === entry.key))
     .map(({ key, value }) => `on ${name}, ${key} is ${valueText(value)}; applying this file gives it the cluster's value`);
 
-  // Applying a machine's reported taint, address or runtime signs nothing, unless the command lists it as a change.
-  const printed = own.filter((assignment) => machineKeys.includes(assignment.key) || isVerified(member, assignment, facts));
+  const printed = own.filter((assignment) => !isClaim(member, assignment, facts));
   return {
     name,
     own: assign({}, printed),

@@ -7,7 +7,7 @@ import { namesCopiedFile } from './keep-settings.js';
 import { takesFile } from './read-request.js';
 import { type Change, type Entry, entriesFor, isSameTarget, type Target } from './record.js';
 import { nameOf, type RequestedAssignment, type SettingsRequest } from './request.js';
-import { isVerified, unverifiedShared } from './unverified.js';
+import { isClaim, unverifiedShared } from './unverified.js';
 import { appliesTo, defaultValues, isCopiedFile, isSameValue, isWithin, machineKeys, pathOf, sectionOf } from './values.js';
 
 /** A change that is not in the record yet. */
@@ -181,5 +181,5 @@ function changesRecord(entry: Entry, recorded: readonly Entry[]): boolean {
 function confirmsClaim(entry: Entry, facts: SettingsFacts): boolean {
   if (entry.machine === undefined) return unverifiedShared(facts).some(({ key }) => key === entry.key);
   const member = facts.members.find((candidate) => isSameTarget(candidate, entry.machine));
-  return member !== undefined && entry.isOwn === true && !machineKeys.includes(entry.key) && !isVerified(member, entry, facts);
+  return member !== undefined && entry.isOwn === true && isClaim(member, entry, facts);
 }

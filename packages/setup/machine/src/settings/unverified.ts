@@ -1,13 +1,23 @@
 import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { type Member, type SettingsFacts, sharedValues } from './facts.js';
 import { entriesFor, sharedAssignments } from './record.js';
-import { assignmentsOf, isSameValue } from './values.js';
+import { assignmentsOf, isSameValue, machineKeys } from './values.js';
 
 /** Whether more than its Node's annotation, which others can write, says that a machine has a value. */
-export function isVerified(member: Member, { key, value }: Assignment, { record, local }: SettingsFacts): boolean {
+function isVerified(member: Member, { key, value }: Assignment, { record, local }: SettingsFacts): boolean {
   if (member.name === local?.name) return true;
   const entry = entriesFor(member, record.entries).findLast((candidate) => candidate.key === key);
   return entry !== undefined && isSameValue(entry.value, value);
+}
+
+/**
+ * Whether a machine's value is unverified, and applying it as reported would sign it. That signs an address or a runtime only
+ * if the record has another, and the Node's taint is no claim.
+ */
+export function isClaim(member: Member, assignment: Assignment, facts: SettingsFacts): boolean {
+  const { key } = assignment;
+  if (key === 'schedulable' || isVerified(member, assignment, facts)) return false;
+  return !machineKeys.includes(key) || entriesFor(member, facts.record.entries).some((entry) => entry.key === key);
 }
 
 /** The values for all machines that only an unsigned `kubeadm-config` claims. */
