@@ -40,7 +40,8 @@ export function unsignedConfigWarnings(view: View): readonly { reason: string; c
   return [
     {
       reason: 'UnsignedConfiguration',
-      cause: 'In this upgraded cluster, whoever can write ConfigMaps in kube-system decides what root runs on a joining machine',
+      cause:
+        'In this upgraded cluster, a user who can write ConfigMaps in kube-system decides what root runs on a joining machine',
       fix: 'Upgrade every control plane, and run "flotilla change settings --sign" on one. It lists what it signs, and restarts nothing.',
     },
   ];

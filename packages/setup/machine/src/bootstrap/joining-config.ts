@@ -17,7 +17,7 @@ const warning =
 
 /**
  * Reads the configuration with which a machine joins.
- * @param server the one that the command names. Whoever can write `cluster-info` chooses the server in `discovered`, and can add a CA.
+ * @param server the one that the command names. A user who can write `cluster-info` chooses the server in `discovered`, and can add a CA.
  */
 export async function downloadJoiningConfig(server: string, token: string, discovered: ClusterInfo): Promise<JoiningConfig> {
   const connection = { servers: [server], ca: discovered.ca, token };

@@ -72,7 +72,7 @@ function verified({ text, signature }: Stored, caBundle: string): SignedConfig |
 
 function notSigned(): ConfigError {
   return new ConfigError(
-    `the configuration in the ClusterRole ${signedConfigRole} is not signed by this machine's CA; finish any "flotilla certs rotate-ca", and try again in a minute, by when a control plane has signed it again`,
+    `the configuration in the ClusterRole ${signedConfigRole} is not signed by this machine's CA; finish any "flotilla certs rotate-ca", and try again in a minute, by when a control plane has signed it again; if none does, repeat "flotilla init" on the first one`,
   );
 }
 

@@ -44,7 +44,7 @@ async function restoreData(
   try {
     await client.resource(resourceTypes.configMaps).patch(name, { metadata: { resourceVersion }, data: signed }, { namespace });
   } catch (error) {
-    // Whoever keeps writing a ConfigMap must not keep this machine from following the cluster.
+    // A client that keeps writing a ConfigMap must not keep this machine from following the cluster.
     if (!(error instanceof StatusError)) throw error;
   }
 }
