@@ -3,6 +3,7 @@ import { DeviceManager, type DeviceManagerOptions } from './devices/device-manag
 import { ArchivedLogs } from './logs/ended-logs.js';
 import { PodLogs } from './logs/pod-logs.js';
 import { readMachine, readMachineInfo } from './node/machine.js';
+import { setOomScore } from './pods/substitute-oom-score.js';
 import { withTerminationMessages } from './status/termination-messages.js';
 import { openCsi } from './volumes/csi/open-csi.js';
 import { VolumeManager, type VolumeManagerOptions } from './volumes/volume-manager.js';
@@ -12,6 +13,7 @@ export const realHost = {
   readMachine,
   readMachineInfo,
   isShuttingDown,
+  setOomScore,
   withTerminationMessages,
   openCsi,
   openDevices: (options: DeviceManagerOptions) => new DeviceManager(options),

@@ -23,6 +23,34 @@ export function substitutedUid({ metadata }: Pod): string | undefined {
   return metadata.annotations?.[substituteAnnotation];
 }
 
+export function isSubstitute(pod: Pod): boolean {
+  return substitutedUid(pod) !== undefined;
+}
+
+/** On a substitute: the bytes of memory that its largest replica was last seen to use. Absent if there were no metrics. */
+export const measuredMemoryAnnotation = 'flotilla.local/substitute-memory';
+
+export function measuredMemoryOf({ metadata }: Pod): number | undefined {
+  const text = metadata.annotations?.[measuredMemoryAnnotation] ?? '';
+  return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+}
+
+/** On a substitute: the nodes that had no room for an earlier substitute of its replica, separated by commas. */
+export const fullNodesAnnotation = 'flotilla.local/substitute-avoids';
+
+export function fullNodesOf(pod: Pod): readonly string[] {
+  if (!isSubstitute(pod)) return [];
+  return pod.metadata.annotations?.[fullNodesAnnotation]?.split(',') ?? [];
+}
+
+/** The status reason of a substitute that its kubelet has rejected. */
+export const noMemoryReason = 'NoMemoryForSubstitute';
+
+/** Whether a kubelet has rejected or evicted this substitute for lack of room. */
+export function foundNoRoom(pod: Pod): boolean {
+  return isSubstitute(pod) && pod.status?.phase === 'Failed' && [noMemoryReason, 'Evicted'].includes(pod.status.reason ?? '');
+}
+
 const recoveringPrefix = ' Recovering, and used again if that lasts: ';
 
 /** The `AvoidingNodes` condition, which also names the avoided nodes that respond again. `silentNodes` parses it. */

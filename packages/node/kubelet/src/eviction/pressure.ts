@@ -62,7 +62,18 @@ export function isRelieved(thresholds: readonly Threshold[], observations: Obser
   return !thresholds.some((threshold) => isMet(threshold, observations, true));
 }
 
-function isMet({ signal, least, minimumReclaim }: Threshold, observations: Observations, withReclaim: boolean): boolean {
+/** The memory that pods can still take before a threshold is met, or before none is left. */
+export function spareMemoryBytes(thresholds: readonly Threshold[], observations: Observations): number {
+  const spares = [...observations]
+    .filter(([signal]) => signals[signal].resource === 'memory')
+    .map(([signal, { available, capacity }]) => {
+      const floors = thresholds.filter((one) => one.signal === signal).map(({ least }) => absoluteAmount(least, capacity));
+      return available - Math.max(0, ...floors);
+    });
+  return Math.min(...spares);
+}
+
+export function isMet({ signal, least, minimumReclaim }: Threshold, observations: Observations, withReclaim: boolean): boolean {
   const seen = observations.get(signal);
   if (seen === undefined) return false; // the signal is unavailable on this node
   const margin = withReclaim && minimumReclaim !== undefined ? absoluteAmount(minimumReclaim, seen.capacity) : 0;

@@ -63,6 +63,7 @@ export function hollowHost(disk: HollowDisk, usedMemoryBytes = () => 0): NodeHos
       ...machine,
       memoryAvailableBytes: Math.max(0, machine.memoryAvailableBytes - usedMemoryBytes()),
     }),
+    setOomScore() {},
     readMachineInfo: () => machineInfo,
     withTerminationMessages: async (_pod, runtime) => runtime,
     openCsi(options) {

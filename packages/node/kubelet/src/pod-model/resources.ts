@@ -19,7 +19,10 @@ import { limitedSwapBytes } from './swap.js';
 
 export type CgroupSettings = Partial<
   Pick<KubeletSettings, 'podPidsLimit' | 'singleProcessOOMKill' | 'cpuCFSQuota' | 'cpuCFSQuotaPeriod' | 'memorySwap'>
->;
+> & {
+  /** The memory limit that a pod has while it is a substitute. */
+  readonly substituteLimitOf?: ((pod: Pod) => number | undefined) | undefined;
+};
 
 /** A pod's effective requests, with the RuntimeClass overhead. */
 export function podRequests(spec: PodSpec): Amounts {
@@ -47,10 +50,11 @@ export function podRequirements(spec: PodSpec): ResourceRequirements {
   };
 }
 
-export function podResources({ spec }: Pick<Pod, 'spec'>, settings: CgroupSettings = {}): PodResources {
-  const { limits = {}, requests = {} } = podRequirements(spec);
+export function podResources(pod: Pod, settings: CgroupSettings = {}): PodResources {
+  const { limits = {}, requests = {} } = podRequirements(pod.spec);
+  const memoryLimits = [bytes(limits['memory']), settings.substituteLimitOf?.(pod)].filter((limit) => limit !== undefined);
   return {
-    memoryBytes: bytes(limits['memory']),
+    memoryBytes: memoryLimits.length === 0 ? undefined : Math.min(...memoryLimits),
     ...cpuLimit(millis(limits['cpu']), settings),
     cpuRequestMillis: millis(requests['cpu']),
     pids: pidsLimit(settings),

@@ -17,6 +17,7 @@ import { crashLoopBackoff } from '../limits.js';
 import type { CountPodStart } from '../metrics/pod-starts.js';
 import type { NodeHost } from '../node-host.js';
 import type { EventSink } from '../pod-model/event-sink.js';
+import type { CgroupSettings } from '../pod-model/resources.js';
 import { RestartBackoff } from '../pod-model/restart-backoff.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import type { Csi } from '../volumes/csi/open-csi.js';
@@ -32,6 +33,7 @@ import type { StartInputs } from './start-inputs.js';
 
 export interface PodStarterParts {
   readonly config: KubeletConfig;
+  readonly cgroups: CgroupSettings;
   readonly host: NodeHost;
   readonly client: ApiClient;
   readonly apiWait: ApiWait;
@@ -58,6 +60,7 @@ export interface PodStarterParts {
 /** Creates the pod starter with its volume manager and restart backoff. */
 export function createPodStarter({
   config,
+  cgroups,
   host,
   client,
   apiWait,
@@ -139,7 +142,7 @@ export function createPodStarter({
     hostIp,
     hostIps: config.nodeIps,
     nodeAllocatable,
-    cgroups: settings,
+    cgroups,
     seccompDefault: settings.seccompDefault,
     untilStartable,
     rejectUnlessUpgraded: (pod, problem) =>
@@ -169,7 +172,7 @@ export function createPodStarter({
     countStart,
     resourceClaims: devices.claims,
     networkProblem,
-    cgroups: settings,
+    cgroups,
     node: { nodeName, hostIp, dns, resolvConf },
     runtimeHandler: async (pod) => {
       const { runtimeClassName: name = '' } = pod.spec;

@@ -7,6 +7,7 @@ import type { Restarts } from '../pod-model/history.js';
 
 const specFile = 'termination.json';
 const restartsFile = 'restarts.json';
+const oomScoreFile = 'oom-score.json';
 const startInputsFile = 'start-inputs.json';
 
 /**
@@ -54,6 +55,15 @@ export function saveStartInputs(podDir: string, inputs: object, log: Logger): vo
 
 export function readStartInputs(podDir: string, log: Logger): Readonly<Record<string, unknown>> {
   return read(join(podDir, startInputsFile), log) ?? {};
+}
+
+/** Records whether the pod's processes have other OOM scores than at their start, which a later kubelet may have to undo. */
+export function saveOomScoreChanged(podDir: string, isChanged: boolean, log: Logger): void {
+  save(join(podDir, oomScoreFile), { isChanged }, log);
+}
+
+export function readOomScoreChanged(podDir: string, log: Logger): boolean {
+  return read(join(podDir, oomScoreFile), log)?.['isChanged'] === true;
 }
 
 function save(path: string, value: object, log: Logger): boolean {

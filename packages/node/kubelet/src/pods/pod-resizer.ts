@@ -153,7 +153,8 @@ export class PodResizer {
     const wants = podResources(pod, cgroups);
     const known = this.#podCgroup?.sandboxId === sandboxId ? this.#podCgroup.resources : undefined;
     if (resizes.length === 0 && equalJson(known, wants)) return;
-    const has = known ?? podResources({ spec: this.#runningSpec(this.#actuatedSpec, runtime) });
+    const { substituteLimitOf } = cgroups;
+    const has = known ?? podResources({ ...pod, spec: this.#runningSpec(this.#actuatedSpec, runtime) }, { substituteLimitOf });
     const memoryBytes = higherLimit(has.memoryBytes, wants.memoryBytes);
     await this.#setPodCgroup(sandboxId, { ...wants, memoryBytes, cpuMillis: higherLimit(has.cpuMillis, wants.cpuMillis) });
     const inPlace = resizes.filter(({ needsRestart }) => !needsRestart);

@@ -28,6 +28,7 @@ import { ContainerStop } from './container-stopper.js';
 import { readCheckpoint, readRestarts, saveCheckpoint, saveRestarts } from './pod-checkpoint.js';
 import { PodResizer } from './pod-resizer.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
+import { SubstituteOomScore } from './substitute-oom-score.js';
 import type { NextSync } from './sync-loop.js';
 
 /** The parts of a `PodWorker` that its `PodRun` uses to read the pod, report its status and end it. */
@@ -53,6 +54,7 @@ export class PodRun {
   readonly resizer: PodResizer;
   readonly #deps: PodWorkerDeps;
   readonly #owner: RunOwner;
+  readonly #oomScore: SubstituteOomScore;
   #activity: Activity = { kind: 'idle' };
   #isInterrupted = false;
   /** The pod that the latest sync acted on, with its allocated resources. */
@@ -71,6 +73,7 @@ export class PodRun {
     this.#deps = deps;
     this.#owner = owner;
     this.resizer = new PodResizer(deps, pod, readCheckpoint(podDir, deps.log));
+    this.#oomScore = new SubstituteOomScore(deps, podDir);
     this.#synced = this.resizer.allocated(pod);
     this.#restarts = readRestarts(podDir, deps.log);
     this.#refreshVolumesAtMs = deps.clock.monotonicMs() + deps.resyncMs;
@@ -137,7 +140,9 @@ export class PodRun {
     if (next.kill.length === 0) this.#endReplacement();
     await this.#owner.reporter.report();
     await this.#refreshVolumes(pod, found);
-    await removeOldContainers(containerRuntime, await runtimePod(podUid(pod)), (path) => endedLogs.keepRun(pod, path));
+    const latest = await runtimePod(podUid(pod));
+    await this.#oomScore.sync(pod, latest);
+    await removeOldContainers(containerRuntime, latest, (path) => endedLogs.keepRun(pod, path));
     return { atMs: Math.min(wakeAtMs, result.atMs ?? wakeAtMs), hasFailed: result.hasFailed === true || this.resizer.hasFailed };
   }
 

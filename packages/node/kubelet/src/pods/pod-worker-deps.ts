@@ -1,6 +1,7 @@
 import type { Node, Pod } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
+import type { RunningContainer } from '../backup/container-processes.js';
 import type { DeviceManager } from '../devices/device-manager.js';
 import type { ClaimManager } from '../devices/dra/claim-manager.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
@@ -60,6 +61,11 @@ export interface PodWorkerDeps {
   nodeFor(pod: Pod): Promise<Node | undefined>;
   /** Pod admission. Synchronous, so that no two pods are admitted to the same resources. */
   admit(pod: Pod, node: Node | undefined): { readonly refusal?: AdmissionRejection; readonly preemption?: Preemption };
+  /** The admission of a substitute, which precedes `admit`. Returns the rejection, if any. */
+  admitSubstitute(pod: Pod): Promise<AdmissionRejection | undefined>;
+  /** How far OOM scores are lowered for substitutes; 0 if the node has none. Every pod is synced when it changes. */
+  oomDiscount(): number;
+  setOomScore(container: RunningContainer, score: number): void;
   /** Called when a pod may hold fewer resources than before. */
   released(): void;
   /** Resize admission. Returns the rejection, if any. */

@@ -1,6 +1,8 @@
 import type { Pod } from '@flotilla/api';
+import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
 import { errorMessage, timerMsMax } from '@flotilla/base';
-import { podCleanupTimeoutMs, slowStartMs, terminationGraceMsMin } from '../limits.js';
+import { podCondition } from '@flotilla/controller-kit';
+import { podCleanupTimeoutMs, slowStartMs, substituteLimits, terminationGraceMsMin } from '../limits.js';
 import { isStatic } from '../pod-model/critical.js';
 import { graceMs, isTerminating, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { recordedTerminalPhase, type TerminalPhase } from '../pod-model/progress.js';
@@ -138,6 +140,7 @@ export class PodWorker {
     this.#state = { kind: 'halted', run, outcome: undefined };
     this.#loop.stop();
     run?.interrupt();
+    if (isSubstitute(this.#pod)) stop?.bringForward(this.#deps.clock.monotonicMs() + this.#graceMs(terminating));
     this.#deps.probes.stopLivenessOf(podUid(this.#pod));
     try {
       await Promise.allSettled([stop?.done]); // Wait for a container stop in progress, so that no preStop hook runs twice.
@@ -170,7 +173,15 @@ export class PodWorker {
   }
 
   #graceMs(state: Terminating | undefined): number {
-    return Math.max(terminationGraceMsMin, Math.min(graceMs(this.#pod), state?.graceMaxMs ?? Number.POSITIVE_INFINITY));
+    const limits = [graceMs(this.#pod), state?.graceMaxMs ?? Number.POSITIVE_INFINITY];
+    if (isSubstitute(this.#pod) && this.#isDisrupted(state)) limits.push(substituteLimits.graceMs);
+    return Math.max(terminationGraceMsMin, Math.min(...limits));
+  }
+
+  /** Whether something waits for the pod to end: a preemption, a drain, an eviction or a shutdown. */
+  #isDisrupted(state: Terminating | undefined): boolean {
+    if (this.#state.kind === 'halted' || state?.outcome !== undefined) return true;
+    return podCondition(this.#pod, 'DisruptionTarget')?.status === 'True';
   }
 
   #newRun(): PodRun {
@@ -221,12 +232,13 @@ export class PodWorker {
   }
 
   async #admit(): Promise<void> {
-    const { runtime, nodeFor, admit, events } = this.#deps;
+    const { runtime, nodeFor, admit, admitSubstitute, events } = this.#deps;
     const features = await nodeFeatures(runtime);
     const node = await nodeFor(this.#pod);
+    const noRoom = isSubstitute(this.#pod) ? await admitSubstitute(this.#pod) : undefined;
     if (this.#state.kind !== 'admitting') return;
-    const unsupported = featureRejection(this.#pod, features);
-    const { refusal, preemption } = unsupported === undefined ? admit(this.#pod, node) : { refusal: unsupported };
+    const rejection = featureRejection(this.#pod, features) ?? noRoom;
+    const { refusal, preemption } = rejection === undefined ? admit(this.#pod, node) : { refusal: rejection };
     if (refusal !== undefined) {
       const { reason, message } = refusal;
       events.record(this.#pod, 'Warning', reason, message);

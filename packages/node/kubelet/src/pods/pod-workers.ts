@@ -1,19 +1,30 @@
 import type { Node, Pod } from '@flotilla/api';
+import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
 import { compareText } from '@flotilla/base';
 import { matchesRequiredNodes, podCondition } from '@flotilla/controller-kit';
 import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';
 import { orphanGraceSeconds, podSyncsMax, preemptionWaitMsMin } from '../limits.js';
 import { type AdmissionRejection, admissionRejectionOf, resizeRejectionOf } from '../pod-model/admission.js';
 import { graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
+import { recordedTerminalPhase } from '../pod-model/progress.js';
 import { stopPod } from './container-stopper.js';
 import { readCheckpoint } from './pod-checkpoint.js';
 import { PodWorker, type Termination } from './pod-worker.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
-import { preempted, victimsOf } from './preemption.js';
+import { preemptionOf, victimsOf } from './preemption.js';
+import { oomDiscountOf } from './substitute-oom-score.js';
 import type { TerminatingPod } from './termination-progress.js';
 
 type Provided =
-  'limit' | 'finished' | 'runtimePod' | 'nodeFor' | 'admit' | 'resizeRefusal' | 'released' | 'hasRunningPredecessor';
+  | 'limit'
+  | 'finished'
+  | 'runtimePod'
+  | 'nodeFor'
+  | 'admit'
+  | 'resizeRefusal'
+  | 'released'
+  | 'hasRunningPredecessor'
+  | 'oomDiscount';
 
 export interface PodWorkersDeps extends Omit<PodWorkerDeps, Provided> {
   /** This node, as the API shows it. */
@@ -38,6 +49,7 @@ export class PodWorkers {
   readonly #waiting: (() => void)[] = [];
   /** Callbacks that wait for a pod's cleanup, by UID. */
   readonly #ends = new Map<string, (() => void)[]>();
+  #oomDiscount = 0;
   #active = 0;
   #halted = false;
 
@@ -49,13 +61,23 @@ export class PodWorkers {
     const worker = this.#workers.get(podUid(pod));
     if (worker !== undefined) worker.update(pod);
     else if (!this.#halted) this.#workers.set(podUid(pod), new PodWorker(this.#workerDeps(), pod));
+    if (this.#oomDiscount > 0 || isSubstitute(pod)) this.#updateOomDiscount();
   }
 
   /** @returns whether the pod had a worker, and so needs cleanup */
   remove(pod: Pod): boolean {
     const worker = this.#workers.get(podUid(pod));
     worker?.remove();
+    if (this.#oomDiscount > 0) this.#updateOomDiscount();
     return worker !== undefined;
+  }
+
+  #updateOomDiscount(): void {
+    const live = this.list().filter((pod) => recordedTerminalPhase(pod) === undefined);
+    const discount = live.some(isSubstitute) ? oomDiscountOf(live) : 0;
+    if (discount === this.#oomDiscount) return;
+    this.#oomDiscount = discount;
+    for (const worker of this.#workers.values()) worker.wake();
   }
 
   /** Terminates a pod that has not been deleted, and marks it Failed. */
@@ -176,8 +198,13 @@ export class PodWorkers {
     if (node === undefined || refusal === undefined) return {};
     const victims = refusal.reason.startsWith('OutOf') ? victimsOf(pod, node, this.active()) : undefined;
     if (victims === undefined) return { refusal };
-    for (const victim of victims) events.record(victim, 'Warning', preempted.reason, preempted.message);
-    const stopped = Promise.all(victims.map((victim) => this.terminate(victim, preempted)));
+    const stopped = Promise.all(
+      victims.map((victim) => {
+        const termination = preemptionOf(victim);
+        events.record(victim, 'Warning', termination.reason, termination.message);
+        return this.terminate(victim, termination);
+      }),
+    );
     const waitMs = Math.max(preemptionWaitMsMin, ...victims.map((victim) => 1.5 * graceMs(victim)));
     return { preemption: { stopped, untilMs: clock.monotonicMs() + waitMs } };
   }
@@ -207,6 +234,7 @@ export class PodWorkers {
       resizeRefusal: (pod) => this.#resizeRefusal(pod),
       runtimePod: (uid) => runtimePodOf(this.#deps.runtime, uid),
       hasRunningPredecessor: async (pod) => (await this.#predecessorsOf(pod)).some(({ state }) => state === 'SANDBOX_READY'),
+      oomDiscount: () => this.#oomDiscount,
       limit: (work) => this.#limit(work),
       finished: (uid) => {
         this.#workers.delete(uid);

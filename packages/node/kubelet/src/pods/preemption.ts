@@ -1,26 +1,44 @@
 import type { Node, Pod } from '@flotilla/api';
+import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
 import { admissionRejectionOf } from '../pod-model/admission.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from './pod-worker.js';
 
 /** The termination of a preempted pod, with Kubernetes' reason and messages. It keeps its own grace period. */
-export const preempted: Termination = {
+const preempted: Termination = {
   reason: 'Preempting',
   message: 'Preempted in order to admit critical pod',
   disruption: 'Pod was preempted by Kubelet to accommodate a critical pod.',
   graceSeconds: Number.POSITIVE_INFINITY,
 };
 
+const yielded: Termination = {
+  reason: 'Preempting',
+  message: 'Preempted in order to admit a pod that is not a substitute',
+  graceSeconds: Number.POSITIVE_INFINITY,
+};
+
+export function preemptionOf(victim: Pod): Termination {
+  return isSubstitute(victim) ? yielded : preempted;
+}
+
 /**
  * Selects a minimal set of pods to preempt for a critical pod, by lowest priority and then by QoS
  * class. Another critical pod is a candidate only if it has a lower priority.
- * @returns undefined if the pod is not critical, or would not fit even after preemption
+ * Substitutes go first, and yield to any other pod.
+ * @returns undefined if the pod would not fit even after preemption
  */
 export function victimsOf(pod: Pod, node: Node, others: readonly Pod[]): readonly Pod[] | undefined {
-  if (!isCritical(pod)) return undefined;
+  if (isSubstitute(pod)) return undefined;
+  const yields = (other: Pod) => isCritical(pod) && (!isCritical(other) || hasLowerPriority(other, pod));
   const candidates = others
-    .filter((other) => !isCritical(other) || hasLowerPriority(other, pod))
-    .sort((a, b) => (a.spec.priority ?? 0) - (b.spec.priority ?? 0) || qualityOf(a) - qualityOf(b));
+    .filter((other) => isSubstitute(other) || yields(other))
+    .sort(
+      (a, b) =>
+        Number(isSubstitute(b)) - Number(isSubstitute(a)) ||
+        (a.spec.priority ?? 0) - (b.spec.priority ?? 0) ||
+        qualityOf(a) - qualityOf(b),
+    );
   const fitsWithout = (victims: readonly Pod[]) =>
     admissionRejectionOf(
       pod,

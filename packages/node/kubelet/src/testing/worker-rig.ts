@@ -33,6 +33,8 @@ export class WorkerRig {
   readonly refreshed: string[] = [];
   /** IDs of the containers whose liveness probe has failed. */
   readonly unhealthy = new Set<string>();
+  /** The OOM scores that the kubelet has changed, by container ID. */
+  readonly oomScores = new Map<string, number>();
   /** Names of the containers whose image pull hangs. */
   readonly pulling = new Set<string>();
   readonly node: Node = {
@@ -236,6 +238,8 @@ export class WorkerRig {
       ruleRefusal: ignore,
       expects: () => false,
       finished: ignore,
+      admitSubstitute: async () => undefined,
+      setOomScore: ({ id }: { id: string }, score: number) => this.oomScores.set(id, score),
       deletePod: async (pod: Pod) => runtime.call('delete', podUid(pod)),
     };
     return new PodWorkers(deps as PodWorkersDeps);

@@ -3,6 +3,7 @@ import type { BackupHolds } from '../backup/backup-holds.js';
 import type { DeviceManager } from '../devices/device-manager.js';
 import { pressureRejection } from '../eviction/admit.js';
 import type { EvictionManager } from '../eviction/eviction-manager.js';
+import { SubstituteRoom } from '../eviction/substitute-room.js';
 import type { LoadedImages } from '../images/loaded-images.js';
 import { statusRetry } from '../limits.js';
 import type { ArchivedLogs } from '../logs/ended-logs.js';
@@ -11,6 +12,7 @@ import { podTimes } from '../metrics/pod-times.js';
 import { terminationCounter } from '../metrics/terminations.js';
 import type { NodeAgent } from '../node/node-agent.js';
 import type { RuntimeMonitor } from '../node/runtime-monitor.js';
+import type { CgroupSettings } from '../pod-model/resources.js';
 import type { podEvents } from '../pods/api-events.js';
 import { deletePod } from '../pods/delete-pod.js';
 import { createPodStarter } from '../pods/make-pod-starter.js';
@@ -67,8 +69,11 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
   const { devices, events, probes, statuses, storage } = parts;
   const { nodeIp: hostIp, settings } = config;
   const services = () => context.sources().services.list();
+  const room = new SubstituteRoom({ eviction: parts.eviction, pods: () => context.workers().list() });
+  const cgroups: CgroupSettings = { ...settings, substituteLimitOf: (pod) => room.limitOf(pod) };
   const { volumes, backoff, starter, configWatches } = createPodStarter({
     config,
+    cgroups,
     client,
     apiWait: storage.apiWait,
     runtime,
@@ -111,7 +116,9 @@ export function createWorkers(context: KubeletContext, parts: WorkerParts): PodW
     hostIp,
     hostIps: config.nodeIps,
     resourceClaims: devices.claims,
-    cgroups: settings,
+    cgroups,
+    admitSubstitute: (pod) => room.admit(pod),
+    setOomScore: host.setOomScore,
     times: podTimes(metrics),
     traces: parts.traces,
     resyncMs: settings.syncFrequency,
