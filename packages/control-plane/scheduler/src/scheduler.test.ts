@@ -177,12 +177,55 @@ test('preemption evicts the pod of lowest priority and reserves the node for the
   assert.deepEqual(cluster.evicted, ['low']);
 });
 
+function asSubstitute(pod: ReturnType<typeof makePod>, avoids = 'none'): ReturnType<typeof makePod> {
+  const annotations = { 'flotilla.local/substitute-for': 'uid', 'flotilla.local/substitute-avoids': avoids };
+  return { ...pod, metadata: { ...pod.metadata, annotations } };
+}
+
+test('a substitute avoids the nodes that had no room for an earlier one', async (t) => {
+  const cluster = setUp(t, 3);
+  cluster.create(asSubstitute(makePod('second'), 'n0,n2'), asSubstitute(makePod('last'), 'n0,n1,n2'));
+  await cluster.settle();
+  assert.deepEqual([cluster.nodeOf('second'), cluster.nodeOf('last')], ['n1', '']);
+});
+
+test('a pod that never preempts takes the room of a substitute, and of no other pod', async (t) => {
+  const cluster = setUp(t, 2);
+  cluster.create(makePod('low', { cpu: '4', spec: { nodeName: 'n0', priority: -10 } }));
+  cluster.create(asSubstitute(makePod('running', { cpu: '4', spec: { nodeName: 'n1' } })));
+  for (const name of ['first', 'second']) {
+    cluster.create(makePod(name, { cpu: '4', spec: { preemptionPolicy: 'Never' } }));
+    await cluster.settle();
+  }
+  assert.deepEqual(cluster.evicted, ['running']);
+});
+
+test('a terminating substitute is preempted, so that its grace period ends', async (t) => {
+  const cluster = setUp(t, 1);
+  const pod = asSubstitute(makePod('leaving', { cpu: '4', spec: { nodeName: 'n0' } }));
+  cluster.create({ ...pod, metadata: { ...pod.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } });
+  cluster.create(makePod('job', { cpu: '4' }));
+  await cluster.settle();
+  assert.deepEqual(cluster.evicted, ['leaving']);
+});
+
+test('a disruption budget does not turn a preemption from a substitute to another pod', async (t) => {
+  const cluster = setUp(t, 1);
+  cluster.create(asSubstitute(makePod('web', { cpu: '2', labels: { app: 'a' }, spec: { nodeName: 'n0' } })));
+  cluster.create(makePod('database', { cpu: '2', spec: { nodeName: 'n0' } }));
+  cluster.budgets.push({
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: { name: 'keep', namespace: 'default' },
+    spec: { selector: { matchLabels: { app: 'a' } } },
+  });
+  cluster.create(makePod('urgent', { cpu: '2', spec: { priority: 10 } }));
+  await cluster.settle();
+  assert.deepEqual(cluster.evicted, ['web']);
+});
+
 test('a substitute preempts no pod, and yields to a pod of any priority', async (t) => {
   const cluster = setUp(t, 2);
-  const asSubstitute = (pod: ReturnType<typeof makePod>) => ({
-    ...pod,
-    metadata: { ...pod.metadata, annotations: { 'flotilla.local/substitute-for': 'uid' } },
-  });
   cluster.create(makePod('low', { cpu: '4', spec: { nodeName: 'n0', priority: -10 } }));
   cluster.create(asSubstitute(makePod('running', { cpu: '4', spec: { nodeName: 'n1', priority: 500 } })));
   cluster.create(asSubstitute(makePod('pending', { cpu: '4', spec: { priority: 1_000 } })));

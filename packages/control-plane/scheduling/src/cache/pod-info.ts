@@ -22,7 +22,7 @@ export interface PodInfo {
 }
 
 /** The lowest priority. A substitute for a pod of a lost node uses only spare room: it preempts no pod, and yields to any. */
-const substitutePriority = -(2 ** 31);
+export const substitutePriority = -(2 ** 31);
 
 export function podInfo(pod: Persisted<Pod>): PodInfo {
   const affinity = termsOf(pod.spec.affinity?.podAffinity, pod.metadata.namespace);

@@ -1,5 +1,6 @@
 import type { Persisted, Pod, PodDisruptionBudget } from '@flotilla/api';
-import type { PodInfo } from '../../cache/pod-info.js';
+import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
+import { type PodInfo, substitutePriority } from '../../cache/pod-info.js';
 import type { Snapshot } from '../../cache/snapshot.js';
 import { stateKey } from '../../framework/cycle-state.js';
 import { fitMessage } from '../../framework/fit-error.js';
@@ -39,6 +40,8 @@ const messagePrefix = 'no new claims to deallocate, preemption: ';
 const notHelpful: Rejection = { reasons: ['Preemption is not helpful for scheduling'] };
 const declined: Rejection = { reasons: ['Preemption was declined by an extender'] };
 
+const aboveSubstitutes = substitutePriority + 1;
+
 /** The outcome for each examined node, by name. */
 type Survey = ReadonlyMap<string, Candidate | Rejection>;
 
@@ -53,7 +56,8 @@ export function defaultPreemption(
   let cursor = 0;
   return {
     name,
-    postFilter(state, preemptor, snapshot, rejections): PostFilterResult {
+    postFilter(state, info, snapshot, rejections): PostFilterResult {
+      const preemptor = asPreemptor(info, snapshot);
       const abstention = abstain(preemptor, snapshot, rejections);
       if (abstention !== undefined) return abstention;
       const nodeCount = snapshot.nodes.length;
@@ -63,8 +67,7 @@ export function defaultPreemption(
       const conclude = (approved: readonly Candidate[]): PostFilterResult => {
         const chosen = cheapest(approved);
         if (chosen === undefined) return { message: failureMessage(nodeCount, survey) };
-        const running = chosen.victims.map(({ pod }) => pod).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-        evict(running, preemptor.pod, chosen.nodeName);
+        evict(chosen.victims.map(({ pod }) => pod).filter(needsEviction), preemptor.pod, chosen.nodeName);
         return { nominatedNodeName: chosen.nodeName, preempted: true, message: '' };
       };
       const candidates = [...survey.values()].filter(isCandidate);
@@ -75,6 +78,18 @@ export function defaultPreemption(
   };
 }
 
+/** A pod with `preemptionPolicy: Never` still takes the room of substitutes, which Kubernetes would have left free. */
+function asPreemptor(info: PodInfo, snapshot: Snapshot): PodInfo {
+  if (info.pod.spec.preemptionPolicy !== 'Never' || isSubstitute(info.pod)) return info;
+  const hasSubstitutes = snapshot.nodes.some((node) => [...node.pods()].some(({ pod }) => isSubstitute(pod)));
+  return hasSubstitutes ? { ...info, priority: aboveSubstitutes } : info;
+}
+
+/** A terminating substitute is evicted too, because its kubelet then shortens its grace period. */
+function needsEviction(pod: Pod): boolean {
+  return pod.metadata.deletionTimestamp === undefined || (isSubstitute(pod) && !isLeavingVictim(pod));
+}
+
 /** The result for a pod that may not preempt, or that waits for earlier victims to terminate. It keeps its nomination. */
 function abstain({ pod, priority }: PodInfo, snapshot: Snapshot, rejections: NodeRejections): PostFilterResult | undefined {
   const nominatedNodeName = pod.status?.nominatedNodeName ?? '';
@@ -82,7 +97,7 @@ function abstain({ pod, priority }: PodInfo, snapshot: Snapshot, rejections: Nod
     message: `${messagePrefix}not eligible due to ${cause}.`,
     ...(nominatedNodeName !== '' && { nominatedNodeName }),
   });
-  if (pod.spec.preemptionPolicy === 'Never') return dueTo('preemptionPolicy=Never');
+  if (pod.spec.preemptionPolicy === 'Never' && priority !== aboveSubstitutes) return dueTo('preemptionPolicy=Never');
   if (rejections.get(nominatedNodeName)?.unresolvable === true) return undefined;
   for (const other of snapshot.get(nominatedNodeName)?.pods() ?? []) {
     if (other.priority < priority && isLeavingVictim(other.pod)) return dueTo('a terminating pod on the nominated node');

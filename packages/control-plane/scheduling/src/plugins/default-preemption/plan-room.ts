@@ -1,4 +1,5 @@
 import { labelSelectorRequirements, matchesRequirements, type PodDisruptionBudget } from '@flotilla/api';
+import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
 import type { NodeInfo } from '../../cache/node-info.js';
 import type { PodInfo } from '../../cache/pod-info.js';
 import { type Snapshot, withNode } from '../../cache/snapshot.js';
@@ -36,8 +37,9 @@ export function planRoom({ preemptor, snapshot, trial, budgets }: Attempt, node:
   if (!trial.fits(preemptor, draft, cluster)) return trial.rejection?.(preemptor, draft, cluster) ?? noVictims;
 
   const claims = lower.map((info): Claim => ({ info, startMs: startMs(info), isGuarded: false })).sort(byRank);
+  const counted = claims.filter(({ info }) => !isSubstitute(info.pod));
   for (const budget of budgets) {
-    for (const claim of beyondAllowance(budget, claims)) claim.isGuarded = true;
+    for (const claim of beyondAllowance(budget, counted)) claim.isGuarded = true;
   }
   claims.sort((a, b) => Number(b.isGuarded) - Number(a.isGuarded));
   const denied: Claim[] = [];

@@ -1,17 +1,22 @@
 import type { Node, Pod } from '@flotilla/api';
+import { fullNodesOf } from '@flotilla/api/internal/lost-nodes.js';
 import { tolerates } from '@flotilla/controller-kit';
 import { nodeStartsToPass } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';
 
 const rejection = { reasons: ['node(s) were unschedulable'], unresolvable: true };
+const noRoom = { reasons: ['node(s) had no room to spare for a substitute'], unresolvable: true };
 const taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' } as const;
 
-/** Keeps pods off cordoned nodes. */
+/** Keeps pods off cordoned nodes, and a substitute off the nodes whose kubelets have found no room for it. */
 export const nodeUnschedulable: Plugin = {
   name: 'NodeUnschedulable',
-  shape: ({ pod }) => pod.spec.tolerations,
+  shape: ({ pod }) => [pod.spec.tolerations, fullNodesOf(pod)],
   wakes: (event, { pod }) => nodeStartsToPass(event, (node) => isOpen(node, pod)),
-  filter: (_state, { pod }, { node }) => (node !== undefined && isOpen(node, pod) ? undefined : rejection),
+  filter(_state, { pod }, { name, node }) {
+    if (node === undefined || !isOpen(node, pod)) return rejection;
+    return fullNodesOf(pod).includes(name) ? noRoom : undefined;
+  },
 };
 
 function isOpen(node: Node, pod: Pod): boolean {
