@@ -89,7 +89,7 @@ export function addFlags(command: Command, lease: string): void {
   durationFlag(command, 'node-monitor-period', 'how often a node that is not Ready is checked', '5s');
   command.option(
     '--node-monitor-grace-period <duration>',
-    `time without heartbeats after which a node is marked Unknown (default: ${defaultGraceMs / 1_000}s)`,
+    `time without heartbeats after which a node is marked Unknown (${defaultGraceMs / 1_000}s if omitted); any value above ${earlyHandlingGraceMsMax / 1_000}s, even that one, turns off the early handling of lost nodes and their substitutes`,
     parseDurationFlag,
   );
   durationFlag(command, 'node-startup-grace-period', 'the grace period of a node that has not posted its status yet', '1m0s');

@@ -7,6 +7,7 @@ import { ConfigError, defineDaemon, warnIgnored, workQueueMetrics } from '@floti
 import { absentControllers } from './absent-controllers.js';
 import { withAccounts } from './accounts/accounts.js';
 import type { Controller, ControllerContext } from './controller.js';
+import { earlyHandlingGraceMsMax } from './controllers/node-lifecycle/settings.js';
 import { controllers as allControllers, selectControllers } from './controllers.js';
 import { flagTable } from './flag-table.js';
 import { addFlags, type Flags, settingsOf } from './flags.js';
@@ -16,6 +17,7 @@ import { ControllerMetrics } from './shared/metrics.js';
 import { ServedResources } from './shared/served-resources.js';
 
 const component = 'kube-controller-manager';
+const waitsForNodesWarning = `--node-monitor-grace-period is above ${earlyHandlingGraceMsMax / 1_000}s, so no node counts as lost before it ends, and no substitutes start. To have them, omit the flag.`;
 
 export const daemon = defineDaemon<Flags>({
   name: 'controller-manager',
@@ -38,6 +40,8 @@ export const daemon = defineDaemon<Flags>({
       }),
       disabledControllers: new Set(allControllers.filter((one) => !controllers.includes(one)).map(({ name }) => name)),
     };
+    if (settings.waitsForNodes) context.log.warn({ graceMs: settings.nodeMonitorGracePeriodMs }, waitsForNodesWarning);
+
     const withoutCredentials = flags.useServiceAccountCredentials ? await loadConnection(flags, true) : undefined;
     const metrics = new ControllerMetrics(context.metrics.registry);
     const observe = workQueueMetrics(context.metrics, context.clock);
