@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { customDefinition, type Deployment, type KubernetesObject, kinds, type V2HorizontalPodAutoscaler } from '@flotilla/api';
+import { type Deployment, kinds, type V2HorizontalPodAutoscaler } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
+import { podMetricsDefinition } from '../../testing/pod-metrics.js';
 import { ready, runPods } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
 import { deploymentController } from '../deployment/index.js';
@@ -10,23 +11,6 @@ import { horizontalPodAutoscalerController } from './index.js';
 import { autoscalingDefaults } from './settings.js';
 
 const namespace = 'default';
-const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-const version = { name: 'v1beta1', served: true, storage: true, schema };
-const names = { plural: 'pods', singular: 'pod', kind: 'PodMetrics', listKind: 'PodMetricsList' };
-const unchanged = (object: KubernetesObject) => object;
-const podMetrics = customDefinition(
-  {
-    apiVersion: 'apiextensions.k8s.io/v1',
-    kind: 'CustomResourceDefinition',
-    metadata: { name: 'pods.metrics.k8s.io' },
-    spec: { group: 'metrics.k8s.io', scope: 'Namespaced', names, versions: [version] },
-  },
-  version,
-  {
-    rulesOf: () => () => ({ errors: [], forgiven: [] }),
-    conversionOf: () => ({ toStorage: unchanged, fromStorage: unchanged }),
-  },
-);
 
 const labels = { app: 'busy' };
 const container = { name: 'c', image: 'i', resources: { requests: { cpu: '100m' } } };
@@ -66,13 +50,13 @@ test('an autoscaler reports missing metrics, and scales once they are available'
   );
   assert.deepEqual((await status())?.currentMetrics, [{ type: '' }]);
 
-  cluster.definitions.add(podMetrics);
+  cluster.definitions.add(podMetricsDefinition);
   /** Acts as a metrics server that reports high CPU usage for every pod. */
   const measure = () => {
     for (const { metadata } of cluster.storage.list(kinds.pods, namespace)) {
-      const known = cluster.storage.list(podMetrics, namespace).some((one) => one.metadata.name === metadata.name);
+      const known = cluster.storage.list(podMetricsDefinition, namespace).some((one) => one.metadata.name === metadata.name);
       if (known) continue;
-      cluster.storage.create(podMetrics, namespace, {
+      cluster.storage.create(podMetricsDefinition, namespace, {
         apiVersion: 'metrics.k8s.io/v1beta1',
         kind: 'PodMetrics',
         metadata: { name: metadata.name, labels },
@@ -114,7 +98,7 @@ test('a conflict while scaling is retried within the same sync', async (t) => {
 test('utilization is measured against a pod-level request', async (t) => {
   const { cluster, stop } = await startControllers([horizontalPodAutoscalerController], {
     prepare({ storage, definitions }) {
-      definitions.add(podMetrics);
+      definitions.add(podMetricsDefinition);
       const metadata = { name: 'busy-1', namespace, labels };
       storage.put(kinds.pods, {
         apiVersion: 'v1',
@@ -123,7 +107,7 @@ test('utilization is measured against a pod-level request', async (t) => {
         spec: { resources: { requests: { cpu: '200m' } }, containers: [{ name: 'c', image: 'i' }] },
         status: { ...ready, startTime: '2026-01-01T00:00:00Z' },
       });
-      storage.create(podMetrics, namespace, {
+      storage.create(podMetricsDefinition, namespace, {
         apiVersion: 'metrics.k8s.io/v1beta1',
         kind: 'PodMetrics',
         metadata,

@@ -1,6 +1,5 @@
 import {
   hasReason,
-  type KubernetesObject,
   type LabelSelector,
   labelSelectorText,
   parseGoDuration,
@@ -11,13 +10,8 @@ import {
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { unlessNotFound } from '../../shared/not-found.js';
+import { type PodMetrics, podMetrics } from '../../shared/pods/pod-metrics.js';
 import type { Sample } from './readings.js';
-
-interface PodMetrics extends KubernetesObject {
-  readonly timestamp: string;
-  readonly window: string;
-  readonly containers: readonly { readonly name: string; readonly usage: Readonly<Record<string, string>> | null }[] | null;
-}
 
 interface MetricValue {
   readonly describedObject: { readonly name: string };
@@ -35,7 +29,6 @@ interface ServedGroup {
   readonly versions: readonly { readonly version: string }[];
 }
 
-const podMetrics = { group: 'metrics.k8s.io', version: 'v1beta1', kind: 'PodMetrics', plural: 'pods', namespaced: true };
 const customGroup = 'custom.metrics.k8s.io';
 /**
  * The custom metrics API versions, in order of preference. Many adapters register only the older

@@ -4,6 +4,7 @@ import { changed, ownerKeyOf } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
 import { ReplacementBackoff } from '../../shared/pods/replacement-backoff.js';
+import { LastMemory } from './last-memory.js';
 import type { ReplicaOwner } from './plan.js';
 import { reconcile } from './reconcile.js';
 import { needsSubstitutes } from './substitutes.js';
@@ -30,7 +31,7 @@ export function replicaController<O extends KubernetesObject & ReplicaOwner>({
     start(context) {
       const recorder = context.recorder(component);
       const pods = new OwnedPods(ownership, context, recorder);
-      const { clock, random, informers, newController } = context;
+      const { client, clock, log, random, informers, newController } = context;
       const backoff = new ReplacementBackoff(pods, clock, recorder);
       const controller = newController(name, { workers });
       const caches = {
@@ -38,7 +39,10 @@ export function replicaController<O extends KubernetesObject & ReplicaOwner>({
         deployments: informers.informer(resourceTypes.deployments),
         quotas: informers.informer(resourceTypes.resourceQuotas),
       };
-      const deps = { ...caches, pods, backoff, queue: controller.queue, type: ownership.type, recorder, clock, random };
+      const memory = new LastMemory({ client, clock, log, pods: pods.informer });
+      if (ownership.type.kind === 'ReplicaSet')
+        caches.nodes.addHandler({ updated: (before, node) => memory.nodeUpdated(before, node) });
+      const deps = { ...caches, memory, pods, backoff, queue: controller.queue, type: ownership.type, recorder, clock, random };
 
       pods.informer.addIndex(nodeNameIndex, byNodeName);
       const ownersOn = ({ metadata }: Persisted<Node>) =>

@@ -1,19 +1,28 @@
 import type { GroupVersionKind, KubernetesObject, Persisted, Pod } from '@flotilla/api';
-import { substituteAnnotation, substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import {
+  foundNoRoom,
+  fullNodesAnnotation,
+  isSubstitute,
+  measuredMemoryAnnotation,
+  substituteAnnotation,
+  substitutedUid,
+} from '@flotilla/api/internal/lost-nodes.js';
 import { type Clock, errorMessage, type Random } from '@flotilla/base';
 import { keyOf, ownerUidIndex } from '@flotilla/client';
-import { controllerOf, type EventRecorder, podIsActive, tryEach, type WorkQueue } from '@flotilla/controller-kit';
+import { controllerOf, type EventRecorder, podIsActive, podIsTerminal, tryEach, type WorkQueue } from '@flotilla/controller-kit';
 import { unlessNotFound } from '../../shared/not-found.js';
 import type { OwnedPods } from '../../shared/pods/owned-pods.js';
 import { podOf, randomPodName } from '../../shared/pods/pod-of.js';
 import type { ReplacementBackoff } from '../../shared/pods/replacement-backoff.js';
 import { type Replica, replicasOf } from '../../shared/pods/replicas.js';
+import type { LastMemory } from './last-memory.js';
 import { planReplicas, type ReplicaOwner } from './plan.js';
 import { isOnLostNode, planSubstitutes, type SubstituteCaches } from './substitutes.js';
 
 export interface ReplicaDeps<O extends KubernetesObject & ReplicaOwner> extends SubstituteCaches {
   readonly pods: OwnedPods<O>;
   readonly backoff: ReplacementBackoff<O>;
+  readonly memory: LastMemory;
   readonly type: GroupVersionKind;
   readonly queue: WorkQueue;
   readonly recorder: EventRecorder;
@@ -23,6 +32,8 @@ export interface ReplicaDeps<O extends KubernetesObject & ReplicaOwner> extends 
 
 /** Substitutes also depend on quotas, on the Deployment and on other nodes, whose changes do not enqueue their owner. */
 const substitutesRecheckMs = 3_000;
+/** Per replica. Each failure leaves a pod behind, and a scheduler that does not know substitutes may repeat its choice. */
+const failedSubstitutesMax = 5;
 
 /**
  * Creates or deletes pods. Substitutes are created only while the number of replicas is right.
@@ -44,7 +55,7 @@ export async function managePods<O extends KubernetesObject & ReplicaOwner>(
   const missing = Array.from({ length: count }, () => newPod(owner, deps));
   const error = await pods.create(owner, missing, signal);
 
-  if (active.some((pod) => substitutedUid(pod) !== undefined || isOnLostNode(pod, deps))) {
+  if (pods.ofOwner(owner).some(isSubstitute) || active.some((pod) => isOnLostNode(pod, deps))) {
     queue.addAfter(keyOf(owner), substitutesRecheckMs);
     const mayCreate = plan.create === 0 && delayed === undefined;
     await manageSubstitutes(owner, replicasOf(active), mayCreate, deps, signal);
@@ -62,39 +73,51 @@ async function manageSubstitutes<O extends KubernetesObject & ReplicaOwner>(
 ): Promise<void> {
   const { pods, recorder, clock } = deps;
   const plan = planSubstitutes(owner, replicas, replicasOf(relatedPods(owner, pods)), deps, clock.wallMs());
-  if (plan.delete.length > 0) await pods.delete(owner, plan.delete, signal);
-  if (mayCreate && plan.createFor.length > 0) await createSubstitutes(owner, plan.createFor, deps, signal);
+  const originals = replicas.map(({ original }) => original);
+
+  // A failed substitute records which node had no room, until its replica is no longer lost.
+  const failed = pods
+    .ofOwner(owner)
+    .filter((pod) => isSubstitute(pod) && podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined);
+  const failedFor = ({ metadata }: Pod) => failed.filter((pod) => substitutedUid(pod) === metadata.uid);
+  const records = originals.filter((pod) => isOnLostNode(pod, deps)).flatMap(failedFor);
+  const needless = [...plan.delete, ...failed.filter((pod) => !records.includes(pod))];
+  if (needless.length > 0) await pods.delete(owner, needless, signal);
+
+  const wanted = plan.createFor.filter((original) => failedFor(original).length < failedSubstitutesMax);
+  if (mayCreate && wanted.length > 0) {
+    const bytes = deps.memory.largestOf(originals);
+    const substitutes = wanted.map((original) => asSubstitute(newPod(owner, deps), original, failedFor(original), bytes));
+    if ((await pods.create(owner, substitutes, signal)) === undefined) recordSubstitutes(wanted, recorder);
+  }
   if (plan.lacksQuota) {
     const message =
       'A replica on a lost node gets no substitute, which would take ResourceQuota from other pods. To replace it sooner, lower its tolerationSeconds.';
     recorder.warning(owner, 'NoQuotaForSubstitute', message);
   }
 
-  const successors = replicas.map(({ original }) => original).filter((pod) => substitutedUid(pod) !== undefined);
+  const successors = originals.filter(isSubstitute);
   await tryEach(successors, signal, async ({ metadata: { name, namespace, uid } }) => {
-    const patch = { metadata: { uid, annotations: { [substituteAnnotation]: null } } };
+    const annotations = { [substituteAnnotation]: null, [measuredMemoryAnnotation]: null, [fullNodesAnnotation]: null };
+    const patch = { metadata: { uid, annotations } };
     await unlessNotFound(pods.informer.resource.patch(name, patch, { namespace, type: 'merge', signal }));
   }).catch((error: unknown) =>
     recorder.warning(owner, 'FailedUpdate', `Error making a substitute a replica: ${errorMessage(error)}`),
   );
 }
 
-async function createSubstitutes<O extends KubernetesObject & ReplicaOwner>(
-  owner: Persisted<O>,
-  originals: readonly Persisted<Pod>[],
-  deps: ReplicaDeps<O>,
-  signal: AbortSignal,
-): Promise<void> {
-  const substitutes = originals.map((original): Pod => {
-    const pod = newPod(owner, deps);
-    const annotations = { ...pod.metadata.annotations, [substituteAnnotation]: original.metadata.uid };
-    return { ...pod, metadata: { ...pod.metadata, annotations } };
-  });
-  if ((await deps.pods.create(owner, substitutes, signal)) !== undefined) return;
+function asSubstitute(pod: Pod, original: Persisted<Pod>, failed: readonly Pod[], memoryBytes: number | undefined): Pod {
+  const annotations: Record<string, string> = { ...pod.metadata.annotations, [substituteAnnotation]: original.metadata.uid };
+  const fullNodes = failed.filter(foundNoRoom).map(({ spec }) => spec.nodeName);
+  if (fullNodes.length > 0) annotations[fullNodesAnnotation] = fullNodes.join();
+  if (memoryBytes !== undefined) annotations[measuredMemoryAnnotation] = String(memoryBytes);
+  return { ...pod, metadata: { ...pod.metadata, annotations } };
+}
 
+function recordSubstitutes(originals: readonly Persisted<Pod>[], recorder: EventRecorder): void {
   for (const original of originals) {
     const message = `Node ${original.spec.nodeName} is lost. An additional pod serves until this one does again, or is evicted.`;
-    deps.recorder.normal(original, 'ReplacedEarly', message);
+    recorder.normal(original, 'ReplacedEarly', message);
   }
 }
 

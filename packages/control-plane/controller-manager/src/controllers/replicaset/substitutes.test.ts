@@ -11,9 +11,11 @@ import {
   type PodDisruptionBudget,
   resourceTypes,
 } from '@flotilla/api';
-import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { fullNodesOf, measuredMemoryOf, noMemoryReason, substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { timestamp } from '@flotilla/controller-kit';
+import { podMetrics } from '../../shared/pods/pod-metrics.js';
 import { notReadyTaint, unreachableTaint } from '../../shared/taints.js';
+import { podMetricsDefinition } from '../../testing/pod-metrics.js';
 import { startControllers } from '../../testing/running-controllers.js';
 import { deploymentController } from '../deployment/index.js';
 import { disruptionController } from '../disruption/index.js';
@@ -188,6 +190,44 @@ test('a disruption budget does not count a ready substitute', async (t) => {
   await site.settle();
   const { status } = site.storage.get(kinds.podDisruptionBudgets, 'default', 'web') as PodDisruptionBudget;
   assert.deepEqual([status?.expectedPods, status?.currentHealthy, status?.disruptionsAllowed], [2, 1, 0]);
+});
+
+test('a substitute carries the memory that its replica used when a peer began to avoid the node', async (t) => {
+  const site = await setUp(t);
+  const { name } = site.podsOn('a')[0]!.metadata;
+  site.cluster.definitions.add(podMetricsDefinition);
+  const containers = [{ usage: { memory: '1Mi' } }, { usage: { memory: '2Mi' } }];
+  site.storage.create(podMetricsDefinition, 'default', { metadata: { name }, containers });
+  await site.setNode('b', { avoids: ['a'] });
+  await site.client.resource(podMetrics).delete(name, { namespace: 'default' });
+  await site.setNode('a', { isLost: true });
+  assert.equal(measuredMemoryOf(site.podsOn('c')[0]!), 3 * 2 ** 20);
+});
+
+test('a replica tries other nodes after a rejection, five times and without a backoff, and its failed pods go with the outage', async (t) => {
+  const site = await setUp(t);
+  await site.setNode('a', { isLost: true });
+  const avoided: string[] = [];
+  for (let round = 0; round < 7; round++) {
+    for (const pod of site.podsOn('c').filter(({ status }) => status?.phase !== 'Failed')) {
+      avoided.push(fullNodesOf(pod).join(''));
+      site.storage.update(
+        kinds.pods,
+        'default',
+        pod.metadata.name,
+        { ...pod, status: { phase: 'Failed', reason: noMemoryReason } },
+        true,
+      );
+    }
+    await site.settle();
+  }
+  assert.deepEqual(avoided, ['', 'c', 'cc', 'ccc', 'cccc']);
+  assert.ok(
+    !(site.storage.list(kinds.events, 'default') as readonly Event[]).some(({ reason }) => reason === 'ReplacementBackOff'),
+  );
+
+  await site.setNode('a');
+  assert.equal(site.layout(), 'a b');
 });
 
 type Site = Awaited<ReturnType<typeof setUp>>;

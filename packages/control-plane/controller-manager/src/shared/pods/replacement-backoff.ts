@@ -1,4 +1,5 @@
 import { equalJson, type KubernetesObject, type Persisted, type Pod, type PodTemplateSpec } from '@flotilla/api';
+import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import type { Clock } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import { type EventRecorder, ownerKeyOf, podCondition, podIsTerminal } from '@flotilla/controller-kit';
@@ -41,13 +42,14 @@ export interface DelayedPods {
  * pods that fail together are one failure. Construct it before declaring the controller, so that it sees a failure first.
  */
 export class ReplacementBackoff<O extends Workload> {
-  readonly #owners: OwnedPods<O>['owners'];
+  readonly #pods: OwnedPods<O>;
   readonly #clock: Clock;
   readonly #recorder: EventRecorder;
   readonly #streaks = new Map<string, Streak>();
 
-  constructor({ owners, informer }: OwnedPods<O>, clock: Clock, recorder: EventRecorder) {
-    this.#owners = owners;
+  constructor(pods: OwnedPods<O>, clock: Clock, recorder: EventRecorder) {
+    const { owners, informer } = pods;
+    this.#pods = pods;
     this.#clock = clock;
     this.#recorder = recorder;
     owners.addHandler({ deleted: (owner) => void this.#streaks.delete(keyOf(owner)) });
@@ -81,6 +83,10 @@ export class ReplacementBackoff<O extends Workload> {
     if (failure === undefined || this.#clock.wallMs() - Date.parse(pod.metadata.creationTimestamp) > earlyMs) return;
     const owner = this.#ownerOf(pod);
     if (owner === undefined) return;
+    // A substitute that finds no room must not delay the replacement of a replica.
+    const originalUid = substitutedUid(pod);
+    if (originalUid !== undefined && this.#pods.ofOwner(owner).some(({ metadata }) => metadata.uid === originalUid)) return;
+
     const last = this.#streakOf(owner);
     if (last !== undefined && !last.retries.has(pod.metadata.uid)) {
       last.failed.add(pod.metadata.name);
@@ -113,8 +119,8 @@ export class ReplacementBackoff<O extends Workload> {
   }
 
   #ownerOf(pod: Persisted<Pod>): Persisted<O> | undefined {
-    const key = ownerKeyOf(pod, this.#owners);
-    return key === undefined ? undefined : this.#owners.get(key);
+    const key = ownerKeyOf(pod, this.#pods.owners);
+    return key === undefined ? undefined : this.#pods.owners.get(key);
   }
 }
 
