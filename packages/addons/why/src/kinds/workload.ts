@@ -13,7 +13,7 @@ import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { type Analysis, attributeTo, type Finding, finding, isProblem } from '../finding.js';
 import { rejectionOf } from '../pods/rejection.js';
 import { replacementBackoff } from '../pods/replacement-backoff.js';
-import { withheldSubstitute } from '../pods/substitutes.js';
+import { substitutesWithoutRoom, withheldSubstitute } from '../pods/substitutes.js';
 import { unexplainedShortage } from '../pods/unexplained.js';
 import { kubectl, kubectlOn, labelsText } from '../text.js';
 import { type Condition, conditionOf, type View } from '../view.js';
@@ -45,6 +45,7 @@ function ownPods(
         pods.flatMap((pod) => analysePod(view, pod).findings),
       ),
       ...withheldSubstitute(view, owner, live),
+      ...substitutesWithoutRoom(view, owner, owned, live),
     ],
   };
 }

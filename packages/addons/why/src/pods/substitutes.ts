@@ -1,8 +1,9 @@
 import { isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { isLost, substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { foundNoRoom, isLost, substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
 import { asNormal, attributeTo, type Finding, finding } from '../finding.js';
 import { nodeDown } from '../infrastructure/node.js';
 import { lostPodSeconds } from '../limits.js';
+import { kubectlOn } from '../text.js';
 import { eventTime, isRecent, lastWarning, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
 
@@ -46,6 +47,30 @@ export function withheldSubstitute(view: View, owner: Persisted, live: readonly 
       command: workloadCommand(view, waiting, 'edit'),
     }),
   ];
+}
+
+/** Names each replica on a lost node whose substitutes were rejected or evicted, and that has none on a node now. */
+export function substitutesWithoutRoom(
+  view: View,
+  owner: Persisted,
+  owned: readonly Persisted<Pod>[],
+  live: readonly Persisted<Pod>[],
+): readonly Finding[] {
+  const waiting = live.filter((pod) => mayBeOnLostNode(view, pod));
+  return waiting.flatMap((original) => {
+    const substitutes = owned.filter((pod) => substitutedUid(pod) === original.metadata.uid);
+    const refused = substitutes.filter(foundNoRoom);
+    if (refused.length === 0 || substitutes.some((pod) => live.includes(pod) && pod.spec.nodeName)) return [];
+
+    return finding(owner, {
+      reason: 'NoRoomForSubstitute',
+      scope: workloadScope(view, original),
+      cause: `The substitute for pod ${original.metadata.name} on the lost node ${original.spec.nodeName} cannot start, because no node has room to spare`,
+      evidence: refused.map(({ metadata, spec, status }) => `Pod ${metadata.name} on node ${spec.nodeName}: ${status?.message}`),
+      fix: "Bring the node back, or add one. Otherwise the replica is replaced about six minutes after the node's last heartbeat. To replace it now, even at the cost of other pods, delete it.",
+      command: kubectlOn(original, 'delete'),
+    });
+  });
 }
 
 /** The user of one namespace may not read Nodes, and sees only that the pod has become unready. */

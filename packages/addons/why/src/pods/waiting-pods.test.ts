@@ -52,3 +52,12 @@ test('a quota that withholds a substitute is named only while the replica lacks 
   assert.deepEqual(problems(...withheld, lost, substitute), ['NodeUnreachable']);
   assert.deepEqual(problems(...withheld, node('a')), []);
 });
+
+test('a substitute that a kubelet has rejected is named while its replica is lost, and has no other on a node', () => {
+  const metadata = { ...ownedBy('ReplicaSet'), annotations: { [substituteAnnotation]: 'placed' } };
+  const onB = (name: string, status: object) => make('Pod', name, { spec: { nodeName: 'b', containers: [] }, status }, metadata);
+  const rejected = [...site, original, onB('rejected', { phase: 'Failed', reason: 'NoMemoryForSubstitute' })];
+  assert.deepEqual(problems(...rejected, lost, substitute), ['NodeUnreachable', 'NoRoomForSubstitute']);
+  assert.deepEqual(problems(...rejected, lost, onB('next', { phase: 'Running', ...ready('True') })), ['NodeUnreachable']);
+  assert.deepEqual(problems(...rejected, node('a')), []);
+});
