@@ -39,8 +39,10 @@ export const releases: readonly Release[] = [
       'Backups deleted by a repeated schedule': [],
       'Restored objects reject their next apply': [],
       'Forged reports of settings': [],
+      'Pods evicted for a substitute': [],
     },
     changes: {
+      'Lost nodes': [],
       Deploying: [],
       'Gateway and dashboard': [],
       'Values of settings': [],
