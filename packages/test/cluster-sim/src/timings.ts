@@ -37,6 +37,8 @@ const pauseSeconds = [8, 15, 60];
 /** Under both timings, proxies use a node again only after it has answered for this long. */
 const recoverySeconds = 3;
 const settleSeconds = 60;
+/** Without substitutes, both runs should be equal. Their random delays still differ, by a few samples in either direction. */
+const toleranceSeconds = 10;
 
 export function drawOutages(seed: number): readonly Outage[] {
   const random = seededRandom(seed);
@@ -56,7 +58,7 @@ export async function compareTimings(options: SimulationOptions, outages = drawO
 function harmOf(ours: Outcome, kubernetes: Outcome): string | undefined {
   const deleted = kubernetes.kept.filter((name) => !ours.kept.includes(name));
   if (deleted.length > 0) return `no pod is deleted that Kubernetes' timing keeps: ${deleted.join(', ')}`;
-  if (ours.lackingSeconds <= kubernetes.lackingSeconds) return undefined;
+  if (ours.lackingSeconds <= kubernetes.lackingSeconds + toleranceSeconds) return undefined;
   return `replicas are lacking for no longer than with Kubernetes' timing: ${ours.lackingSeconds} s, not ${kubernetes.lackingSeconds} s`;
 }
 
