@@ -68,8 +68,10 @@ const directoryLayers = {
   machine: [
     ['distribution', 'joining', 'preflight', 'steps'],
     ['bootstrap'],
-    ['identity', 'settings'],
-    ['keys', 'remote', 'upgrade', 'users'],
+    ['identity'],
+    ['keys'],
+    ['settings'],
+    ['remote', 'upgrade', 'users'],
     ['follow', 'store-repair'],
     ['operations'],
   ],
