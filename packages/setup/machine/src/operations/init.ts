@@ -54,7 +54,7 @@ export function initSteps(
       id: 'upload',
       title: 'Upload the configuration',
       async run() {
-        await asAdmin(pki, 'store the configuration', (client) => publishInitSettings(state, client, machine, shared));
+        await asAdmin(pki, 'store the configuration', (client) => publishInitSettings(state, client, machine, shared, print));
         print('[upload-config] Saving the cluster settings to ConfigMap kube-system/kubeadm-config');
         if (key === undefined) return;
         await asAdmin(pki, 'store the certificates', (client) => uploadCertificates(client, pki, key, settings.externalStore));

@@ -11,7 +11,7 @@ import { parseClusterFile } from '../remote/cluster-file.js';
 import { requestOfClusterFile } from '../remote/file-settings.js';
 import { testMachine } from '../testing/test-machine.js';
 import type { SettingsFacts } from './facts.js';
-import { firstRecord } from './first-record.js';
+import { firstRecord, inheritedLines } from './first-record.js';
 import { machineValues } from './machine-values.js';
 import { nextMove } from './next-move.js';
 import { planRollout, planWithdrawal, type RolloutActions } from './plan-rollout.js';
@@ -303,4 +303,18 @@ test("a restore does not give the own values of the backup's machine to all", as
     entries.map(({ machine, value }) => `${machine?.name ?? 'all'} ${value}`),
     ['all 2', 'all 200', 'cp9 50'],
   );
+});
+
+test("a first init lists the value that it takes from a backup's unsigned ConfigMap", async () => {
+  const model = new Model();
+  await model.change(set('machines.cp1.kubelet.maxPods=50'));
+  const mentioned = [{ key: 'kubelet.maxPods', value: 50 }];
+  const record = firstRecord(
+    testMachine('cp9', { 'kubelet.maxPods': 50 }),
+    mentioned,
+    model.record,
+    { 'kubelet.maxPods': 77 },
+    99,
+  );
+  assert.deepEqual(inheritedLines(record, mentioned), ['kubelet.maxPods: signing 77 (all machines)']);
 });

@@ -1,5 +1,6 @@
 import type { Machine } from '@flotilla/cluster';
 import type { Assignment } from '@flotilla/cluster/internal/settings.js';
+import { recordingLine } from './describe-change.js';
 import { machineValues } from './machine-values.js';
 import { emptyRecord, type SettingsRecord, sharedAssignments } from './record.js';
 import { assign, assignmentsOf, isSameValue, pathOf, sectionOf, type Values } from './values.js';
@@ -33,4 +34,11 @@ export function firstRecord(
     ...own.map((assignment) => ({ ...assignment, machine: target, isOwn: true })),
   ];
   return { ...emptyRecord, revision, entries: entries.map((entry) => ({ ...entry, revision, origin: 'init' })) };
+}
+
+/** Lists the entries that `init` signs without having been given them, because they may come from an unsigned ConfigMap. */
+export function inheritedLines({ entries }: SettingsRecord, mentioned: readonly Assignment[]): readonly string[] {
+  return entries
+    .filter((entry) => !mentioned.some(({ key, value }) => key === entry.key && isSameValue(value, entry.value)))
+    .map(recordingLine);
 }

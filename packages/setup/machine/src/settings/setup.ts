@@ -18,9 +18,10 @@ import {
 import { forgetSignedConfig, hasForeignConfig, readSignedConfig, signConfig } from '../bootstrap/signed-config.js';
 import type { KubeadmConfig } from '../joining/config-file.js';
 import { readEntries } from '../steps/journal.js';
+import type { Print } from '../steps/operation.js';
 import { loadMachine } from '../steps/preconditions.js';
 import { refuseNewIdentity } from './conflicts.js';
-import { firstRecord } from './first-record.js';
+import { firstRecord, inheritedLines } from './first-record.js';
 import { clusterValues, machineValues, withAssignments, withClusterValues } from './machine-values.js';
 import { withFiles } from './read-request.js';
 import { sharedAssignments } from './record.js';
@@ -79,12 +80,14 @@ export async function canRollOut(state: StateDir): Promise<boolean> {
  * Stores what `init` has set. The first one starts the record, which replaces that of a restored backup. A later one
  * leaves the settings in `kubeadm-config` to the record, because this machine may have values of its own.
  * @param shared the settings that the command has for all machines
+ * @param print lists what else is signed
  */
 export async function publishInitSettings(
   state: StateDir,
   client: ApiClient,
   machine: Machine,
   shared: readonly Assignment[],
+  print: Print,
 ): Promise<void> {
   const { settings, setup } = machine;
   const { pki } = state;
@@ -122,6 +125,7 @@ export async function publishInitSettings(
       published === undefined ? {} : clusterValues(published),
       nextNumber(stored.record),
     );
+    for (const line of inheritedLines(record, shared)) print(`[settings] ${line}`);
     await upload(withClusterValues(settings, assign(clusterValues(settings), sharedAssignments(record))), record.revision);
     await writeRecord(state, client, stored, record);
     saveMachine(state, { ...loadMachine(state), settingsProgress: { revision: record.revision, sequence: record.revision } });

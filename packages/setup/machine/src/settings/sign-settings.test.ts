@@ -58,7 +58,7 @@ async function start(t: TestContext, age: 'new' | 'upgraded') {
 
   const state = newState('cp1');
   const machine = testMachine('cp1', own);
-  if (age === 'new') await publishInitSettings(state, client, inSetup(machine, true), []);
+  if (age === 'new') await publishInitSettings(state, client, inSetup(machine, true), [], () => {});
   else await uploadSettings(client, machine.settings);
   await allowNodesToJoin(client, machine.settings, state.pki);
 
@@ -115,7 +115,7 @@ test('neither a change of the settings nor a repeated init signs an edit of the 
   const entries = [{ key: 'kubelet.maxPods', value: 60, revision, origin: 'command' as const }];
   await writeRecord(state, client, stored, committed(stored.record, { revision, entries }));
   await uploadSettings(client, edited);
-  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), []);
+  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), [], () => {});
 
   assert.deepEqual(
     clusterValues((await joining()).settings),
@@ -160,7 +160,7 @@ test('after a replacement of the CA, no machine joins until a control plane has 
 
   trust(state, new TestAuthority());
   rmSync(join(state.pki, 'signed-config.json'));
-  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), []);
+  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), [], () => {});
   assert.equal(clusterValues((await joining()).settings)['kubelet.maxPods'], 50);
 });
 
@@ -170,7 +170,7 @@ test('an upgraded cluster keeps its ConfigMap, with warnings, until its owner si
     await follow();
     return settingsAnnotations.unsigned in ((await configMaps.get(settingsMap.name, settingsMap)).metadata.annotations ?? {});
   };
-  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), []);
+  await publishInitSettings(state, client, inSetup(testMachine('cp1', own), false), [], () => {});
   await sign(true);
   const before = await joining();
   assert.match(before.warning ?? '', /change settings --sign/);
