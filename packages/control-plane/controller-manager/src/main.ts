@@ -3,7 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { leaseNamespace, managerContext } from '@flotilla/controller-kit';
 import { loadConnection, runElectedDaemon } from '@flotilla/controller-kit/daemon';
-import { ConfigError, defineDaemon, warnIgnored, workQueueMetrics } from '@flotilla/process';
+import { ConfigError, defineDaemon, type IgnoredSetting, warnIgnored, workQueueMetrics } from '@flotilla/process';
 import { absentControllers } from './absent-controllers.js';
 import { withAccounts } from './accounts/accounts.js';
 import type { Controller, ControllerContext } from './controller.js';
@@ -17,7 +17,10 @@ import { ControllerMetrics } from './shared/metrics.js';
 import { ServedResources } from './shared/served-resources.js';
 
 const component = 'kube-controller-manager';
-const waitsForNodesWarning = `--node-monitor-grace-period is above ${earlyHandlingGraceMsMax / 1_000}s, so no node counts as lost before it ends, and no substitutes start. To have them, omit the flag.`;
+const earlyHandlingOff: IgnoredSetting = {
+  setting: "a node's early loss",
+  reason: `--node-monitor-grace-period is above ${earlyHandlingGraceMsMax / 1_000}s, so no substitutes start; to have them, omit the flag`,
+};
 
 export const daemon = defineDaemon<Flags>({
   name: 'controller-manager',
@@ -27,8 +30,9 @@ export const daemon = defineDaemon<Flags>({
   options: (command) => addFlags(command, `${leaseNamespace}/${component}`),
   async check(flags) {
     chosen(flags);
-    settingsOf(flags, { rootCa: undefined, serviceAccountKey: undefined });
-    return absentControllers(flags.controllers);
+    const { waitsForNodes } = settingsOf(flags, { rootCa: undefined, serviceAccountKey: undefined });
+    const ignored = absentControllers(flags.controllers);
+    return waitsForNodes ? [...ignored, earlyHandlingOff] : ignored;
   },
   async run(flags, context) {
     const controllers = chosen(flags);
@@ -40,7 +44,7 @@ export const daemon = defineDaemon<Flags>({
       }),
       disabledControllers: new Set(allControllers.filter((one) => !controllers.includes(one)).map(({ name }) => name)),
     };
-    if (settings.waitsForNodes) context.log.warn({ graceMs: settings.nodeMonitorGracePeriodMs }, waitsForNodesWarning);
+    if (settings.waitsForNodes) warnIgnored(context.log, [earlyHandlingOff]);
 
     const withoutCredentials = flags.useServiceAccountCredentials ? await loadConnection(flags, true) : undefined;
     const metrics = new ControllerMetrics(context.metrics.registry);

@@ -61,6 +61,11 @@ test('warns of a setting that its daemon ignores', async () => {
   assert.match((await check('kubelet.iptablesDropBit=3')).join(), /^Warning: the kubelet ignores iptablesDropBit/);
 });
 
+test("warns that Kubernetes' default grace period of nodes turns substitutes off", async () => {
+  assert.match((await check('controllerManagerArgs.node-monitor-grace-period=50s')).join(), /^Warning: .*no substitutes start/);
+  assert.deepEqual(await check('controllerManagerArgs.node-monitor-grace-period=40s'), []);
+});
+
 test("refuses what contradicts Flotilla's own flags, but keeps what a machine has", async () => {
   const cidr = 'controllerManagerArgs.cluster-cidr=10.9.0.0/16';
   await assert.rejects(check(cidr), /cluster-cidr cannot be set.*flotilla change cidrs/);
