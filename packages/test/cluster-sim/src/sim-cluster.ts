@@ -24,6 +24,7 @@ import type { World } from './faults/fault-plan.js';
 import { FaultyNetwork } from './faults/faulty-network.js';
 import { faultyDisk, faultyRuntime } from './faults/faulty-node.js';
 import { faultyStore } from './faults/faulty-store.js';
+import { servingPodMetrics } from './faults/pod-metrics.js';
 import { type Life, SimProcess } from './faults/sim-process.js';
 
 /**
@@ -82,10 +83,13 @@ export class SimCluster {
   /** An administrator's client, whose process never crashes. */
   readonly admin: ApiClient;
   readonly hasDevices: boolean;
+  readonly hasBudgets: boolean;
   /** Whether there are three nodes, which report the peers that they cannot reach. */
   readonly losesHosts: boolean;
   /** The nodes that are cut off from the pod network. */
   readonly isolated = new Set<string>();
+  /** While true, the API servers list the pods' metrics. */
+  servesMetrics = false;
   readonly #world: World;
   readonly #isLean: boolean;
   readonly #urls: readonly string[];
@@ -93,9 +97,11 @@ export class SimCluster {
   readonly #users: ReadonlyMap<string, User>;
 
   /** @param rootDir holds the kubelets' root directories */
-  constructor(world: World, rootDir: string, { hasDevices, losesHosts }: Pick<SimCluster, 'hasDevices' | 'losesHosts'>) {
+  constructor(world: World, rootDir: string, features: Pick<SimCluster, 'hasDevices' | 'hasBudgets' | 'losesHosts'>) {
+    const { hasDevices, hasBudgets, losesHosts } = features;
     const { queue, random, trace } = world;
     this.hasDevices = hasDevices;
+    this.hasBudgets = hasBudgets;
     this.losesHosts = losesHosts;
     this.#world = world;
     this.#isLean = random.next() < lean.chance;
@@ -152,7 +158,8 @@ export class SimCluster {
         ],
         store: faultyStore(this.#world, life, this.store),
         users: this.#users,
-        onWire: (wire) => {
+        onWire: (server) => {
+          const wire = servingPodMetrics(server, () => (this.servesMetrics ? this.machines : undefined));
           listen = () => this.network.listen(`http://${name}`, this.#isLean ? discardingEvents(wire) : wire, life);
         },
         onReady: () => listen(), // as behind a load balancer that checks /readyz
@@ -167,6 +174,7 @@ export class SimCluster {
   /** Creates the scheduler and controller manager processes. With leader election, each also gets a standby. */
   #controlPlane(leaderElect: boolean): SimProcess[] {
     const controllers = [...lean.controllers, ...(this.hasDevices ? ['resourceclaim-controller'] : [])];
+    if (this.hasBudgets) controllers.push('disruption-controller');
     const replicas = (name: string, user: User, run: typeof runScheduler) =>
       numbered(name, leaderElect ? 2 : 1).map((replica) => {
         const start = (life: Life) => run(life, this.#access(life, user), leaderElect);

@@ -24,6 +24,8 @@ export interface SimulationOptions {
   readonly drill?: string;
   /** Whether the pods request devices. By default they do in every fourth seed. */
   readonly hasDevices?: boolean;
+  /** Whether the workload has disruption budgets, whose controller must then run. Default: false. */
+  readonly hasBudgets?: boolean;
   /** Whether whole hosts are lost, so that replicas are replaced early. By default they are in every tenth seed. */
   readonly losesHosts?: boolean;
   /** Called before anything starts. Tests plant bugs here. */
@@ -79,8 +81,8 @@ export async function runScenario(
   const crashed = (error: unknown) =>
     trace.violated('no component has a bug', error instanceof Error ? `${error.stack}` : String(error));
   const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-sim-'));
-  const { seed, hasDevices = seed % 4 === 3, losesHosts = seed % 10 === 0 } = options;
-  const cluster = new SimCluster(world, rootDir, { hasDevices, losesHosts });
+  const { seed, hasDevices = seed % 4 === 3, hasBudgets = false, losesHosts = seed % 10 === 0 } = options;
+  const cluster = new SimCluster(world, rootDir, { hasDevices, hasBudgets, losesHosts });
   process.on('unhandledRejection', crashed);
   try {
     options.prepare?.(cluster);

@@ -6,6 +6,7 @@ import { podIsActive } from '@flotilla/controller-kit';
 import { scriptCommand } from '@flotilla/kubelet/scripted-runtime';
 import type { SimCluster } from './sim-cluster.js';
 import { runScenario, type SimulationOptions, type Stage } from './simulation.js';
+import { chooseTiming, createService, inOrderOfNodes, nodes, recoverySeconds, servingReplicas } from './workload/comparison.js';
 
 export interface Outage {
   readonly node: string;
@@ -30,12 +31,9 @@ export interface TimingComparison {
 
 /** The Deployments and their replicas. No new pod of `stuck` starts, as when its registry is down. */
 const apps: Readonly<Record<string, number>> = { site: 3, single: 1, stuck: 2 };
-const nodes = ['node-1', 'node-2', 'node-3'];
 /** None is within a heartbeat of 50 s or 350 s, where the phase of the heartbeats decides what happens under either timing. */
 const outageSeconds = [1, 5, 12, 18, 23, 30, 70, 180, 325, 370, 600];
 const pauseSeconds = [8, 15, 60];
-/** Under both timings, proxies use a node again only after it has answered for this long. */
-const recoverySeconds = 3;
 const settleSeconds = 60;
 /** Without substitutes, both runs should be equal. Their random delays still differ, by a few samples in either direction. */
 const toleranceSeconds = 10;
@@ -77,9 +75,7 @@ async function runOutages(
     const originals = activePods(cluster).map(({ metadata }) => metadata.name ?? '');
 
     // Up to here, both runs have the same history, and so the same pods.
-    const annotations = { 'legacy.flotilla.local/kubernetes-timing': 'true' };
-    const patch = { metadata: hasKubernetesTiming ? { annotations } : {} };
-    request(cluster.admin.resource(resourceTypes.namespaces).patch('kube-system', patch, { type: 'merge' }));
+    request(chooseTiming(cluster.admin, hasKubernetesTiming));
     const repairRegistry = breakRegistry(cluster);
     for (const outage of outages) lackingSeconds += await endure(outage, stage);
     lackingSeconds += await measureLack(settleSeconds, undefined, stage);
@@ -100,17 +96,13 @@ async function endure({ node, seconds, pauseSeconds }: Outage, stage: Stage): Pr
   return during + recovering + (await measureLack(pauseSeconds - recoverySeconds, undefined, stage));
 }
 
-/** Lets time pass. A replica serves while it is a ready endpoint of its Service on a node that gets traffic. */
+/** Lets time pass. */
 async function measureLack(seconds: number, avoidedNode: string | undefined, { cluster, runFor }: Stage): Promise<number> {
   let lackingSeconds = 0;
   for (let second = 0; second < seconds; second++) {
     await runFor(1_000);
-    const serving = cluster.objects
-      .list(resourceTypes.endpointSlices)
-      .flatMap(({ endpoints }) => endpoints ?? [])
-      .filter(({ conditions, nodeName }) => conditions?.ready && nodeName !== avoidedNode);
     for (const [app, replicas] of Object.entries(apps)) {
-      lackingSeconds += Math.max(0, replicas - serving.filter(({ targetRef }) => targetRef?.name?.startsWith(app)).length);
+      lackingSeconds += Math.max(0, replicas - servingReplicas(cluster, app, avoidedNode));
     }
   }
   return lackingSeconds;
@@ -140,12 +132,7 @@ async function createApps(admin: ApiClient): Promise<void> {
     const labels = { app };
     const containers = [{ name: app, image: 'app:0', command: scriptCommand({ termMs: 0 }) }];
     const template = { metadata: { labels }, spec: { containers, ...(replicas === 1 && { affinity: inOrderOfNodes }) } };
-    await admin.resource(resourceTypes.services).create({
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { name: app },
-      spec: { selector: labels, ports: [{ port: 80 }] },
-    });
+    await createService(admin, app);
     await admin.resource(resourceTypes.deployments).create({
       apiVersion: 'apps/v1',
       kind: 'Deployment',
@@ -154,13 +141,3 @@ async function createApps(admin: ApiClient): Promise<void> {
     });
   }
 }
-
-/** Moves a single replica to the same node in both runs, so that chance does not decide whether the next outage hits it. */
-const inOrderOfNodes = {
-  nodeAffinity: {
-    preferredDuringSchedulingIgnoredDuringExecution: nodes.slice(0, -1).map((node, index) => ({
-      weight: 100 - 50 * index,
-      preference: { matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In' as const, values: [node] }] },
-    })),
-  },
-};

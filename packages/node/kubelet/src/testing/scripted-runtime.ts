@@ -42,6 +42,8 @@ export class ScriptedRuntime extends NetworkedHollowRuntime {
   readonly unhealthy = new Set<string>();
   /** The IDs of the containers in which the fake exec command `ready` fails. */
   readonly unready = new Set<string>();
+  /** The `oom_score_adj` of each container, by ID. */
+  readonly oomScores = new Map<string, number>();
   /** While true, the pod network is not ready, as before a network add-on has installed itself. */
   lacksNetworkPlugin = false;
   /** A log of container operations, oldest first, such as `start main`, `exec main true` and `SIGTERM main`. */
@@ -59,6 +61,7 @@ export class ScriptedRuntime extends NetworkedHollowRuntime {
 
   override async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
     const id = await super.createContainer(sandboxId, config);
+    this.oomScores.set(id, config.resources.oomScoreAdj);
     const [program, script = '{}'] = config.command;
     if (program === 'script') this.#scripts.set(id, JSON.parse(script));
     return id;
@@ -127,6 +130,12 @@ export class ScriptedRuntime extends NetworkedHollowRuntime {
   /** The memory of all running containers. */
   get usedMemoryBytes(): number {
     return [...this.#scripts].reduce((sum, [id, { memoryBytes = 0 }]) => sum + (this.#isRunning(id) ? memoryBytes : 0), 0);
+  }
+
+  /** Makes a container's process use more memory than its script says, until it exits. */
+  allocate(id: string, bytes: number): void {
+    const script = this.#scripts.get(id);
+    this.#scripts.set(id, { ...script, memoryBytes: (script?.memoryBytes ?? 0) + bytes });
   }
 
   isWarmingUp(id: string): boolean {

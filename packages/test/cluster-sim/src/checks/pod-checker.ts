@@ -1,9 +1,11 @@
 import type { Container, Persisted, Pod } from '@flotilla/api';
-import { podIsReady, podIsTerminal } from '@flotilla/controller-kit';
+import { substitutedUid } from '@flotilla/api/internal/lost-nodes.js';
+import { podCondition, podIsReady, podIsTerminal } from '@flotilla/controller-kit';
 import type { HollowDisk } from '@flotilla/kubelet/embedded';
 import type { ScriptedRuntime } from '@flotilla/kubelet/scripted-runtime';
 import type { ContainerStatus } from '@flotilla/runtimes';
 import type { World } from '../faults/fault-plan.js';
+import { isOutOfMemory } from '../faults/oom-killer.js';
 import type { StoredObjects } from './stored-objects.js';
 
 /** The state of a node that outlives its kubelet. */
@@ -16,6 +18,8 @@ export interface Machine {
 /** The kubelet's attempts to stop one container. */
 interface Stop {
   readonly beganAtMs: number;
+  /** Whether the node had no memory left, so that the kubelet may evict without a grace period. */
+  readonly isUrgent: boolean;
   hasRunHook: boolean;
 }
 
@@ -58,7 +62,11 @@ export class PodChecker {
       this.#violated(container.podUid, 'a new container gets a whole probe period', `container ${container.name} did not`);
     const hook = this.#specOf(container)?.lifecycle?.preStop?.exec?.command;
     if (method === 'execSync' && String(command) !== String(hook)) return;
-    const stop = this.#stops.get(container.id) ?? { beganAtMs: this.#world.queue.nowMs, hasRunHook: false };
+    const stop = this.#stops.get(container.id) ?? {
+      beganAtMs: this.#world.queue.nowMs,
+      isUrgent: isOutOfMemory(runtime),
+      hasRunHook: false,
+    };
     this.#stops.set(container.id, stop);
     stop.hasRunHook ||= method === 'execSync';
     if (hook !== undefined && !stop.hasRunHook)
@@ -88,7 +96,10 @@ export class PodChecker {
   #killing(machine: Machine, { id, podUid, name }: ContainerStatus): void {
     const { queue, trace } = this.#world;
     trace.add(machine.name, `container ${id} gets SIGKILL`);
-    const ownSeconds = Number(this.#pods.get(podUid)?.spec.terminationGracePeriodSeconds ?? 0);
+    const pod = this.#pods.get(podUid);
+    if (pod === undefined || isDisruptedSubstitute(pod) || isOutOfMemory(machine.runtime)) return;
+    if (this.#stops.get(id)?.isUrgent) return;
+    const ownSeconds = Number(pod.spec.terminationGracePeriodSeconds ?? 0);
     const graceSeconds = Math.min(ownSeconds, this.#graceSeconds.get(podUid) ?? ownSeconds);
     const givenMs = queue.nowMs - (this.#stops.get(id)?.beganAtMs ?? queue.nowMs);
     if (givenMs >= graceSeconds * 1_000 - graceToleranceMs) return;
@@ -127,6 +138,11 @@ export class PodChecker {
     if (!this.forceDeleted.has(uid))
       this.#world.trace.violated(invariant, `pod ${this.#pods.get(uid)?.metadata.name}: ${detail}`);
   }
+}
+
+/** A substitute that is preempted or drained must give way at once. */
+function isDisruptedSubstitute(pod: Pod): boolean {
+  return substitutedUid(pod) !== undefined && podCondition(pod, 'DisruptionTarget')?.status === 'True';
 }
 
 function summary(pod: Pod): string {
