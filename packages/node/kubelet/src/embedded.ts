@@ -17,7 +17,7 @@ export interface EmbeddedKubeletOptions {
   readonly adaptPod?: KubeletDeps['adaptPod'];
   readonly nodeProbeResults?: KubeletDeps['nodeProbeResults'];
   readonly hasTraffic?: KubeletDeps['hasTraffic'];
-  readonly runtime: ContainerRuntime & { readonly usedMemoryBytes?: number };
+  readonly runtime: ContainerRuntime & { readonly usedMemoryBytes?: number; readonly oomScores?: Map<string, number> };
   readonly disk: HollowDisk;
   /** `KubeletConfiguration` fields. */
   readonly configuration?: Readonly<Record<string, unknown>>;
@@ -37,7 +37,10 @@ export function runEmbeddedKubelet(client: ApiClient, options: EmbeddedKubeletOp
   return new Kubelet(config, {
     client,
     runtime,
-    host: hollowHost(disk, () => runtime.usedMemoryBytes ?? 0),
+    host: {
+      ...hollowHost(disk, () => runtime.usedMemoryBytes ?? 0),
+      setOomScore: ({ id }, score) => void runtime.oomScores?.set(id, score),
+    },
     adaptPod: options.adaptPod,
     nodeProbeResults: options.nodeProbeResults,
     hasTraffic: options.hasTraffic,
