@@ -128,7 +128,13 @@ export async function createNewcomer(admin: ApiClient, site: CrowdedSite): Promi
   const { node, needsAllCpu } = site.newcomer;
   const residents = [...replicasOn(node, site), ...site.databases.filter((database) => database.node === node)];
   const freeMillis = residents.reduce((free, { cpuMillis }) => free - cpuMillis, nodeCpuMillis);
-  const workload = manifest(newcomerName, 1, needsAllCpu ? freeMillis : 0, { memoryBytes: 0.05 * gibibyte }, pinnedTo(node));
+  const workload = manifest(
+    newcomerName,
+    1,
+    needsAllCpu ? freeMillis : 0,
+    { memoryBytes: Math.round(0.05 * gibibyte) },
+    pinnedTo(node),
+  );
   await admin.resource(resourceTypes.deployments).create({ ...workload, kind: 'Deployment' });
 }
 
