@@ -1,11 +1,12 @@
 import { equalJson, ignoreNotFound, isReady, isRecord, jsonText, type Persisted, readJson, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { annotationOf, fieldAt, type Named, nameIn, withField } from './objects.js';
+import { annotationOf, fieldAt, type Named, nameIn, podSpecOf, withField } from './objects.js';
 import { lastAppliedAnnotation } from './plan/changes.js';
+import { referencesOf } from './plan/references.js';
 import { causeLines } from './run/failure.js';
 import { type SessionOptions, withSession } from './run/with-session.js';
 import { waitForObject } from './run/write.js';
-import { readLive, type Session } from './session.js';
+import { ignoreForbidden, readLive, type Session } from './session.js';
 import { NotReadyError } from './wait/problems.js';
 import { isObserved } from './wait/readiness.js';
 import { isOfRevision, isOwnedBy, listRevisions, listSelected } from './wait/revisions.js';
@@ -70,6 +71,7 @@ function editWorkloads(options: SessionOptions, requests: readonly Request[], ve
       const { type, name, namespace } = request;
       const hasNewPods = patch.length > 0;
       const stored = hasNewPods ? await client.resource(type).patch(name, patch, { type: 'json', namespace, signal }) : live;
+      for (const version of new Set([live, stored])) await redactSecretsOf(session, request, version);
       subjects.push({ ...request, object: stored, stored, hasNewPods });
     }
 
@@ -84,6 +86,18 @@ function editWorkloads(options: SessionOptions, requests: readonly Request[], ve
       return false;
     }
   });
+}
+
+/** Gives the redactor the Secrets that a workload's pods read, because a failure quotes their logs. */
+async function redactSecretsOf(session: Session, named: Named, workload: Persisted): Promise<void> {
+  session.redactor.addName(named.name);
+  session.redactor.addName(named.namespace ?? '');
+
+  const secrets = referencesOf(podSpecOf(named, workload)).filter(({ kind }) => kind === 'Secret');
+  for (const name of new Set(secrets.map((secret) => secret.name))) {
+    const secret = { type: resourceTypes.secrets, name, namespace: named.namespace };
+    session.redactor.addSecret(await readLive(session, secret).catch(ignoreForbidden));
+  }
 }
 
 async function rollbackPatch(session: Session, request: Request, live: Persisted): Promise<readonly unknown[]> {
