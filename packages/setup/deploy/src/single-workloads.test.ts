@@ -66,3 +66,9 @@ test('a failed restart quotes the log without the values of the Secrets that the
   assert.match(output, /the password \*\*\* is wrong/);
   assert.doesNotMatch(output, /correct-horse/);
 });
+
+test('a restart deletes an unready pod that blocks it, but none that the partition protects', async (t) => {
+  const updateStrategy = { type: 'RollingUpdate', rollingUpdate: { partition: 1 } };
+  const output = await restartCrashingSet(t, ['old', 'old', 'new'], { updateStrategy });
+  assert.deepEqual(output.match(/pod\/\S+(?= deleted)/g), ['pod/db-1']);
+});

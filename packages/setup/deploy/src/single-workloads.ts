@@ -1,6 +1,6 @@
 import { equalJson, ignoreNotFound, isReady, isRecord, jsonText, type Persisted, readJson, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { annotationOf, fieldAt, type Named, nameIn, podSpecOf, withField } from './objects.js';
+import { annotationOf, countAt, fieldAt, type Named, nameIn, podSpecOf, withField } from './objects.js';
 import { lastAppliedAnnotation } from './plan/changes.js';
 import { referencesOf } from './plan/references.js';
 import { causeLines } from './run/failure.js';
@@ -130,9 +130,14 @@ async function deleteBlockingPods(session: Session, set: Awaited): Promise<void>
   const current = (await listRevisions(session, set, set.stored))?.at(-1);
   const pods = (await listSelected(session, resourceTypes.pods, set.stored)) ?? [];
   const own = pods.filter((pod) => isOwnedBy(pod, set.stored.metadata.uid) && pod.metadata.deletionTimestamp === undefined);
+  const partition = countAt(set.stored, 'spec', 'updateStrategy', 'rollingUpdate', 'partition');
+  const firstUpdated = countAt(set.stored, 'spec', 'ordinals', 'start') + partition;
   for (const pod of own) {
     if (current === undefined || isReady(pod) || isOfRevision(pod, current.id)) continue;
     const { name, namespace, uid } = pod.metadata;
+    // A pod below the partition would come back with the revision that it has.
+    if (Number(name.split('-').at(-1)) < firstUpdated) continue;
+
     const options = { namespace, preconditions: { uid }, signal: session.signal };
     await session.client.resource(resourceTypes.pods).delete(name, options).catch(ignoreNotFound);
     session.print(`pod/${name} deleted, because it was not ready and blocked the rollout`);
