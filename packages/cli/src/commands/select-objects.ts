@@ -60,7 +60,11 @@ export async function selectObjects(
 
   const find = await resourceFinder(client);
   const namespace = flags.allNamespaces ? undefined : flags.namespace || client.defaultNamespace;
-  const selections = wanted.flatMap(({ kind, name }) => find(kind).map((type) => ({ type, namespace, name })));
+  const selections = wanted.flatMap(({ kind, name }) => {
+    const types = find(kind);
+    if (name !== undefined && types.length > 1) throw new ConfigError(`"${kind}" names several kinds; specify one`);
+    return types.map((type) => ({ type, namespace, name }));
+  });
   if (hasNames && flags.allNamespaces && selections.some(({ type }) => type.namespaced))
     throw new ConfigError('a name cannot be looked up in all namespaces; pass --namespace instead of --all-namespaces');
   return selections;
