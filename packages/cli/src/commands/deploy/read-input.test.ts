@@ -43,3 +43,12 @@ test('--secret needs a name, and a file with variables', (t) => {
   assert.throws(() => readInput({ filename: [], secret: ['.env'] }), /as in --secret myapp=.env$/);
   assert.throws(() => readInput({ filename: [], secret: ['app=/nonexistent'] }), /cannot read \/nonexistent/);
 });
+
+test('a password that YAML reads as an alias is not quoted', (t) => {
+  const secret = 'apiVersion: v1\nkind: Secret\nmetadata: { name: app }\nstringData:\n  PASSWORD: *correct-horse\n';
+  const directory = directoryWith(t, { 'app.yaml': secret });
+  assert.throws(
+    () => readInput({ filename: [directory] }),
+    /line 5: unidentified alias; put a value that begins with "\*" in quotes$/,
+  );
+});

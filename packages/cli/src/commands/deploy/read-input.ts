@@ -16,7 +16,7 @@ export function readInput(flags: FileSelection & { readonly secret?: readonly st
       return readManifestFiles({ filename: [path] }, printWarning);
     } catch (error) {
       // A project's directory often has both, while its owner moves from one to the other.
-      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw error;
+      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw withoutAliasName(error);
       composeFiles.push(error);
       return [];
     }
@@ -25,6 +25,12 @@ export function readInput(flags: FileSelection & { readonly secret?: readonly st
 
   for (const { path } of composeFiles) printWarning(`skipping ${path}, which is a Docker Compose file`);
   return { manifests, envSecrets };
+}
+
+/** The name of an unknown alias may be a password that begins with `*`. */
+function withoutAliasName(error: unknown): unknown {
+  const [, problem] = /^(.*: unidentified alias) "/.exec(errorMessage(error)) ?? [];
+  return problem === undefined ? error : new ConfigError(`${problem}; put a value that begins with "*" in quotes`);
 }
 
 function readEnvSecret(argument: string): EnvSecret {
