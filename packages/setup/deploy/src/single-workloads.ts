@@ -1,7 +1,7 @@
 import { equalJson, ignoreNotFound, isReady, isRecord, jsonText, type Persisted, readJson, resourceTypes } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
+import { lastAppliedAnnotation } from '@flotilla/cluster/internal/apply.js';
 import { annotationOf, countAt, fieldAt, type Named, nameIn, podSpecOf, withField } from './objects.js';
-import { lastAppliedAnnotation } from './plan/changes.js';
 import { referencesOf } from './plan/references.js';
 import { causeLines } from './run/failure.js';
 import { type SessionOptions, withSession } from './run/with-session.js';

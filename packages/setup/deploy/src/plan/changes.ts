@@ -1,9 +1,8 @@
 import { equalJson, isRecord, type KubernetesObject } from '@flotilla/api';
+import { lastAppliedAnnotation } from '@flotilla/cluster/internal/apply.js';
 import { fieldAt, recordAt } from '../objects.js';
 import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
 import { earlierRevisionAnnotation } from './way-back.js';
-
-export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 
 type Path = readonly string[];
 
