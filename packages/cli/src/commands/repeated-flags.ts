@@ -3,7 +3,7 @@ import { ConfigError } from '@flotilla/process';
 import type { Command } from 'commander';
 import { pathOf } from './select-cluster.js';
 
-/** Whoever repeats one of these means both values, and using only the last would delete too much or restore too little. */
+/** A user who repeats one of these means both values, and using only the last would delete too much or restore too little. */
 const neverOverridden = ['delete --selector', 'delete --field-selector', 'backup restore --namespace'];
 
 /**
