@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { type Node, type Pod, resourceTypes } from '@flotilla/api';
+import { substituteAnnotation } from '@flotilla/api/internal/lost-nodes.js';
 import { ManualClock } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
 import { settingsTrial } from '../../limits.js';
@@ -76,6 +77,16 @@ test("a node's pressure, evictions and rejections count, and a pod's own failure
   assert.equal(after(podWith({ phase: 'Failed' })), undefined);
   assert.equal(after(failed('Pod ephemeral local storage usage exceeds the total limit of containers 1Mi.')), undefined);
   assert.equal(after(evicted, nodeWith('MemoryPressure'), nodeWith('MemoryPressure')), undefined);
+});
+
+test('the eviction of a substitute does not count', () => {
+  const asSubstitute = (pod: Pod): Pod => ({
+    ...pod,
+    metadata: { ...pod.metadata, annotations: { [substituteAnnotation]: '2' } },
+  });
+  const evicted = podWith({ phase: 'Failed', message: 'The node was low on resource: memory. A substitute is evicted first.' });
+  const stateWith = (pod: Pod) => ({ node: nodeWith(), pods: [asSubstitute(pod)] });
+  assert.equal(checkPods(stateWith(running), stateWith(evicted)), undefined);
 });
 
 test('a change that is meant to close the ports says so, and is not taken back for it', () => {

@@ -1,4 +1,5 @@
 import { type Node, type Pod, resourceTypes } from '@flotilla/api';
+import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
 import type { ApiClient } from '@flotilla/client';
 import type { FailedCheck } from './names.js';
 
@@ -39,9 +40,9 @@ export function checkPods(before: NodeState, now: NodeState): FailedCheck | unde
   // Such a node evicts and rejects pods anyway, and the change may be its repair.
   if (earlierPressures.length > 0) return undefined;
 
-  // A pod that arrives meanwhile may be rejected for reasons of its own.
+  // A pod that arrives meanwhile may be rejected for reasons of its own, and a substitute yields whenever others need its room.
   const admitted = before.pods.filter(({ status }) => status?.phase === 'Running').map(({ metadata }) => metadata.uid);
-  const ended = now.pods.find((pod) => isEndedByNode(pod) && admitted.includes(pod.metadata.uid));
+  const ended = now.pods.find((pod) => isEndedByNode(pod) && !isSubstitute(pod) && admitted.includes(pod.metadata.uid));
   if (ended !== undefined) {
     const { metadata, status } = ended;
     return {
