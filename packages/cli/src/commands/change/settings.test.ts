@@ -79,6 +79,13 @@ test("refuses what contradicts Flotilla's own flags, but keeps what a machine ha
   assert.match(ofNewMachine.join(), /cluster-cidr does not work as set/);
 });
 
+test('a machine with a stored CIDR can join again after its cluster has added IPv6', async () => {
+  const before = withSet(plain, 'proxy.clusterCIDR=10.244.0.0/16');
+  const cidrs = { podSubnet: '10.244.0.0/16,fd00:244::/56', serviceSubnet: '10.96.0.0/16,fd00:96::/112' };
+  const after = { ...before, settings: { ...before.settings, ...cidrs } };
+  assert.deepEqual(await checkValues([{ before, after }], loadDaemon), []);
+});
+
 test('every flag that Flotilla sets has a rule, which agrees with its parser', async () => {
   const full: Machine = {
     ...plain,

@@ -46,7 +46,10 @@ export function checkSetupValues(before: Machine | undefined, after: Machine, lo
 
 /** A new machine only gets warnings, because kubeadm's files often have such settings. */
 function checkOwnFlags(before: Machine | undefined, after: Machine): readonly string[] {
-  const known = before === undefined ? [] : ineffectiveSettings(before);
+  // A machine that joins again may get CIDRs that its cluster has added, which is no change of its settings.
+  const { podSubnet, serviceSubnet } = after.settings;
+  const unchanged = before && { ...before, settings: { ...before.settings, podSubnet, serviceSubnet } };
+  const known = unchanged === undefined ? [] : ineffectiveSettings(unchanged);
   const added = ineffectiveSettings(after).filter((setting) => !known.some((old) => isDeepStrictEqual(old, setting)));
   const [first] = added;
   if (before !== undefined && first !== undefined)
