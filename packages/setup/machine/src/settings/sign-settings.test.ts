@@ -151,6 +151,17 @@ test('a machine keeps its copy if the signed configuration is deleted, and a con
   assert.deepEqual((await joining()).settings, before);
 });
 
+test('signing again gives joining machines back their permission to read the configuration', async (t) => {
+  const { client, sign } = await start(t, 'new');
+  const bindings = client.resource(resourceTypes.clusterRoleBindings);
+  await bindings.delete(signedConfigRole);
+  await sign(true);
+  await assert.rejects(bindings.get(signedConfigRole), /not found/);
+
+  await sign();
+  assert.equal((await bindings.get(signedConfigRole)).roleRef.name, signedConfigRole);
+});
+
 test('after a replacement of the CA, no machine joins until a control plane has signed again', async (t) => {
   const { client, state, follow, joining } = await start(t, 'new');
   trust(state, new TestAuthority());

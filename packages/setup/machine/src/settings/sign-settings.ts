@@ -5,7 +5,7 @@ import { isControlPlane, olderMachine } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
 import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
 import { infoKubeconfig, settingsData, uploadSettings } from '../bootstrap/publish-cluster-config.js';
-import { signConfig } from '../bootstrap/signed-config.js';
+import { signConfig, updateSignedConfig } from '../bootstrap/signed-config.js';
 import type { RunOptions } from '../steps/operation.js';
 import { loadMachine, refuseStopped } from '../steps/preconditions.js';
 import { observeSettings, refuseWorker, sharedValues } from './facts.js';
@@ -31,7 +31,11 @@ export async function signSettingsHere(state: StateDir, options: Options): Promi
 export async function signSettings(state: StateDir, client: ApiClient, { print, dryRun }: Options): Promise<void> {
   const say = (line: string) => print(`[${dryRun ? 'dry-run' : 'settings'}] ${line}`);
   const facts = await observeSettings(state, client);
-  if (facts.isSigned) return say("The cluster's configuration is signed already");
+  if (facts.isSigned) {
+    // A write also restores the permission to read it, without which a joining machine advises this command.
+    if (!dryRun) await updateSignedConfig(client, state.pki, () => ({}));
+    return say("The cluster's configuration is signed already");
+  }
 
   const { items: nodes } = await client.resource(resourceTypes.nodes).list();
   const older = olderMachine(nodes.filter(isControlPlane));
