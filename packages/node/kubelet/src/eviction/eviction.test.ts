@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
+import { substituteAnnotation } from '@flotilla/api/internal/lost-nodes.js';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { type PressureCondition, readThresholds, type Signal, type Threshold } from '../configuration/eviction-thresholds.js';
@@ -448,6 +449,26 @@ for (const [signal, victim, reclaims] of [
     const { manager, evicted } = nodeWith({ [signal]: 5 }, { claims: fillingClaim, reclaimDisk });
     await manager.synchronize();
     assert.deepEqual([evicted, reclaimDisk.mock.callCount()], [[victim], reclaims]);
+  });
+}
+
+for (const [gain, victims] of [
+  [10, []],
+  [3, ['substitute']],
+] as const) {
+  test(`a full disk loses unused images ${victims.length > 0 ? 'and then' : 'instead of'} a substitute, and reports no pressure`, async () => {
+    const free = { 'nodefs.available': 5 };
+    const plain = pod('substitute');
+    const substitute = { ...plain, metadata: { ...plain.metadata, annotations: { [substituteAnnotation]: 'original' } } };
+    const { manager, evicted } = nodeWith(free, {
+      pods: () => [pod('web'), substitute],
+      async reclaimDisk() {
+        free['nodefs.available'] += gain;
+      },
+      onChange: () => assert.fail('the node reports a pressure'),
+    });
+    for (let check = 0; check < 3; check++) await manager.synchronize();
+    assert.deepEqual(evicted, victims);
   });
 }
 
