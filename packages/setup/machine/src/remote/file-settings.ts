@@ -34,7 +34,7 @@ export function requestOfClusterFile(
     nodeLoadBalancer: nodeLoadBalancer && nodeLoadBalancer === 'true',
   });
 
-  const wishesOf = (host: RemoteHost): readonly RequestedAssignment[] => {
+  const ownAssignments = (host: RemoteHost): readonly RequestedAssignment[] => {
     // A control plane that the file has never listed as a worker may have been made schedulable elsewhere.
     const wasListed = recorded.some(
       ({ key, machine, origin, value }) =>
@@ -44,7 +44,7 @@ export function requestOfClusterFile(
     const own = { schedulable: isListed || wasListed ? isListed : undefined, externalIP: host.externalAddress };
     return assignmentsOf(own).map((assignment) => ({ ...assignment, machine: host.name }));
   };
-  const own = [...file.controlPlanes, ...file.nodes].flatMap(wishesOf);
+  const own = [...file.controlPlanes, ...file.nodes].flatMap(ownAssignments);
   return {
     origin: 'cluster file',
     set: [...set, ...network, ...own],
