@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ClusterRole, hasReason, resourceTypes } from '@flotilla/api';
+import { type ClusterRole, hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { checkoutRoot, createOrReplace, readManifests, writePrivate } from '@flotilla/cluster';
 import { retryLostRaces } from '@flotilla/cluster/internal/addons.js';
@@ -145,7 +145,11 @@ export function signConfig(client: ApiClient, pki: string, next: Omit<SignedConf
 /** On a control plane: publishes its copy after a deletion, an older snapshot or a new CA. */
 export async function restoreSignedConfig(client: ApiClient, pki: string): Promise<void> {
   const { config, isPublished, stored } = await observe(client, pki);
-  if (config !== undefined && !isPublished) await write(client, pki, config, stored);
+  if (config === undefined) return;
+
+  // Without the binding, a joining machine would take the cluster for one that signs nothing.
+  const binding = await client.resource(resourceTypes.clusterRoleBindings).get(signedConfigRole).catch(ignoreNotFound);
+  if (!isPublished || binding === undefined) await write(client, pki, config, stored);
 }
 
 async function write(client: ApiClient, pki: string, config: SignedConfig, replaced: Stored | undefined): Promise<void> {

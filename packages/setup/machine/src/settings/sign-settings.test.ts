@@ -211,3 +211,11 @@ test("a machine that joins drops its copy of another cluster's configuration", a
   await withRecordedSettings(former.state, client, inSetup(testMachine('cp1'), true));
   assert.equal((await downloadSettings(client, former.state.pki)).storeHosts, undefined);
 });
+
+test('a control plane restores the permission to read the configuration', async (t) => {
+  const { client, follow } = await start(t, 'new');
+  const bindings = client.resource(resourceTypes.clusterRoleBindings);
+  await bindings.delete(signedConfigRole);
+  await follow();
+  assert.equal((await bindings.get(signedConfigRole)).roleRef.name, signedConfigRole);
+});
