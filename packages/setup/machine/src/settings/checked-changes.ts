@@ -6,7 +6,7 @@ import { changedMachines } from './changed-machines.js';
 import { checkValues, type LoadDaemon } from './check-values.js';
 import { checkEncryptionFile, encryptionKey } from './checks/encryption.js';
 import { refuseLackOfRoom } from './checks/in-advance.js';
-import { intendedLosses } from './checks/intended.js';
+import { intendedLosses, withSkippedChecks } from './checks/intended.js';
 import type { SettingsFacts } from './facts.js';
 import { tokenSteps } from './keep-tokens.js';
 import { machineValues } from './machine-values.js';
@@ -33,7 +33,7 @@ export async function checkedChanges(
   const remarks = await checkValues(machines, loadDaemon);
 
   const losses = intendedLosses(entries, facts);
-  const skipped = [...new Set([...(request.skippedChecks ?? []), ...losses.flatMap(({ checks }) => checks)])];
+  const skipped = request.skippedChecks ?? [];
 
   if (!skipped.includes('pods')) await withAdmin(state, (client) => refuseLackOfRoom(client, entries, facts));
   const keysFirst = await requestForNewKeys(state, request, entries, facts);
@@ -50,8 +50,7 @@ export async function checkedChanges(
   const requests = tokens === undefined ? [request] : [tokens.accept, tokens.rest];
   return [keysFirst ?? [], requests].flat().map((next) => (now: SettingsFacts) => {
     const change = propose(next, now, nextNumber(now.record));
-    if (skipped.length === 0) return change;
-    return { ...change, entries: change.entries.map((entry) => ({ ...entry, skippedChecks: skipped })) };
+    return { ...change, entries: withSkippedChecks(change.entries, skipped, losses) };
   });
 }
 

@@ -16,7 +16,7 @@ import { emptyRecord } from '../record.js';
 import { recordSecret } from '../record-store.js';
 import { assignmentsOf, type Values } from '../values.js';
 import { takeBaseline } from './baseline.js';
-import { intendedLosses } from './intended.js';
+import { intendedLosses, withSkippedChecks } from './intended.js';
 import { checkPods } from './pods.js';
 import { lackOfRoom } from './room.js';
 import { TurnJudge } from './turn-judge.js';
@@ -109,6 +109,15 @@ test('a change that is meant to close the ports says so, and is not taken back f
       [[true, ['ports']]],
     );
   assert.deepEqual([...lossesOf(pool, false), ...lossesOf({ 'kubelet.maxPods': 50 })], []);
+});
+
+test("one machine's new runtime turns no check off for the settings of the others", () => {
+  const entries = entriesOf({ criSocket: 'builtin://', 'kubelet.maxPods': 5 });
+  const losses = intendedLosses(entries, { record: emptyRecord, members: [], settings: testMachine('cp1', {}).settings });
+  const skipped = (named: readonly string[]) =>
+    withSkippedChecks(entries, named, losses).map(({ skippedChecks }) => skippedChecks);
+  assert.deepEqual(skipped([]), [['ports', 'pods'], undefined]);
+  assert.deepEqual(skipped(['writes']), [['writes', 'ports', 'pods'], ['writes']]);
 });
 
 /** A machine whose turn closes the node port of a Service. Its report is that of any release. */

@@ -9,6 +9,8 @@ export interface IntendedLoss {
   readonly warning: string;
   /** The checks that would take the change back for doing what it is meant to. */
   readonly checks: readonly CheckName[];
+  /** Set if the loss is only that of the machines that get this setting. */
+  readonly key?: string;
 }
 
 /** What a change ends on purpose. */
@@ -38,6 +40,23 @@ export function intendedLosses(entries: readonly Entry[], facts: SettingsFacts):
     losses.push({ warning: 'pods cannot resolve the names of Services until you run another DNS server', checks: [] });
 
   if (entries.some(({ key }) => key === 'criSocket'))
-    losses.push({ warning: 'pods in the previous runtime are stopped without their grace period', checks: ['ports', 'pods'] });
+    losses.push({
+      warning: 'pods in the previous runtime are stopped without their grace period',
+      checks: ['ports', 'pods'],
+      key: 'criSocket',
+    });
   return losses;
+}
+
+/** Gives each entry the checks that its machines skip: those that the owner has named, and those of its intended losses. */
+export function withSkippedChecks(
+  entries: readonly Entry[],
+  named: readonly string[],
+  losses: readonly IntendedLoss[],
+): readonly Entry[] {
+  return entries.map((entry) => {
+    const own = losses.filter(({ key = entry.key }) => key === entry.key);
+    const skippedChecks = [...new Set([...named, ...own.flatMap(({ checks }) => checks)])];
+    return skippedChecks.length === 0 ? entry : { ...entry, skippedChecks };
+  });
 }
