@@ -2,6 +2,7 @@ export { downloadJoiningConfig } from './bootstrap/joining-config.js';
 export { changeSettings } from './operations/change-settings.js';
 export { previewCluster } from './remote/preview-cluster.js';
 export { checkSetupValues, checkValues } from './settings/check-values.js';
+export { refuseLostWritingKey } from './settings/checks/encryption.js';
 export { checkNames, parseCheckNames } from './settings/checks/names.js';
 export { isFirstSetup, keepSettings, keptText, lackingText, machineMentions, withoutDefaults } from './settings/keep-settings.js';
 export { clusterValues, withAssignments } from './settings/machine-values.js';

@@ -67,6 +67,7 @@ import {
   keepSettings,
   keptText,
   machineMentions,
+  refuseLostWritingKey,
   withDocument,
   withoutDefaults,
 } from '@flotilla/machine/internal/settings.js';
@@ -177,7 +178,11 @@ export const init = defineCommand<Flags>({
     if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, print);
 
     const changesCluster = before !== undefined && !isFirstSetup(before) && shared.length > 0;
-    if (changesCluster) checkSharedMentions(before, shared);
+    if (changesCluster) {
+      checkSharedMentions(before, shared);
+      await refuseLostWritingKey(state, shared);
+    }
+
     const request = { origin: 'command', set: shared, unset: [], decidedBy: machine.host.name } as const;
     const rollOut = () => interruptible((signal) => changeSettings(state, request, { print, dryRun, signal, loadDaemon }));
     if (dryRun) {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { flagOf, keyFileNames, type StateDir } from '@flotilla/cluster';
-import type { CopiedFile } from '@flotilla/cluster/internal/settings.js';
+import type { Assignment, CopiedFile } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { apiServersOf } from '../../keys/install-keys.js';
 import { storedKeyLabels } from '../../keys/stored-secrets.js';
@@ -29,6 +29,27 @@ export async function checkEncryptionFile(
 
   if (!droppedKeys(next, current).some(({ isWriting }) => isWriting)) return undefined;
   return { path: 'old-and-new-keys.json', id: randomBytes(6).toString('hex'), content: withKeysForReading(current, next) };
+}
+
+/**
+ * For a repeated `init`, which gives an unhealthy machine its settings without a trial.
+ * @throws ConfigError if they name a file that lacks the key with which this machine writes
+ */
+export async function refuseLostWritingKey(state: StateDir, assignments: readonly Assignment[]): Promise<void> {
+  const value = assignments.findLast(({ key }) => key === encryptionKey)?.value;
+  const currentPath = flagOf(apiServersOf(state)[0], 'encryption-provider-config');
+  if (value === undefined || !currentPath) return;
+
+  let current: EncryptionRules;
+  try {
+    current = readEncryptionRules(currentPath);
+  } catch (error) {
+    // The new file may be the repair of this one.
+    if (error instanceof ConfigError) return;
+    throw error;
+  }
+  // The store may be down, so it is not asked for the keys that only read.
+  await refuseDroppedKeys(current, rulesOf(state, value), async () => new Set(), { currentPath, skipped: [] });
 }
 
 function rulesOf(state: StateDir, value: unknown): EncryptionRules {
