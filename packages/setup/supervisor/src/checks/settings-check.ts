@@ -1,3 +1,4 @@
+import { shellWords } from '@flotilla/base';
 import { ineffectiveSettings } from '@flotilla/cluster/internal/own-flags.js';
 import type { Check, CheckContext } from './check.js';
 
@@ -13,9 +14,12 @@ export const settings: Check = {
   applies: (context) => settingsOf(context).length > 0,
   async run(context) {
     const found = settingsOf(context);
+    // A kubelet's flag may be the cluster's, or this machine's own from its `join`.
+    const ownPrefix = `machines.${context.saved?.machine?.host.name.replaceAll('.', '\\.')}.`;
+    const names = found.flatMap(({ key }) => (key.startsWith('kubeletArgs.') ? [key, ownPrefix + key] : [key]));
     return {
       cause: found.map(({ key, reason }) => `${key}: ${reason}`).join('. '),
-      fix: `flotilla change settings --unset ${[...new Set(found.map(({ key }) => key))].join()}`,
+      fix: `flotilla change settings --unset ${shellWords([...new Set(names)].join())}`,
     };
   },
 };
