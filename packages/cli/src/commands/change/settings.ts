@@ -42,8 +42,8 @@ export const settings = defineCommand<Flags>({
   },
   async run([path], { stateDir, filename, dryRun, set = [], unset, skipCheck, forwarded, sign }) {
     if (sign) {
-      if (path !== undefined || set.length + unset.length > 0)
-        throw new ConfigError('--sign changes no setting; run it without a file, --set and --unset');
+      if (path !== undefined || set.length + unset.length + skipCheck.length > 0)
+        throw new ConfigError('--sign changes no setting; run it without a file, --set, --unset and --skip-check');
       await signHereOrOverSsh(new StateDir(stateDir), filename, dryRun);
       return 0;
     }
