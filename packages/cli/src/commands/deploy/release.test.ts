@@ -217,6 +217,19 @@ describe('Jobs', { concurrency: true }, () => {
     assert.notDeepEqual(await app.pods('migrate'), pods);
   });
 
+  test('a running Job gets its new labels, and does not run again', async () => {
+    const app = await newNamespace();
+    await app.deploy([job('slow')], { timeoutMs: 1 });
+    const { uid } = (await app.request('GET', 'jobs/migrate')).metadata;
+
+    const labelled = { ...job('slow'), metadata: { name: 'migrate', labels: { team: 'shop' } } };
+    const onLine = (line: string) =>
+      line.includes('waiting for the run') && cluster.setPodFate({ namespace: app.namespace }, { exitCode: 0 });
+    await ok(app.deploy([labelled], { onLine }));
+    const { metadata } = await app.request('GET', 'jobs/migrate');
+    assert.deepEqual([metadata.uid, metadata.labels?.['team']], [uid, 'shop']);
+  });
+
   test('a Job that cannot start is replaced by its correction', async () => {
     const app = await newNamespace();
     assert.match(await app.deploy([workload('Job', 'migrate', stuck)]), /^failed.*job\/migrate has not ended.* To stop it/s);

@@ -27,7 +27,9 @@ export async function runSteps(
   const runJob = async (step: Step) => {
     const { live } = step;
     if (live !== undefined) {
-      if (!(await finishEarlierRun(session, step, live, written.length > 0))) return;
+      const runsAgain = await finishEarlierRun(session, step, live, written.length > 0);
+      if (!runsAgain && step.changesOutsideTemplate) await apply(step);
+      if (!runsAgain) return;
       await deleteJob(session, step, live);
     }
     const stored = await apply(step);
