@@ -163,6 +163,13 @@ describe('the plan', { concurrency: true }, () => {
     );
   });
 
+  test('a ReplicaSet with a new template gets a warning, because it keeps its pods', async () => {
+    const app = await newNamespace();
+    await ok(app.deploy([workload('ReplicaSet', 'web')]));
+    const plan = await app.deploy([workload('ReplicaSet', 'web', { version: 'v2' })], { isDryRun: true });
+    assert.match(plan, /Warning: replicaset\/web keeps its running pods/);
+  });
+
   test('an autoscaler keeps its replicas, whether the manifest has some or drops them', async () => {
     const app = await newNamespace();
     const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };

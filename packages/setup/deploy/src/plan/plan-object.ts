@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hasReason, type Job, type KubernetesObject, type Persisted } from '@flotilla/api';
 import type { Target } from '@flotilla/cluster/internal/apply.js';
-import { annotationOf, fieldAt, kindOf, nameIn, rollingKinds, shortName, withAnnotation } from '../objects.js';
+import { annotationOf, fieldAt, isWorkload, kindOf, nameIn, rollingKinds, shortName, withAnnotation } from '../objects.js';
 import { observe } from '../wait/observe.js';
 import { jobState } from '../wait/readiness.js';
 import { listRevisions } from '../wait/revisions.js';
@@ -97,7 +97,12 @@ export async function planOther(
   live: Persisted | undefined,
   configuration: readonly Step[],
 ): Promise<Step> {
-  if (!rollingKinds.includes(kindOf(target))) return compare(checks, target, live, await keepsReplicas(checks, target, live));
+  if (!rollingKinds.includes(kindOf(target))) {
+    const step = await compare(checks, target, live, await keepsReplicas(checks, target, live));
+    if (isWorkload(step) && step.changesTemplate)
+      checks.warnings.push(`${nameIn(checks.session.home, step)} keeps its running pods; only a Deployment would replace them`);
+    return step;
+  }
 
   const { object, outdated, untracked } = withChecksums(target, live, configuration);
   if (live === undefined)
