@@ -170,6 +170,17 @@ describe('the plan', { concurrency: true }, () => {
     assert.match(plan, /Warning: replicaset\/web keeps its running pods/);
   });
 
+  test('a field that was first set by hand can be removed once a release has had it', async () => {
+    const app = await newNamespace();
+    const withData = (data: object) => app.deploy([manifest('v1', 'ConfigMap', 'app', { data })]);
+    await ok(withData({ A: '1' }));
+    await app.request('PATCH', 'configmaps/app', { data: { B: '2' } });
+
+    await ok(withData({ A: '1', B: '2' }));
+    await ok(withData({ A: '1' }));
+    assert.deepEqual((await app.request<{ data: object }>('GET', 'configmaps/app')).data, { A: '1' });
+  });
+
   test('an autoscaler keeps its replicas, whether the manifest has some or drops them', async () => {
     const app = await newNamespace();
     const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };

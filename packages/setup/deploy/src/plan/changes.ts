@@ -1,6 +1,6 @@
-import { equalJson, isRecord, type KubernetesObject } from '@flotilla/api';
+import { equalJson, isRecord, type KubernetesObject, readJson } from '@flotilla/api';
 import { lastAppliedAnnotation } from '@flotilla/cluster/internal/apply.js';
-import { fieldAt, recordAt } from '../objects.js';
+import { annotationOf, fieldAt, recordAt } from '../objects.js';
 import { checksumKeyAnnotation, checksumsAnnotation } from './checksums.js';
 import { earlierRevisionAnnotation } from './way-back.js';
 
@@ -20,6 +20,15 @@ const detailsMax = 5;
 /** The paths of the fields that differ, apart from those that the server or an apply maintains. */
 export function changedPaths(before: KubernetesObject, after: KubernetesObject): readonly Path[] {
   return differences(declared(before), declared(after), []).filter((path) => !maintained.includes(path.at(-1) ?? ''));
+}
+
+/**
+ * Whether an apply would record other fields as the manifest's, although no value changes. Without that record, a later
+ * release could not remove them.
+ */
+export function changesRecord(before: KubernetesObject, after: KubernetesObject): boolean {
+  const recordOf = (object: KubernetesObject) => readJson(annotationOf(object, lastAppliedAnnotation) ?? '').value;
+  return withoutBookkeeping(differences(recordOf(before), recordOf(after), [])).length > 0;
 }
 
 function declared(object: KubernetesObject): unknown {

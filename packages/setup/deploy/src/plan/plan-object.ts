@@ -6,7 +6,7 @@ import { observe } from '../wait/observe.js';
 import { jobState } from '../wait/readiness.js';
 import { listRevisions } from '../wait/revisions.js';
 import { isAutoscaled, listAutoscalers } from './autoscalers.js';
-import { changedPaths, changesUnder, describeChanges, withoutBookkeeping } from './changes.js';
+import { changedPaths, changesRecord, changesUnder, describeChanges, withoutBookkeeping } from './changes.js';
 import { checksumKeyAnnotation, isTracked, withChecksums } from './checksums.js';
 import { type Checks, dryRun, dryRunCreation } from './dry-run.js';
 import type { Step } from './step.js';
@@ -36,6 +36,7 @@ async function compare(checks: Checks, target: Target, live: Persisted | undefin
   if (live === undefined || after === undefined) return step;
 
   const paths = changedPaths(live, after);
+  if (paths.length === 0 && changesRecord(live, after)) return { ...step, details: ['annotations'] };
   return {
     ...step,
     action: paths.length === 0 ? 'keep' : 'update',
