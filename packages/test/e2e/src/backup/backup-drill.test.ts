@@ -102,8 +102,7 @@ test('every row that PostgreSQL acknowledged before a backup to S3 survives the 
   await eventually('the same connection keeps writing', async () => (await acknowledged()) > rowsAfter);
 
   await machines.powerOff('old-node');
-  await backup('old-cp', 'schedule --keep=1');
-  await eventually('the next backup is partial', async () => assert.match(await sh('old-cp', status), /partial/), slowMs);
+  assert.match(await sh('old-cp', 'flotilla backup now 2>&1 || echo "exit $?"'), /is partial.*exit 3/s);
   assert.match(await sh('old-cp', 'flotilla why'), /scheduled backup of old-cp is partial.*old-node/s);
   await machines.powerOff('old-cp');
 
