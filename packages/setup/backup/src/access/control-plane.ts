@@ -21,6 +21,11 @@ export function encryptionConfigOf({ specs }: Pick<SavedCluster, 'specs'>): stri
   return flagOf(apiServer, 'encryption-provider-config');
 }
 
+/** Fails quickly if the cluster is down. The store's client would retry for seconds. */
+export async function requireRunning({ client }: Pick<ControlPlane, 'client'>): Promise<void> {
+  await client.request({ method: 'GET', path: '/version' });
+}
+
 export async function withControlPlane<T>(state: StateDir, work: (plane: ControlPlane) => Promise<T>): Promise<T> {
   const saved = state.load();
   const apiServers = saved?.specs.filter(({ component }) => component === 'apiserver') ?? [];

@@ -1,5 +1,5 @@
 import { ConfigError, defined, sleep } from '@flotilla/base';
-import type { ControlPlane } from '../access/control-plane.js';
+import { type ControlPlane, requireRunning } from '../access/control-plane.js';
 import type { Contents } from '../archive/format.js';
 import { attemptPollMs } from '../limits.js';
 import type { Reporter } from '../reporter.js';
@@ -14,7 +14,7 @@ import { shareOwnSchedule } from './own-schedule.js';
  * recorded like that of a scheduled backup, and the regular times stay.
  */
 export async function backUpNow(plane: ControlPlane, reporter: Reporter, onSaved: (contents: Contents) => void): Promise<void> {
-  await plane.client.request({ method: 'GET', path: '/version' }); // fails quickly if the cluster is down
+  await requireRunning(plane);
   const schedules = new SharedSchedules(plane);
   await shareOwnSchedule(plane, schedules);
   const all = (await schedules.list()).filter(({ settings }) => settings !== undefined);

@@ -11,6 +11,7 @@ import { openLocal } from '@flotilla/store-client';
 import { Registry } from '../access/registry.js';
 import { SharedSchedules } from '../schedule-state/shared-schedules.js';
 import { node, silentReporter, temporaryDirectory } from '../testing/fixtures.js';
+import { clientOf } from '../testing/scheduled-cluster.js';
 import { checkSchedules, hasBetterStandby, reportChecks } from './check-schedules.js';
 import { runSchedules } from './run-schedules.js';
 import { setSchedule } from './set-schedule.js';
@@ -29,7 +30,13 @@ async function setUp(t: TestContext, ready = 'True') {
   const key = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' });
   for (const name of ['sa.key', 'sa.pub', 'ca.key', 'ca.crt']) writePrivate(join(state.pki, name), String(key));
   const registry = new Registry(openLocal({ clock: new ManualClock(), random: seededRandom(1) }));
-  const plane = (host: string) => ({ host, state, registry, client: api.client(), saved: { machine: {}, specs: [] } as never });
+  const plane = (host: string) => ({
+    host,
+    state,
+    registry,
+    client: clientOf(t, api),
+    saved: { machine: {}, specs: [] } as never,
+  });
   const directory = temporaryDirectory(t);
   mkdirSync(join(directory, 'data'));
   const setRestic = (exitCode: number | 'missing') => {

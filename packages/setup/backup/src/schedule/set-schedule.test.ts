@@ -40,6 +40,18 @@ test("a bucket's schedule stays with its owner when another control plane repeat
   assert.deepEqual(await owners(cp2), ['cp2']);
 });
 
+test('a stopped cluster is reported before the repository or the store is asked', async (t) => {
+  const { cp1, repository, commands } = await scheduledCluster(t);
+  await applySchedule(cp1, { repository }, silentReporter);
+  const before = commands('');
+  t.mock.method(cp1.client, 'request', () => Promise.reject(new Error('the API is down')));
+  t.mock.method(cp1.registry.store, 'range', () => Promise.reject(new Error('no member reachable')));
+
+  await assert.rejects(applySchedule(cp1, { repository }, silentReporter), /the API is down/);
+  await assert.rejects(openForBackups(cp1, repository, silentReporter), /the API is down/);
+  assert.deepEqual(commands(''), before);
+});
+
 test('a schedule warns that its session token will expire', async (t) => {
   const { cp1, repository } = await scheduledCluster(t);
   const { reporter, warnings } = recordingReporter();

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { backupChecksOf, ignoreNotFound, isReady, resourceTypes } from '@flotilla/api';
 import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 import { ConfigError } from '@flotilla/base';
-import { type ControlPlane, encryptionConfigOf } from '../access/control-plane.js';
+import { type ControlPlane, encryptionConfigOf, requireRunning } from '../access/control-plane.js';
 import { readKeys } from '../access/keys.js';
 import { defaultRetention, scheduleIntervalMsMin } from '../limits.js';
 import { directoryOf, isSameLocation, type RepositorySettings } from '../locations/repository-settings.js';
@@ -43,6 +43,7 @@ export async function setSchedule(plane: ControlPlane, settings: Settings, repor
 export async function applySchedule(plane: ControlPlane, request: ScheduleRequest, reporter: Reporter): Promise<AppliedSchedule> {
   checkRequest(request, reporter);
   readKeys(plane.state.pki, encryptionConfigOf(plane.saved)); // fails on a control plane that cannot create backups
+  await requireRunning(plane);
   await shareOwnSchedule(plane, new SharedSchedules(plane));
   const { repository, recreates } = request;
   const { isNew } = await openForBackups(plane, repository, reporter, { recreates });
@@ -124,7 +125,7 @@ export async function removeSchedule(
   owner = plane.host,
   reporter: Pick<Reporter, 'warn'> = { warn() {} },
 ): Promise<readonly string[]> {
-  await plane.client.request({ method: 'GET', path: '/version' }); // fails quickly if the cluster is down
+  await requireRunning(plane);
   const schedules = new SharedSchedules(plane);
   await shareOwnSchedule(plane, schedules);
   if (owner !== plane.host && !(await ownersIn(schedules)).includes(owner))

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { hasReason, ignoreNotFound, resourceTypes } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import type { ControlPlane } from '../access/control-plane.js';
+import { type ControlPlane, requireRunning } from '../access/control-plane.js';
 import { NoRepositoryError, RemainsError, UnopenedError } from '../locations/presence.js';
 import { Repository } from '../locations/repository.js';
 import { canonicalLocation, type RepositorySettings } from '../locations/repository-settings.js';
@@ -29,6 +29,7 @@ export async function openForBackups(
   reporter: Reporter,
   { recreates = false, signal }: OpenOptions = {},
 ): Promise<{ readonly repository: Repository; readonly isNew: boolean }> {
+  await requireRunning(plane);
   const repository = new Repository(settings, reporter);
   let isNew = false;
   const beforeCreating = async () => {

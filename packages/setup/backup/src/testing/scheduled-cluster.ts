@@ -20,6 +20,15 @@ case "$1" in
   forget | prune) [ ! -e locked ] || exit 11;;
 esac`;
 
+/** Adds the version and the discovery, which the fake API server lacks. */
+export function clientOf(t: TestContext, api: FakeCluster): ControlPlane['client'] {
+  const client = api.client();
+  const request = client.request.bind(client);
+  const documents: Record<string, object> = { '/version': {}, '/api': { versions: [] }, '/apis': { groups: [] } };
+  t.mock.method(client, 'request', (call: Parameters<typeof request>[0]) => documents[call.path] ?? request(call));
+  return client;
+}
+
 /** The control planes cp1 and cp2, with a script in place of restic. */
 export async function scheduledCluster(t: TestContext) {
   const api = await FakeCluster.start();
@@ -32,12 +41,7 @@ export async function scheduledCluster(t: TestContext) {
     api.storage.update(kinds.nodes, '', host, { ...created, status: node(host).status }, true);
     const state = new StateDir(temporaryDirectory(t));
     for (const name of ['sa.key', 'sa.pub', 'ca.key', 'ca.crt']) writePrivate(join(state.pki, name), String(key));
-    const client = api.client();
-    const request = client.request.bind(client);
-    // The fake API server has no version and no discovery.
-    const documents: Record<string, object> = { '/version': {}, '/api': { versions: [] }, '/apis': { groups: [] } };
-    t.mock.method(client, 'request', (call: Parameters<typeof request>[0]) => documents[call.path] ?? request(call));
-    return { host, state, registry, client, saved: { machine: {}, cluster: {}, specs: [] } as never };
+    return { host, state, registry, client: clientOf(t, api), saved: { machine: {}, cluster: {}, specs: [] } as never };
   };
   const [cp1, cp2] = [controlPlane('cp1'), controlPlane('cp2')];
 
