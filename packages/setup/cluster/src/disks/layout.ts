@@ -31,7 +31,7 @@ const store = names('member disk-alarm store*.before-# store*.restored store*.re
 
 const kubelet: Layout = {
   names: names(
-    'pods pods-limited pod-cidr pod-addresses pod-resources plugins plugins_registry device-plugins host images pki seccomp',
+    'pods pods-limited pod-cidr pod-addresses pod-resources plugins plugins_registry device-plugins host images pki',
     'logs ended-logs runtime runtimes cri.json devices.json resource-claims.json terminating.json',
     'volume-bases volume-copies volume-restores volume-sizes.json',
     'check-mount-options enforce-allocatable reserve-memory strict-validation verify-image-credentials',

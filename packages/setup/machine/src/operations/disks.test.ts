@@ -52,6 +52,7 @@ function setUp(t: TestContext, place: string, way: (typeof ways)[number]) {
 
   const owners = ['lost+found/#12', 'notes.txt', 'pvc-list/a', 'photos/volumes/a'];
   if (place === '') owners.push('data/a.csv', 'logs/app.log', 'manifests/site.yaml', 'data/kubelet/volumes/mine/a');
+  if (place === 'data/kubelet') owners.push('seccomp/profile.json');
   for (const name of owners) write(join(directory, name), 'owner');
   for (const name of clusterFiles) write(join(state.root, name), 'cluster');
 

@@ -4,7 +4,7 @@ import { surveyState } from '@flotilla/cluster/internal/disks.js';
 
 /** What an owner, or a test in that role, puts into a state directory. Volumes are told apart by more than a list. */
 const ownersNames =
-  /^(manifests|filler|kubectl-cache|data\/kubelet[^/]*\/(config\.json|volumes\/.*))$|(^|\/)(lost\+found|notes)$/;
+  /^(manifests|filler|kubectl-cache|data\/kubelet[^/]*\/(config\.json|seccomp|volumes\/.*))$|(^|\/)(lost\+found|notes)$/;
 
 /** The entries of a state directory that `flotilla reset` would leave on a disk of the owner's. */
 export function unknownNames(root: string): readonly string[] {
