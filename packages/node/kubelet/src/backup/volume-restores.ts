@@ -7,7 +7,8 @@ import { noSpace, type RestoredVolume, runningMarginShare, type VolumeUploadOpti
 import { type Cancel, type Clock, ignoreCodes, type Logger, sleep } from '@flotilla/base';
 import { removeTree } from '@flotilla/runtimes';
 import { pathExists, syncPaths } from '@flotilla/system';
-import { receiptOf, refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
+import { refuseMissingVolumesDisk } from '@flotilla/system/internal/mount-record.js';
+import { receiptOf } from '@flotilla/system/internal/own-disk.js';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import { linkFiles } from './file-pool.js';
@@ -85,7 +86,7 @@ export class VolumeRestores {
   ): Promise<RestoredVolume | undefined> {
     const paths = this.#pathsOf(name);
     const { volume, staging, receipt } = paths;
-    refuseDanglingLink(dirname(volume));
+    refuseMissingVolumesDisk(this.#deps.rootDir);
     await this.discard(name);
     if (existing !== 'replace' && pathExists(volume)) {
       const [restoredSha256, ...changes] = (await readFile(receipt, 'utf8').catch(ignoreCodes('ENOENT')))?.split('\n') ?? [];

@@ -1,7 +1,8 @@
 import { chmod, mkdir, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { removeTree } from '@flotilla/runtimes';
-import { receiptOf, refuseDanglingLink } from '@flotilla/system/internal/own-disk.js';
+import { refuseMissingVolumesDisk } from '@flotilla/system/internal/mount-record.js';
+import { receiptOf } from '@flotilla/system/internal/own-disk.js';
 import type { FastifyInstance } from 'fastify';
 import { HttpError } from './http-error.js';
 
@@ -18,7 +19,7 @@ export function addLocalVolumeRoutes(app: FastifyInstance, rootDir: string): voi
     async handler({ method, params: { name } }) {
       if (!volumeName.test(name)) throw new HttpError(404, '404 page not found');
       const path = join(rootDir, 'volumes', name);
-      refuseDanglingLink(dirname(path));
+      refuseMissingVolumesDisk(rootDir);
       if (method === 'DELETE') {
         // The receipt goes first, so that a half-deleted directory never counts as restored.
         await rm(receiptOf(rootDir, name), { force: true });

@@ -1,3 +1,4 @@
+import { mountsName } from '@flotilla/system/internal/mount-record.js';
 import { scratchName } from '@flotilla/system/internal/own-disk.js';
 
 /** A directory of the state that its owner may put on a disk of its own. */
@@ -11,9 +12,6 @@ export interface Layout {
 
 /** Where `flotilla reset` leaves the volumes that it may not delete. */
 export const keptName = 'kept-volumes';
-
-/** The record of the mounts that hold parts of the state. */
-export const mountsName = 'mounts.json';
 
 /**
  * Also matches what an interrupted write leaves of a file.
