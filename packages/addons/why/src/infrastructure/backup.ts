@@ -67,8 +67,7 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
 
   const error = read('lastError');
   if (error !== undefined) {
-    const fix =
-      'Correct the error. A failed backup is retried within an hour; to retry now, run the command below on a control plane.';
+    const fix = `Correct the error. A failed backup is retried within an hour; to retry now, run the command below on ${host}, or on a control plane without a schedule.`;
     report('BackupFailed', `The scheduled backup on ${host} failed`, [error], fix, backUpNow);
   } else if (secondsSince(view, annotations[backupAnnotations.overdueAfter]) > 0) {
     const fix =
@@ -80,7 +79,7 @@ function scheduleProblems(view: View, status: Persisted): readonly Finding[] {
 
   const errors = read('partial')?.split('\n');
   if (errors !== undefined) {
-    const fix = 'Everything else was saved. Correct these errors; to back up now, run the command below on a control plane.';
+    const fix = `Everything else was saved. Correct these errors; to back up now, run the command below on ${host}, or on a control plane without a schedule.`;
     report('BackupPartial', `The last scheduled backup of ${host} is partial`, errors, fix, backUpNow);
   }
 
