@@ -15,11 +15,11 @@ export const keptName = 'kept-volumes';
 
 /**
  * Also matches what an interrupted write leaves of a file.
- * @param lines of names, in which `*` stands for any text and `#` for a number
+ * @param lines of names, in which `*` stands for any text, `?` for a letter or digit, and `#` for a number
  */
 function names(...lines: readonly string[]): RegExp {
   const patterns = [scratchName, ...lines.flatMap((line) => line.split(' '))].map((name) =>
-    name.replaceAll('.', '\\.').replaceAll('*', '.*').replaceAll('#', '\\d+'),
+    name.replaceAll('.', '\\.').replaceAll('*', '.*').replaceAll('?', '\\w').replaceAll('#', '\\d+'),
   );
   return new RegExp(`^(${patterns.join('|')})(\\.\\d+(-\\w+)?\\.new|\\.part|\\.partial)?$`);
 }
@@ -47,7 +47,7 @@ const data: Layout = {
   ),
   directories: [
     [/^kubelet(-\d+)?$/, kubelet],
-    [/^store(-\d+)?$/, { names: store }],
+    [/^store(-\d+)?$/, { names: store, isCommon: true }],
     [/^images$/, { names: images, isCommon: true }],
     [/^snapshots$/, { names: names('*-#T#Z-*.snapshot'), isCommon: true }],
   ],
@@ -69,7 +69,7 @@ export const stateLayout: Layout = {
     'retry-settings settings-files settings-record.json before-upgrade-from-*.snapshot manifests.partial',
     'backup-next backup-schedule.json before-restore.json restore restore-report.txt restore-volume-names.json restored-init.yaml',
     // Interrupted commands of earlier releases have left these.
-    'restore-images restore-namespace restore-namespace-* restore-namespace.# restore-volumes restore-volumes.#',
+    'restore-images restore-namespace restore-namespace-?????? restore-namespace.# restore-volumes restore-volumes.#',
   ),
   directories: [
     [/^data$/, data],

@@ -11,6 +11,7 @@ import { missingDisks, recordMounts } from '@flotilla/cluster/internal/disks.js'
 import { fileRequires, privileged } from '@flotilla/testing';
 import { LocalMember } from '../identity/local-member.js';
 import { keptVolumesOf, localVolumes } from '../local-volumes.js';
+import { ownersFilesInStore } from '../preflight/owners-files.js';
 import { deletionReport, isWiped } from './delete-state.js';
 import { wipe } from './wipe.js';
 
@@ -52,6 +53,7 @@ function setUp(t: TestContext, place: string, way: (typeof ways)[number]) {
 
   const owners = ['lost+found/#12', 'notes.txt', 'pvc-list/a', 'photos/volumes/a'];
   if (place === '') owners.push('data/a.csv', 'logs/app.log', 'manifests/site.yaml', 'data/kubelet/volumes/mine/a');
+  if (place === '') owners.push('restore-namespace-notes.txt');
   if (place === 'data/kubelet') owners.push('seccomp/profile.json');
   for (const name of owners) write(join(directory, name), 'owner');
   for (const name of clusterFiles) write(join(state.root, name), 'cluster');
@@ -148,4 +150,14 @@ test('a wipe does not follow another link, and says which files stay', async (t)
   const warnings = links.map((link) => `Warning: deleting only the link ${link}; the files in ${join(top, basename(link))} stay`);
   assert.deepEqual(lines().sort(), warnings.sort());
   for (const link of links) assert.ok(existsSync(join(top, basename(link), 'a')));
+});
+
+test("a new machine does not take a directory with the owner's files for its store", async (t) => {
+  const { state } = setUp(t, '', 'link');
+  assert.equal(ownersFilesInStore(state), undefined);
+
+  write(join(state.data, 'store/products.db'), 'owner');
+  assert.match(ownersFilesInStore(state) ?? '', /store\/products.db is not Flotilla's/);
+  await wipe(state);
+  assert.ok(existsSync(join(state.data, 'store/products.db')));
 });

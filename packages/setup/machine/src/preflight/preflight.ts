@@ -14,6 +14,7 @@ import { ConfigError } from '@flotilla/process';
 import { automaticRuntime, ControlClient, installCommand, isInstalled, isRoot, namespacesProblem } from '@flotilla/supervisor';
 import { ipv6Problem } from '@flotilla/system';
 import { cidrProblem } from './cidr-checks.js';
+import { ownersFilesInStore } from './owners-files.js';
 import { portHolder } from './port-owner.js';
 import { wireguardProblem } from './wireguard-checks.js';
 
@@ -87,8 +88,14 @@ export const rootCheck: Check = {
 };
 
 function disksCheck(state: StateDir): Check {
-  // For another user, the state directory cannot be read, and `rootCheck` has the fix.
-  return { name: 'Disks', problem: () => (isRoot() && missingDisks(state).join('; ')) || undefined };
+  const problem = () => {
+    // For another user, the state directory cannot be read, and `rootCheck` has the fix.
+    if (!isRoot()) return undefined;
+    const missing = missingDisks(state);
+    if (missing.length > 0) return missing.join('; ');
+    return state.load() === undefined ? ownersFilesInStore(state) : undefined;
+  };
+  return { name: 'Disks', problem };
 }
 
 /**
