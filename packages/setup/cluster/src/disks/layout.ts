@@ -56,7 +56,7 @@ const data: Layout = {
 
 const daemons = [
   ...['supervisor', 'store', 'apiserver', 'controller-manager', 'cloud-controller-manager', 'scheduler', 'loadbalancer'],
-  ...['kubelet', 'proxy', 'dns', 'gateway', 'metrics', 'port-forwarder', 'registry'],
+  ...['kubelet', 'proxy', 'dns', 'gateway', 'metrics', 'dashboard', 'port-forwarder', 'doors', 'registry'],
 ];
 const logs = names(...daemons.map((name) => `${name}.log ${name}.log.1 ${name}-#.log ${name}-#.log.1`));
 
