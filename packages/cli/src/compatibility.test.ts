@@ -1,5 +1,5 @@
 // @test tier=all bundle
-// @test reads=packages/docs/support.md
+// @test reads=packages/docs/reference/support.md
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, relative } from 'node:path';
 import { test } from 'node:test';
 
 const packages = new URL('../../', import.meta.url);
@@ -20,7 +20,7 @@ const directories = groups
 
 function row(directory: string): string {
   const { description } = JSON.parse(read(`${directory}/package.json`)) as { readonly description: string };
-  return `| [\`${directory}\`](../${directory}) | ${description} |\n`;
+  return `| [\`${directory}\`](${relative('docs/learn', directory)}) | ${description} |\n`;
 }
 
 test('every package has a rule that lists the packages it may import', () => {
@@ -28,7 +28,7 @@ test('every package has a rule that lists the packages it may import', () => {
 });
 
 test('the package table in architecture.md is current', () => {
-  const page = 'docs/architecture.md';
+  const page = 'docs/learn/architecture.md';
   const table = `| Package | Purpose |\n|---|---|\n${directories.map(row).join('')}`;
   if (process.env['UPDATE_GOLDEN'] === '1')
     writeFileSync(

@@ -16,7 +16,7 @@ const pages = readdirSync(new URL('packages/docs/releases', checkout)).map((name
 test('the package, the image and the list of releases have the version of the code', () => {
   assert.equal(JSON.parse(read('package.json')).version, flotillaVersion);
   assert.equal(/image: flotilla:([\d.]+)/.exec(read('docker-compose.yml'))?.[1], flotillaVersion);
-  assert.ok(read('packages/docs/upgrade.md').includes(`| ${flotillaVersion} |`));
+  assert.ok(read('packages/docs/operate/upgrade.md').includes(`| ${flotillaVersion} |`));
 });
 
 test('every legacy switch is on the page of one release', () => {
@@ -70,7 +70,7 @@ const notesOf = (tag: string) => spawnSync(notesScript, [tag, 'https://example.c
 
 test("this version's notes link to the manual of its tag", () => {
   const { stdout, stderr } = notesOf(`v${flotillaVersion}`);
-  assert.ok(stdout.includes(`](https://example.com/r/blob/v${flotillaVersion}/packages/docs/upgrade.md`), stderr);
+  assert.ok(stdout.includes(`](https://example.com/r/blob/v${flotillaVersion}/packages/docs/operate/upgrade.md`), stderr);
 });
 
 test('a version without written notes is refused', () => {

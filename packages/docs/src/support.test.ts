@@ -1,4 +1,4 @@
-// @test reads=packages/docs/support.md
+// @test reads=packages/docs/reference/support.md
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ import { absentByReason, controllers } from '@flotilla/controller-manager/contro
 import { supportedPluginArgs } from '@flotilla/scheduler/plugin-args';
 import { defaultProfile, type ProfileDeps } from '@flotilla/scheduling';
 
-const page = new URL('../support.md', import.meta.url);
+const page = new URL('../reference/support.md', import.meta.url);
 const regenerate = 'UPDATE_GOLDEN=1 scripts/test packages/docs';
 
 const code = (names: Iterable<string>) => [...names].map((name) => `\`${name}\``).join(', ');
@@ -97,7 +97,7 @@ function supportPage(): string {
 # Supported APIs, controllers and plugins
 
 Use this page to check whether Flotilla has a kind, a controller or a plugin that you need. \`kubectl api-resources\` lists the kinds of a running cluster.
-For features that behave differently, see the [differences from Kubernetes](differences.md). \`flotilla DAEMON --help\` lists the implemented, ignored and rejected [flags](flags.md).
+For features that behave differently, see the [differences from Kubernetes](../differences/README.md). \`flotilla DAEMON --help\` lists the implemented, ignored and rejected [flags](flags.md).
 
 ## API resources
 
@@ -107,7 +107,7 @@ ${resources()}
 
 ## Admission plugins
 
-To turn a plugin on or off, [give the API server](configuration.md) its name in \`--enable-admission-plugins\` or \`--disable-admission-plugins\`. Unlike in Kubernetes, \`NodeRestriction\` is on by default.
+To turn a plugin on or off, [give the API server](../setup/configuration.md) its name in \`--enable-admission-plugins\` or \`--disable-admission-plugins\`. Unlike in Kubernetes, \`NodeRestriction\` is on by default.
 
 ${admission()}
 
@@ -135,5 +135,5 @@ ${schedulerPlugins()}
 test('the generated tables in support.md are up to date', () => {
   const text = supportPage();
   if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(page, text);
-  assert.equal(readFileSync(page, 'utf8'), text, `packages/docs/support.md is out of date; run: ${regenerate}`);
+  assert.equal(readFileSync(page, 'utf8'), text, `packages/docs/reference/support.md is out of date; run: ${regenerate}`);
 });

@@ -1,4 +1,4 @@
-# Three PostgreSQL instances under Patroni; see packages/docs/replicated-database.md.
+# Three PostgreSQL instances under Patroni; see packages/docs/applications/replicated-database.md.
 # It needs the Secret site/database, with POSTGRES_PASSWORD.
 # The permissions come first, because Patroni checks only once whether it may list the API servers.
 apiVersion: v1

@@ -1,5 +1,5 @@
 // @test bundle
-// @test reads=packages/docs/cli.md
+// @test reads=packages/docs/reference/cli.md
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -11,12 +11,12 @@ import { helpGroups } from './help-groups.js';
 import { subcommands } from './index.js';
 import { createProgram } from './run-command.js';
 
-const page = join(checkoutRoot, 'packages/docs/cli.md');
+const page = join(checkoutRoot, 'packages/docs/reference/cli.md');
 const regenerate = 'UPDATE_GOLDEN=1 scripts/test packages/cli/src/commands/reference.test.ts';
 const introduction = `<!-- Generated from the commands' help. To regenerate: ${regenerate} -->
 # Commands
 
-\`flotilla COMMAND --help\` describes each flag. Commands [select their cluster](local-cluster.md#which-cluster) with \`--name NAME\` or \`--state-dir DIR\`, which defaults to \`$FLOTILLA_STATE_DIR\`, or else to \`.flotilla/\` in a checkout and \`/var/lib/flotilla\` for an
+\`flotilla COMMAND --help\` describes each flag. Commands [select their cluster](../try/local-cluster.md#which-cluster) with \`--name NAME\` or \`--state-dir DIR\`, which defaults to \`$FLOTILLA_STATE_DIR\`, or else to \`.flotilla/\` in a checkout and \`/var/lib/flotilla\` for an
 installed package run as root. For the daemons, see [Flags](flags.md) and \`flotilla DAEMON --help\`.`;
 
 const escaped = (text: string) => text.replace(/[|<*\\]/g, '\\$&');
@@ -48,5 +48,5 @@ test('the command reference is current', async () => {
   });
   const text = [introduction, '', ...sections].join('\n');
   if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(page, text);
-  assert.equal(readFileSync(page, 'utf8'), text, `packages/docs/cli.md is out of date; run: ${regenerate}`);
+  assert.equal(readFileSync(page, 'utf8'), text, `packages/docs/reference/cli.md is out of date; run: ${regenerate}`);
 });

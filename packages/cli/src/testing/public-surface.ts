@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command } from 'commander';
@@ -54,7 +54,9 @@ export function routes(checkout: string): string[] {
 
 /** The kinds and subresources in the support table, which another test keeps equal to the API server's list. */
 export function apiResources(checkout: string): string[] {
-  const page = readFileSync(join(checkout, 'packages/docs/support.md'), 'utf8');
+  const path = join(checkout, 'packages/docs/reference/support.md');
+  // Until release 0.8, the manual had no folders.
+  const page = readFileSync(existsSync(path) ? path : join(checkout, 'packages/docs/support.md'), 'utf8');
   return [...page.matchAll(/^\| `((?:\S+\/)?v\d\w*)` \| (.*) \|$/gm)].flatMap(([, version, kinds = '']) =>
     [...kinds.matchAll(/(\w+)(?: \((.*?)\))?/g)].flatMap(([, kind, subresources = '']) =>
       ['', ...(subresources.match(/\w+/g) ?? [])].map((subresource) => `${version} ${kind}/${subresource}`),

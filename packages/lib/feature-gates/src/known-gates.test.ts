@@ -1,4 +1,4 @@
-// @test reads=packages/docs/differences.md
+// @test reads=packages/docs/differences/README.md
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -12,8 +12,8 @@ test('no feature gate is listed twice, and missingFeatures and restrictingSettin
   for (const setting of restrictingSettings) assert.ok(all.includes(setting.replace(/=(true|false)$/, '')), setting);
 });
 
-test('differences.md names every missing feature', () => {
-  const manual = readFileSync(new URL('../../../docs/differences.md', import.meta.url), 'utf8');
+test('the list of differences names every missing feature', () => {
+  const manual = readFileSync(new URL('../../../docs/differences/README.md', import.meta.url), 'utf8');
   const unnamed = [...missingFeatures].filter((name) => !manual.includes(`\`${name}\``));
   assert.deepEqual(unnamed, []);
 });

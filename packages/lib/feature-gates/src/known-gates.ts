@@ -1,5 +1,5 @@
 // The feature gates of the Kubernetes release that Flotilla implements.
-// "Moving to a newer Kubernetes" in docs/contributing.md says how to update this file.
+// "Moving to a newer Kubernetes" in docs/contribute/contributing.md says how to update this file.
 
 const names = (text: string): ReadonlySet<string> => new Set(text.replace(/#.*/g, '').trim().split(/\s+/));
 
@@ -101,7 +101,7 @@ export const removedGates = names(`
 
 /**
  * Enabled by default in Kubernetes, but missing in Flotilla, where the gate counts as disabled.
- * docs/differences.md names each of them.
+ * docs/differences/README.md names each of them.
  *
  * To enable a gate, delete it here in the commit that implements its feature. If the feature has
  * API fields, that commit also stops dropping them (for pods: `api/src/pods/drop-disabled.ts`,

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { markdownPages, proseOf } from './markdown.js';
@@ -37,13 +37,18 @@ test('every relative link in the docs leads to an existing file and heading', ()
   );
 });
 
+/** The index itself, a page that only keeps a printed path working, and the directories that the index links to as a whole. */
+const listedElsewhere = /^(README\.md|operations\.md|adr\/|differences\/|measurements\/|releases\/)/;
+
 for (const directory of ['packages/docs', 'packages/docs/measurements'])
   test(`the index of ${directory} links to each of its pages`, () => {
     const index = join(checkout, directory, 'README.md');
-    const pages = markdownPages().filter((page) => dirname(page) === dirname(index) && page !== index);
+    const pages = markdownPages()
+      .map((page) => relative(dirname(index), page))
+      .filter((page) => !page.startsWith('..') && !listedElsewhere.test(page));
     assert.ok(pages.length > 10);
     assert.deepEqual(
-      pages.filter((page) => !proseOf(index).includes(`](${basename(page)})`)),
+      pages.filter((page) => !proseOf(index).includes(`](${page})`)),
       [],
     );
   });

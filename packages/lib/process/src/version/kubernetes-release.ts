@@ -1,5 +1,5 @@
 // The Kubernetes release that Flotilla implements.
-// "Moving to a newer Kubernetes" in docs/contributing.md says how to update this file.
+// "Moving to a newer Kubernetes" in docs/contribute/contributing.md says how to update this file.
 
 import { flotillaVersion } from './flotilla-version.js';
 

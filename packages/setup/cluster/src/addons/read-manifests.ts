@@ -11,7 +11,7 @@ export class ComposeFileError extends ConfigError {
 
   constructor(path: string) {
     super(
-      `${path} is a Docker Compose file, not a Kubernetes manifest; see "first-application.md" in the manual for the equivalents`,
+      `${path} is a Docker Compose file, not a Kubernetes manifest; see "applications/first-application.md" in the manual for the equivalents`,
     );
     this.path = path;
   }

@@ -39,6 +39,6 @@ export async function createNextKeys(pki: string, cas: readonly string[], nowMs:
 
 /** Machines have the manual, but the container image does not. */
 function manualHint(): string {
-  const page = join(checkoutRoot, 'packages/docs/operations.md');
+  const page = join(checkoutRoot, 'packages/docs/operate/certificates.md');
   return pathExists(page) ? `, and follow "Replace your own CA" in ${page}` : '';
 }

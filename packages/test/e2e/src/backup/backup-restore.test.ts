@@ -1,5 +1,5 @@
 // @test tier=release cluster=small
-// @test reads=packages/docs/backup.md
+// @test reads=packages/docs/operate/backup.md
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -71,7 +71,7 @@ test('an encrypted file restores a cluster whose every resource is encrypted at 
   await sh(`kubectl run bare --image=none --overrides='{"spec":{"nodeSelector":{"no":"node"}}}'`);
   await sh(`cd ${path}; for i in $(seq 25); do mkdir ${'d'.repeat(200)}; cd d*; done`);
 
-  const [keygen, create, verify] = docsBlock('packages/docs/backup.md', 'age-keygen').trim().split('\n');
+  const [keygen, create, verify] = docsBlock('packages/docs/operate/backup.md', 'age-keygen').trim().split('\n');
   assert.match(
     await sh(`${keygen}\nset +e; ${create}\necho "exit $?"`),
     /is partial:\n.*default\/data.*longer than 4095 bytes.*exit 3/s,

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large
-// @test reads=packages/docs/backup.md
+// @test reads=packages/docs/operate/backup.md
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -44,7 +44,7 @@ test('backups continue after the loss of the machine that makes them, and restor
     );
   /** The manual's command that contains `text`. */
   const manual = (text: string) =>
-    docsBlock('packages/docs/backup.md', text)
+    docsBlock('packages/docs/operate/backup.md', text)
       .split('\n')
       .find((line) => line.includes(text))!
       .replace(/s3:\S+/, repository);

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large timeout=60m
-// @test reads=packages/docs/*.md
+// @test reads=packages/docs/**.md
 
 import assert from 'node:assert/strict';
 import { eventually, fileRequires, program } from '@flotilla/testing';
@@ -40,7 +40,7 @@ test('an upgrade stops no instance', (t) => {
 
 test('a reboot respects the disruption budget', (t) => {
   const [vm = '', , third = ''] = db.vms;
-  const step = (text: string) => page('maintenance', text).replace('vm2', vm);
+  const step = (text: string) => page('operate/patch-and-reboot', text).replace('vm2', vm);
   return db.drill(t, vm, async () => {
     await db.sh(step('drain'));
     await assert.rejects(db.sh(`kubectl drain ${third} --pod-selector=app=pg --timeout=10s`), /disruption budget/);
@@ -111,6 +111,6 @@ test('the dump of a backup restores the deleted site', async () => {
   await db.sh('flotilla backup unschedule --host vm1');
   await db.backUp();
   await db.sh('kubectl delete namespace site; flotilla backup restore latest --namespace site --repository repository');
-  await db.sh(page('replicated-database', 'delete endpoints'));
+  await db.sh(page('applications/replicated-database', 'delete endpoints'));
   await db.assertStored(rows);
 });

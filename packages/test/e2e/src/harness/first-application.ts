@@ -4,7 +4,7 @@ import { writeImageArchive } from './image-archive.js';
 import { busyboxLayer } from './public-images.js';
 import { docsBlock } from './readme.js';
 
-export const firstApplication = (text: string): string => docsBlock('packages/docs/first-application.md', text);
+export const firstApplication = (text: string): string => docsBlock('packages/docs/applications/first-application.md', text);
 
 /** Writes `myapp/` as the tutorial's first two steps do. */
 export function writeFirstApplication(directory: string): void {

@@ -70,9 +70,14 @@ sleep 1`;
 /** The commands of the pages on operations, encryption and users, with the addresses of the test network. */
 export function manualCommands(): readonly string[] {
   return [
-    ...docsBlocks('packages/docs/operations.md'),
-    ...docsBlocks('packages/docs/encryption.md'),
-    docsBlock('packages/docs/users.md', 'user create'),
+    ...docsBlocks('packages/docs/operate/certificates.md'),
+    ...docsBlocks('packages/docs/operate/change-addresses.md'),
+    ...docsBlocks('packages/docs/operate/finish-or-cancel.md'),
+    ...docsBlocks('packages/docs/operate/retire-a-machine.md'),
+    ...docsBlocks('packages/docs/operate/stop-and-start.md'),
+    ...docsBlocks('packages/docs/repair/replace-a-machine.md'),
+    ...docsBlocks('packages/docs/security/encryption.md'),
+    docsBlock('packages/docs/security/users.md', 'user create'),
   ]
     .flatMap((block) => block.trim().split('\n'))
     .map((line) => line.replace(/ +#.*/, '').replaceAll('10.0.0.', '10.77.0.'));

@@ -23,7 +23,7 @@ const images = {
 
 /** The tutorial's script that writes site.yaml. It leaves out HTTPS, because this cluster has no gateway and no ACME server. */
 function siteWithoutHttps(): string {
-  const script = page('production', 'cat >site.yaml').replace(/^---\n# HTTPS\n.*(?=^EOF$)/ms, '');
+  const script = page('setup/production', 'cat >site.yaml').replace(/^---\n# HTTPS\n.*(?=^EOF$)/ms, '');
   assert.doesNotMatch(script, /kind: Ingress|flotilla-acme/);
   return script;
 }
@@ -115,10 +115,12 @@ export class ReplicatedSite {
     copyFileSync(join(checkout, 'packages/examples/postgres/postgres.yaml'), join(site.shared, 'postgres.yaml'));
     for (const vm of this.vms.slice(1)) await this.joinCluster(vm);
     await this.sh('kubectl wait nodes --all --for=condition=Ready --timeout=5m; flotilla image load patroni.tar');
-    await this.sh(siteWithoutHttps() + page('production', 'deploy -f site.yaml'));
+    await this.sh(siteWithoutHttps() + page('setup/production', 'deploy -f site.yaml'));
     await this.sh('kubectl -n site rollout status statefulset/db; kubectl -n site rollout status deployment/web');
     await this.sh(`kubectl -n site exec db-0 -- psql -c 'create table rows (id uuid primary key default gen_random_uuid())'`);
-    await this.sh(page('replicated-database', 'kubectl apply') + page('replicated-database', 'pg_dump -U'));
+    await this.sh(
+      page('applications/replicated-database', 'kubectl apply') + page('applications/replicated-database', 'pg_dump -U'),
+    );
     await this.sh(`kubectl -n site delete statefulset/db service/db pvc/data-db-0; kubectl -n site rollout status deployment/web
       kubectl -n site patch service pg -p '{"spec": {"type": "NodePort", "ports": [{"port": 5432, "nodePort": ${nodePort}}]}}'`);
 

@@ -39,12 +39,12 @@ export class SettingsRecipes {
   /** Then deletes the files, so that no machine can read them from the shared directory. */
   async follow(name: string): Promise<void> {
     const recipes = [
-      docsBlock('packages/docs/audit.md', 'kind: Policy').replace('/var/log/kubernetes/audit.log', auditLog),
-      docsBlock('packages/docs/users.md', 'oidc.yaml').replace(
+      docsBlock('packages/docs/security/audit.md', 'kind: Policy').replace('/var/log/kubernetes/audit.log', auditLog),
+      docsBlock('packages/docs/security/users.md', 'oidc.yaml').replace(
         'https://id.example.com',
         `${this.#provider.issuer}\n  oidc-ca-file: provider-ca.crt`,
       ),
-      docsBlock('packages/docs/kubelet.md', 'change settings'),
+      docsBlock('packages/docs/reference/kubelet.md', 'change settings'),
     ];
     for (const recipe of recipes) assert.match(await this.#site.sh(name, recipe), /The settings are changed/);
     await this.#site.sh(name, 'rm audit-policy.yaml provider-ca.crt');

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large process=compose timeout=60m
-// @test reads=packages/docs/compose.md
+// @test reads=packages/docs/try/compose.md
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ const { after, before, test } = tests;
 
 const cgroupV1 = feature('cgroup v1', () => !existsSync('/sys/fs/cgroup/cgroup.controllers'));
 const idMappedTmpfs = feature('Linux 6.3', () => release().localeCompare('6.3', 'en', { numeric: true }) >= 0);
-const manual = (text: string): string => docsBlock('packages/docs/compose.md', text);
+const manual = (text: string): string => docsBlock('packages/docs/try/compose.md', text);
 const laptop = clientAddresses.compose;
 const settings = ['HIGH_AVAILABILITY=', 'COMPONENT_ARGS=', 'REGISTRIES_FILE=', 'SHARED_DIR='].map(manual).join('');
 

@@ -1,6 +1,6 @@
 // @test tier=release cluster=large
-// @test reads=packages/docs/encryption.md,packages/docs/ipv6.md,packages/docs/operations.md
-// @test reads=packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
+// @test reads=packages/docs/setup/ipv6.md
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -72,12 +72,12 @@ describe('a cluster of machines adds IPv6', { timeout: 1_500_000 }, () => {
   test('an upgraded cluster does so only once its owner opts in', async () => {
     await kubectl('annotate namespace kube-system legacy.flotilla.local/ipv4-only-gateway=true');
     for (const port of [80, 30_081]) await gets(() => curl(`http://[${ipv6.n1}]:${port}`).catch(String), /curl: \(7\)/);
-    await site.sh('cp1', docsBlock('packages/docs/ipv6.md', 'ipv4-only-gateway-'));
+    await site.sh('cp1', docsBlock('packages/docs/setup/ipv6.md', 'ipv4-only-gateway-'));
     await gets(() => curl(`http://[${ipv6.n1}]`), client);
   });
 
   test('the cluster gains IPv6 CIDRs, and why names the pods that lack an address', async () => {
-    const command = /flotilla change cidrs .*/.exec(docsBlock('packages/docs/ipv6.md', 'change cidrs'))?.[0] ?? '';
+    const command = /flotilla change cidrs .*/.exec(docsBlock('packages/docs/setup/ipv6.md', 'change cidrs'))?.[0] ?? '';
     await assert.rejects(site.sh('cp1', command.replace('10.244', '10.245')), /cannot change/);
     await assert.rejects(site.sh('cp1', command.replace('fd00:244', '2001:db8')), /overlaps a network of this host/);
     await site.killedAtEachStep('cp1', command);

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large
-// @test reads=packages/docs/encryption.md,packages/docs/operations.md,packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 // @test tier=all cluster=small
-// @test reads=packages/docs/*.md
+// @test reads=packages/docs/**.md
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -51,7 +51,7 @@ test("a new cluster applies its manifests and encrypts Secrets, and the manual's
   await eventually('the manifest is applied', hasSecret, 60_000, 1_000);
   assert.equal(await snapshotShowsSecret('snapshot'), false);
 
-  const [create = '', list = '', revoke = ''] = manual('users', 'user create');
+  const [create = '', list = '', revoke = ''] = manual('security/users', 'user create');
   const asAlice = (args: string) => sh(`kubectl --kubeconfig=alice.kubeconfig ${args}`);
   assert.match(await sh(`${create} --dry-run; ${list}`), /^No users/);
   assert.match(await sh(`${create}; ${revoke} --dry-run; ${list}`), /alice +edit +default +2/);
@@ -60,8 +60,11 @@ test("a new cluster applies its manifests and encrypts Secrets, and the manual's
   await sh(`${revoke}; flotilla user create alice --role=view`);
   await assert.rejects(asAlice('get pods'), /must be logged in/);
 
-  assert.match(await sh(manual('encryption', 'secrets-encrypt enable').join('\n')), /KEY +SECRETS\nflotilla-\w+ +\d+\n$/);
-  const [rotate = '', finish = ''] = manual('operations', 'certs rotate-ca');
+  assert.match(
+    await sh(manual('security/encryption', 'secrets-encrypt enable').join('\n')),
+    /KEY +SECRETS\nflotilla-\w+ +\d+\n$/,
+  );
+  const [rotate = '', finish = ''] = manual('operate/certificates', 'certs rotate-ca');
   await assert.rejects(sh(finish), /no rotation is in progress/);
   assert.match(await sh(`${rotate}; flotilla why -o json`), /UnfinishedRotation/);
   await sh(`kubectl --kubeconfig=old get nodes; flotilla backup create backup; ${finish}`);

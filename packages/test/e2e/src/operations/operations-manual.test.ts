@@ -1,5 +1,5 @@
 // @test bundle
-// @test reads=packages/docs/encryption.md,packages/docs/operations.md,packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 // @test reads=packages/test/e2e/src/operations/*-drill.test.ts,packages/test/e2e/src/operations/host-network.test.ts
 
 import assert from 'node:assert/strict';

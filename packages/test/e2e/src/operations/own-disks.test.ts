@@ -1,5 +1,5 @@
 // @test tier=release cluster=small
-// @test reads=packages/docs/encryption.md,packages/docs/operations.md,packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';

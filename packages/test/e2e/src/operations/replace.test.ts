@@ -1,5 +1,5 @@
 // @test tier=all cluster=large
-// @test reads=packages/docs/encryption.md,packages/docs/operations.md,packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { eventually, fileRequires, program, releaseRun, requires } from '@flotilla/testing';

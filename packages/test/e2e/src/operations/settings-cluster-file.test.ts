@@ -1,5 +1,6 @@
 // @test tier=release cluster=large timeout=40m
-// @test reads=packages/docs/audit.md,packages/docs/configuration.md,packages/docs/encryption.md,packages/docs/kubelet.md,packages/docs/operations.md,packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
+// @test reads=packages/docs/setup/configuration.md,packages/docs/reference/kubelet.md
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -58,7 +59,7 @@ describe("the settings of a cluster from the tutorial's cluster file", () => {
   });
 
   test('the printed settings change nothing when they are applied', async () => {
-    assert.match(await site.sh('vm2', docsBlock('packages/docs/configuration.md', '>settings.yaml')), /No setting changes/);
+    assert.match(await site.sh('vm2', docsBlock('packages/docs/setup/configuration.md', '>settings.yaml')), /No setting changes/);
   });
 
   test('a bad value reaches one machine, and leaves the settings as they were', async () => {

@@ -1,5 +1,6 @@
 // @test tier=release cluster=large timeout=40m
-// @test reads=packages/docs/audit.md,packages/docs/configuration.md,packages/docs/encryption.md,packages/docs/kubelet.md,packages/docs/operations.md,packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
+// @test reads=packages/docs/setup/configuration.md,packages/docs/reference/kubelet.md
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';

@@ -15,7 +15,7 @@ const { after, before, describe, test } = fileRequires(machineHosts, program('cu
 const virtualIp = '10.77.0.100';
 const controlPlanes = ['cp1', 'cp2', 'cp3'] as const;
 
-/** Each test follows its section of packages/docs/recovery.md. */
+/** Each test follows its section of packages/docs/repair/recover-the-store.md. */
 describe('three control planes lose no acknowledged write beyond what the manual states', { timeout: 1_100_000 }, () => {
   let machines: TestMachines;
   let folder: string;

@@ -1,5 +1,5 @@
 // @test tier=all cluster=large
-// @test reads=packages/docs/encryption.md,packages/docs/operations.md,packages/docs/upgrade.md,packages/docs/users.md
+// @test reads=packages/docs/operate,packages/docs/repair,packages/docs/security
 
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -71,7 +71,7 @@ describe(`a control plane and a node of release ${lastRelease} are upgraded`, ()
     );
 
   function runFromManual(name: string, command: string): Promise<string> {
-    assert.ok(docsBlocks('packages/docs/upgrade.md').includes(`${command}\n`), `the manual has "${command}"`);
+    assert.ok(docsBlocks('packages/docs/operate/upgrade.md').includes(`${command}\n`), `the manual has "${command}"`);
     return sh(name, command.replace('install.sh', current.installer));
   }
 

@@ -23,7 +23,7 @@ export const tutorialHosts: readonly Requirement[] = [
   program('busybox', 'curl', 'dpkg-scanpackages', 'pebble', 'readelf', 'weed'),
 ];
 
-export const tutorialPage = 'packages/docs/production.md';
+export const tutorialPage = 'packages/docs/setup/production.md';
 const alertsPort = 9093;
 export const alertsUrl: string = `http://${bridge.address}:${alertsPort}/api/v2/alerts`;
 

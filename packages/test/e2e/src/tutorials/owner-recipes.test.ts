@@ -1,5 +1,5 @@
 // @test tier=release cluster=large timeout=120m
-// @test reads=packages/docs/*.md
+// @test reads=packages/docs/**.md
 
 import { fileRequires, program } from '@flotilla/testing';
 import { recipes } from '../systemd/recipes/index.js';

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large timeout=30m
-// @test reads=README.md,packages/docs/*.md
+// @test reads=README.md,packages/docs/**.md
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -120,14 +120,14 @@ describe('the first application', () => {
   });
 
   test('has next steps that work', async () => {
-    const commands = inlineCommands('first-application.md', /^flotilla (?!deploy)/);
+    const commands = inlineCommands('applications/first-application.md', /^flotilla (?!deploy)/);
     assert.match(await sh(commands.join('\n')), /myapp-.*Running.*response:200.*\/login\//s);
   });
 });
 
 test('the guided tour scales a Deployment, explains a pod that fits no node, and rolls back', async () => {
-  await sh(docsBlock('packages/docs/tour.md', 'create deployment'));
-  for (const command of inlineCommands('tour.md', /^(kubectl|\.\/scripts\/flotilla) /)) {
+  await sh(docsBlock('packages/docs/learn/tour.md', 'create deployment'));
+  for (const command of inlineCommands('learn/tour.md', /^(kubectl|\.\/scripts\/flotilla) /)) {
     if (command.includes(' why '))
       await eventually('why names the cause', async () => assert.match(await sh(command), /cpu/i), 120_000, 2_000);
     else await withEnv(command.replace('--watch', '--watch --request-timeout=5s'));
@@ -136,13 +136,13 @@ test('the guided tour scales a Deployment, explains a pod that fits no node, and
 });
 
 test("the API page's requests succeed", async () => {
-  const printed = await sh(docsBlocks('packages/docs/api.md').join(''));
+  const printed = await sh(docsBlocks('packages/docs/reference/api.md').join(''));
   assert.match(printed, /"Deployment".*"Apply".*"Scale".*"readyReplicas": 2.*listening on.*"ADDED".*"Success"/s);
   assert.doesNotMatch(printed, /"Failure"/);
 });
 
 test("the images page gives new pods a registry's credentials", async () => {
-  await withEnv(docsBlock('packages/docs/images.md', 'docker-registry'));
+  await withEnv(docsBlock('packages/docs/applications/images.md', 'docker-registry'));
   assert.equal(
     await withEnv('kubectl run p --image=p --dry-run=server -o jsonpath={.spec.imagePullSecrets[0].name}'),
     'registry',

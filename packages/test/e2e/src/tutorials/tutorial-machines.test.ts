@@ -1,6 +1,6 @@
 // @test tier=release cluster=large timeout=60m
-// @test reads=packages/docs/cluster-file.md,packages/docs/dashboard.md,packages/docs/first-application.md
-// @test reads=packages/docs/production.md,packages/docs/users.md
+// @test reads=packages/docs/setup/cluster-file.md,packages/docs/try/dashboard.md,packages/docs/applications/first-application.md
+// @test reads=packages/docs/setup/production.md,packages/docs/security/users.md
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -88,7 +88,7 @@ test('the first application runs on machines', async () => {
 });
 
 test('the dashboard runs on a control plane, and requires the sign-in', async () => {
-  await vm1.output(`(${docsBlock('packages/docs/dashboard.md', 'flotilla dashboard')}) </dev/null >dashboard.log 2>&1 &`);
+  await vm1.output(`(${docsBlock('packages/docs/try/dashboard.md', 'flotilla dashboard')}) </dev/null >dashboard.log 2>&1 &`);
   const nodes = 'curl -sS http://127.0.0.1:8480/k8s/api/v1/nodes';
   await prints(() => vm1.output(nodes), /Unauthorized|Forbidden/);
   const code = /8480\/login\/(\S+)/.exec(await vm1.output('cat dashboard.log'))?.[1];
@@ -115,7 +115,9 @@ test("an OpenID provider's group gets its role in a running cluster", async (t) 
   const { issuer, caFile, token, stop } = await startOpenIdProvider(bridge.address, claims);
   t.after(stop);
   const users = (text: string) =>
-    docsBlock('packages/docs/users.md', text).replace('https://id.example.com', issuer).replace('203.0.113.11', vm1.address);
+    docsBlock('packages/docs/security/users.md', text)
+      .replace('https://id.example.com', issuer)
+      .replace('203.0.113.11', vm1.address);
   const credential = { apiVersion: 'client.authentication.k8s.io/v1beta1', kind: 'ExecCredential', status: { token } };
   cluster.write('kubectl-oidc_login', `#!/bin/sh\n[ $1 = get-token ] && echo '${JSON.stringify(credential)}'`);
   vm1.copy(caFile, '/etc/oidc.crt');
@@ -140,7 +142,7 @@ test("the cluster file's example works on empty VMs, and a node joins that clust
   await output('nft', ['delete table bridge provider']);
   const node1 = await addCloudVm(fleet, 'node1', 'debian');
   const node2 = await addCloudVm(fleet, 'node2', 'debian');
-  const example = (text: string) => docsBlock('packages/docs/cluster-file.md', text).replace(/^scripts\/pnpm dist.*/m, '');
+  const example = (text: string) => docsBlock('packages/docs/setup/cluster-file.md', text).replace(/^scripts\/pnpm dist.*/m, '');
   const edits = `s/192.0.2.11/${node1.address}/; s/192.0.2.12/${node2.address}/; s/ubuntu/${cloudUser}/; s,~/.ssh/id_ed25519,${fleet.sshKey},`;
   await cluster.onWorkstation(`${example('create config')}sed -i '${edits}' config-sample.yaml\n${example('create cluster')}`);
 

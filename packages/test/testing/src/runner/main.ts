@@ -175,7 +175,7 @@ async function main(args: string[]): Promise<number> {
 /** @throws the error, unless it is about the command line or a declaration */
 function printInputError(error: unknown): void {
   if (error instanceof UsageError) console.error(`Error: ${error.message}\n\n${usage}`);
-  else if (error instanceof DeclarationError) console.error(`Error: ${error.message}. See packages/docs/testing.md.`);
+  else if (error instanceof DeclarationError) console.error(`Error: ${error.message}. See packages/docs/contribute/testing.md.`);
   else throw error;
 }
 

@@ -1,5 +1,5 @@
 // @test tier=release cluster=large timeout=120m
-// @test reads=packages/docs/*.md
+// @test reads=packages/docs/**.md
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync } from 'node:fs';

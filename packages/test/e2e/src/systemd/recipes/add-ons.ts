@@ -3,8 +3,8 @@ import { line, siteIsHealthy, soon, span, unsetSettings } from './owner.js';
 
 export async function chooseGatewayNodes(cluster: TutorialCluster): Promise<void> {
   const vm = cluster.vm(1);
-  const label = line('add-ons', 'edge-1').replace('edge-1 edge-2', vm.name);
-  const listGateways = line('add-ons', 'endpointslice');
+  const label = line('setup/add-ons', 'edge-1').replace('edge-1 edge-2', vm.name);
+  const listGateways = line('setup/add-ons', 'endpointslice');
   await cluster.inRootShell(label);
   await soon(cluster, listGateways, new RegExp(` ${vm.address} `));
   await siteIsHealthy(cluster);
@@ -14,7 +14,7 @@ export async function chooseGatewayNodes(cluster: TutorialCluster): Promise<void
 }
 
 export async function disableAddOns(cluster: TutorialCluster): Promise<void> {
-  await cluster.inRootShell(span('add-ons', 'disabledAddons='));
+  await cluster.inRootShell(span('setup/add-ons', 'disabledAddons='));
   await soon(cluster, 'kubectl -n kube-system get service gateway metrics-server --ignore-not-found', /^$/);
 
   await unsetSettings(cluster, 'disabledAddons');

@@ -5,17 +5,20 @@ import { installKubectl } from '../tutorial-steps.js';
 import { applyClusterFile, block, inClone, line, setMachines, soon, span, withRepository } from './owner.js';
 
 export async function backUpToS3(cluster: TutorialCluster): Promise<void> {
-  await cluster.inRootShell(withRepository(cluster, line('backup', 'list --repository').replace('list', 'create')));
+  await cluster.inRootShell(withRepository(cluster, line('operate/backup', 'list --repository').replace('list', 'create')));
 }
 
 export async function backUpToFile(cluster: TutorialCluster): Promise<void> {
-  await cluster.inRootShell(block('backup', 'backup create cluster.backup'));
-  assert.match(await inClone(cluster, block('backup', 'sudo cat') + block('backup', 'backup verify')), /The backup is intact/);
-  const rescued = await inClone(cluster, `${block('backup', 'mkdir rescued')}ls rescued/*; rm -r rescued`);
+  await cluster.inRootShell(block('operate/backup', 'backup create cluster.backup'));
+  assert.match(
+    await inClone(cluster, block('operate/backup', 'sudo cat') + block('operate/backup', 'backup verify')),
+    /The backup is intact/,
+  );
+  const rescued = await inClone(cluster, `${block('operate/backup', 'mkdir rescued')}ls rescued/*; rm -r rescued`);
   assert.match(rescued, /PG_VERSION|postgres\.sql/);
 
-  await cluster.inRootShell(`${span('backup', 'apt install age')} -y`);
-  assert.match(await cluster.inRootShell(`${block('backup', 'age-keygen')}rm backup.key`), /The backup is intact/);
+  await cluster.inRootShell(`${span('operate/backup', 'apt install age')} -y`);
+  assert.match(await cluster.inRootShell(`${block('operate/backup', 'age-keygen')}rm backup.key`), /The backup is intact/);
 }
 
 export async function restoreEverything(cluster: TutorialCluster): Promise<void> {
@@ -25,13 +28,13 @@ export async function restoreEverything(cluster: TutorialCluster): Promise<void>
   for (const vm of cluster.vms) await vm.cutPower();
   setMachines(cluster, [await cluster.addVm('ubuntu'), await cluster.addVm('debian'), await cluster.addVm('debian')]);
 
-  await inClone(cluster, block('backup', 'install.sh'));
-  const printed = await cluster.inRootShell(withRepository(cluster, line('backup', 'restore latest')));
+  await inClone(cluster, block('operate/backup', 'install.sh'));
+  const printed = await cluster.inRootShell(withRepository(cluster, line('operate/backup', 'restore latest')));
   const init = /flotilla init .*/.exec(printed)?.[0] ?? assert.fail(printed);
   await cluster.inRootShell(`${init} --node-name ${cluster.vm(0).name}`);
   await applyClusterFile(cluster);
   for (const vm of cluster.vms) await installKubectl(cluster, vm);
-  if (cluster.isReplicated) await cluster.inRootShell(block('replicated-database', 'delete endpoints'));
+  if (cluster.isReplicated) await cluster.inRootShell(block('applications/replicated-database', 'delete endpoints'));
 
   assert.deepEqual(await sharedSettings(), before);
   await soon(cluster, 'flotilla status 2>&1', /Next backup: (\d|running on)/);

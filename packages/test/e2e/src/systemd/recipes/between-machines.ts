@@ -13,7 +13,7 @@ async function reachesAll(cluster: TutorialCluster, address: string): Promise<vo
 
 export async function switchWireguard(cluster: TutorialCluster): Promise<void> {
   const allowAll = await cluster.onWorkstation('nft --echo --handle insert rule bridge provider between accept');
-  const turnOff = line('wireguard', 'wireguard off');
+  const turnOff = line('security/wireguard', 'wireguard off');
   const printed = await cluster.inRootShell(`${turnOff} 2>&1 || true`);
   for (const vm of cluster.vms) {
     const advice = new RegExp(`^ +${vm.name}: .*?; run: (.*)`, 'm').exec(printed)?.[1];
@@ -28,7 +28,7 @@ export async function switchWireguard(cluster: TutorialCluster): Promise<void> {
   await applyClusterFile(cluster);
   await siteIsHealthy(cluster);
 
-  await cluster.inRootShell(line('wireguard', 'wireguard on'));
+  await cluster.inRootShell(line('security/wireguard', 'wireguard on'));
   editClusterFile(cluster, { network: { wireguard: true } });
   await cluster.onWorkstation(`nft delete rule bridge provider between ${/handle \d+/.exec(allowAll)}`);
   for (const vm of cluster.vms) await reachesAll(cluster, vm.address);
@@ -40,9 +40,9 @@ export async function changeAddress(cluster: TutorialCluster): Promise<void> {
   const address = `${bridge.network}.123`;
   const withAddress = (script: string) => script.replace('10.0.0.23', address);
   const atNewAddress = (script: string) => cluster.onWorkstation(`ssh admin@${address} sudo -i`, script);
-  await onEachVm(cluster, withAddress(block('firewall', 'new=')));
+  await onEachVm(cluster, withAddress(block('security/firewall', 'new=')));
   await vm.output(`echo 1 >/proc/sys/net/ipv4/conf/host0/promote_secondaries; ip address add ${address}/24 dev host0`);
-  await cluster.inRootShell(withAddress(line('operations', 'change address 10.')), vm);
+  await cluster.inRootShell(withAddress(line('operate/change-addresses', 'change address 10.')), vm);
   await atNewAddress(`ip address delete ${vm.address}/24 dev host0`);
 
   await soon(cluster, `kubectl get node ${vm.name} -o wide`, new RegExp(` Ready .* ${address} `));
@@ -51,7 +51,7 @@ export async function changeAddress(cluster: TutorialCluster): Promise<void> {
   await soon(cluster, 'flotilla why', /No problems found/);
 
   await atNewAddress(`ip address add ${vm.address}/24 dev host0`);
-  await inClone(cluster, line('operations', 'change address -f'));
+  await inClone(cluster, line('operate/change-addresses', 'change address -f'));
   await vm.output(`ip address delete ${address}/24 dev host0`);
   for (const source of cluster.vms) await reachesAll(cluster, source.address);
 }

@@ -6,7 +6,7 @@ import { span } from './owner.js';
 export async function renewCertificates(cluster: TutorialCluster): Promise<void> {
   const served = () => cluster.onWorkstation(`curl -sk -o /dev/null -w '%{certs}' https://${cluster.vm(0).address}:6443/readyz`);
   const before = await served();
-  assert.match(await cluster.inRootShell(span('operations', 'check-expiration')), /apiserver/);
-  await cluster.inRootShell(span('operations', 'certs renew'));
+  assert.match(await cluster.inRootShell(span('operate/certificates', 'check-expiration')), /apiserver/);
+  await cluster.inRootShell(span('operate/certificates', 'certs renew'));
   await eventually('the API server has a new certificate', async () => (await served()) !== before, 120_000, 1_000);
 }

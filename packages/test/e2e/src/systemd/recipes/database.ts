@@ -5,7 +5,7 @@ import { buildPatroniImage } from '../../harness/patroni-image.js';
 import type { TutorialCluster } from '../tutorial-cluster.js';
 import { block, inClone, line, siteIsHealthy, span } from './owner.js';
 
-const page = 'replicated-database';
+const page = 'applications/replicated-database';
 
 /** Can run once on a cluster. */
 export async function replicateDatabase(cluster: TutorialCluster): Promise<void> {

@@ -13,17 +13,17 @@ async function actAsRunner(cluster: TutorialCluster, t: TestContext, address: st
 }
 
 export async function deployFromCi(cluster: TutorialCluster, t: TestContext): Promise<void> {
-  await cluster.inRootShell(block('users', 'deploy-web').replace('203.0.113.11', cluster.vm(0).address));
+  await cluster.inRootShell(block('security/users', 'deploy-web').replace('203.0.113.11', cluster.vm(0).address));
   cluster.write('ci.kubeconfig', await cluster.inRootShell('cat ci.kubeconfig; rm ci.kubeconfig'));
   const runner = `${bridge.network}.7`;
   await actAsRunner(cluster, t, runner);
-  for (const vm of cluster.vms) await cluster.inRootShell(block('users', 'runner=').replace('198.51.100.7', runner), vm);
+  for (const vm of cluster.vms) await cluster.inRootShell(block('security/users', 'runner=').replace('198.51.100.7', runner), vm);
 
   const asCi = (args: string) => cluster.onWorkstation(`kubectl --kubeconfig=ci.kubeconfig ${args}`).catch(String);
   const deployedImage = () => asCi('get deployment web -o jsonpath={..image}');
   const deploy = (image: string, timeout = '5m') =>
     cluster.onWorkstation(`export IMAGE=${image} DEPLOY_KUBECONFIG="$(cat ci.kubeconfig)"
-      ${block('users', 'set image').replace('5m', timeout)}`);
+      ${block('security/users', 'set image').replace('5m', timeout)}`);
 
   // Another name of the same image stands in for a new build.
   const image = `${(await deployedImage()).startsWith('docker.io/') ? '' : 'docker.io/'}miniflux/miniflux:2.2.19`;
@@ -33,14 +33,14 @@ export async function deployFromCi(cluster: TutorialCluster, t: TestContext): Pr
 
   for (const args of ['get secret admin', 'delete deployment web --dry-run=server', 'get statefulsets', 'get rs -n default'])
     assert.match(await asCi(args), /Forbidden/);
-  await cluster.inRootShell(span('users', 'revoke ci'));
+  await cluster.inRootShell(span('security/users', 'revoke ci'));
   await prints(deployedImage, /must be logged in/);
 }
 
 export async function applyManifestsAtStart(cluster: TutorialCluster): Promise<void> {
   const copy = '/var/lib/flotilla/manifests/site.yaml';
   const replicas = 'kubectl -n site get deployment web -o jsonpath={.status.readyReplicas}';
-  await cluster.inRootShell(`${block('manifests', 'site.yaml')}sed -i 's/replicas: 2/replicas: 3/' ${copy}`);
+  await cluster.inRootShell(`${block('applications/manifests', 'site.yaml')}sed -i 's/replicas: 2/replicas: 3/' ${copy}`);
   await soon(cluster, replicas, /^3$/);
 
   await cluster.inRootShell(`sed -i 's/replicas: 3/replicaz: 3/' ${copy}`);

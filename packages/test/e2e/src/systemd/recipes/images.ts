@@ -18,14 +18,17 @@ async function runsImage(cluster: TutorialCluster, image: string, pullPolicy = '
 export async function loadAndRemoveImage(cluster: TutorialCluster): Promise<void> {
   cluster.write('bin/docker', await dockerWithFirstApplication(cluster.clone));
   assert.match(
-    await cluster.onWorkstation(`${span('images', '--kubeconfig site.kubeconfig')} 2>&1`),
+    await cluster.onWorkstation(`${span('applications/images', '--kubeconfig site.kubeconfig')} 2>&1`),
     /Available on \w+, \w+, \w+/,
   );
   await runsImage(cluster, 'myapp:1', 'Never');
 
-  assert.match(await cluster.inRootShell(span('images', 'remove --all-nodes')), /Untagged: docker.io\/library\/myapp:1/);
-  await cluster.inRootShell(span('images', 'prune --all'));
-  const left = await cluster.inRootShell(span('images', 'image list'), cluster.vm(-1));
+  assert.match(
+    await cluster.inRootShell(span('applications/images', 'remove --all-nodes')),
+    /Untagged: docker.io\/library\/myapp:1/,
+  );
+  await cluster.inRootShell(span('applications/images', 'prune --all'));
+  const left = await cluster.inRootShell(span('applications/images', 'image list'), cluster.vm(-1));
   assert.doesNotMatch(left, /myapp/);
 }
 
@@ -35,21 +38,23 @@ export async function pullFromRegistries(cluster: TutorialCluster, t: TestContex
   await publishNames(cluster, ...names);
   for (const vm of cluster.vms) vm.copy(caFile, '/etc/ssl/example-ca.crt');
 
-  const file = `${block('registries', 'mirrors:')}registry.example.com: { ca: /etc/ssl/example-ca.crt }`;
+  const file = `${block('applications/registries', 'mirrors:')}registry.example.com: { ca: /etc/ssl/example-ca.crt }`;
   await cluster.inRootShell(`echo '${file}' >registries.yaml`);
-  await cluster.inRootShell(span('registries', 'image pull NAME').replace('NAME', 'tool:1').replace('FILE', 'registries.yaml'));
-  await cluster.inRootShell(span('registries', 'change settings'));
+  await cluster.inRootShell(
+    span('applications/registries', 'image pull NAME').replace('NAME', 'tool:1').replace('FILE', 'registries.yaml'),
+  );
+  await cluster.inRootShell(span('applications/registries', 'change settings'));
   await runsImage(cluster, 'tool:1');
   await runsImage(cluster, 'registry.lan:5000/library/tool:1');
 
-  await cluster.inRootShell(block('images', 'create secret'));
+  await cluster.inRootShell(block('applications/images', 'create secret'));
   await runsImage(cluster, 'registry.example.com/library/tool:1');
   await cluster.inRootShell(
     `kubectl delete secret registry; kubectl patch serviceaccount default -p '{"imagePullSecrets": null}'`,
   );
 
-  const credentials = span('registries', 'kubelet/config.json');
-  await onEachVm(cluster, `umask 077; echo '${block('registries', '"auths"')}' >${credentials}`);
+  const credentials = span('applications/registries', 'kubelet/config.json');
+  await onEachVm(cluster, `umask 077; echo '${block('applications/registries', '"auths"')}' >${credentials}`);
   await runsImage(cluster, 'registry.example.com/library/tool:1');
 
   await onEachVm(cluster, `rm ${credentials}`);
@@ -66,12 +71,12 @@ export async function useProxy(cluster: TutorialCluster, t: TestContext): Promis
   await publishNames(cluster, 'proxy.example.com');
   for (const vm of cluster.vms) vm.copy(caFile, '/usr/local/share/ca-certificates/proxy.crt');
 
-  await onEachVm(cluster, `update-ca-certificates\n${block('proxies', 'proxy.env')}`);
+  await onEachVm(cluster, `update-ca-certificates\n${block('setup/proxies', 'proxy.env')}`);
   await runsImage(cluster, 'registry.test/library/tool:1');
-  const schedule = cluster.withS3(block('production', 'backup schedule'));
-  const alertsTo = (url: string) => `FLOTILLA_ALERT_WEBHOOK=${url} ${line('production', 'alerts set')}`;
+  const schedule = cluster.withS3(block('setup/production', 'backup schedule'));
+  const alertsTo = (url: string) => `FLOTILLA_ALERT_WEBHOOK=${url} ${line('setup/production', 'alerts set')}`;
   await cluster.inRootShell(
-    `${block('proxies', 'set -a')}${schedule}${alertsTo('http://alerts.test/api/v2/alerts')}; kubectl get nodes`,
+    `${block('setup/proxies', 'set -a')}${schedule}${alertsTo('http://alerts.test/api/v2/alerts')}; kubectl get nodes`,
   );
   const snapshotUpload = `PUT http://${s3}/backups/snapshots/`;
   await prints(async () => proxy.requests.join('\n'), new RegExp(snapshotUpload));
@@ -84,10 +89,10 @@ export async function useProxy(cluster: TutorialCluster, t: TestContext): Promis
 export async function changeRuntime(cluster: TutorialCluster): Promise<void> {
   const vm = cluster.vm(-1);
   const steps = ['kubectl drain', 'criSocket=', 'kubectl uncordon'].map((text) =>
-    span('runtimes', text).replace('NODE', vm.name),
+    span('setup/runtimes', text).replace('NODE', vm.name),
   );
   const runtime = `kubectl get node ${vm.name} -o jsonpath={.status.nodeInfo.containerRuntimeVersion}`;
-  await cluster.inRootShell(`${span('runtimes', 'apt install containerd')} -y`, vm);
+  await cluster.inRootShell(`${span('setup/runtimes', 'apt install containerd')} -y`, vm);
 
   await cluster.inRootShell(steps.join('\n'));
   await soon(cluster, runtime, /^containerd:/);

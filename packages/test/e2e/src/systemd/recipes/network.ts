@@ -25,10 +25,10 @@ const get = (cluster: TutorialCluster, host: string) => cluster.onWorkstation(`c
 export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
   const name = `shop-${randomUUID().slice(0, 8)}`;
   const forSite = (command: string) => `${command.replace('shop:80', 'web:80').replaceAll('shop', name)} -n site`;
-  await cluster.inRootShell(forSite(line('https', 'create ingress')));
+  await cluster.inRootShell(forSite(line('applications/https', 'create ingress')));
 
   // The name has no DNS record yet, so the first order fails.
-  const why = `${forSite(line('https', 'flotilla why'))} || true`;
+  const why = `${forSite(line('applications/https', 'flotilla why'))} || true`;
   const retry = /kubectl .*delete configmap .*/;
   await soon(cluster, why, retry);
   await cluster.services.pebble.resolve(`${name}.example.com`, cluster.vm(0).address);
@@ -40,7 +40,9 @@ export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
 }
 
 export async function publishPortOfService(cluster: TutorialCluster): Promise<void> {
-  await cluster.inRootShell(`${line('networking', 'kubectl expose').replace('--target-port 80', '--target-port 8080')} -n site`);
+  await cluster.inRootShell(
+    `${line('applications/networking', 'kubectl expose').replace('--target-port 80', '--target-port 8080')} -n site`,
+  );
   for (const vm of cluster.vms) await prints(() => get(cluster, `${vm.address}:8080`), /^OK/);
   await cluster.inRootShell('kubectl -n site delete service web-public');
 }
@@ -49,7 +51,7 @@ export async function setExternalIp(cluster: TutorialCluster): Promise<void> {
   const vm = cluster.vm(1);
   const address = `${bridge.network}.150`;
   await vm.output(`ip address replace ${address}/32 dev host0`);
-  await cluster.inRootShell(span('networking', 'externalIP=').replace('NAME', vm.name).replace('ADDRESS', address));
+  await cluster.inRootShell(span('applications/networking', 'externalIP=').replace('NAME', vm.name).replace('ADDRESS', address));
   await soon(cluster, 'kubectl -n site get ingress web', new RegExp(address));
   await cluster.isServedAt(address);
   await siteIsHealthy(cluster);
@@ -60,8 +62,8 @@ export async function setExternalIp(cluster: TutorialCluster): Promise<void> {
 }
 
 export async function useAddressPool(cluster: TutorialCluster): Promise<void> {
-  await cluster.inRootShell(inSubnet(span('networking', 'loadBalancerAddresses=')));
-  await cluster.inRootShell(block('networking', '{"type": "LoadBalancer"}'));
+  await cluster.inRootShell(inSubnet(span('applications/networking', 'loadBalancerAddresses=')));
+  await cluster.inRootShell(block('applications/networking', '{"type": "LoadBalancer"}'));
   const address = `${bridge.network}.200`;
   await soon(cluster, 'kubectl -n site get ingress web', new RegExp(address));
   await cluster.isServedAt(address);
@@ -70,24 +72,24 @@ export async function useAddressPool(cluster: TutorialCluster): Promise<void> {
 }
 
 export async function turnOffNodeLoadBalancer(cluster: TutorialCluster): Promise<void> {
-  await cluster.inRootShell(span('networking', 'nodeLoadBalancer=false'));
+  await cluster.inRootShell(span('applications/networking', 'nodeLoadBalancer=false'));
   for (const vm of cluster.vms) await prints(() => get(cluster, vm.address).catch(String), /curl: \((7|28)\)/);
-  await cluster.inRootShell(span('networking', 'nodeLoadBalancer=false').replace('false', 'true'));
+  await cluster.inRootShell(span('applications/networking', 'nodeLoadBalancer=false').replace('false', 'true'));
 }
 
 export async function serveOverIpv6(cluster: TutorialCluster): Promise<void> {
   const addressOf = (ipv4: string) => ipv4.replace(`${bridge.network}.`, 'fd00:78::');
   await cluster.onWorkstation(`ip address replace ${addressOf(bridge.address)}/64 dev ${bridge.name} nodad`);
   for (const vm of cluster.vms) await vm.output(`ip address replace ${addressOf(vm.address)}/64 dev host0 nodad`);
-  await onEachVm(cluster, `if command -v firewall-cmd; then\n${block('ipv6', 'firewall-cmd')}fi`);
+  await onEachVm(cluster, `if command -v firewall-cmd; then\n${block('setup/ipv6', 'firewall-cmd')}fi`);
   for (const vm of cluster.vms) await cluster.isServedAt(`[${addressOf(vm.address)}]`);
 }
 
 export async function addIpv6ToPods(cluster: TutorialCluster): Promise<void> {
-  assert.match(await cluster.inRootShell(span('ipv6', 'kubeadm-config')), /podSubnet\W+10\.244\.0\.0\/16/);
-  await cluster.inRootShell(line('ipv6', 'change cidrs'));
+  assert.match(await cluster.inRootShell(span('setup/ipv6', 'kubeadm-config')), /podSubnet\W+10\.244\.0\.0\/16/);
+  await cluster.inRootShell(line('setup/ipv6', 'change cidrs'));
   await applyClusterFile(cluster);
-  await cluster.inRootShell(`${line('ipv6', 'rollout restart')} -n site
+  await cluster.inRootShell(`${line('setup/ipv6', 'rollout restart')} -n site
     kubectl -n site rollout status deployment,statefulset --timeout=5m
     kubectl -n site patch service web -p '{"spec": {"ipFamilyPolicy": "RequireDualStack"}}'`);
 
@@ -109,29 +111,39 @@ async function changeEndpoint(cluster: TutorialCluster, command: string, control
 
 function restoreEndpoint(cluster: TutorialCluster): Promise<void> {
   const domain = 'api.flotilla.local';
-  return changeEndpoint(cluster, line('operations', 'api.example.com').replace('api.example.com', domain), { domain });
+  return changeEndpoint(cluster, line('operate/change-addresses', 'api.example.com').replace('api.example.com', domain), {
+    domain,
+  });
 }
 
 export async function useApiLoadBalancer(cluster: TutorialCluster, t: TestContext): Promise<void> {
   const backends = cluster.vms.map(({ address }) => `${address}:6443`).join();
-  const command = line('load-balancer', '--bind-address 0.0.0.0').replace(/10\.0\.0\S+/, backends);
+  const command = line('setup/load-balancer', '--bind-address 0.0.0.0').replace(/10\.0\.0\S+/, backends);
   const balancer = spawn('sh', ['-c', `exec scripts/${command}`], { cwd: cluster.clone, stdio: 'ignore' });
   t.after(() => balancer.kill());
   await prints(() => cluster.onWorkstation(`curl -sk https://${bridge.address}:6443/readyz`), /^ok/);
   await publishNames(cluster, 'api.example.com');
 
-  await changeEndpoint(cluster, line('operations', 'api.example.com'), parse(span('operations', 'externalDNS')));
+  await changeEndpoint(
+    cluster,
+    line('operate/change-addresses', 'api.example.com'),
+    parse(span('operate/change-addresses', 'externalDNS')),
+  );
   await restoreEndpoint(cluster);
 }
 
 export async function useVirtualIp(cluster: TutorialCluster): Promise<void> {
   const address = inSubnet('10.0.0.100');
   await openVirtualIpPort(cluster);
-  await changeEndpoint(cluster, inSubnet(line('operations', '--virtual-ip')), parse(inSubnet(span('operations', 'kube-vip'))));
+  await changeEndpoint(
+    cluster,
+    inSubnet(line('operate/change-addresses', '--virtual-ip')),
+    parse(inSubnet(span('operate/change-addresses', 'kube-vip'))),
+  );
   const holders = await Promise.all(cluster.vms.map((vm) => vm.output(`ip -brief address show to ${address}`)));
   assert.equal(holders.filter(Boolean).length, 1);
 
-  const patch = inSubnet(block('networking', 'externalIPs'));
+  const patch = inSubnet(block('applications/networking', 'externalIPs'));
   await cluster.inRootShell(patch);
   await cluster.isServedAt(address);
   await siteIsHealthy(cluster);

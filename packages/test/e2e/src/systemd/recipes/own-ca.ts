@@ -11,12 +11,12 @@ export async function replaceOwnCa(cluster: TutorialCluster): Promise<void> {
   const settings = await cluster.inRootShell('flotilla settings');
   await cluster.inRootShell('openssl req -x509 -newkey rsa:2048 -noenc -days 3650 -subj /CN=company -keyout ca.key -out ca.crt');
   await backUpToS3(cluster);
-  await cluster.inRootShell(span('operations', '>settings.yaml'));
+  await cluster.inRootShell(span('operate/certificates', '>settings.yaml'));
   for (const vm of cluster.vms.slice(1)) await cluster.inRootShell(answering('flotilla reset', { '[y/N]': 'y' }), vm);
-  await cluster.inRootShell(`flotilla down; ${span('operations', 'sa.key')}; flotilla init`);
+  await cluster.inRootShell(`flotilla down; ${span('operate/certificates', 'sa.key')}; flotilla init`);
   await applyClusterFile(cluster);
-  await cluster.inRootShell(span('operations', 'change settings settings.yaml'));
-  await cluster.inRootShell(cluster.withS3(block('production', 'backup restore')));
+  await cluster.inRootShell(span('operate/certificates', 'change settings settings.yaml'));
+  await cluster.inRootShell(cluster.withS3(block('setup/production', 'backup restore')));
   await renewKubeconfig(cluster);
 
   cluster.write('company.crt', await cluster.inRootShell('cat ca.crt'));
@@ -25,7 +25,7 @@ export async function replaceOwnCa(cluster: TutorialCluster): Promise<void> {
   await unsetSettings(cluster, ownSetting);
   await siteIsHealthy(cluster);
 
-  await cluster.inRootShell(cluster.withS3(block('production', 'backup schedule')));
-  await cluster.inRootShell(span('operations', 'backup now'));
+  await cluster.inRootShell(cluster.withS3(block('setup/production', 'backup schedule')));
+  await cluster.inRootShell(span('operate/certificates', 'backup now'));
   await soon(cluster, 'flotilla why', /^No problems found\.\s*$/);
 }

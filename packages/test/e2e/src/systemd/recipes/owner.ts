@@ -37,7 +37,7 @@ export function inSubnet(script: string): string {
 
 /** Gives a script the backup repository and its credentials. */
 export function withRepository(cluster: TutorialCluster, script: string): string {
-  return cluster.withS3(`${line('backup', 'export AWS')}\n${script}`);
+  return cluster.withS3(`${line('operate/backup', 'export AWS')}\n${script}`);
 }
 
 /** @returns a script that runs a command in a terminal, and types each answer once its prompt has appeared */
@@ -63,7 +63,7 @@ export async function openVirtualIpPort(cluster: TutorialCluster): Promise<void>
   // A provider's firewall also admits the replies.
   for (const side of ['dport', 'sport'])
     await cluster.onWorkstation(`nft insert rule bridge provider between udp ${side} 8682 accept`);
-  await onEachVm(cluster, inSubnet(block('firewall', '8682')));
+  await onEachVm(cluster, inSubnet(block('security/firewall', '8682')));
 }
 
 /** Repeats commands in the root shell until their output matches. */
@@ -72,7 +72,7 @@ export function soon(cluster: TutorialCluster, script: string, pattern: RegExp):
 }
 
 export async function unsetSettings(cluster: TutorialCluster, ...names: readonly string[]): Promise<void> {
-  await cluster.inRootShell(line('configuration', '--unset').replace('apiServerArgs.event-ttl', names.join()));
+  await cluster.inRootShell(line('setup/configuration', '--unset').replace('apiServerArgs.event-ttl', names.join()));
 }
 
 /** Replaces fields of the cluster file's `spec`. */
@@ -93,7 +93,7 @@ export function setMachines(cluster: TutorialCluster, vms: readonly SystemdHost[
 
 /** Runs `create cluster`, opens the firewalls as it advises, and repeats it if they have stopped it. */
 export async function applyClusterFile(cluster: TutorialCluster): Promise<void> {
-  const create = () => cluster.onWorkstation(`${line('upgrade', 'create cluster')} 2>&1`).catch(String);
+  const create = () => cluster.onWorkstation(`${line('operate/upgrade', 'create cluster')} 2>&1`).catch(String);
   const printed = await create();
   const entered = await cluster.followFirewallAdvice(printed);
 
@@ -103,7 +103,7 @@ export async function applyClusterFile(cluster: TutorialCluster): Promise<void> 
 }
 
 export async function renewKubeconfig(cluster: TutorialCluster): Promise<void> {
-  await cluster.onWorkstation(block('production', '>site.kubeconfig').replace('203.0.113.12', cluster.vm(0).address));
+  await cluster.onWorkstation(block('setup/production', '>site.kubeconfig').replace('203.0.113.12', cluster.vm(0).address));
 }
 
 export async function vmOfPod(cluster: TutorialCluster, selector: string): Promise<SystemdHost> {

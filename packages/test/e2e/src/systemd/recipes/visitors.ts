@@ -4,7 +4,7 @@ import { prints, type TutorialCluster } from '../tutorial-cluster.js';
 import { block } from './owner.js';
 
 export async function listVisitors(cluster: TutorialCluster): Promise<void> {
-  const turnOn = block('ingress', 'access-log=true');
+  const turnOn = block('applications/ingress', 'access-log=true');
   await cluster.inRootShell(turnOn);
   for (const vm of cluster.vms) {
     const lastRecord = () => vm.output('tail -n 1 /var/lib/flotilla/logs/gateway.log');
@@ -16,7 +16,7 @@ export async function listVisitors(cluster: TutorialCluster): Promise<void> {
   for (const address of addresses)
     await cluster.onWorkstation(`curl -sS --connect-to ::${address}: 'https://site.example.com${path}?token=secret'`);
 
-  const report = block('ingress', 'yesterday').replace(/203\.0\.113[^;]+/, addresses.join(' '));
+  const report = block('applications/ingress', 'yesterday').replace(/203\.0\.113[^;]+/, addresses.join(' '));
   const printed = await cluster.onWorkstation(report.replace('yesterday', 'today'));
   assert.match(printed, new RegExp(`^ +\\d+ ${bridge.address}$`, 'm'));
   assert.match(printed, new RegExp(`^ +${addresses.length} ${path}$`, 'm'));

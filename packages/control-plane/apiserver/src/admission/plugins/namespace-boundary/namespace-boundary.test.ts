@@ -1,5 +1,5 @@
 // Every field by which the user of one namespace can name something outside it, with what checks it.
-// docs/security.md has the summary. The gateway's tests cover hostnames, paths and ExternalName backends.
+// docs/security/model.md has the summary. The gateway's tests cover hostnames, paths and ExternalName backends.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { confinedAnnotation, trustedNamespacesAnnotation } from '@flotilla/api';

@@ -17,13 +17,13 @@ import { perform } from '../terminal.js';
 
 /** The tutorial's command on the workstation, because the VM that has the manifest may have been replaced. */
 export function deployCommand(file: string): string {
-  return `scripts/${line('production', 'flotilla deploy').replace('site.yaml', file)} --kubeconfig site.kubeconfig`;
+  return `scripts/${line('setup/production', 'flotilla deploy').replace('site.yaml', file)} --kubeconfig site.kubeconfig`;
 }
 
 export async function deploy(turn: Turn): Promise<void> {
   if (turn.site.isOnRelease) {
     await perform(turn, `kubectl -n site set env deployment/web VERSION=${turn.number}`);
-    await perform(turn, line('production', 'rollout status'));
+    await perform(turn, line('setup/production', 'rollout status'));
     return;
   }
 
@@ -50,12 +50,12 @@ async function repeatInitAndJoin(turn: Turn): Promise<void> {
 export async function changeSetting(turn: Turn): Promise<void> {
   if (turn.site.isOnRelease) return repeatInitAndJoin(turn);
 
-  const set = (setting: string) => line('configuration', 'event-ttl=2h').replace('apiServerArgs.event-ttl=2h', setting);
+  const set = (setting: string) => line('setup/configuration', 'event-ttl=2h').replace('apiServerArgs.event-ttl=2h', setting);
   const pods = String(110 + turn.number);
   const choices = [
     { command: set(`kubelet.maxPods=${pods}`), changes: /maxPods/, fact: 'nodes.maxPods', value: pods },
     {
-      command: block('audit', 'kind: Policy'),
+      command: block('security/audit', 'kind: Policy'),
       changes: /audit-/,
       fact: 'flags.audit-log-path',
       value: '/var/log/kubernetes/audit.log',
@@ -83,10 +83,10 @@ export async function changeEndpoint(turn: Turn): Promise<void> {
   const movesToAddress = (await cluster.onWorkstation('cat cluster.yaml')).includes(domain);
   if (movesToAddress) {
     await openVirtualIpPort(cluster);
-    await perform(turn, inSubnet(line('operations', '--virtual-ip')));
-    editClusterFile(cluster, { controlPlaneEndpoint: parse(inSubnet(span('operations', 'kube-vip'))) });
+    await perform(turn, inSubnet(line('operate/change-addresses', '--virtual-ip')));
+    editClusterFile(cluster, { controlPlaneEndpoint: parse(inSubnet(span('operate/change-addresses', 'kube-vip'))) });
   } else {
-    await perform(turn, line('operations', 'api.example.com').replace('api.example.com', domain));
+    await perform(turn, line('operate/change-addresses', 'api.example.com').replace('api.example.com', domain));
     editClusterFile(cluster, { controlPlaneEndpoint: { domain } });
   }
 

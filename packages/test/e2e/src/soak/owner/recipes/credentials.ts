@@ -6,7 +6,7 @@ import { perform } from '../terminal.js';
 import { backUp } from './repository.js';
 
 async function issueKubeconfig(turn: Turn, name: string): Promise<void> {
-  await perform(turn, line('users', 'user create').replaceAll('alice', name));
+  await perform(turn, line('security/users', 'user create').replaceAll('alice', name));
   turn.cluster.write(`${name}.kubeconfig`, await turn.cluster.inRootShell(`cat ${name}.kubeconfig`));
 }
 
@@ -24,19 +24,19 @@ export async function addUser(turn: Turn): Promise<void> {
 
   await issueKubeconfig(turn, name);
   users.set(name, true);
-  assert.match(await perform(turn, line('users', 'user list')), new RegExp(`^${name} +edit +default`, 'm'));
+  assert.match(await perform(turn, line('security/users', 'user list')), new RegExp(`^${name} +edit +default`, 'm'));
 
   for (const former of leaving) {
-    await perform(turn, line('users', 'user revoke').replace('alice', former));
+    await perform(turn, line('security/users', 'user revoke').replace('alice', former));
     users.set(former, false);
   }
 }
 
 export async function rotateKeys(turn: Turn): Promise<void> {
   const keys = async () =>
-    (await turn.cluster.inRootShell(line('encryption', 'secrets-encrypt status'))).match(/^\S+(?= +\d+$)/gm);
+    (await turn.cluster.inRootShell(line('security/encryption', 'secrets-encrypt status'))).match(/^\S+(?= +\d+$)/gm);
   const before = await keys();
-  assert.match(await perform(turn, line('encryption', 'rotate-keys')), /All Secrets are encrypted/);
+  assert.match(await perform(turn, line('security/encryption', 'rotate-keys')), /All Secrets are encrypted/);
 
   const after = await keys();
   assert.equal(after?.length, 1);
@@ -48,12 +48,12 @@ export async function rotateCas(turn: Turn): Promise<void> {
   await cluster.onWorkstation('cp site.kubeconfig old.kubeconfig');
   const withOldCredentials = () => cluster.onWorkstation('kubectl --kubeconfig=old.kubeconfig get nodes').catch(String);
 
-  assert.match(await perform(turn, line('operations', 'rotate-ca')), /The new keys are in use/);
+  assert.match(await perform(turn, line('operate/certificates', 'rotate-ca')), /The new keys are in use/);
   assert.match(await withOldCredentials(), / Ready/);
   await renewKubeconfig(cluster);
   for (const name of validUsers(turn)) await issueKubeconfig(turn, name);
 
-  assert.match(await perform(turn, line('operations', 'rotate-ca --finish')), /no longer trusted/);
+  assert.match(await perform(turn, line('operate/certificates', 'rotate-ca --finish')), /no longer trusted/);
   await prints(withOldCredentials, /x509|must be logged in/);
   await backUp(turn);
 }

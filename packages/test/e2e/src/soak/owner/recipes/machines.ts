@@ -10,7 +10,7 @@ import { shortenIntervals } from '../time.js';
 import { lastCompleteBackup } from './repository.js';
 
 export async function createCluster(turn: Turn): Promise<void> {
-  assert.match(await perform(turn, line('upgrade', 'create cluster'), 'workstation'), /^The cluster site is up\.$/m);
+  assert.match(await perform(turn, line('operate/upgrade', 'create cluster'), 'workstation'), /^The cluster site is up\.$/m);
 }
 
 export async function upgrade(turn: Turn): Promise<void> {
@@ -67,7 +67,7 @@ async function evicting(turn: Turn, vm: SystemdHost, action: () => Promise<unkno
 export async function patch(turn: Turn): Promise<void> {
   const vm = await chosenVm(turn);
   const other = turn.cluster.vms.find((one) => one !== vm);
-  const step = (text: string) => block('maintenance', text).replace('vm2', vm.name);
+  const step = (text: string) => block('operate/patch-and-reboot', text).replace('vm2', vm.name);
   await setInDns(turn.site, [vm], false);
   await evicting(turn, vm, async () => {
     assert.match(await perform(turn, step('drain'), other), / drained$/m);
@@ -82,9 +82,9 @@ export async function patch(turn: Turn): Promise<void> {
 export async function retire(turn: Turn): Promise<void> {
   const old = await chosenVm(turn);
   await forget(turn, old);
-  await evicting(turn, old, () => perform(turn, line('operations', 'flotilla retire').replace('cp1', old.name)));
+  await evicting(turn, old, () => perform(turn, line('operate/retire-a-machine', 'flotilla retire').replace('cp1', old.name)));
 
-  await perform(turn, block('operations', 'reset --dry-run'), old);
+  await perform(turn, block('operate/retire-a-machine', 'reset --dry-run'), old);
   await old.output('test ! -e /var/lib/flotilla/data');
   await old.destroy();
   if (turn.cluster.vms.length < 3) await addMachine(turn);
@@ -103,7 +103,7 @@ export async function replace(turn: Turn): Promise<void> {
       await forget(turn, lost);
       await soon(cluster, `kubectl --request-timeout=10s get node ${lost.name}`, /NotReady/);
     });
-    await perform(turn, line('operations', 'flotilla replace').replace('cp1', lost.name));
+    await perform(turn, line('repair/replace-a-machine', 'flotilla replace').replace('cp1', lost.name));
   });
 
   await site.lostVm?.destroy();
@@ -120,14 +120,14 @@ export async function recoverQuorum(turn: Turn): Promise<void> {
     await setInDns(site, others, false);
     await disturbingBackups(turn, async () => {
       await Promise.all(others.map((vm) => vm.cutPower()));
-      await prints(() => cluster.inRootShell(span('recovery', 'recover --dry-run'), survivor), /has no quorum/);
-      await perform(turn, line('recovery', 'flotilla recover'), survivor);
+      await prints(() => cluster.inRootShell(span('repair/recover-the-store', 'recover --dry-run'), survivor), /has no quorum/);
+      await perform(turn, line('repair/recover-the-store', 'flotilla recover'), survivor);
     });
 
     for (const vm of others) {
       await vm.boot();
       await prints(() => cluster.inRootShell('flotilla status 2>&1 || true', vm), /flotilla rejoin/);
-      await perform(turn, line('recovery', 'flotilla rejoin'), vm);
+      await perform(turn, line('repair/recover-the-store', 'flotilla rejoin'), vm);
     }
     await setInDns(site, others, true);
   });

@@ -8,11 +8,11 @@ import { backupEveryMinutes } from '../time.js';
 const backupAgeMsMax = 4 * backupEveryMinutes * 60_000;
 
 export async function backUp(turn: Turn): Promise<void> {
-  await perform(turn, withRepository(turn.cluster, line('backup', 'list --repository').replace('list', 'create')));
+  await perform(turn, withRepository(turn.cluster, line('operate/backup', 'list --repository').replace('list', 'create')));
 }
 
 export async function lastCompleteBackup(turn: Turn): Promise<{ readonly id: string; readonly atMs: number }> {
-  const table = await turn.cluster.inRootShell(withRepository(turn.cluster, line('backup', 'list --repository')));
+  const table = await turn.cluster.inRootShell(withRepository(turn.cluster, line('operate/backup', 'list --repository')));
   turn.site.transcribe(table);
   const backups = [...table.matchAll(/^(\w+) +(\S+Z) .*\bcomplete/gim)].map(([, id = '', time = '']) => ({
     id,

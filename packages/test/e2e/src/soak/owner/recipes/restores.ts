@@ -10,14 +10,14 @@ import { backUp, lastCompleteBackup } from './repository.js';
 export async function restoreNamespace(turn: Turn): Promise<void> {
   const { id, atMs } = await lastCompleteBackup(turn);
   await withOutage(turn, async () => {
-    await perform(turn, line('production', 'delete namespace'));
+    await perform(turn, line('setup/production', 'delete namespace'));
     turn.rolledBack.push({ fromMs: atMs, toMs: Date.now() });
 
     await perform(
       turn,
-      withRepository(turn.cluster, line('backup', '--namespace shop').replace('ID', id).replace('shop', 'site')),
+      withRepository(turn.cluster, line('operate/backup', '--namespace shop').replace('ID', id).replace('shop', 'site')),
     );
-    await perform(turn, line('production', 'rollout status'));
+    await perform(turn, line('setup/production', 'rollout status'));
   });
 }
 
@@ -34,8 +34,8 @@ export async function restoreCluster(turn: Turn): Promise<void> {
     turn.rolledBack.push({ fromMs: backupMs, toMs: Date.now() });
     setMachines(cluster, await Promise.all([rentVm(turn), rentVm(turn), rentVm(turn)]));
 
-    await inClone(cluster, block('backup', 'install.sh'));
-    const printed = await perform(turn, withRepository(turn.cluster, line('backup', 'restore latest')));
+    await inClone(cluster, block('operate/backup', 'install.sh'));
+    const printed = await perform(turn, withRepository(turn.cluster, line('operate/backup', 'restore latest')));
     const init = printed.match(/flotilla init --.*/g)?.at(-1) ?? assert.fail(`restore printed no init command:\n${printed}`);
     await perform(turn, `${init} --node-name ${cluster.vm(0).name}`);
     await createCluster(turn);
