@@ -1,0 +1,70 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import * as current from '@flotilla/api';
+import { InvalidArgumentError, Option } from 'commander';
+import { integerOption, parseExpression } from '../../options.js';
+import { comparisonCommand, type Outcome } from '../harness/comparison.js';
+import { compareKind } from './compare-kind.js';
+import { Dictionary } from './dictionary.js';
+import type { Api } from './write.js';
+
+interface Flags {
+  /** The release's compiled modules of `@flotilla/api`. */
+  readonly checkout: string;
+  readonly only: readonly current.Definition[];
+  readonly seed: number;
+  readonly cases: number;
+  readonly messages?: boolean;
+}
+
+export const compareRelease = comparisonCommand('release', compare)
+  .description("compare the defaults, validation errors and warnings of built-in kinds with a release's, in one process")
+  .requiredOption('--checkout <directory>', 'a checkout of the release, after `scripts/build modules`', modulesOf)
+  .addOption(
+    new Option('--only <expression>', 'the kinds whose name matches, such as v1/Pod or apps/v1/Deployment')
+      .argParser(matchingKinds)
+      .default(current.definitions, 'all'),
+  )
+  .addOption(integerOption('seed', 'the same seed and release generate the same writes', 1, 0))
+  .addOption(integerOption('cases', 'number of writes per kind', 10_000))
+  .option('--messages', 'list the errors and warnings that the writes reached');
+
+async function compare({ checkout, only, seed, cases, messages }: Flags): Promise<Outcome> {
+  const released: Api = await import(pathToFileURL(join(checkout, 'index.js')).href);
+  const dictionary = new Dictionary(checkout);
+  const releasedKinds = new Set(released.definitions.map(nameOf));
+
+  let differences = 0;
+  for (const kind of only) {
+    const name = nameOf(kind);
+    if (!releasedKinds.has(name)) {
+      console.log(`${name}: skipped, because the release lacks it`);
+      continue;
+    }
+
+    const report = await compareKind(kind, { current, released, dictionary, seed, cases });
+    console.log(`${name}: ${cases} writes, ${report.accepted} accepted, ${report.messages.length} different messages`);
+    if (messages) for (const message of report.messages) console.log(`  ${message}`);
+    for (const difference of report.differences) console.log(`== ${name} differs\n${difference}`);
+    differences += report.differences.length;
+  }
+  return { differences };
+}
+
+function nameOf(definition: current.Definition): string {
+  return `${current.apiVersionOf(definition)}/${definition.kind}`;
+}
+
+function matchingKinds(text: string): current.Definition[] {
+  const expression = parseExpression(text);
+  const kinds = current.definitions.filter((kind) => expression.test(nameOf(kind)));
+  if (kinds.length === 0) throw new InvalidArgumentError('no kind matches');
+  return kinds;
+}
+
+function modulesOf(checkout: string): string {
+  const modules = resolve(checkout, 'packages/lib/api/dist');
+  if (!existsSync(modules)) throw new InvalidArgumentError(`${modules} is missing; run scripts/build modules in that checkout`);
+  return modules;
+}
