@@ -30,6 +30,11 @@ interface Place {
 
 type Check<Context> = (container: Draft<Container>, path: string, context: Context) => readonly FieldError[];
 
+/** A rule's third argument is the old value, so it must not get a check's context. */
+function asCheck(rule: Rule<Draft<Container>>): Check<unknown> {
+  return (container, path) => rule(container, path);
+}
+
 const basics: Rule<Draft<Container>> = fields({
   name: requiredFormat(dns1123LabelProblems),
   image: nonEmpty(),
@@ -63,10 +68,10 @@ const resizeInPlace = resizePolicies(
 
 /** Validation that regular, init and ephemeral containers share. */
 export const validateCommon: Check<ContainerContext> = inOrder<ContainerContext>(
-  basics,
+  asCheck(basics),
   (container, path, { volumes }) => validateMounts(container, volumes, `${path}.volumeMounts`),
   (container, path, { volumes }) => validateDevices(container, volumes, `${path}.volumeDevices`),
-  pullPolicy,
+  asCheck(pullPolicy),
   ({ resources }, path, { claims }) => validateResources(resources, `${path}.resources`, claims),
   (container, path, { restartPolicy }) => (restartPolicy === 'Never' ? resizeInPlace : anyResize)(container, path),
   ({ securityContext }, path, { hostUsers }) => validateSecurityContext(securityContext, `${path}.securityContext`, hostUsers),
@@ -88,10 +93,11 @@ const noHooksOrProbes: Rule<Draft<Container>> = fields({
   startupProbe: sidecarsOnly,
 });
 
+const probes = asCheck(validateProbes);
 const byRole = {
-  regular: inOrder(common, uniqueName, hooks, validateProbes, validateRestartRules),
-  sidecar: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, hooks, validateProbes),
-  init: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, noHooksOrProbes),
+  regular: inOrder(common, uniqueName, hooks, probes, validateRestartRules),
+  sidecar: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, hooks, probes),
+  init: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, asCheck(noHooksOrProbes)),
 };
 
 /**

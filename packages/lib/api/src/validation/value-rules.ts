@@ -83,6 +83,7 @@ export function atMost(max: number, detail = `must be less than or equal to ${ma
 }
 
 export const positive: Rule<number | bigint> = atLeast(1, 'must be greater than zero');
+export const notNegative: Rule<number | bigint> = optional(atLeast(0));
 export const validPort: Rule<number> = (port, path) => portNumber(path, port ?? 0);
 
 export function listThat<L extends readonly unknown[]>(

@@ -37,22 +37,22 @@ type Validate<K extends SourceName> = (source: Source<K>, at: string, name: stri
  * sets is validated, and later ones are forbidden.
  */
 const validators: { readonly [K in SourceName]: Validate<K> } = {
-  hostPath: sharedSources.hostPath,
-  gcePersistentDisk: sharedSources.gcePersistentDisk,
-  awsElasticBlockStore: sharedSources.awsElasticBlockStore,
+  hostPath: (source, at) => sharedSources.hostPath(source, at),
+  gcePersistentDisk: (source, at) => sharedSources.gcePersistentDisk(source, at),
+  awsElasticBlockStore: (source, at) => sharedSources.awsElasticBlockStore(source, at),
   glusterfs: validateGlusterfsVolume,
-  flocker: sharedSources.flocker,
-  nfs: sharedSources.nfs,
+  flocker: (source, at) => sharedSources.flocker(source, at),
+  nfs: (source, at) => sharedSources.nfs(source, at),
   rbd: (source, at) => requireFields(source, at, 'monitors', 'image'),
-  quobyte: sharedSources.quobyte,
+  quobyte: (source, at) => sharedSources.quobyte(source, at),
   cephfs: (source, at) => requireFields(source, at, 'monitors'),
   iscsi: validateIscsiVolume,
   cinder: (source, at) => [
     ...requireFields(source, at, 'volumeID'),
     ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name', 'namespace')),
   ],
-  fc: sharedSources.fc,
-  flexVolume: sharedSources.flexVolume,
+  fc: (source, at) => sharedSources.fc(source, at),
+  flexVolume: (source, at) => sharedSources.flexVolume(source, at),
   azureFile: (source, at) => [
     ...requireFields(source, at, 'secretName', 'shareName'),
     ...(source.secretNamespace === '' ? [required(`${at}.secretNamespace`)] : []),
@@ -60,7 +60,7 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
   vsphereVolume: (source, at) => requireFields(source, at, 'volumePath'),
   photonPersistentDisk: (source, at) => requireFields(source, at, 'pdID'),
   portworxVolume: (source, at) => requireFields(source, at, 'volumeID'),
-  azureDisk: sharedSources.azureDisk,
+  azureDisk: (source, at) => sharedSources.azureDisk(source, at),
   scaleIO: (source, at) => requireFields(source, at, 'gateway', 'system', 'volumeName'),
   local: ({ path = '' }, at) => (path === '' ? [required(`${at}.path`)] : pathErrors('anywhere', path, `${at}.path`)),
   storageos: (source, at) => [
