@@ -22,6 +22,7 @@ const packageRules = Object.entries(allowed).map(([name, others]) => ({
 /**
  * The directories below each package's src/, lowest layer first. A directory may import only those of lower layers, so one that is
  * not listed imports no other and is imported by none. Tests, testing/ and generated/ are exempt.
+ * A key of the form `package/directory` has the layers inside that directory.
  */
 const directoryLayers = {
   api: [
@@ -66,15 +67,24 @@ const directoryLayers = {
   deploy: [['input', 'wait'], ['plan'], ['run', 'site']],
 
   machine: [
-    ['distribution', 'joining', 'preflight', 'steps'],
-    ['bootstrap'],
-    ['identity'],
-    ['keys'],
+    ['config', 'distribution', 'waiting'],
+    ['local'],
+    ['preflight'],
+    ['cluster'],
+    ['credentials'],
     ['settings'],
-    ['remote', 'upgrade', 'users'],
-    ['follow', 'store-repair'],
-    ['operations'],
+    ['follow', 'remote'],
+    ['commands'],
   ],
+
+  'machine/commands': [
+    ['shared'],
+    ['init', 'join', 'reset', 'restore', 'retire', 'start', 'store-repair', 'upgrade', 'users'],
+    ['change'],
+    ['cancel'],
+  ],
+
+  'machine/credentials': [['certificates'], ['keys']],
 
   operations: [['retire'], ['replace'], ['simulation']],
 
@@ -152,9 +162,10 @@ const directoryLayers = {
   why: [['infrastructure', 'logs'], ['pods'], ['kinds']],
 };
 
-const directoryRules = Object.keys(allowed).flatMap((name) => {
+const directoryRules = Object.keys({ ...allowed, ...directoryLayers }).flatMap((name) => {
   const layers = directoryLayers[name] ?? [];
-  const src = `^packages/(?:[^/]+/|)${name}/src/`;
+  const [packageName, directory] = name.split('/');
+  const src = `^packages/(?:[^/]+/|)${packageName}/src/${directory ? `${directory}/` : ''}`;
   const rule = (from, lower) => ({
     name: `directory-layers-${name}`,
     severity: 'error',

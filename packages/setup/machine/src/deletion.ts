@@ -1,2 +1,2 @@
-export { keptDirectories } from './local-volumes.js';
-export { deleteState, deletionReport, hasDataOnOwnDisk, isWiped } from './operations/delete-state.js';
+export { deleteState, deletionReport, hasDataOnOwnDisk, isWiped } from './commands/reset/delete-state.js';
+export { keptDirectories } from './local/local-volumes.js';

@@ -1,23 +1,10 @@
 export { onlyCopies } from '@flotilla/operations';
 export { isShuttingDown } from '@flotilla/system';
-export { followAddress } from './bootstrap/address-change.js';
-export { connect, connectAsAdmin, connectAsKubelet, withClient } from './bootstrap/api-clients.js';
-export { type Discovery, discoverCluster } from './bootstrap/discover.js';
-export { discoverByFile } from './bootstrap/discover-by-file.js';
-export { dryRunReport } from './bootstrap/dry-run.js';
-export { keepChangedEndpoint } from './bootstrap/endpoint-settings.js';
-export { withoutLocalDomain } from './bootstrap/hosts-entry.js';
-export { joinCommand, joinTarget } from './bootstrap/join-command.js';
-export { hostsEntrySteps } from './bootstrap/join-hosts-entry.js';
-export { addKubeadmFlags, readKubeadmFlags } from './bootstrap/kubeadm-flags.js';
-export {
-  addIgnorePreflightFlag,
-  addMachineFlags,
-  type MachineFlags,
-  type MachineOptions,
-  readMachineOptions,
-} from './bootstrap/machine-options.js';
-export { refuseTakenName } from './bootstrap/node-credentials.js';
+export { connect, connectAsAdmin, connectAsKubelet, withClient } from './cluster/api-clients.js';
+export { keepChangedEndpoint } from './cluster/endpoint-settings.js';
+export { chooseMachineId } from './cluster/identity/machine-id.js';
+export { replacedProblem } from './cluster/identity/replaced-machine.js';
+export { joinCommand, joinTarget } from './cluster/join-command.js';
 export {
   createToken,
   downloadSettings,
@@ -25,7 +12,7 @@ export {
   readClusterInfo,
   uploadCertificates,
   waitForTokenSignature,
-} from './bootstrap/publish-cluster-config.js';
+} from './cluster/publish-cluster-config.js';
 export {
   waitForHealthyProcesses,
   /** @deprecated Use `waitForHealthyProcesses`. */
@@ -33,16 +20,47 @@ export {
   waitForStoreListener,
   /** @deprecated Use `waitForStoreListener`. */
   waitForStoreListener as storeListens,
-} from './bootstrap/readiness.js';
-export { renewCertificates } from './bootstrap/renew-certificates.js';
-export { startService } from './bootstrap/service.js';
-export { StoreMembers } from './bootstrap/store-members.js';
-export { waitForWireguard } from './bootstrap/wireguard-start.js';
-export { isInstalledFromArchive, upgradeToArchive, verifiedArchive, verifiedArchives } from './distribution/archive.js';
-export { keepAddress } from './follow/keep-address.js';
-export { storeHostHooks, supervisorHooks } from './follow/supervisor-hooks.js';
-export { chooseMachineId } from './identity/machine-id.js';
-export { replacedProblem } from './identity/replaced-machine.js';
+} from './cluster/readiness.js';
+export { StoreMembers } from './cluster/store-members.js';
+export { cancelOperations } from './commands/cancel/cancel.js';
+export { changeAddress, changeStoreHosts } from './commands/change/change-address.js';
+export { changeCidrs } from './commands/change/change-cidrs.js';
+export { changeEndpoint } from './commands/change/change-endpoint.js';
+export { changeNetwork } from './commands/change/change-network.js';
+export { changeWireguard } from './commands/change/change-wireguard.js';
+export { initSteps } from './commands/init/init.js';
+export { type Discovery, discoverCluster } from './commands/join/discover.js';
+export { discoverByFile } from './commands/join/discover-by-file.js';
+export { joinControlPlaneSteps } from './commands/join/join-as-control-plane.js';
+export { isRejoining, joinNodeSteps } from './commands/join/join-as-node.js';
+export { hostsEntrySteps } from './commands/join/join-hosts-entry.js';
+export { resetSteps } from './commands/reset/reset.js';
+export { wipe } from './commands/reset/wipe.js';
+export { restoreSteps } from './commands/restore/restore.js';
+export { replaceNode } from './commands/retire/replace.js';
+export { retireNode } from './commands/retire/retire.js';
+export { dryRunReport } from './commands/shared/dry-run.js';
+export { outageWarning } from './commands/shared/outage.js';
+export { runOperation, runSteps } from './commands/shared/run-operation.js';
+export { machineProblem, startMachine } from './commands/start/start.js';
+export { leftOutMember } from './commands/store-repair/left-out-member.js';
+export { recoverStore } from './commands/store-repair/recover.js';
+export { rejoinStore } from './commands/store-repair/rejoin.js';
+export { clusterNotes } from './commands/upgrade/cluster-notes.js';
+export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './commands/upgrade/machine-versions.js';
+export { upgradeSteps } from './commands/upgrade/upgrade.js';
+export { createUserSteps, listUsers, revokeUserSteps } from './commands/users/users.js';
+export {
+  checkEndpoint,
+  checkPool,
+  givenCidrs,
+  readSettings,
+  type SettingsFlags,
+} from './config/cluster-settings.js';
+export { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from './config/config-file.js';
+export { addKubeadmFlags, readKubeadmFlags } from './config/kubeadm-flags.js';
+export { defaultNetwork, initialNetwork, type NetworkFlags, readNetworkFlags } from './config/network-settings.js';
+export { standardCidrs } from './config/standard-cidrs.js';
 export {
   type BootstrapToken,
   checkTokenOptions,
@@ -55,44 +73,28 @@ export {
   tokenSecretName,
   tokenSecretType,
   tokenUsages,
-} from './joining/bootstrap-token.js';
-export { parseCertificateKey } from './joining/certificate-key.js';
-export {
-  checkEndpoint,
-  checkPool,
-  givenCidrs,
-  readSettings,
-  type SettingsFlags,
-} from './joining/cluster-settings.js';
-export { type KubeadmConfig, listAt, readConfigFile, textAt, valueAt } from './joining/config-file.js';
-export { readTokens } from './joining/configured-tokens.js';
-export { defaultNetwork, initialNetwork, type NetworkFlags, readNetworkFlags } from './joining/network-settings.js';
-export { initialWireguard } from './joining/wireguard-settings.js';
-export { encryptSecrets, importEncryptionKeys } from './keys/encrypt-secrets.js';
-export { keyWarnings } from './keys/key-warnings.js';
-export { finishCaRotation, rotateCa } from './keys/rotate-ca.js';
-export { storedSecrets } from './keys/stored-secrets.js';
-export { tokenTtlMs } from './limits.js';
-export { keptVolumesOf, localVolumes } from './local-volumes.js';
-export { cancelOperations } from './operations/cancel.js';
-export { changeAddress, changeStoreHosts } from './operations/change-address.js';
-export { changeCidrs } from './operations/change-cidrs.js';
-export { changeEndpoint } from './operations/change-endpoint.js';
-export { changeNetwork } from './operations/change-network.js';
-export { changeWireguard } from './operations/change-wireguard.js';
-export { initSteps } from './operations/init.js';
-export { joinControlPlaneSteps } from './operations/join-as-control-plane.js';
-export { isRejoining, joinNodeSteps } from './operations/join-as-node.js';
-export { outageWarning } from './operations/outage.js';
-export { replaceNode } from './operations/replace.js';
-export { resetSteps } from './operations/reset.js';
-export { restoreSteps } from './operations/restore.js';
-export { retireNode } from './operations/retire.js';
-export { runOperation, runSteps } from './operations/run-operation.js';
-export { machineProblem, startMachine } from './operations/start.js';
-export { stopCluster } from './operations/stop-cluster.js';
-export { upgradeSteps } from './operations/upgrade.js';
-export { wipe } from './operations/wipe.js';
+} from './config/tokens/bootstrap-token.js';
+export { parseCertificateKey } from './config/tokens/certificate-key.js';
+export { readTokens } from './config/tokens/configured-tokens.js';
+export { initialWireguard } from './config/wireguard-settings.js';
+export { refuseTakenName } from './credentials/certificates/node-credentials.js';
+export { renewCertificates } from './credentials/certificates/renew-certificates.js';
+export { encryptSecrets, importEncryptionKeys } from './credentials/keys/encrypt-secrets.js';
+export { keyWarnings } from './credentials/keys/key-warnings.js';
+export { finishCaRotation, rotateCa } from './credentials/keys/rotate-ca.js';
+export { storedSecrets } from './credentials/keys/stored-secrets.js';
+export { isInstalledFromArchive, upgradeToArchive, verifiedArchive, verifiedArchives } from './distribution/archive.js';
+export { keepAddress } from './follow/keep-address.js';
+export { storeHostHooks, supervisorHooks } from './follow/supervisor-hooks.js';
+export { followAddress } from './local/address-change.js';
+export { withoutLocalDomain } from './local/hosts-entry.js';
+export { unfinishedOperations } from './local/journal.js';
+export { keptVolumesOf, localVolumes } from './local/local-volumes.js';
+export { runWithoutJournal, type Step } from './local/operation.js';
+export { refuseRetired } from './local/preconditions.js';
+export { startService } from './local/service.js';
+export { stopCluster } from './local/stop-cluster.js';
+export { waitForWireguard } from './local/wireguard-start.js';
 export { chooseCidrs } from './preflight/cidr-checks.js';
 export { clockCheck } from './preflight/clock-check.js';
 export { firewallCheck } from './preflight/firewall-check.js';
@@ -112,14 +114,12 @@ export { changeAddresses, runOnControlPlane } from './remote/change-machines.js'
 export { createCluster } from './remote/create-cluster.js';
 export { readClusterFile, withRemoteCluster } from './remote/run-on-machines.js';
 export { sampleConfig } from './remote/sample-config.js';
+export {
+  addIgnorePreflightFlag,
+  addMachineFlags,
+  type MachineFlags,
+  type MachineOptions,
+  readMachineOptions,
+} from './settings/machine-options.js';
 export { restoredInit } from './settings/restored-init.js';
-export { standardCidrs } from './standard-cidrs.js';
-export { unfinishedOperations } from './steps/journal.js';
-export { runWithoutJournal, type Step } from './steps/operation.js';
-export { refuseRetired } from './steps/preconditions.js';
-export { leftOutMember } from './store-repair/left-out-member.js';
-export { recoverStore } from './store-repair/recover.js';
-export { rejoinStore } from './store-repair/rejoin.js';
-export { clusterNotes } from './upgrade/cluster-notes.js';
-export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './upgrade/machine-versions.js';
-export { createUserSteps, listUsers, revokeUserSteps } from './users/users.js';
+export { tokenTtlMs } from './waiting/limits.js';

@@ -1,5 +1,5 @@
-export { downloadJoiningConfig } from './bootstrap/joining-config.js';
-export { changeSettings } from './operations/change-settings.js';
+export { changeSettings } from './commands/change/change-settings.js';
+export { downloadJoiningConfig } from './commands/join/joining-config.js';
 export { previewCluster } from './remote/preview-cluster.js';
 export { checkSetupValues, checkValues } from './settings/check-values.js';
 export { refuseLostWritingKey } from './settings/checks/encryption.js';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { expectedMembersOf, resourceTypes } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
-import { settingsMap, uploadSettings } from '../bootstrap/publish-cluster-config.js';
-import { readSettings } from '../joining/cluster-settings.js';
+import { settingsMap, uploadSettings } from '../cluster/publish-cluster-config.js';
+import { readSettings } from '../config/cluster-settings.js';
 import { recordMemberJoined, recordMemberLeaving } from './expected-members.js';
 
 async function threeControlPlanes(t: TestContext) {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Machine } from '@flotilla/cluster';
-import { machineJournal } from '../steps/journal.js';
+import { machineJournal } from '../local/journal.js';
 import { savedControlPlane } from '../testing/saved-control-plane.js';
 import { isBeingConfigured } from './follow-cluster.js';
 

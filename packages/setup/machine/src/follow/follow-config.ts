@@ -2,8 +2,8 @@ import { type ConfigMap, ignoreNotFound, type Persisted, resourceTypes, StatusEr
 import { settingsAnnotations } from '@flotilla/api/internal/settings.js';
 import type { Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { infoMap, settingsMap } from '../bootstrap/publish-cluster-config.js';
-import { readSignedConfig, restoreSignedConfig } from '../bootstrap/signed-config.js';
+import { infoMap, settingsMap } from '../cluster/publish-cluster-config.js';
+import { readSignedConfig, restoreSignedConfig } from '../cluster/signed-config.js';
 
 /**
  * Returns `kubeadm-config` with the data that this machine may trust. A control plane also keeps the ConfigMaps equal to the signed

@@ -7,12 +7,12 @@ import type { ApiClient } from '@flotilla/client';
 import { type Machine, type StateDir, valueInKubeconfig, writePrivate } from '@flotilla/cluster';
 import { adoptedRevision, controlPlaneLabel, revisionAnnotation } from '@flotilla/operations';
 import { ControlClient, runRenewal } from '@flotilla/supervisor';
-import { saveMachine } from '../bootstrap/configure-machine.js';
-import { publishEndpoint, withEndpoint } from '../bootstrap/endpoint-settings.js';
-import { knownApiServers, recordApiServers } from '../bootstrap/known-api-servers.js';
-import { downloadSettings } from '../bootstrap/publish-cluster-config.js';
-import { waitForControlPlane } from '../bootstrap/readiness.js';
-import { retryWhileBusy } from '../wait-for.js';
+import { publishEndpoint, withEndpoint } from '../cluster/endpoint-settings.js';
+import { downloadSettings } from '../cluster/publish-cluster-config.js';
+import { waitForControlPlane } from '../cluster/readiness.js';
+import { saveMachine } from '../local/configure-machine.js';
+import { knownApiServers, recordApiServers } from '../local/known-api-servers.js';
+import { retryWhileBusy } from '../waiting/wait-for.js';
 import { HostsEntryKeeper } from './keep-hosts-entry.js';
 
 /**

@@ -3,9 +3,9 @@ import type { ApiClient } from '@flotilla/client';
 import type { StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
 import { networkAnnotation, networkKey, networkOfNode, networkSettingsText, parseNetworkSettings } from '@flotilla/system';
-import { announceNetwork } from '../bootstrap/announce-network.js';
-import { saveMachine } from '../bootstrap/configure-machine.js';
-import { patchSettings } from '../bootstrap/publish-cluster-config.js';
+import { patchSettings } from '../cluster/publish-cluster-config.js';
+import { announceNetwork } from '../local/announce-network.js';
+import { saveMachine } from '../local/configure-machine.js';
 
 /** This machine's part of `flotilla change network`. A control plane that is ahead of the cluster, as after a restore, updates it. */
 export async function followNetwork(

@@ -1,11 +1,11 @@
 import { type Machine, placeOf, type StateDir } from '@flotilla/cluster';
 import { ControlClient } from '@flotilla/supervisor';
-import { saveStoreHost } from '../bootstrap/address-change.js';
-import { asAdmin } from '../bootstrap/api-clients.js';
-import { saveMachine } from '../bootstrap/configure-machine.js';
-import { patchSettings } from '../bootstrap/publish-cluster-config.js';
-import { withStore } from '../bootstrap/store-members.js';
-import { storeMemberOf } from '../identity/local-member.js';
+import { asAdmin } from '../cluster/api-clients.js';
+import { storeMemberOf } from '../cluster/identity/local-member.js';
+import { patchSettings } from '../cluster/publish-cluster-config.js';
+import { withStore } from '../cluster/store-members.js';
+import { saveStoreHost } from '../local/address-change.js';
+import { saveMachine } from '../local/configure-machine.js';
 
 /**
  * Records in the store where its members have moved.

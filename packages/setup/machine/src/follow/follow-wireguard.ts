@@ -3,14 +3,9 @@ import type { ApiClient } from '@flotilla/client';
 import type { Machine, StateDir } from '@flotilla/cluster';
 import { ControlClient, firewallPreflight } from '@flotilla/supervisor';
 import { wireguard } from '@flotilla/system';
-import { saveMachine } from '../bootstrap/configure-machine.js';
-import { patchSettings } from '../bootstrap/publish-cluster-config.js';
-import {
-  parseWireguardSettings,
-  wireguardKeys,
-  wireguardProgress,
-  wireguardSettingsText,
-} from '../joining/wireguard-settings.js';
+import { patchSettings } from '../cluster/publish-cluster-config.js';
+import { parseWireguardSettings, wireguardKeys, wireguardProgress, wireguardSettingsText } from '../config/wireguard-settings.js';
+import { saveMachine } from '../local/configure-machine.js';
 import { blockedWithoutWireguard } from '../preflight/firewall-check.js';
 import { wireguardProblem } from '../preflight/wireguard-checks.js';
 

@@ -2,11 +2,11 @@ import { type Logger, sleep } from '@flotilla/base';
 import { placeOf, type SavedCluster, type StateDir, tryListen } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { readNetworkInfo } from '@flotilla/system';
-import { missingAddressText, movedTo } from '../bootstrap/address-change.js';
-import { type OwnInterface, observeInterface, saveInterface } from '../bootstrap/own-interface.js';
-import { addressPoll } from '../limits.js';
+import { missingAddressText, movedTo } from '../local/address-change.js';
+import { isRunningElsewhere, readEntries } from '../local/journal.js';
+import { type OwnInterface, observeInterface, saveInterface } from '../local/own-interface.js';
 import { allowForwarding } from '../preflight/preflight.js';
-import { isRunningElsewhere, readEntries } from '../steps/journal.js';
+import { addressPoll } from '../waiting/limits.js';
 import { allowLinkForwarding } from './link-forwarding.js';
 
 /**

@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { apiServersFile, type Machine, StateDir } from '@flotilla/cluster';
-import { localNameWarnings } from '../bootstrap/hosts-entry.js';
-import { recordApiServers } from '../bootstrap/known-api-servers.js';
-import { standardCidrs } from '../standard-cidrs.js';
+import { standardCidrs } from '../config/standard-cidrs.js';
+import { localNameWarnings } from '../local/hosts-entry.js';
+import { recordApiServers } from '../local/known-api-servers.js';
 import { HostsEntryKeeper } from './keep-hosts-entry.js';
 
 const template = '127.0.0.1 localhost\n';

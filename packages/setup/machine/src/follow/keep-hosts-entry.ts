@@ -15,8 +15,8 @@ import {
   isEntryDisabled,
   listsName,
   removeHostsEntry,
-} from '../bootstrap/hosts-entry.js';
-import { knownApiServers } from '../bootstrap/known-api-servers.js';
+} from '../local/hosts-entry.js';
+import { knownApiServers } from '../local/known-api-servers.js';
 
 const pollMs = 2_000;
 /** Stands for this machine's address in the saved entry, because the boot that loses the entry may also change that address. */

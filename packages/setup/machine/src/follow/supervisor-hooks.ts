@@ -2,10 +2,10 @@ import type { Logger } from '@flotilla/base';
 import type { Machine, StateDir, StoreHost } from '@flotilla/cluster';
 import { completeKeyPairs } from '@flotilla/cluster/internal/key-pairs.js';
 import type { MachineHooks } from '@flotilla/supervisor';
-import { servesForOldAddress } from '../bootstrap/address-change.js';
-import { hasGatewayCredentials } from '../bootstrap/gateway-credentials.js';
-import { proxyHasOwnIdentity } from '../bootstrap/proxy-credentials.js';
-import { blockPodsUntilEncrypted } from '../bootstrap/wireguard-start.js';
+import { hasGatewayCredentials } from '../credentials/certificates/gateway-credentials.js';
+import { proxyHasOwnIdentity } from '../credentials/certificates/proxy-credentials.js';
+import { servesForOldAddress } from '../local/address-change.js';
+import { blockPodsUntilEncrypted } from '../local/wireguard-start.js';
 import { allowForwarding } from '../preflight/preflight.js';
 import { keepHostsEntry } from './keep-hosts-entry.js';
 
@@ -19,7 +19,7 @@ export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks
       if (machine.controlPlane && machine.isRetired !== true) await receiveKeys(state, log, signal);
       await startFollowing(state, log, signal);
       if (machine.controlPlane || machine.isRetired === true) return;
-      const { followApiServers } = await import('../bootstrap/follow-api-servers.js'); // loaded lazily, because the API client is large
+      const { followApiServers } = await import('./follow-api-servers.js'); // loaded lazily, because the API client is large
       followApiServers(state, machine, log, signal).catch((err: unknown) =>
         log.error({ err }, 'failed to watch the API servers; keeping the current list'),
       );
@@ -47,5 +47,5 @@ async function startFollowing(state: StateDir, log: Logger, signal: AbortSignal)
 }
 
 async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): Promise<void> {
-  await (await import('../keys/receive-keys.js')).startReceivingKeys(state, log, signal);
+  await (await import('../credentials/keys/receive-keys.js')).startReceivingKeys(state, log, signal);
 }

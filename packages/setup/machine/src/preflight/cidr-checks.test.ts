@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { standardCidrs } from '../standard-cidrs.js';
+import { standardCidrs } from '../config/standard-cidrs.js';
 import { freeCidrs, overlapOf } from './cidr-checks.js';
 
 const lan = (dst: string, dev = 'eth0') => ({ dst, dev, protocol: 'kernel' });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type Cidr, cidrOf, cidrsOverlap, ignoreCodes, isIpv4, parseCidr, splitCidrs } from '@flotilla/base';
 import { runTrial } from '@flotilla/supervisor';
 import { type ListedRoute, podClashes, routeProtocol, routeText, serviceClashes } from '@flotilla/system';
-import { type Cidrs, standardCidrs } from '../standard-cidrs.js';
+import { type Cidrs, standardCidrs } from '../config/standard-cidrs.js';
 
 /** In order of preference. The last of each is from the range for benchmarks, which no LAN should use. */
 const candidates = {

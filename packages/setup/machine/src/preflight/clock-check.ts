@@ -1,4 +1,4 @@
-import { clockDifferenceMsMax } from '../limits.js';
+import { clockDifferenceMsMax } from '../waiting/limits.js';
 import type { Check } from './preflight.js';
 
 /**

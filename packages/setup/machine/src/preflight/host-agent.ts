@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { type Host, type Machine, machineProcesses, type StateDir, storeHostProcesses } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { type FirewallReport, inspectFirewall, type Port, type RequiredTraffic } from '@flotilla/supervisor';
-import type { Cidrs } from '../standard-cidrs.js';
+import type { Cidrs } from '../config/standard-cidrs.js';
 import { chooseCidrs } from './cidr-checks.js';
 import { answerProbes, type ProbeResult, sendProbe } from './port-probes.js';
 import { type FailedCheck, failedChecks, machineChecks, portChecks } from './preflight.js';

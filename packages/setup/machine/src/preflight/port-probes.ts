@@ -4,8 +4,8 @@ import { createServer } from 'node:net';
 import { ignoreCodes } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import type { Port } from '@flotilla/supervisor';
-import { portProbeMs } from '../limits.js';
-import { probePort } from './probe-server.js';
+import { probePort } from '../local/probe-server.js';
+import { portProbeMs } from '../waiting/limits.js';
 
 export type ProbeResult = Awaited<ReturnType<typeof probePort>>;
 

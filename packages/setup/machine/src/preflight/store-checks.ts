@@ -14,7 +14,7 @@ import {
 import { systemClock } from '@flotilla/process';
 import { connectTcp } from '@flotilla/system';
 import { Agent, request } from 'undici';
-import { discoveryTimeoutMs } from '../limits.js';
+import { discoveryTimeoutMs } from '../waiting/limits.js';
 import type { Check } from './preflight.js';
 
 /**

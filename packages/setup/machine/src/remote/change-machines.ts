@@ -1,5 +1,5 @@
 import { ConfigError } from '@flotilla/process';
-import { hostsEntryScript } from '../bootstrap/hosts-entry.js';
+import { hostsEntryScript } from '../local/hosts-entry.js';
 import type { RemoteHost } from './cluster-file.js';
 import { localDomain } from './create-cluster.js';
 import { allOrEveryError } from './remote-machines.js';

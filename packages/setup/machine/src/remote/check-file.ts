@@ -1,9 +1,9 @@
 import type { Machine } from '@flotilla/cluster';
-import { checkPool } from '../joining/cluster-settings.js';
+import { checkPool } from '../config/cluster-settings.js';
+import { standardCidrs } from '../config/standard-cidrs.js';
 import { checkValues, type LoadDaemon } from '../settings/check-values.js';
 import { withAssignments } from '../settings/machine-values.js';
 import type { SettingsRequest } from '../settings/request.js';
-import { standardCidrs } from '../standard-cidrs.js';
 import type { ClusterFile } from './cluster-file.js';
 import { refuseFixedFields } from './fixed-fields.js';
 import type { HostState } from './host-states.js';

@@ -1,8 +1,8 @@
 import type { Machine } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
+import { standardCidrs } from '../config/standard-cidrs.js';
 import { clockCheck } from '../preflight/clock-check.js';
 import { checkLine, type FailedCheck, failedChecks, ignoreHint, isFatalCheck } from '../preflight/preflight.js';
-import { standardCidrs } from '../standard-cidrs.js';
 import { type AgentSession, openAgent } from './agent-session.js';
 import { type CheckedHost, checkPorts } from './check-ports.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';

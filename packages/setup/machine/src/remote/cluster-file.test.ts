@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readSettings } from '../joining/cluster-settings.js';
-import { parseConfig } from '../joining/config-file.js';
+import { readSettings } from '../config/cluster-settings.js';
+import { parseConfig } from '../config/config-file.js';
 import { parseClusterFile } from './cluster-file.js';
 import { endpointFlags } from './init-plan.js';
 import { featuresOf } from './prepare-host.js';

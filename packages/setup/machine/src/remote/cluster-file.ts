@@ -5,8 +5,8 @@ import { isRecord } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { parseTextDocuments } from '@flotilla/yaml';
-import { listAt, textAt, textsAt } from '../joining/config-file.js';
-import { checkDocument } from '../joining/field-rules.js';
+import { listAt, textAt, textsAt } from '../config/config-file.js';
+import { checkDocument } from '../config/field-rules.js';
 import { clusterFields } from './cluster-fields.js';
 import { type InitPlan, readInitPlan, readPort } from './init-plan.js';
 

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { parseConfig, textAt } from '../joining/config-file.js';
+import { parseConfig, textAt } from '../config/config-file.js';
 import { parseClusterFile } from './cluster-file.js';
 import { createCluster } from './create-cluster.js';
 

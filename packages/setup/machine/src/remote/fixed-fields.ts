@@ -1,9 +1,9 @@
 import { defaultDnsDomain, keepsCidrs, type Machine, splitEndpoint } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { formerNetwork } from '@flotilla/system';
-import { parseConfig } from '../joining/config-file.js';
-import { readStoreSettings } from '../joining/external-store.js';
-import { changeNetworkCommand, readNetworkFlags } from '../joining/network-settings.js';
+import { parseConfig } from '../config/config-file.js';
+import { readStoreSettings } from '../config/external-store.js';
+import { changeNetworkCommand, readNetworkFlags } from '../config/network-settings.js';
 import type { ClusterFile } from './cluster-file.js';
 import { endpointFlags, initFlag } from './init-plan.js';
 

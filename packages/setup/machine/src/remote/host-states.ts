@@ -1,6 +1,6 @@
 import type { SavedCluster } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { hasBeenSetUp } from '../steps/preconditions.js';
+import { hasBeenSetUp } from '../local/preconditions.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { allOrEveryError, type RemoteMachines, stateDir } from './remote-machines.js';
 

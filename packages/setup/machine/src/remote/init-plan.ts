@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { ConfigError } from '@flotilla/process';
-import { checkEndpoint } from '../joining/cluster-settings.js';
-import { textAt, textsAt } from '../joining/config-file.js';
+import { checkEndpoint } from '../config/cluster-settings.js';
+import { textAt, textsAt } from '../config/config-file.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,9 +1,9 @@
 import type { ClusterSettings } from '@flotilla/cluster';
-import { readSettings } from '../joining/cluster-settings.js';
-import { parseConfig } from '../joining/config-file.js';
-import { initialNetwork, readNetworkFlags } from '../joining/network-settings.js';
-import { initialWireguard } from '../joining/wireguard-settings.js';
-import type { Cidrs } from '../standard-cidrs.js';
+import { readSettings } from '../config/cluster-settings.js';
+import { parseConfig } from '../config/config-file.js';
+import { initialNetwork, readNetworkFlags } from '../config/network-settings.js';
+import type { Cidrs } from '../config/standard-cidrs.js';
+import { initialWireguard } from '../config/wireguard-settings.js';
 import type { ClusterFile } from './cluster-file.js';
 import { endpointFlags, initFlag } from './init-plan.js';
 

@@ -3,7 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import { shellQuote } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { decodeYaml } from '@flotilla/yaml';
-import type { Print } from '../steps/operation.js';
+import type { Print } from '../local/operation.js';
 import { type ClusterFile, parseClusterFile, type RemoteHost } from './cluster-file.js';
 import { flotilla, RemoteMachines } from './remote-machines.js';
 

@@ -2,8 +2,8 @@ import { type ComponentStatus, type Node, type Persisted, storeLearnersOf } from
 import { errorMessage } from '@flotilla/base';
 import { controlPlaneLabel } from '@flotilla/operations';
 import { ConfigError } from '@flotilla/process';
-import { nodeWaitMs } from '../limits.js';
-import { waitFor } from '../wait-for.js';
+import { nodeWaitMs } from '../waiting/limits.js';
+import { waitFor } from '../waiting/wait-for.js';
 import type { ClusterFile, RemoteHost } from './cluster-file.js';
 import { flotilla, type RemoteMachines, stateDir } from './remote-machines.js';
 

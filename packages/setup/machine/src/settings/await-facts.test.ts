@@ -10,7 +10,7 @@ import { StatusError } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { StateDir } from '@flotilla/cluster';
-import { saveMachine } from '../bootstrap/configure-machine.js';
+import { saveMachine } from '../local/configure-machine.js';
 import { testMachine } from '../testing/test-machine.js';
 import { awaitFacts } from './await-facts.js';
 

@@ -3,10 +3,10 @@ import { type Clock, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import type { StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
-import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
-import { settingsTrial } from '../limits.js';
-import { loadMachine } from '../steps/preconditions.js';
-import { waitFor } from '../wait-for.js';
+import { connectAsAdmin, withClient } from '../cluster/api-clients.js';
+import { loadMachine } from '../local/preconditions.js';
+import { settingsTrial } from '../waiting/limits.js';
+import { waitFor } from '../waiting/wait-for.js';
 import { observeSettings } from './facts.js';
 
 export const withAdmin = <T>(state: StateDir, use: (client: ApiClient) => Promise<T>) =>

@@ -1,6 +1,6 @@
 import type { StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { loadMachine } from '../steps/preconditions.js';
+import { loadMachine } from '../local/preconditions.js';
 import { withAdmin } from './await-facts.js';
 import { changedMachines } from './changed-machines.js';
 import { checkValues, type LoadDaemon } from './check-values.js';

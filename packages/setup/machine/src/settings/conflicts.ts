@@ -1,7 +1,7 @@
 import { defaultDnsDomain, hasNodeLoadBalancer } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { checkPool, parseSettings, writeSettings } from '../joining/cluster-settings.js';
-import { settingsBytesMax } from '../limits.js';
+import { checkPool, parseSettings, writeSettings } from '../config/cluster-settings.js';
+import { settingsBytesMax } from '../waiting/limits.js';
 import { type SettingsFacts, sharedValues } from './facts.js';
 import { withClusterValues } from './machine-values.js';
 import { type Change, committed, type Entry, sharedEntries } from './record.js';

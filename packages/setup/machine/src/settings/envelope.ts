@@ -1,7 +1,7 @@
 import { createPrivateKey, hkdfSync, randomBytes } from 'node:crypto';
 import { ConfigError } from '@flotilla/process';
-import { isSignedByCa, signWithCa } from '../bootstrap/ca-signature.js';
-import { decrypt, encrypt } from '../joining/certificate-key.js';
+import { decrypt, encrypt } from '../config/tokens/certificate-key.js';
+import { isSignedByCa, signWithCa } from '../local/ca-signature.js';
 import { forWorkers, type SettingsRecord } from './record.js';
 
 /** The data of the Secret that holds the record, in base64. */

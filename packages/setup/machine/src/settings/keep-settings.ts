@@ -2,7 +2,7 @@ import type { ClusterSettings } from '@flotilla/cluster';
 import { controlPlaneTaint, type Machine } from '@flotilla/cluster';
 import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
-import type { MachineFlags, MachineOptions } from '../bootstrap/machine-options.js';
+import type { MachineFlags, MachineOptions } from './machine-options.js';
 import { clusterValues, flagAssignments, machineValues, withAssignments } from './machine-values.js';
 import {
   appliesTo,

@@ -1,6 +1,6 @@
 import { type AddonName, type ClusterSettings, controlPlaneTaint, type Machine } from '@flotilla/cluster';
 import { type Assignment, flagSections } from '@flotilla/cluster/internal/settings.js';
-import { namedArgs } from '../joining/cluster-settings.js';
+import { namedArgs } from '../config/cluster-settings.js';
 import {
   assign,
   assignmentsOf,

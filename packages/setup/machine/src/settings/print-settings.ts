@@ -1,8 +1,8 @@
 import type { StateDir } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 import { stringifyYaml } from '@flotilla/yaml';
-import { connectAsAdmin, withClient } from '../bootstrap/api-clients.js';
-import { refuseStopped } from '../steps/preconditions.js';
+import { connectAsAdmin, withClient } from '../cluster/api-clients.js';
+import { refuseStopped } from '../local/preconditions.js';
 import { eventualValues, lagOf, type Member, observeSettings, refuseWorker, type SettingsFacts, sharedValues } from './facts.js';
 import { nameOf, type RequestedAssignment } from './request.js';
 import { isClaim, unverifiedShared } from './unverified.js';

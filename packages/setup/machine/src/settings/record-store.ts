@@ -14,11 +14,11 @@ import {
 } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
-import { readCaKey } from '../bootstrap/ca-signature.js';
-import { readCaBundle } from '../bootstrap/key-files.js';
-import { downloadSettings, settingsMap, uploadSettings } from '../bootstrap/publish-cluster-config.js';
-import { readSignedConfig, updateSignedConfig } from '../bootstrap/signed-config.js';
-import { loadMachine } from '../steps/preconditions.js';
+import { downloadSettings, settingsMap, uploadSettings } from '../cluster/publish-cluster-config.js';
+import { readSignedConfig, updateSignedConfig } from '../cluster/signed-config.js';
+import { readCaKey } from '../local/ca-signature.js';
+import { readCaBundle } from '../local/key-files.js';
+import { loadMachine } from '../local/preconditions.js';
 import { seal, unseal } from './envelope.js';
 import { clusterValues, withClusterValues } from './machine-values.js';
 import { emptyRecord, type SettingsRecord, sharedEntries } from './record.js';

@@ -3,7 +3,7 @@ import { isRecord } from '@flotilla/api';
 import { parseDisabledAddons } from '@flotilla/cluster';
 import { type Assignment, flagSections } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
-import { readRuntime } from '../bootstrap/machine-options.js';
+import { readRuntime } from './machine-options.js';
 import type { Origin } from './record.js';
 import { flatten, isCopiedFile, keyOf, machineKeys, type Values } from './values.js';
 

@@ -6,10 +6,10 @@ import { clusterOf, type Machine, type StateDir } from '@flotilla/cluster';
 import { pollDelayMs } from '@flotilla/operations';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { ControlClient, type ProcessStatus, processCause, processMilestones, runRenewal } from '@flotilla/supervisor';
-import { connectAsAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
-import { saveMachine } from '../bootstrap/configure-machine.js';
-import { settingsTrial } from '../limits.js';
-import { loadMachine } from '../steps/preconditions.js';
+import { connectAsAdmin, connectAsKubelet, withClient } from '../cluster/api-clients.js';
+import { saveMachine } from '../local/configure-machine.js';
+import { loadMachine } from '../local/preconditions.js';
+import { settingsTrial } from '../waiting/limits.js';
 
 /**
  * Saves a machine, restarts the daemons whose settings that changes, and waits until they work.

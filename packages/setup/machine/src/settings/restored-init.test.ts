@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterSettings, Machine } from '@flotilla/cluster';
-import { readSettings } from '../joining/cluster-settings.js';
-import { argsAt, parseConfig } from '../joining/config-file.js';
+import { readSettings } from '../config/cluster-settings.js';
+import { argsAt, parseConfig } from '../config/config-file.js';
 import { restoredInit } from './restored-init.js';
 
 const settings: ClusterSettings = {

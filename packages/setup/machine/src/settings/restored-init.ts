@@ -1,6 +1,6 @@
 import { type Machine, splitEndpoint } from '@flotilla/cluster';
 import { stringifyYaml } from '@flotilla/yaml';
-import { namedArgs, writeSettings } from '../joining/cluster-settings.js';
+import { namedArgs, writeSettings } from '../config/cluster-settings.js';
 import { nest } from './values.js';
 
 /**

@@ -6,7 +6,6 @@ import { retryLostRaces } from '@flotilla/cluster/internal/addons.js';
 import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
-import { saveMachine } from '../bootstrap/configure-machine.js';
 import {
   downloadSettings,
   infoKubeconfig,
@@ -14,12 +13,13 @@ import {
   settingsData,
   settingsMap,
   uploadSettings,
-} from '../bootstrap/publish-cluster-config.js';
-import { forgetSignedConfig, hasForeignConfig, readSignedConfig, signConfig } from '../bootstrap/signed-config.js';
-import type { KubeadmConfig } from '../joining/config-file.js';
-import { readEntries } from '../steps/journal.js';
-import type { Print } from '../steps/operation.js';
-import { loadMachine } from '../steps/preconditions.js';
+} from '../cluster/publish-cluster-config.js';
+import { forgetSignedConfig, hasForeignConfig, readSignedConfig, signConfig } from '../cluster/signed-config.js';
+import type { KubeadmConfig } from '../config/config-file.js';
+import { saveMachine } from '../local/configure-machine.js';
+import { readEntries } from '../local/journal.js';
+import type { Print } from '../local/operation.js';
+import { loadMachine } from '../local/preconditions.js';
 import { refuseNewIdentity } from './conflicts.js';
 import { firstRecord, inheritedLines } from './first-record.js';
 import { clusterValues, machineValues, withAssignments, withClusterValues } from './machine-values.js';

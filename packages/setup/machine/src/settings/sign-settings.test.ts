@@ -11,9 +11,6 @@ import { silentLogger } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
 import { type Machine, StateDir, writePrivate } from '@flotilla/cluster';
 import { TestAuthority } from '@flotilla/process/testing';
-import { saveMachine } from '../bootstrap/configure-machine.js';
-import { readJoiningConfig } from '../bootstrap/joining-config.js';
-import { readCaBundle } from '../bootstrap/key-files.js';
 import {
   allowNodesToJoin,
   downloadSettings,
@@ -22,9 +19,12 @@ import {
   readClusterInfo,
   settingsMap,
   uploadSettings,
-} from '../bootstrap/publish-cluster-config.js';
-import { signedConfigRole } from '../bootstrap/signed-config.js';
+} from '../cluster/publish-cluster-config.js';
+import { signedConfigRole } from '../cluster/signed-config.js';
+import { readJoiningConfig } from '../commands/join/joining-config.js';
 import { followConfig } from '../follow/follow-config.js';
+import { saveMachine } from '../local/configure-machine.js';
+import { readCaBundle } from '../local/key-files.js';
 import { testMachine } from '../testing/test-machine.js';
 import { observeSettings } from './facts.js';
 import { clusterValues } from './machine-values.js';

@@ -1,9 +1,9 @@
 import { errorMessage, sleep } from '@flotilla/base';
 import type { Machine, StateDir } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
-import { connectAsAdmin, connectAsKubelet, withClient } from '../bootstrap/api-clients.js';
-import { followTrialMs, settingsTrial } from '../limits.js';
-import { loadMachine } from '../steps/preconditions.js';
+import { connectAsAdmin, connectAsKubelet, withClient } from '../cluster/api-clients.js';
+import { loadMachine } from '../local/preconditions.js';
+import { followTrialMs, settingsTrial } from '../waiting/limits.js';
 import { takeBaseline } from './checks/baseline.js';
 import { checkEncryptionFile, encryptionKey } from './checks/encryption.js';
 import { type CheckName, checkNames, failureText } from './checks/names.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { certificateNames, type Machine, StateDir, writePrivate } from '@flotilla/cluster';
-import { saveMachine } from '../bootstrap/configure-machine.js';
+import { saveMachine } from '../local/configure-machine.js';
 import { testMachine } from './test-machine.js';
 
 /** The state directory of a stopped control plane, cp1. Its store credentials are empty. */

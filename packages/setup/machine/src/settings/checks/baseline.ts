@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { settingsTrial } from '../../limits.js';
+import { settingsTrial } from '../../waiting/limits.js';
 import { recordSecret } from '../record-store.js';
 import type { CheckName, FailedCheck } from './names.js';
 import { checkPods, readNodeState } from './pods.js';

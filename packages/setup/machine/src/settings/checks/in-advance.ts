@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
-import { settingsTrial } from '../../limits.js';
+import { settingsTrial } from '../../waiting/limits.js';
 import { currentValues, eventualValues, type SettingsFacts } from '../facts.js';
 import { type Entry, entriesFor } from '../record.js';
 import { assign, sectionOf } from '../values.js';

@@ -1,7 +1,7 @@
 import { ignoreNotFound, resourceTypes, type Service } from '@flotilla/api';
 import { type ApiClient, isGatewayService, portKey, portsHeldOnNodes } from '@flotilla/client';
-import { settingsTrial } from '../../limits.js';
-import { probePort } from '../../preflight/probe-server.js';
+import { probePort } from '../../local/probe-server.js';
+import { settingsTrial } from '../../waiting/limits.js';
 import type { FailedCheck } from './names.js';
 
 export interface Host {

@@ -1,6 +1,6 @@
 import type { Clock } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { settingsTrial } from '../../limits.js';
+import { settingsTrial } from '../../waiting/limits.js';
 import type { Member, SettingsFacts } from '../facts.js';
 import type { ProposedChange } from '../propose.js';
 import { type Recheck, takeBaseline } from './baseline.js';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { StateDir } from '@flotilla/cluster';
-import { saveMachine } from '../../bootstrap/configure-machine.js';
+import { saveMachine } from '../../local/configure-machine.js';
 import { testMachine } from '../../testing/test-machine.js';
 import { encryptionKey, refuseLostWritingKey } from './encryption.js';
 

@@ -1,0 +1,45 @@
+import { type Host, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { type MachineIdentity, successorOf } from '@flotilla/operations';
+import { systemClock } from '@flotilla/process';
+import { hasAddress } from '../../local/address-change.js';
+import { successorCheckMs } from '../../waiting/limits.js';
+import { readNode, readStore } from './cluster-queries.js';
+import { addressOf, storeMemberOf } from './local-member.js';
+
+export function identityOf(saved: SavedCluster, host: Host): MachineIdentity {
+  return { ...host, machineId: saved.machine?.id, memberId: ownMemberId(saved, host) };
+}
+
+/** A member that was removed while it ran beside its successor has recorded only the successor under its name. */
+function ownMemberId(saved: SavedCluster, host: Host): string | undefined {
+  const record = storeMemberOf(saved)?.record;
+  if (record === undefined) return undefined;
+  const address = addressOf(record);
+  return address === host.address || placeOf(saved)?.move !== undefined || hasAddress(address) ? record.id : undefined;
+}
+
+/**
+ * Finds the machine that has taken over this one's name.
+ * @returns undefined also if the cluster does not respond, because a machine must be able to start before the others.
+ * That permits nothing: the API servers and the store reject a replaced machine themselves.
+ */
+export async function findSuccessor(
+  state: StateDir,
+  saved: SavedCluster,
+  withinMs: number = successorCheckMs,
+): Promise<Host | undefined> {
+  const { machine } = saved;
+  const host = placeOf(saved)?.host;
+  if (host === undefined || machine?.successor !== undefined) return machine?.successor;
+  const self = identityOf(saved, host);
+  const peers = storeMemberOf(saved)?.peerAddresses ?? [];
+  const [node, store] = await Promise.allSettled([
+    machine && readNode(state, saved, machine, withinMs),
+    readStore(state, self, peers, withinMs),
+  ]);
+  return successorOf(self, {
+    node: node.status === 'fulfilled' ? node.value : undefined,
+    ...(store.status === 'fulfilled' ? store.value : { members: [], workingElsewhere: [] }),
+    nowMs: systemClock.wallMs(),
+  });
+}

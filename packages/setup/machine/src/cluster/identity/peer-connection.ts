@@ -1,0 +1,17 @@
+import type { ConnectionConfig } from '@flotilla/client';
+import type { Machine, SavedCluster, StateDir } from '@flotilla/cluster';
+import { kubeletConnection } from '../api-clients.js';
+import { storeMemberOf } from './local-member.js';
+
+/** The kubelet's connection. On a control plane, it also has the other control planes, for when the local API server is down. */
+export async function kubeletConnectionWithPeers(
+  state: StateDir,
+  saved: SavedCluster,
+  machine: Machine,
+): Promise<ConnectionConfig> {
+  const connection = await kubeletConnection(state, machine);
+  const peers = storeMemberOf(saved)?.peerAddresses ?? [];
+  const servers = [...connection.servers, ...peers.map((address) => `https://${address}:${saved.cluster.apiPort}`)];
+  // A client reloads its connection from `source` every minute, and would otherwise lose the peers.
+  return { ...connection, servers, ...(connection.source && { source: { ...connection.source, servers } }) };
+}

@@ -1,0 +1,37 @@
+import type { UnfinishedOperation } from '@flotilla/api';
+import type { StateDir } from '@flotilla/cluster';
+import {
+  callOff,
+  planCallingOffReplacement,
+  planForwardOnly,
+  refuse,
+  retirementsUnderWay,
+  type VolumeAccess,
+} from '@flotilla/operations';
+import type { RunOptions } from '../../local/operation.js';
+import { isRunning } from '../../local/preconditions.js';
+import { planCallingOffSettings } from '../change/change-settings.js';
+import { retireNode } from '../retire/retire.js';
+import { contextOf } from '../shared/run-operation.js';
+
+/**
+ * Calls off the unfinished operations of this machine and, on a running control plane, those of the cluster.
+ * @param access absent on a machine that is not a control plane
+ * @returns how many there were
+ */
+export async function cancelOperations(state: StateDir, access: VolumeAccess | undefined, options: RunOptions): Promise<number> {
+  const isClusterWide = access !== undefined && (await isRunning(state));
+  const undoOf = (entry: UnfinishedOperation) => {
+    const [kind, node = ''] = entry.name.split(' ');
+    if (isClusterWide && kind === 'settings') return () => planCallingOffSettings(state);
+    if (kind !== 'retire' && kind !== 'replace') return planForwardOnly(entry);
+    if (isClusterWide && kind === 'replace') return () => planCallingOffReplacement(node, access);
+    if (isClusterWide) return retireNode(state, { node, force: false }, access).undo;
+    return async () => refuse('this machine is stopped', 'start it with "flotilla start"');
+  };
+  return callOff(
+    undoOf,
+    async () => (isClusterWide ? retirementsUnderWay(access.client) : []),
+    await contextOf(state, { isClusterWide, needsFollower: true }, options),
+  );
+}

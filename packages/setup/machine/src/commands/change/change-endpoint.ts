@@ -1,0 +1,122 @@
+import { isIPv4 } from 'node:net';
+import { isReady, type Node, resourceTypes } from '@flotilla/api';
+import { cert, certificateNames, type Machine, type StateDir, splitEndpoint } from '@flotilla/cluster';
+import {
+  adoptedRevision,
+  type EndpointFacts,
+  type EndpointRequest,
+  internalAddress,
+  isControlPlane,
+  planEndpoint,
+  planEndpointChange,
+} from '@flotilla/operations';
+import { ConfigError } from '@flotilla/process';
+import { findInterface } from '@flotilla/system';
+import { connectAsKubelet, withClient } from '../../cluster/api-clients.js';
+import { withEndpoint } from '../../cluster/endpoint-settings.js';
+import { downloadSettings } from '../../cluster/publish-cluster-config.js';
+import { checkEndpoint, checkPool } from '../../config/cluster-settings.js';
+import { HostsEntryKeeper } from '../../follow/keep-hosts-entry.js';
+import { localNameWarnings } from '../../local/hosts-entry.js';
+import { recordApiServers } from '../../local/known-api-servers.js';
+import type { Operation, RunOptions } from '../../local/operation.js';
+import { loadMachine } from '../../local/preconditions.js';
+import { identityProblem, probePort } from '../../local/probe-server.js';
+import { startService } from '../../local/service.js';
+import { nodeWaitMs } from '../../waiting/limits.js';
+import { waitFor } from '../../waiting/wait-for.js';
+import { locateEndpoint } from '../shared/locate-endpoint.js';
+import { observeRollout, publisher, rollout } from '../shared/rollout.js';
+import { runOperation } from '../shared/run-operation.js';
+
+/** On a control plane, changes the cluster's endpoint. On a node that has missed a change, says where the API is now. */
+export function changeEndpoint(
+  state: StateDir,
+  text: string | undefined,
+  virtualIp: string | undefined,
+  options: RunOptions,
+): Promise<void> {
+  const given = text ?? virtualIp;
+  if (given === undefined) throw new ConfigError('give the new endpoint as HOST[:PORT], or --virtual-ip');
+  if (virtualIp !== undefined && !isIPv4(virtualIp)) throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
+  const machine = loadMachine(state);
+  const endpoint = checkEndpoint(given, 'endpoint', machine.bindPort);
+  if (machine.controlPlane) return runOperation(state, ofCluster(state, machine, { endpoint, virtualIp }), options);
+  if (virtualIp !== undefined)
+    throw new ConfigError('--virtual-ip changes the whole cluster; run this command on a control plane');
+  return runOperation(state, ofNode(state, machine, endpoint), options);
+}
+
+function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest): Operation {
+  const { endpoint, virtualIp } = request;
+  const { host } = splitEndpoint(endpoint);
+  async function observe(): Promise<EndpointFacts> {
+    const facts = await observeRollout(state);
+    const current = facts.settings;
+    if (current.controlPlaneEndpoint === endpoint && current.virtualIp === virtualIp)
+      return { ...facts, problem: await identityProblem(endpoint, isIPv4(host) ? '' : host, cert(state, certificateNames.ca)) };
+
+    const next = withEndpoint(current, planEndpoint(current, endpoint, virtualIp, [], 0));
+    checkPool(next, '');
+    const { addresses, server } = await locateEndpoint(next, new HostsEntryKeeper(state, machine));
+    if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
+      throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`);
+    if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, facts.nodes);
+    if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, server, 'point it at the control planes first');
+    return { ...facts, problem: 'it is not published' };
+  }
+  return {
+    ...rollout,
+    name: 'endpoint',
+    command: `flotilla change endpoint ${endpoint}${virtualIp === undefined ? '' : ` --virtual-ip ${virtualIp}`}`,
+    async next() {
+      const plan = planEndpointChange(request, await observe(), publisher(state));
+      return plan.kind === 'steps' ? { ...plan, warnings: [...(plan.warnings ?? []), ...localNameWarnings(host)] } : plan;
+    },
+  };
+}
+
+async function checkVirtualIp(virtualIp: string, nodes: readonly Node[]): Promise<void> {
+  const inUse = new ConfigError(`--virtual-ip: ${virtualIp} is in use; choose a free address`);
+  if (nodes.map(internalAddress).includes(virtualIp)) throw inUse;
+  const own = findInterface(virtualIp, undefined)?.address;
+  const isOutside = (address: string) => address !== own && findInterface(address, undefined)?.address !== own;
+  if (own === undefined || nodes.filter(isControlPlane).map(internalAddress).some(isOutside))
+    throw new ConfigError(
+      `--virtual-ip: ${virtualIp} and all control planes must be in one subnet; choose another address, or use a load balancer`,
+    );
+  if ((await probePort(virtualIp, splitEndpoint(virtualIp).port)) !== 'unreachable') throw inUse;
+}
+
+/** Asks for a name that every API server has, because the endpoint's own may not be in their certificates yet. */
+async function checkApiAt(state: StateDir, endpoint: string, fix: string): Promise<void> {
+  const problem = await identityProblem(endpoint, 'kubernetes.default.svc', cert(state, certificateNames.ca));
+  if (problem !== undefined)
+    throw new ConfigError(`${endpoint} does not lead to an API server of this cluster (${problem}); ${fix}`);
+}
+
+function ofNode(state: StateDir, machine: Machine, endpoint: string): Operation {
+  return {
+    name: 'endpoint',
+    command: `flotilla change endpoint ${endpoint}`,
+    needsFollower: true,
+    prepare: () => checkApiAt(state, endpoint, "give a running control plane's address instead"),
+    steps: () => [
+      { id: 'add', title: `Add ${endpoint} to the API servers of this node`, run: () => recordApiServers(state, endpoint, []) },
+      {
+        id: 'await-node',
+        title: "Wait for this node to adopt the cluster's endpoint",
+        async run() {
+          await startService(state);
+          await withClient(connectAsKubelet(state, machine), (client) =>
+            waitFor('this node to be Ready', nodeWaitMs, async () => {
+              const { endpointRevision = 0 } = await downloadSettings(client, state.pki);
+              const node = await client.resource(resourceTypes.nodes).get(machine.host.name);
+              return (isReady(node) && adoptedRevision(node) >= endpointRevision) || undefined;
+            }),
+          );
+        },
+      },
+    ],
+  };
+}

@@ -1,0 +1,142 @@
+import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
+import { errorMessage, sleep } from '@flotilla/base';
+import { connectorOf, dial } from '@flotilla/http/dial';
+import { pollMs } from '@flotilla/operations';
+import { ConfigError, systemClock, withProgress } from '@flotilla/process';
+import { connectTcp } from '@flotilla/system';
+import { Agent, request } from 'undici';
+import type { BootstrapToken } from '../../config/tokens/bootstrap-token.js';
+import { type ClusterInfo, pinnedCas, signatureBy, verifyClusterInfo } from '../../config/tokens/cluster-info.js';
+import { admitAdvice } from '../../preflight/peer-ports.js';
+import { discoveryTimeoutMs, signatureWaitMs, slowDiscoveryTimeoutMs } from '../../waiting/limits.js';
+
+const path = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
+
+export interface Discovery {
+  readonly info: ClusterInfo;
+  /** The server's time from the unauthenticated Date header, if there is one. */
+  readonly clusterMs: number | undefined;
+}
+
+interface Answer {
+  readonly data: Readonly<Record<string, string>>;
+  readonly clusterMs: number | undefined;
+}
+
+/**
+ * Token-based discovery of the API server and its CA. TLS verification is off; the response is
+ * verified with the token and the pinned CA hashes instead.
+ * @param endpoint `host:port`
+ * @param ownAddress this machine's address, for the advice on firewalls
+ * @throws ConfigError if the server is unreachable, the token is unknown, or verification fails
+ */
+export async function discoverCluster(
+  endpoint: string,
+  token: BootstrapToken,
+  pins: readonly string[],
+  ownAddress?: string,
+): Promise<Discovery> {
+  await checkListening(endpoint, ownAddress);
+
+  const agent = agentWith({ rejectUnauthorized: false });
+  let deadlineMs: number | undefined;
+  try {
+    for (;;) {
+      const { data, clusterMs } = await withProgress(
+        () => `Waiting for a response from ${endpoint}`,
+        readClusterInfo(endpoint, agent),
+      );
+      deadlineMs ??= systemClock.monotonicMs() + signatureWaitMs;
+      if (signatureBy(token, data) !== undefined) {
+        const info = verifyClusterInfo(data, token, pins);
+        if (pins.length > 0) await confirmOtherCas(endpoint, info, pinnedCas(info, pins), data);
+        return { info, clusterMs };
+      }
+
+      if (systemClock.monotonicMs() > deadlineMs)
+        throw new ConfigError(
+          `the cluster at ${endpoint} does not know the token "${token.id}": it has expired or belongs to another cluster; ` +
+            '"flotilla token create --print-join-command" on a control plane prints a new command',
+        );
+      await sleep(systemClock, pollMs);
+    }
+  } finally {
+    await agent.destroy();
+  }
+}
+
+/** Any holder of the token could add a CA beside a pinned one, so an API server that a pinned CA vouches for must list it too. */
+async function confirmOtherCas(
+  endpoint: string,
+  { ca }: ClusterInfo,
+  pinned: readonly string[],
+  data: Answer['data'],
+): Promise<void> {
+  // Count PEM blocks of any type, because OpenSSL also trusts certificates with other labels.
+  if (ca.match(/-----BEGIN/g)?.length === pinned.length) return;
+  const agent = agentWith({
+    ca: [...pinned],
+    allowPartialTrustChain: true,
+    checkServerIdentity: (_, certificate) => checkServerIdentity('kubernetes.default.svc', certificate),
+  });
+  try {
+    if ((await readClusterInfo(endpoint, agent)).data['kubeconfig'] !== data['kubeconfig'])
+      throw new Error('its CAs have changed');
+  } catch (error) {
+    throw new ConfigError(
+      `${endpoint} lists a CA that is not pinned, and failed verification with the pinned one: ${errorMessage(error).split(';')[0]}; ` +
+        'check the clock of this machine, and print a new command with "flotilla token create --print-join-command"',
+    );
+  } finally {
+    await agent.destroy();
+  }
+}
+
+function agentWith(tls: ConnectionOptions): Agent {
+  return new Agent({
+    connect: connectorOf((url) => dial(url, { tls, timeoutMs: slowDiscoveryTimeoutMs })),
+    headersTimeout: slowDiscoveryTimeoutMs,
+  });
+}
+
+/** Distinguishes a wrong address or a firewall, which should fail quickly, from a slow server. */
+async function checkListening(endpoint: string, ownAddress: string | undefined): Promise<void> {
+  const { hostname, port } = new URL(`https://${endpoint}`);
+  const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
+  try {
+    (await connectTcp(address, discoveryTimeoutMs, systemClock)).destroy();
+  } catch (error) {
+    const mayBeFiltered = error instanceof Error && 'code' in error && ['ETIMEDOUT', 'EHOSTUNREACH'].includes(String(error.code));
+    throw unreachable(endpoint, error, mayBeFiltered && ownAddress !== undefined ? `\n${admitAdvice(ownAddress)}` : '');
+  }
+}
+
+function unreachable(endpoint: string, error: unknown, advice = ''): ConfigError {
+  return new ConfigError(
+    `cannot reach an API server at ${endpoint}: ${errorMessage(error)}; check the address, and that firewalls allow TCP port ${endpoint.split(':').at(-1)}${advice}`,
+  );
+}
+
+async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Answer> {
+  const url = `https://${endpoint}${path}`;
+  let code: number;
+  let text: string;
+  let date: string;
+  try {
+    const response = await request(url, { dispatcher });
+    code = response.statusCode;
+    date = String(response.headers['date']);
+    text = await response.body.text();
+  } catch (error) {
+    throw unreachable(endpoint, error);
+  }
+  if (code === 200) {
+    // The cast is safe, because the request was for a ConfigMap.
+    const { data = {} } = JSON.parse(text) as { readonly data?: Readonly<Record<string, string>> };
+    const clusterMs = Date.parse(date);
+    return { data, clusterMs: Number.isNaN(clusterMs) ? undefined : clusterMs };
+  }
+  throw new ConfigError(
+    `${url} returned status ${code}: machines cannot join this cluster; create it with "flotilla init", not "flotilla up"`,
+  );
+}

@@ -1,0 +1,39 @@
+import { type ApiClient, ConnectionError } from '@flotilla/client';
+import type { ClusterSettings } from '@flotilla/cluster';
+import { connect, withClient } from '../../cluster/api-clients.js';
+import { downloadSettings, parseSettingsData } from '../../cluster/publish-cluster-config.js';
+import { downloadSignedConfig } from '../../cluster/signed-config.js';
+import { type ClusterInfo, parseClusterInfo } from '../../config/tokens/cluster-info.js';
+
+interface JoiningConfig {
+  readonly settings: ClusterSettings;
+  readonly info: ClusterInfo;
+  /** Set if both come from the ConfigMaps. */
+  readonly warning?: string;
+}
+
+const warning =
+  'Warning: this machine takes its settings from the unsigned ConfigMap kube-system/kubeadm-config; once the control planes run release 0.9 or later, run "flotilla change settings --sign" on one';
+
+/**
+ * Reads the configuration with which a machine joins.
+ * @param server the one that the command names. A user who can write `cluster-info` chooses the server in `discovered`, and can add a CA.
+ */
+export async function downloadJoiningConfig(server: string, token: string, discovered: ClusterInfo): Promise<JoiningConfig> {
+  const connection = { servers: [server], ca: discovered.ca, token };
+  const read = (client: ApiClient) => readJoiningConfig(client, discovered);
+  try {
+    return await withClient(connect(connection), read);
+  } catch (error) {
+    if (!(error instanceof ConnectionError && error.isCertificateError)) throw error;
+    // The command may name an address that the server's certificate lacks. Every API server has this name.
+    return withClient(connect({ ...connection, serverName: 'kubernetes.default.svc' }), read);
+  }
+}
+
+/** @throws ConfigError if the cluster has a signed configuration whose signature is wrong */
+export async function readJoiningConfig(client: ApiClient, discovered: ClusterInfo): Promise<JoiningConfig> {
+  const signed = await downloadSignedConfig(client, discovered.ca);
+  if (signed === undefined) return { settings: await downloadSettings(client), info: discovered, warning };
+  return { settings: parseSettingsData(signed.data), info: parseClusterInfo({ kubeconfig: signed.kubeconfig }) };
+}

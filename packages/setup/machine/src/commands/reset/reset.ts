@@ -1,0 +1,69 @@
+import { spawnSync } from 'node:child_process';
+import { flotillaCommand, placeOf, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { onlyCopies } from '@flotilla/operations';
+import { withProgress } from '@flotilla/process';
+import { removeHostsEntry } from '../../local/hosts-entry.js';
+import { localVolumes } from '../../local/local-volumes.js';
+import type { NamedStep, Print } from '../../local/operation.js';
+import { removePodCgroups, removeService } from '../../local/service.js';
+import { stopCluster } from '../../local/stop-cluster.js';
+import { deletionReport } from './delete-state.js';
+import { leaveCluster } from './leave-cluster.js';
+import { wipe } from './wipe.js';
+
+/**
+ * Removes this machine from its cluster, and deletes its state.
+ * @param deletesVolumes also those of which it has the only copy
+ */
+export function resetSteps(
+  state: StateDir,
+  saved: SavedCluster | undefined,
+  print: Print,
+  deletesVolumes = false,
+): readonly NamedStep[] {
+  const { machine } = saved ?? {};
+  const host = placeOf(saved)?.host;
+  const hasLeft = machine?.isRetired === true && machine.successor === undefined && saved?.specs.length === 0;
+
+  return [
+    {
+      id: 'leave',
+      title: 'Leave the cluster',
+      isDone: () => host === undefined || hasLeft,
+      run: () => saved && host && leaveCluster(state, saved, host, print),
+    },
+    {
+      id: 'stop',
+      title: 'Stop all processes and pods',
+      async run() {
+        await removeService();
+        await withProgress(() => 'Stopping pods and processes', stopCluster(state, { force: true, remove: true }));
+        removePodCgroups();
+        print('[reset] Stopped all processes and pods');
+      },
+    },
+    {
+      id: 'cleanup',
+      title: 'Remove the rules and routes of Services and pods',
+      run() {
+        const { status, stderr, error } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], {
+          encoding: 'utf8',
+        });
+        if (status === 0) print('[reset] Removed rules and routes of Services and pods');
+        else
+          print(
+            `[reset] Warning: failed to remove the rules and routes of Services and pods (${error?.message ?? stderr.trim()}); run "flotilla proxy --cleanup", or reboot`,
+          );
+        if (saved?.machine !== undefined) removeHostsEntry();
+      },
+    },
+    {
+      id: 'delete',
+      title: `Delete ${state.root}`,
+      async run() {
+        await wipe(state, deletesVolumes ? undefined : onlyCopies(localVolumes(state), machine));
+        print(`[reset] ${deletionReport(state)}`);
+      },
+    },
+  ];
+}

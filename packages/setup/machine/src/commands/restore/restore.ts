@@ -1,0 +1,80 @@
+import { statSync } from 'node:fs';
+import { flagOf, type StateDir } from '@flotilla/cluster';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { pathExists } from '@flotilla/system';
+import { isOnOwnDisk } from '@flotilla/system/internal/own-disk.js';
+import { asAdmin, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
+import { localMembers, runStoreCommand } from '../../cluster/identity/local-member.js';
+import { reclaimName } from '../../cluster/identity/machine-id.js';
+import { waitForControlPlane, waitForHealthyProcesses } from '../../cluster/readiness.js';
+import { refuseUnreadableSnapshot } from '../../credentials/keys/stored-secrets.js';
+import { stopDaemons } from '../../local/configure-machine.js';
+import type { NamedStep, Print } from '../../local/operation.js';
+import { startService } from '../../local/service.js';
+import { stopCluster } from '../../local/stop-cluster.js';
+import { requireRoomForStore } from './room.js';
+import { refuseRunningPeers } from './running-peers.js';
+
+/**
+ * Replaces the store's data with a snapshot's.
+ * @param force skips the grace periods of a local cluster's pods
+ * @throws ConfigError if the snapshot is invalid or empty, cannot be decrypted or has no room, or another host's member runs
+ */
+export async function restoreSteps(
+  state: StateDir,
+  snapshot: string,
+  force: boolean,
+  print: Print,
+): Promise<readonly NamedStep[]> {
+  const { saved, members } = localMembers(state, 'restore');
+  const isControlPlane = saved.kind === 'machine';
+
+  refuseEmptySnapshot(snapshot);
+  await refuseUnreadableSnapshot(state, snapshot);
+  for (const member of members) await refuseRunningPeers(saved, member, state.pki);
+  const storeDirs = members.flatMap(({ spec }) => flagOf(spec, 'data-dir') ?? []);
+  const directory = storeDirs.find((path) => isOnOwnDisk(path)) ?? (pathExists(state.data) ? state.data : state.root);
+  requireRoomForStore(directory, members.length * statSync(snapshot).size, isControlPlane);
+
+  return [
+    {
+      id: 'stop',
+      title: 'Stop the processes',
+      warning: () => 'the API stops until the restore is complete',
+      run: () => (isControlPlane ? stopDaemons(state) : stopCluster(state, { force })),
+    },
+    {
+      id: 'replace',
+      title: "Replace the store's data, and keep the current data beside it",
+      run() {
+        const asides = members.flatMap((member) => member.restore(snapshot, isControlPlane ? 'alone' : 'initial') ?? []);
+        const previous = asides.length === 0 ? '' : `; its previous data is kept in ${asides.join(', ')}`;
+        print(`[restore] Restored the store from the snapshot${previous}`);
+      },
+    },
+    {
+      id: 'start',
+      title: 'Start the control plane',
+      isDone: () => !isControlPlane,
+      async run() {
+        print(`[restore] Processes run by ${await startService(state)}`);
+        await withClient(connectAsAdmin(state.pki), (client) => waitForControlPlane(state, client));
+        const { machine } = saved;
+        if (machine !== undefined)
+          await asAdmin(state.pki, 'check the Node of this machine', (client) =>
+            reclaimName(client, machine, systemClock.wallMs()),
+          );
+        await waitForHealthyProcesses(state);
+      },
+    },
+  ];
+}
+
+/** A machine may still have an empty scheduled snapshot from an earlier release. */
+function refuseEmptySnapshot(snapshot: string): void {
+  const { totalKey }: { readonly totalKey: number } = JSON.parse(runStoreCommand('snapshot', 'status', snapshot, '-w', 'json'));
+  if (totalKey > 0) return;
+  throw new ConfigError(
+    `${snapshot} is empty, so its restore would delete every object; use another snapshot, which may be on another control plane, or a backup`,
+  );
+}

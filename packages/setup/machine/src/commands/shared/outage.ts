@@ -1,0 +1,21 @@
+import { type StateDir, splitEndpoint } from '@flotilla/cluster';
+import { apiServerAddresses } from '@flotilla/operations';
+import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
+import { storeMemberOf } from '../../cluster/identity/local-member.js';
+import { readyMembers } from '../../cluster/store-members.js';
+import { isRunning } from '../../local/preconditions.js';
+
+/** Says so if stopping this machine's daemons stops the API. */
+export async function outageWarning(state: StateDir): Promise<string | undefined> {
+  const saved = state.load();
+  if (saved === undefined || !(await isRunning(state))) return undefined;
+  const because = (why: string) => `the API stops until this machine's daemons are back, because ${why}; pods keep running`;
+  const { machine } = saved;
+  const peers = storeMemberOf(saved)?.peers.map(({ address }) => address);
+  if (peers !== undefined && 2 * (await readyMembers(peers, state.pki)).length <= peers.length + 1)
+    return because('the store has no quorum without this member');
+  if (!machine?.controlPlane) return undefined;
+  if (splitEndpoint(machine.settings.controlPlaneEndpoint).host === machine.host.address) return because('it is the endpoint');
+  const [servers] = await Promise.allSettled([withClient(connectAsAdmin(state.pki), apiServerAddresses)]);
+  return servers.status === 'fulfilled' && servers.value.length < 2 ? because('no other API server runs') : undefined;
+}

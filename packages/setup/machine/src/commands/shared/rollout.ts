@@ -1,0 +1,21 @@
+import { resourceTypes } from '@flotilla/api';
+import type { StateDir } from '@flotilla/cluster';
+import type { EndpointSettings, RolloutFacts } from '@flotilla/operations';
+import { ConfigError, systemClock } from '@flotilla/process';
+import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
+import { publishEndpoint } from '../../cluster/endpoint-settings.js';
+import { downloadSettings } from '../../cluster/publish-cluster-config.js';
+import { loadMachine } from '../../local/preconditions.js';
+
+export const rollout = { isClusterWide: true, needsFollower: true } as const;
+
+export function observeRollout(state: StateDir): Promise<RolloutFacts> {
+  if (!loadMachine(state).controlPlane) throw new ConfigError('this changes the whole cluster; run it on a control plane');
+  return withClient(connectAsAdmin(state.pki), async (client) => {
+    const { items: nodes } = await client.resource(resourceTypes.nodes).list();
+    return { nodes, settings: await downloadSettings(client, state.pki), nowMs: systemClock.wallMs() };
+  });
+}
+
+export const publisher = (state: StateDir) => async (next: EndpointSettings) =>
+  void (await withClient(connectAsAdmin(state.pki), (client) => publishEndpoint(client, state.pki, next)));

@@ -1,0 +1,36 @@
+import type { StateDir } from '@flotilla/cluster';
+import { ClusterJournal, type Context, printPlan, runController } from '@flotilla/operations';
+import { progressPrinter, systemClock } from '@flotilla/process';
+import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
+import { machineJournal } from '../../local/journal.js';
+import { controllerOf, type NamedStep, type Operation, type RunOptions } from '../../local/operation.js';
+import { refuseStopped } from '../../local/preconditions.js';
+
+/**
+ * Runs an operation on this machine, whether or not an earlier run has left it unfinished.
+ * @throws ConfigError if another operation is running; what `runController` throws
+ */
+export async function runOperation<Input>(state: StateDir, operation: Operation<Input>, options: RunOptions): Promise<void> {
+  const controller = 'next' in operation ? operation : controllerOf(operation, options);
+  await (options.dryRun ? printPlan : runController)(controller, await contextOf(state, operation, options));
+}
+
+export async function contextOf(
+  state: StateDir,
+  { isClusterWide, needsFollower }: Pick<Operation, 'isClusterWide' | 'needsFollower'>,
+  { print, signal = new AbortController().signal }: RunOptions,
+): Promise<Context> {
+  const machine = isClusterWide ? state.load()?.machine : undefined;
+  if (machine?.controlPlane) await refuseStopped(state);
+  const cluster = machine?.controlPlane
+    ? new ClusterJournal((use) => withClient(connectAsAdmin(state.pki), use), systemClock, machine.host.name, process.pid)
+    : undefined;
+  const journal = machineJournal(state, cluster, needsFollower);
+  return { journal, clock: systemClock, signal, print, progress: progressPrinter(systemClock) };
+}
+
+/** Runs the steps of `flotilla COMMAND`, which print their own output. */
+export function runSteps(state: StateDir, command: string, steps: readonly NamedStep[], options: RunOptions): Promise<void> {
+  const name = command.replaceAll(' ', '-');
+  return runOperation(state, { name, command: `flotilla ${command}`, isQuiet: true, prepare() {}, steps: () => steps }, options);
+}

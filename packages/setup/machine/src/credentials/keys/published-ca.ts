@@ -1,0 +1,66 @@
+import { ignoreNotFound, isReady, type Node, resourceTypes, type Secret } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
+import { applyAddons, type StateDir } from '@flotilla/cluster';
+import { controlPlaneLabel } from '@flotilla/operations';
+import { flotillaVersionIn, isOlderVersion, unnumberedVersion } from '@flotilla/process';
+import { allowNodesToJoin } from '../../cluster/publish-cluster-config.js';
+import { tokenNamespace, tokenSecretType } from '../../config/tokens/bootstrap-token.js';
+import { bundleId, readCaBundle, readKeyFiles } from '../../local/key-files.js';
+import { nodeWaitMs } from '../../waiting/limits.js';
+import { waitFor } from '../../waiting/wait-for.js';
+import { tokenKeyId } from './install-keys.js';
+import { loadKeyHolder, withApi } from './key-holders.js';
+
+/** On a Node: the `bundleId` of the CAs that it trusts, once the first of them has signed all its certificates. */
+export const trustedCasAnnotation = 'flotilla.local/trusted-cas';
+
+/** Updates the API objects that contain this machine's CAs. Nodes follow `cluster-info`. */
+export async function publishCa(state: StateDir, client: ApiClient): Promise<void> {
+  const { cluster, machine } = loadKeyHolder(state);
+  if (cluster.dnsAddress !== undefined) await applyAddons(client, cluster, state.pki, ['APIService']);
+  if (machine !== undefined) await allowNodesToJoin(client, machine.settings, state.pki);
+}
+
+/** Deletes the join tokens, and has the controller manager issue the tokens in Secrets that a previous key signed again. */
+export async function removePreviousCredentials(state: StateDir, client: ApiClient): Promise<void> {
+  // API servers only ever add CAs to this ConfigMap, and recreate it with the current ones.
+  await client
+    .resource(resourceTypes.configMaps)
+    .delete('extension-apiserver-authentication', { namespace: 'kube-system' })
+    .catch(ignoreNotFound);
+  const secrets = client.resource<Secret>(resourceTypes.secrets);
+  await secrets.deleteCollection({ namespace: tokenNamespace, fieldSelector: `type=${tokenSecretType}` });
+  const keyId = tokenKeyId(readKeyFiles(state.pki)['sa.key'] ?? '');
+  for (const { metadata, data, immutable } of (await secrets.list({ fieldSelector: 'type=kubernetes.io/service-account-token' }))
+    .items) {
+    const [header = ''] = Buffer.from(data?.['token'] ?? '', 'base64')
+      .toString()
+      .split('.');
+    if (immutable === true || Buffer.from(header, 'base64url').includes(keyId)) continue;
+    await secrets.patch(metadata.name, { data: { token: null } }, { namespace: metadata.namespace, type: 'merge' });
+  }
+}
+
+/** The worker nodes that have not confirmed this machine's CAs. */
+export async function nodesWithStaleCas(state: StateDir): Promise<readonly Node[]> {
+  if (loadKeyHolder(state).machine === undefined) return [];
+  const id = bundleId(readCaBundle(state.pki));
+  const labelSelector = `!${controlPlaneLabel}`;
+  const { items } = await withApi(state, (client) => client.resource<Node>(resourceTypes.nodes).list({ labelSelector }));
+  return items.filter(({ metadata }) => metadata.annotations?.[trustedCasAnnotation] !== id);
+}
+
+/** Waits for the nodes that can follow: those that are ready, and run neither an earlier release nor Kubernetes' kubelet. */
+export async function waitForNodesToTrustCas(state: StateDir): Promise<void> {
+  const canFollow = ({ status }: Node) =>
+    !isOlderVersion(flotillaVersionIn(status?.nodeInfo?.kubeletVersion ?? '') ?? unnumberedVersion, '0.5.0');
+  await waitFor('nodes to renew their certificates', nodeWaitMs, async (reached) => {
+    const names = (await nodesWithStaleCas(state))
+      .filter(isReady)
+      .filter(canFollow)
+      .map(({ metadata }) => metadata.name);
+    reached(names.join());
+    if (names.length > 0) throw new Error(`${names.join(', ')} (if one is stuck, "flotilla certs renew all" there shows why)`);
+    return true;
+  });
+}
