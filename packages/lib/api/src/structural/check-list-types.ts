@@ -1,38 +1,25 @@
 import { duplicate, type FieldError, invalid } from '../errors/field-error.js';
 import { jsonText } from '../exact-json.js';
 import { isRecord, withSortedKeys } from '../json.js';
-import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
+import type { StructuralSchema } from './structural-schema.js';
+import { bracketedKey, valueFinder } from './value-finder.js';
 
-/**
- * Enforces x-kubernetes-list-type: rejects duplicate items in a set and duplicate keys in a map
- * list.
- */
-export function checkListTypes(path: string, schema: StructuralSchema | undefined, value: unknown): FieldError[] {
-  if (schema === undefined) return [];
-  if (Array.isArray(value)) {
-    return [
-      ...checkList(path, schema, value),
-      ...value.flatMap((item, index) => checkListTypes(`${path}[${index}]`, schema.items, item)),
-    ];
-  }
-  if (!isRecord(value)) return [];
-  const additional = additionalSchema(schema);
-  return Object.entries(value).flatMap(([name, member]) => {
-    if (additional !== undefined) return checkListTypes(`${path}[${name}]`, additional, member);
-    return checkListTypes(childPath(path, name), propertySchema(schema, name), member);
+const findUniqueLists = valueFinder(({ 'x-kubernetes-list-type': type }) => type === 'set' || type === 'map', bracketedKey);
+
+/** Rejects repeated items in the lists of a value. An item of a set is its own identity, and one of a map list has a key. */
+export function checkListTypes(path: string, root: StructuralSchema, whole: unknown): FieldError[] {
+  return findUniqueLists(root, whole, path).flatMap(({ path: listPath, value: items, schema }) => {
+    if (!Array.isArray(items)) return [];
+    const isMap = schema['x-kubernetes-list-type'] === 'map';
+
+    const keyless = isMap ? items.findIndex((item) => item !== null && !isRecord(item)) : -1;
+    if (keyless >= 0) {
+      return [invalid(`${listPath}[${keyless}]`, items[keyless], 'must be an object for an array of list-type map')];
+    }
+
+    const identities = isMap ? items.map((item) => keyOf(item, schema['x-kubernetes-list-map-keys'] ?? [])) : items;
+    return repeated(identities).map((index) => duplicate(`${listPath}[${index}]`, identities[index]));
   });
-}
-
-function checkList(path: string, schema: StructuralSchema, items: readonly unknown[]): FieldError[] {
-  const type = schema['x-kubernetes-list-type'];
-  if (type === 'set') return repeated(items).map((index) => duplicate(`${path}[${index}]`, items[index]));
-  if (type !== 'map') return [];
-  const stranger = items.findIndex((item) => item !== null && !isRecord(item));
-  if (stranger >= 0) {
-    return [invalid(`${path}[${stranger}]`, items[stranger], 'must be an object for an array of list-type map')];
-  }
-  const keys = items.map((item) => keyOf(item, schema['x-kubernetes-list-map-keys'] ?? []));
-  return repeated(keys).map((index) => duplicate(`${path}[${index}]`, keys[index]));
 }
 
 function keyOf(item: unknown, names: readonly string[]): Record<string, unknown> {

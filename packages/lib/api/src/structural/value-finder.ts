@@ -1,5 +1,5 @@
 import { isRecord } from '../json.js';
-import { additionalSchema, childPath, fieldSchema, type StructuralSchema } from './structural-schema.js';
+import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
 
 interface FoundValue {
   readonly path: string;
@@ -7,10 +7,19 @@ interface FoundValue {
   readonly schema: StructuralSchema;
 }
 
-/** Returns a function that finds an object's values whose schemas match. It skips the parts of a schema that have no match. */
+/** Writes the path of a map's entry as `labels[key]`. */
+export function bracketedKey(path: string, key: string): string {
+  return `${path}[${key}]`;
+}
+
+/**
+ * Returns a function that finds an object's values whose schemas match, outer ones first. It skips the parts of a schema that have no match.
+ * @param entryPath writes the path of a map's entry; by default like that of a field
+ */
 export function valueFinder(
   matches: (schema: StructuralSchema) => boolean,
-): (schema: StructuralSchema, object: unknown) => FoundValue[] {
+  entryPath: (path: string, key: string) => string = childPath,
+): (schema: StructuralSchema, object: unknown, path?: string) => FoundValue[] {
   const checked = new WeakMap<StructuralSchema, boolean>();
 
   function hasMatch(schema: StructuralSchema | undefined): boolean {
@@ -30,9 +39,13 @@ export function valueFinder(
     if (Array.isArray(value)) {
       for (const [index, item] of value.entries()) yield* find(schema.items, item, `${path}[${index}]`);
     } else if (isRecord(value)) {
-      for (const name of Object.keys(value)) yield* find(fieldSchema(schema, name), value[name], childPath(path, name));
+      for (const name of Object.keys(value)) {
+        const declared = propertySchema(schema, name);
+        if (declared === undefined) yield* find(additionalSchema(schema), value[name], entryPath(path, name));
+        else yield* find(declared, value[name], childPath(path, name));
+      }
     }
   }
 
-  return (schema, object) => [...find(schema, object, '')];
+  return (schema, object, path = '') => [...find(schema, object, path)];
 }
