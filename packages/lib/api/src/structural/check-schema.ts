@@ -1,110 +1,78 @@
-import { type FieldError, forbidden, invalid, notSupported, required } from '../errors/field-error.js';
+import { type FieldError, forbidden } from '../errors/field-error.js';
 import { isRecord } from '../json.js';
-import { checkListSchema } from './check-list-schema.js';
-import { checkRules } from './check-rules.js';
-import { metaFields, type StructuralSchema } from './structural-schema.js';
+import { fields, isSet, type Rule, unlessEmpty } from '../validation/rules.js';
+import { among } from '../validation/value-rules.js';
+import { extensions } from './extension-rules.js';
+import { childrenOf, type SchemaNode } from './schema-nodes.js';
+import type { StructuralSchema } from './structural-schema.js';
 
-const types = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
+const knownType: Rule<StructuralSchema> = fields({
+  type: unlessEmpty(among('array', 'boolean', 'integer', 'number', 'object', 'string')),
+});
 
-/** Why a default is forbidden at this position; undefined if it is allowed. */
-type NoDefault = string | undefined;
+const unsupportedKeywords = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'];
 
-interface Scope {
-  readonly root: boolean;
-  readonly insideMeta: boolean;
-  readonly noDefault: NoDefault;
+/** A use of a keyword that JSON Schema allows and a CRD does not. */
+interface Ban {
+  readonly keyword: string;
+  /** Called for a schema that has the keyword. */
+  readonly applies: (value: unknown, node: SchemaNode) => boolean;
+  readonly reason: string | ((node: SchemaNode) => string);
+}
+
+const bans: readonly Ban[] = [
+  {
+    keyword: 'default',
+    applies: (_value, { meta }) => meta?.isInMap === true,
+    reason: 'must not be set inside additionalProperties applying to object metadata',
+  },
+  {
+    keyword: 'default',
+    applies: (_value, { meta }) => meta?.isTopLevel === true && !meta.isInMap,
+    reason: ({ meta }) => `must not be set in top-level ${meta?.name}`,
+  },
+  ...unsupportedKeywords.map((keyword) => ({ keyword, applies: hasContent, reason: `${keyword} is not supported` })),
+  { keyword: 'type', applies: (type) => type === 'null', reason: 'type cannot be set to null, use nullable as an alternative' },
+  { keyword: 'items', applies: Array.isArray, reason: 'items must be a schema object and not an array' },
+  {
+    keyword: 'x-kubernetes-embedded-resource',
+    applies: (value, { meta }) => value === true && meta !== undefined,
+    reason: 'must not be used inside of resource meta',
+  },
+  {
+    keyword: 'uniqueItems',
+    applies: (value) => value === true,
+    reason: 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic',
+  },
+  {
+    keyword: 'additionalProperties',
+    applies: (value, { schema }) => value !== true && isSet(Object.keys(schema.properties ?? {})),
+    reason: 'additionalProperties and properties are mutual exclusive',
+  },
+];
+
+function hasContent(value: unknown): boolean {
+  return isRecord(value) ? Object.keys(value).length > 0 : value !== '';
 }
 
 /** Rejects the OpenAPI constructs that CRDs do not support. The schema need not be structural. */
 export function checkSchema(path: string, schema: StructuralSchema): FieldError[] {
-  return check(path, schema, { root: true, insideMeta: false, noDefault: undefined });
+  return errorsOf({ path, schema, isRoot: true });
 }
 
-function check(path: string, schema: StructuralSchema, scope: Scope): FieldError[] {
-  return [
-    ...checkUnsupported(path, schema, scope),
-    ...checkBelow(path, schema, scope),
-    ...checkExtensions(path, schema),
-    ...checkListSchema(path, schema),
-    ...checkRules(path, schema),
-  ];
-}
+function errorsOf(node: SchemaNode): FieldError[] {
+  const { path, schema } = node;
+  const banned = bans
+    .filter(({ keyword, applies }) => {
+      const value: unknown = Reflect.get(schema, keyword);
+      return value !== undefined && applies(value, node);
+    })
+    .map(({ keyword, reason }) => forbidden(`${path}.${keyword}`, typeof reason === 'string' ? reason : reason(node)));
 
-const unsupported = ['id', 'additionalItems', 'patternProperties', 'definitions', 'dependencies', '$ref'];
+  return [...knownType(schema, path), ...banned, ...childrenOf(node).flatMap(errorsOf), ...extensions(schema, path)];
+}
 
 /** Whether an error of `checkSchema` rejects a keyword that CRDs lack, or a list in `items`. */
 export function isUnsupportedKeyword({ reason, field }: FieldError): boolean {
-  return reason === 'FieldValueForbidden' && [...unsupported, 'items'].some((name) => field.endsWith(`.${name}`));
-}
-
-function checkUnsupported(path: string, schema: StructuralSchema, { insideMeta, noDefault }: Scope): FieldError[] {
-  const errors: FieldError[] = [];
-  const { type = '' } = schema;
-  if (type !== '' && !types.includes(type)) errors.push(notSupported(`${path}.type`, type, types));
-  if (schema.default !== undefined && noDefault !== undefined) {
-    errors.push(forbidden(`${path}.default`, `must not be set ${noDefault}`));
-  }
-  for (const name of unsupported) {
-    const value: unknown = Reflect.get(schema, name);
-    const empty = value === undefined || value === '' || (isRecord(value) && Object.keys(value).length === 0);
-    if (!empty) errors.push(forbidden(`${path}.${name}`, `${name} is not supported`));
-  }
-  if (type === 'null') errors.push(forbidden(`${path}.type`, 'type cannot be set to null, use nullable as an alternative'));
-  if (Array.isArray(schema.items)) {
-    errors.push(forbidden(`${path}.items`, 'items must be a schema object and not an array'));
-  }
-  if (insideMeta && schema['x-kubernetes-embedded-resource'] === true) {
-    errors.push(forbidden(`${path}.x-kubernetes-embedded-resource`, 'must not be used inside of resource meta'));
-  }
-  if (schema.uniqueItems === true) {
-    const why = 'uniqueItems cannot be set to true since the runtime complexity becomes quadratic';
-    errors.push(forbidden(`${path}.uniqueItems`, why));
-  }
-  return errors;
-}
-
-function checkBelow(path: string, schema: StructuralSchema, scope: Scope): FieldError[] {
-  const { properties = {}, additionalProperties: additional, items, allOf = [], anyOf = [], oneOf = [], not } = schema;
-  const below = { ...scope, root: false };
-  const errors: FieldError[] = [];
-  if (additional !== undefined && additional !== true && Object.keys(properties).length > 0) {
-    errors.push(forbidden(`${path}.additionalProperties`, 'additionalProperties and properties are mutual exclusive'));
-  }
-  if (isRecord(additional)) {
-    const noDefault = scope.insideMeta ? 'inside additionalProperties applying to object metadata' : scope.noDefault;
-    errors.push(...check(`${path}.additionalProperties`, additional, { ...below, noDefault }));
-  }
-  for (const [name, property] of Object.entries(properties)) {
-    const isMeta = (scope.root || schema['x-kubernetes-embedded-resource'] === true) && metaFields.has(name);
-    const inside = {
-      root: false,
-      insideMeta: scope.insideMeta || isMeta,
-      noDefault: scope.root && isMeta ? `in top-level ${name}` : scope.noDefault,
-    };
-    errors.push(...check(`${path}.properties[${name}]`, property, inside));
-  }
-  if (isRecord(items)) errors.push(...check(`${path}.items`, items, below));
-  if (not !== undefined) errors.push(...check(`${path}.not`, not, below));
-  const lists = { allOf, oneOf, anyOf };
-  for (const [name, schemas] of Object.entries(lists)) {
-    errors.push(...schemas.flatMap((nested, index) => check(`${path}.${name}[${index}]`, nested, below)));
-  }
-  return errors;
-}
-
-function checkExtensions(path: string, schema: StructuralSchema): FieldError[] {
-  const errors: FieldError[] = [];
-  const { type = '' } = schema;
-  const mapType = schema['x-kubernetes-map-type'];
-  if (schema['x-kubernetes-preserve-unknown-fields'] === false) {
-    errors.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, 'must be true or undefined'));
-  }
-  if (mapType !== undefined && type !== 'object') {
-    const why = 'must be object if x-kubernetes-map-type is specified';
-    errors.push(type === '' ? required(`${path}.type`, why) : invalid(`${path}.type`, type, why));
-  }
-  if (mapType !== undefined && mapType !== 'atomic' && mapType !== 'granular') {
-    errors.push(notSupported(`${path}.x-kubernetes-map-type`, mapType, ['atomic', 'granular']));
-  }
-  return errors;
+  return reason === 'FieldValueForbidden' && [...unsupportedKeywords, 'items'].some((name) => field.endsWith(`.${name}`));
 }
