@@ -1,4 +1,7 @@
-import { type FieldError, invalid, required } from '../../errors/field-error.js';
+import { invalid, required } from '../../errors/field-error.js';
+import type { CustomResourceDefinition } from '../../generated/types.js';
+import type { Draft } from '../../objects.js';
+import type { Rule } from '../../validation/rules.js';
 
 /** A CRD in a `k8s.io` or `kubernetes.io` API group records the Kubernetes project's approval in this annotation. */
 const approvalAnnotation = 'api-approved.kubernetes.io';
@@ -25,16 +28,14 @@ export function approvalOf(annotations: Readonly<Record<string, string | undefin
   };
 }
 
-/** Validates the approval annotation. An update may keep a missing or invalid approval. */
-export function checkApproval(
-  group: string,
-  annotations: Readonly<Record<string, string | undefined>>,
-  before: Readonly<Record<string, string | undefined>> | undefined,
-): FieldError[] {
-  if (!isProtectedGroup(group)) return [];
+/** An update may keep a missing or invalid approval. */
+export const approval: Rule<Draft<CustomResourceDefinition>> = (crd, _path, update) => {
+  if (!isProtectedGroup(crd?.spec?.group ?? '')) return [];
+  const annotations = crd?.metadata?.annotations ?? {};
   const { state, reason } = approvalOf(annotations);
-  if (before !== undefined && approvalOf(before).state === state) return [];
+  if (update !== undefined && approvalOf(update.old?.metadata?.annotations ?? {}).state === state) return [];
+
   const field = `metadata.annotations[${approvalAnnotation}]`;
   if (state === 'missing') return [required(field, reason)];
   return state === 'invalid' ? [invalid(field, annotations[approvalAnnotation], reason)] : [];
-}
+};

@@ -1,4 +1,3 @@
-import type { FieldError } from '../../errors/field-error.js';
 import type { CustomResourceConversion, WebhookConversion } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { reviewVersions } from '../../validation/review-versions.js';
@@ -58,9 +57,8 @@ const withoutWebhook: Rule<Flattened> = fields({
   conversionReviewVersions: unused,
 });
 
-export function checkConversion(path: string, conversion: Draft<CustomResourceConversion> | undefined): readonly FieldError[] {
-  if (conversion === undefined) return [];
-  const { strategy, webhook: { clientConfig, conversionReviewVersions } = {} } = conversion;
+export const conversion: Rule<Draft<CustomResourceConversion>> = optional((given, path) => {
+  const { strategy, webhook: { clientConfig, conversionReviewVersions } = {} } = given ?? {};
   const rule = strategy === 'Webhook' ? withWebhook : withoutWebhook;
   return rule({ strategy, webhookClientConfig: clientConfig, conversionReviewVersions }, path);
-}
+});

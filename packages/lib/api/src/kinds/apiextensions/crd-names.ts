@@ -1,35 +1,31 @@
-import { type FieldError, invalid, required } from '../../errors/field-error.js';
 import type { CustomResourceDefinitionNames } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { kindName } from '../../structural/validate-embedded.js';
 import { dns1035LabelProblems } from '../../validation/names.js';
+import { all, each, fields, isSet, type Rule, unlessEmpty, when } from '../../validation/rules.js';
+import { joinedFormat, nonEmpty, reject } from '../../validation/value-rules.js';
 
-/** Checks that a CRD's required names are present and that all names are well formed. */
-export function checkNames(path: string, names: Draft<CustomResourceDefinitionNames>): FieldError[] {
-  const missing = (['plural', 'singular', 'kind', 'listKind'] as const).filter((name) => (names[name] ?? '') === '');
-  return [...missing.map((name) => required(`${path}.${name}`)), ...checkNameForms(path, names)];
-}
+type Names = Draft<CustomResourceDefinitionNames>;
 
-/** Checks the format of the names that are set. `status.acceptedNames` may still be empty. */
-export function checkNameForms(path: string, names: Draft<CustomResourceDefinitionNames>): FieldError[] {
-  const { kind = '', listKind = '', shortNames = [], categories = [] } = names;
-  return [
-    ...checkLabel(`${path}.plural`, names.plural),
-    ...checkLabel(`${path}.singular`, names.singular),
-    ...checkKind(`${path}.kind`, kind),
-    ...checkKind(`${path}.listKind`, listKind),
-    ...shortNames.flatMap((name, index) => checkLabel(`${path}.shortNames[${index}]`, name)),
-    ...(kind !== '' && kind === listKind ? [invalid(`${path}.listKind`, listKind, 'kind and listKind may not be the same')] : []),
-    ...categories.flatMap((name, index) => checkLabel(`${path}.categories[${index}]`, name)),
-  ];
-}
+export const lowerCaseName: Rule<string> = joinedFormat(dns1035LabelProblems, ',');
 
-function checkLabel(field: string, name: string | undefined): FieldError[] {
-  const problems = name === undefined || name === '' ? [] : dns1035LabelProblems(name);
-  return problems.length === 0 ? [] : [invalid(field, name, problems.join(','))];
-}
+/** The format of the names that are set. `status.acceptedNames` may still be empty. */
+export const wellFormedNames: Rule<Names> = all(
+  fields({
+    plural: unlessEmpty(lowerCaseName),
+    singular: unlessEmpty(lowerCaseName),
+    kind: unlessEmpty(kindName),
+    listKind: unlessEmpty(kindName),
+    shortNames: each(unlessEmpty(lowerCaseName)),
+  }),
+  when(
+    ({ kind, listKind }) => isSet(kind) && kind === listKind,
+    fields({ listKind: reject('kind and listKind may not be the same') }),
+  ),
+  fields({ categories: each(unlessEmpty(lowerCaseName)) }),
+);
 
-function checkKind(field: string, kind: string): FieldError[] {
-  const problems = kind === '' ? [] : dns1035LabelProblems(kind.toLowerCase());
-  const why = `may have mixed case, but should otherwise match: ${problems.join(',')}`;
-  return problems.length === 0 ? [] : [invalid(field, kind, why)];
-}
+export const completeNames: Rule<Names> = all(
+  fields({ plural: nonEmpty(), singular: nonEmpty(), kind: nonEmpty(), listKind: nonEmpty() }),
+  wellFormedNames,
+);

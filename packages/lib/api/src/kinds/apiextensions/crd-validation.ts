@@ -1,132 +1,123 @@
-import { type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
-import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from '../../generated/types.js';
+import { forbidden, invalid } from '../../errors/field-error.js';
+import type { CustomResourceDefinition, CustomResourceDefinitionSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { hasTooManyPatterns } from '../../structural/patterns.js';
-import { oneOf } from '../../validation/check.js';
-import { dns1035LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
-import { immutable } from '../../validation/object-meta.js';
-import { checkApproval } from './crd-approval.js';
-import { checkConversion } from './crd-conversion.js';
-import { checkNameForms, checkNames } from './crd-names.js';
+import { dns1123SubdomainProblems } from '../../validation/names.js';
+import { repeated } from '../../validation/repeated.js';
+import { all, derived, each, fields, given, isSet, type Rule, untilError, where } from '../../validation/rules.js';
+import { onCreate, unchanged } from '../../validation/update-rules.js';
+import { among, joinedFormat, nonEmpty, present, reject, textThat } from '../../validation/value-rules.js';
+import { approval } from './crd-approval.js';
+import { conversion } from './crd-conversion.js';
+import { completeNames, lowerCaseName, wellFormedNames } from './crd-names.js';
 import { checkParts, checkVersion } from './crd-version.js';
 import { versionForm } from './hub-form.js';
 import { separateParts } from './shared-parts.js';
 
 type Crd = Draft<CustomResourceDefinition>;
+type Spec = Draft<CustomResourceDefinitionSpec>;
+type Versions = NonNullable<Spec['versions']>;
 
-export function validateCrd(draft: Crd, old: CustomResourceDefinition | undefined): FieldError[] {
-  const spec = draft.spec ?? {};
-  const { plural = '' } = spec.names ?? {};
-  const { name = '' } = draft.metadata ?? {};
-  const wanted = `${plural}.${spec.group ?? ''}`;
-  const misnamed = old === undefined && name !== wanted;
+const nameMatchesSpec: Rule<Crd> = fields({
+  metadata: given(({ spec }) => {
+    const expected = `${spec?.names?.plural ?? ''}.${spec?.group ?? ''}`;
+    return fields({ name: textThat((name) => name === expected, 'must be spec.names.plural+"."+spec.group') });
+  }),
+});
+
+const identity: Rule<Spec> = fields({
+  group: untilError(
+    nonEmpty(),
+    joinedFormat(dns1123SubdomainProblems, ','),
+    textThat((group) => group.includes('.'), 'should be a domain with at least one dot'),
+  ),
+  scope: untilError(nonEmpty(), among('Cluster', 'Namespaced')),
+});
+
+/** Checked before the rest of the spec, which would take long to compile all the patterns. */
+const affordablePatterns: Rule<Versions> = (versions = [], path) =>
+  hasTooManyPatterns(versions) ? [forbidden(path, 'the patterns are too many and too large')] : [];
+
+const servingOptions: Rule<Spec> = fields({
+  conversion,
+  preserveUnknownFields: where(
+    { preserveUnknownFields: true },
+    reject('cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead'),
+  ),
+});
+
+/** What all versions have in common is checked once, and reported outside `spec.versions`. */
+const versionsAndNames: Rule<Spec> = derived(({ versions = [] }) => {
+  const { shared, versions: ownParts } = separateParts(versions);
+  const hasStatus = versions.map(({ subresources }) => subresources?.status !== undefined);
+
+  const eachVersion: Rule<Versions> = (_versions, path) =>
+    ownParts.flatMap((version, index) => {
+      const at = `${path}[${index}]`;
+      return [...lowerCaseName(version.name, `${at}.name`), ...checkVersion(at, version, hasStatus[index] === true)];
+    });
+  const demanding =
+    (holds: boolean, detail: string): Rule<Versions> =>
+    (_versions, path) =>
+      holds ? [] : [invalid(path, ownParts.map(versionForm), detail)];
+
   return [
-    ...(misnamed ? [invalid('metadata.name', name, 'must be spec.names.plural+"."+spec.group')] : []),
-    ...checkSpec('spec', spec),
-    ...checkNameForms('status.acceptedNames', draft.status?.acceptedNames ?? {}),
-    ...checkStoredVersions('status.storedVersions', draft.status?.storedVersions ?? [], spec.versions ?? []),
-    ...checkApproval(
-      spec.group ?? '',
-      draft.metadata?.annotations ?? {},
-      old === undefined ? undefined : (old.metadata.annotations ?? {}),
-    ),
+    fields({
+      versions: [
+        each(fields({ schema: fields({ openAPIV3Schema: present() }) })),
+        eachVersion,
+        demanding(repeated(versions.map(({ name = '' }) => name)).size === 0, 'must contain unique version names'),
+        demanding(storageNames(versions).length === 1, 'must have exactly one version marked as storage version'),
+      ],
+      names: completeNames,
+    }),
+    (_spec, path) => checkParts(path, `${path}.validation`, shared, hasStatus.includes(true)),
   ];
+});
+
+function storageNames(versions: Versions): string[] {
+  return versions.filter(({ storage }) => storage === true).map(({ name = '' }) => name);
 }
 
-function checkSpec(path: string, spec: NonNullable<Crd['spec']>): FieldError[] {
-  const versions = spec.versions ?? [];
-  if (hasTooManyPatterns(versions)) return [forbidden(`${path}.versions`, 'the patterns are too many and too large')];
+/** Objects may be stored in any of `status.storedVersions`, so these versions stay in the spec until the objects are migrated. */
+function storedAmong(versions: Versions): Rule<readonly string[]> {
+  const inSpec = new Set(versions.map(({ name }) => name));
+  const stillInSpec: Rule<string> = (name = '', path) => {
+    if (inSpec.has(name)) return [];
+    const detail = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
+    return [invalid(path, name, detail)];
+  };
 
-  const names = versions.map(({ name = '' }) => name);
-  const separated = separateParts(versions);
-  const errors = [
-    ...checkGroup(`${path}.group`, spec.group ?? ''),
-    ...oneOf(`${path}.scope`, spec.scope, ['Cluster', 'Namespaced']),
-  ];
+  const hasStorageVersions: Rule<readonly string[]> = (stored = [], path) => {
+    const listed = new Set(stored);
+    const missing = storageNames(versions).filter((name) => !listed.has(name));
+    return missing.map((name) => invalid(path, stored, `must have the storage version ${name}`));
+  };
 
-  versions.forEach((version, index) => {
-    if (version.schema?.openAPIV3Schema === undefined) errors.push(required(`${path}.versions[${index}].schema.openAPIV3Schema`));
-  });
-  versions.forEach((version, index) => {
-    const at = `${path}.versions[${index}]`;
-    const problems = dns1035LabelProblems(version.name ?? '');
-    if (problems.length > 0) errors.push(invalid(`${at}.name`, version.name ?? '', problems.join(',')));
-    errors.push(...checkVersion(at, separated.versions[index] ?? version, hasStatus(version)));
-  });
+  const hasAny: Rule<readonly string[]> = (stored, path) =>
+    isSet(stored) ? [] : [invalid(path, null, 'must have at least one stored version')];
 
-  if (new Set(names).size < names.length) {
-    errors.push(invalid(`${path}.versions`, separated.versions.map(versionForm), 'must contain unique version names'));
-  }
-  if (versions.filter(({ storage }) => storage === true).length !== 1) {
-    errors.push(
-      invalid(`${path}.versions`, separated.versions.map(versionForm), 'must have exactly one version marked as storage version'),
-    );
-  }
-
-  errors.push(
-    ...checkNames(`${path}.names`, spec.names ?? {}),
-    ...checkParts(path, `${path}.validation`, separated.shared, versions.some(hasStatus)),
-    ...checkConversion(`${path}.conversion`, spec.conversion),
-  );
-  if (spec.preserveUnknownFields === true) {
-    const why = 'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead';
-    errors.push(invalid(`${path}.preserveUnknownFields`, true, why));
-  }
-  return errors;
+  return untilError(hasAny, all(hasStorageVersions, each(stillInSpec)));
 }
 
-function hasStatus({ subresources }: Draft<CustomResourceDefinitionVersion>): boolean {
-  return subresources?.status !== undefined;
+export const crdStatus: Rule<Crd> = fields({ status: fields({ acceptedNames: wellFormedNames }) });
+
+export const crd: Rule<Crd> = all(
+  onCreate(nameMatchesSpec),
+  fields({ spec: untilError(fields({ versions: affordablePatterns }), all(identity, versionsAndNames, servingOptions)) }),
+  crdStatus,
+  fields({ status: given(({ spec }) => fields({ storedVersions: storedAmong(spec?.versions ?? []) })) }),
+  approval,
+);
+
+function isEstablished(old: Partial<Crd> | undefined): boolean {
+  return old?.status?.conditions?.some(({ type, status }) => type === 'Established' && status === 'True') === true;
 }
 
-function checkGroup(field: string, group: string): FieldError[] {
-  if (group === '') return [required(field)];
-  const problems = dns1123SubdomainProblems(group);
-  if (problems.length > 0) return [invalid(field, group, problems.join(','))];
-  return group.includes('.') ? [] : [invalid(field, group, 'should be a domain with at least one dot')];
-}
-
-/**
- * Objects may be stored in any of `status.storedVersions`, so these versions must stay in the spec
- * until the objects are migrated.
- */
-function checkStoredVersions(
-  path: string,
-  stored: readonly string[],
-  versions: readonly Draft<CustomResourceDefinitionVersion>[],
-): FieldError[] {
-  if (stored.length === 0) return [invalid(path, null, 'must have at least one stored version')];
-  const errors: FieldError[] = [];
-  const present = new Set(stored);
-  const known = new Set(versions.map(({ name }) => name));
-  for (const { name = '', storage } of versions) {
-    if (storage === true && !present.has(name)) {
-      errors.push(invalid(path, stored, `must have the storage version ${name}`));
-    }
-  }
-  stored.forEach((version, index) => {
-    if (known.has(version)) return;
-    const why = `missing from spec.versions; ${version} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${version} and removes ${version} from status.storedVersions`;
-    errors.push(invalid(`${path}[${index}]`, version, why));
-  });
-  return errors;
-}
-
-/** Enforces the immutable fields, which determine the storage path and the API that clients use. */
-export function validateCrdUpdate(draft: Crd, old: CustomResourceDefinition): FieldError[] {
-  const established = (old.status?.conditions ?? []).some(({ type, status }) => type === 'Established' && status === 'True');
-  return [
-    ...(established
-      ? [
-          ...immutable('spec.scope', draft.spec?.scope, old.spec.scope),
-          ...immutable('spec.names.kind', draft.spec?.names?.kind, old.spec.names.kind),
-        ]
-      : []),
-    ...immutable('spec.group', draft.spec?.group, old.spec.group),
-    ...immutable('spec.names.plural', draft.spec?.names?.plural, old.spec.names.plural),
-  ];
-}
-
-export function validateCrdStatus(draft: Crd): FieldError[] {
-  return checkNameForms('status.acceptedNames', draft.status?.acceptedNames ?? {});
-}
+/** The group and the plural determine the storage path. The scope and the kind are fixed once clients can use the API. */
+export const crdUpdate: Rule<Crd> = fields({
+  spec: [
+    where((_crd, old) => isEstablished(old), fields({ scope: unchanged(), names: fields({ kind: unchanged() }) })),
+    fields({ group: unchanged(), names: fields({ plural: unchanged() }) }),
+  ],
+});

@@ -2,10 +2,11 @@ import { createdAtColumn, nameColumn } from '../../columns/column.js';
 import { metadataParts } from '../../definition.js';
 import type { CustomResourceDefinition } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { validator } from '../../validation/rules.js';
 import { goQuoted } from '../../values/go-quoted.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { validateCrd, validateCrdStatus, validateCrdUpdate } from './crd-validation.js';
+import { crd, crdStatus, crdUpdate } from './crd-validation.js';
 import { strictCrdErrors } from './strict-crd.js';
 import { unknownFormats } from './unknown-formats.js';
 
@@ -56,10 +57,10 @@ export const customResourceDefinitions = define<CustomResourceDefinition>({
     const formats = unknownFormats(draft.spec?.versions ?? []).filter((format) => !before.has(format));
     return formats.map((format) => `unrecognized format ${goQuoted(format)}`);
   },
-  validate: (draft, old) => validateCrd(draft, old),
+  validate: validator<CustomResourceDefinition>(crd),
   validateStrictly: (draft) => strictCrdErrors(draft as CustomResourceDefinition), // safe cast: it runs after `validate`
-  validateUpdate: validateCrdUpdate,
-  validateStatusUpdate: validateCrdStatus,
+  validateUpdate: validator<CustomResourceDefinition>(crdUpdate),
+  validateStatusUpdate: validator<CustomResourceDefinition>(crdStatus),
 });
 
 const deletionPending = {
