@@ -121,7 +121,7 @@ test('backups continue after the loss of the machine that makes them, and restor
   await statusShows('new', /left out or changed data of volume cp1.*Next backup: none/s);
 
   await sh('new', 'kubectl delete pvc cp1');
-  await sh('new', manual('restore ID').replace('ID', completeId).replace('shop', 'default'));
+  await sh('new', manual('restore ID').replace('ID', completeId).replace('site', 'default'));
   await eventually('both volumes are back', async () =>
     assert.equal(await sh('new', `cat ${volumes}/*/file | sort`), 'of cp1\nof cp2\n'),
   );

@@ -67,7 +67,12 @@ for file in *.conf; do
 done
 sleep 1`;
 
-/** The commands of the pages on operations, encryption and users, with the addresses of the test network. */
+/** The manual removes the tutorial's last machine, and the tests their first. */
+function forTestMachines(command: string): string {
+  return command.replaceAll('203.0.113.', '10.77.0.').replace('vm3', 'cp1');
+}
+
+/** The commands of the pages on operations, encryption and users, with the names and addresses of the test machines. */
 export function manualCommands(): readonly string[] {
   return [
     ...docsBlocks('packages/docs/operate/certificates.md'),
@@ -80,12 +85,12 @@ export function manualCommands(): readonly string[] {
     docsBlock('packages/docs/security/users.md', 'user create'),
   ]
     .flatMap((block) => block.trim().split('\n'))
-    .map((line) => line.replace(/ +#.*/, '').replaceAll('10.0.0.', '10.77.0.'));
+    .map((line) => forTestMachines(line.replace(/ +#.*/, '')));
 }
 
 /** The shortest command of those pages that contains `text`. */
 export function manual(text: string): string {
-  const matching = manualCommands().filter((command) => command.includes(text.replaceAll('10.0.0.', '10.77.0.')));
+  const matching = manualCommands().filter((command) => command.includes(forTestMachines(text)));
   return matching.sort((a, b) => a.length - b.length)[0] ?? assert.fail(`the manual has no command with "${text}"`);
 }
 

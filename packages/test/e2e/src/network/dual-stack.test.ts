@@ -72,7 +72,7 @@ describe('a cluster of machines adds IPv6', { timeout: 1_500_000 }, () => {
   test('an upgraded cluster does so only once its owner opts in', async () => {
     await kubectl('annotate namespace kube-system legacy.flotilla.local/ipv4-only-gateway=true');
     for (const port of [80, 30_081]) await gets(() => curl(`http://[${ipv6.n1}]:${port}`).catch(String), /curl: \(7\)/);
-    await site.sh('cp1', docsBlock('packages/docs/setup/ipv6.md', 'ipv4-only-gateway-'));
+    await site.sh('cp1', docsBlock('packages/docs/operate/upgraded-clusters.md', 'ipv4-only-gateway-'));
     await gets(() => curl(`http://[${ipv6.n1}]`), client);
   });
 

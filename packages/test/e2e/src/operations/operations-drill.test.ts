@@ -128,14 +128,14 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
 
   serving('a control plane gets a new address', async () => {
     await site.sh('cp3', 'ip address add 10.77.0.23/24 dev eth0');
-    await site.killedAtEachStep('cp3', manual('change address 10.0.0.23'));
+    await site.killedAtEachStep('cp3', manual('change address 203.0.113.23'));
     assert.match(await site.sh('cp1', 'kubectl get node cp3 -o wide'), / Ready .* 10\.77\.0\.23 /);
   });
 
   serving('a control plane returns with expired certificates, another address and another hostname', async () => {
     await site.machines.reboot('n1');
     await site.machines.reboot('cp3', '10.77.0.33');
-    await assert.rejects(site.sh('cp2', manual('retire cp1')), /would lose its quorum/);
+    await assert.rejects(site.sh('cp2', manual('retire vm3')), /would lose its quorum/);
     await site.expireCertificates('cp3', 'cp1');
     await site.sh('cp3', `hostname renamed; ${manual('flotilla start')}`);
     assert.match(await site.sh('cp3', 'kubectl get node cp3 -o wide'), / Ready .* 10\.77\.0\.33 /);
@@ -158,17 +158,17 @@ describe('one machine of release 0.4 grows, changes everything and retires, whil
   });
 
   serving('a retirement that was killed is called off on another control plane', async () => {
-    await site.killAfter('cordon', 'cp2', manual('retire cp1'));
+    await site.killAfter('cordon', 'cp2', manual('retire vm3'));
     assert.match(await site.sh('cp3', manual('flotilla cancel')), /Undo: uncordon cp1/);
   });
 
   test('the first machine retires, and requests fail only while the database moves', async () => {
     assert.equal(await container(), firstContainer);
-    for (const step of ['evict', 'hold', 'copy']) await site.killAfter(step, 'cp2', manual('retire cp1'));
-    await site.killAfter('switch', 'cp3', manual('retire cp1'));
+    for (const step of ['evict', 'hold', 'copy']) await site.killAfter(step, 'cp2', manual('retire vm3'));
+    await site.killAfter('switch', 'cp3', manual('retire vm3'));
     await site.soon('cp2', 'kubectl get pod db-0 -o wide', /Running.* (cp2|cp3|n1) /);
     assert.notDeepEqual(await client.takeFailures(), []);
-    await site.killedAtEachStep('cp2', manual('retire cp1'));
+    await site.killedAtEachStep('cp2', manual('retire vm3'));
     assert.deepEqual(await client.takeFailures(), []);
   });
 

@@ -31,7 +31,7 @@ describe('operations complete although they are killed at each step', { timeout:
     await assert.rejects(site.sh('cp1', 'hostname renamed; flotilla status'), /no longer has its address 10\.77\.0\.11/);
     assert.match(await site.sh('cp1', 'flotilla start'), /run "flotilla change endpoint 10\.77\.0\.21:6443"/);
     assert.match(await members('cp1'), /cp1, https:\/\/10\.77\.0\.21:2380/);
-    await site.killedAtEachStep('n1', manual('change endpoint 10.0.0.21'));
+    await site.killedAtEachStep('n1', manual('change endpoint 203.0.113.21'));
     await site.soon('n1', 'grep server /var/lib/flotilla/pki/kubelet-n1.conf', /10\.77\.0\.21/);
     await hasData('cp1');
   });
@@ -56,7 +56,7 @@ describe('operations complete although they are killed at each step', { timeout:
 
   test('one of two store members moves by plan, and then both by a reboot', async () => {
     await site.sh('cp2', 'ip address add 10.77.0.23/24 dev eth0');
-    await site.killedAtEachStep('cp2', manual('change address 10.0.0.23'));
+    await site.killedAtEachStep('cp2', manual('change address 203.0.113.23'));
     assert.match(await members('cp1'), /cp2, https:\/\/10\.77\.0\.23:2380/);
     await site.machines.reboot('cp1', '10.77.0.31');
     await site.machines.reboot('cp2', '10.77.0.32');

@@ -93,7 +93,7 @@ describe('a cluster with store hosts changes its keys and all its addresses', ()
     await site.killedAtEachStep('s3', manual('change address --peers'));
     await site.sh('cp1', 'flotilla start --no-wait');
     await site.killedAtEachStep('cp1', manual('change store-hosts'));
-    await site.sh('n1', manual('change endpoint 10.0.0.21'));
+    await site.sh('n1', manual('change endpoint 203.0.113.21'));
     await works('cp1');
   });
 

@@ -36,7 +36,11 @@ export async function searchLogs(cluster: TutorialCluster): Promise<void> {
   const mark = randomUUID();
   await cluster.inRootShell(`kubectl run talker -l app=web --image=miniflux/miniflux:2.2.19 --restart=Never --command -- echo ${mark}
     kubectl wait pod/talker '--for=jsonpath={.status.phase}=Succeeded' --timeout=90s; kubectl delete pod talker`);
-  await soon(cluster, block('operate/logs', 'flotilla logs').replace('TEXT', mark), new RegExp(`talker.*${mark}`));
+  await soon(
+    cluster,
+    block('operate/logs', 'flotilla logs').replace('site', 'default').replace('TEXT', mark),
+    new RegExp(`talker.*${mark}`),
+  );
   assert.match(await cluster.inRootShell('ls -L /var/log/containers', await vmOfPod(cluster, 'app=web')), /^web-\S+_site_web-/m);
 }
 

@@ -30,9 +30,9 @@ export function span(page: string, text: string): string {
   return [...spans].find(([code]) => code.includes(text))?.[1] ?? assert.fail(`${page}.md has no code span with "${text}"`);
 }
 
-/** Moves the manual's private addresses into the VMs' subnet. */
+/** Moves the manual's addresses into the VMs' subnet. */
 export function inSubnet(script: string): string {
-  return script.replaceAll('10.0.0.', `${bridge.network}.`);
+  return script.replaceAll(/(10\.0\.0|203\.0\.113)\./g, `${bridge.network}.`);
 }
 
 /** Gives a script the backup repository and its credentials. */

@@ -82,7 +82,7 @@ export async function patch(turn: Turn): Promise<void> {
 export async function retire(turn: Turn): Promise<void> {
   const old = await chosenVm(turn);
   await forget(turn, old);
-  await evicting(turn, old, () => perform(turn, line('operate/retire-a-machine', 'flotilla retire').replace('cp1', old.name)));
+  await evicting(turn, old, () => perform(turn, line('operate/retire-a-machine', 'flotilla retire').replace('vm3', old.name)));
 
   await perform(turn, block('operate/retire-a-machine', 'reset --dry-run'), old);
   await old.output('test ! -e /var/lib/flotilla/data');
@@ -103,7 +103,7 @@ export async function replace(turn: Turn): Promise<void> {
       await forget(turn, lost);
       await soon(cluster, `kubectl --request-timeout=10s get node ${lost.name}`, /NotReady/);
     });
-    await perform(turn, line('repair/replace-a-machine', 'flotilla replace').replace('cp1', lost.name));
+    await perform(turn, line('repair/replace-a-machine', 'flotilla replace').replace('vm3', lost.name));
   });
 
   await site.lostVm?.destroy();

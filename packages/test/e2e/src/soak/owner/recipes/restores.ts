@@ -13,10 +13,7 @@ export async function restoreNamespace(turn: Turn): Promise<void> {
     await perform(turn, line('setup/production', 'delete namespace'));
     turn.rolledBack.push({ fromMs: atMs, toMs: Date.now() });
 
-    await perform(
-      turn,
-      withRepository(turn.cluster, line('operate/backup', '--namespace shop').replace('ID', id).replace('shop', 'site')),
-    );
+    await perform(turn, withRepository(turn.cluster, line('operate/backup', '--namespace site').replace('ID', id)));
     await perform(turn, line('setup/production', 'rollout status'));
   });
 }
