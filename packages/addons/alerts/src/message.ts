@@ -40,11 +40,12 @@ export function compose(
   }
   const isCritical = covered.some(({ problem }) => problem.severity === 'critical');
   const amount = `${covered.length} ${isCritical ? 'problem' : 'warning'}${covered.length === 1 ? '' : 's'}`;
+  const startTone = isCritical ? 'critical' : 'warning';
   return {
     message: {
       title: `[${cluster}] ${amount}${isStart ? '' : ' resolved'}`,
       text,
-      tone: !isStart ? 'good' : isCritical ? 'critical' : 'warning',
+      tone: isStart ? startTone : 'good',
     },
     covered: isStart ? { started: covered, ended: [] } : { started: [], ended: covered },
   };
@@ -79,8 +80,9 @@ function sectionOf(alert: Alert, isStart: boolean, form: Form): string {
   const { severity, namespace } = alert.problem;
   const { summary, details } = wordingOf(alert, form);
   const time = (text: string) => `${text.slice(0, 19).replace('T', ' ')} UTC`;
+  const label = severity === 'critical' ? 'Problem' : 'Warning';
   return [
-    `${!isStart ? 'Resolved' : severity === 'critical' ? 'Problem' : 'Warning'}: ${summary}`,
+    `${isStart ? label : 'Resolved'}: ${summary}`,
     ...(namespace === undefined || form === 'bare' ? [] : [`Namespace: ${namespace}`]),
     alert.state === 'ended' ? `From ${time(alert.since)} to ${time(alert.until ?? alert.since)}` : `Since ${time(alert.since)}`,
     ...(isStart && alert.updates !== undefined ? ['This updates an earlier message.'] : []),

@@ -188,12 +188,13 @@ function findingProblem({ id, reason, cause, evidence, fix, chain, affected }: F
   const names = affectedNames(affected);
   const root = chain.at(-1);
   const isWorkload = workloadKinds.includes(root?.kind ?? '') || reason === 'DeadWebhook';
+  const faultKind = isWorkload ? 'workload' : 'usual';
   const isDeliberate = deliberateReasons.includes(reason);
   return bounded({
     key: id,
     reason,
     severity: isDeliberate ? 'warning' : 'critical',
-    kind: isDeliberate ? 'deliberate' : isWorkload ? 'workload' : 'usual',
+    kind: isDeliberate ? 'deliberate' : faultKind,
     cause,
     evidence: [...(affected.length > 1 ? affectedLines(names) : []), ...evidence],
     scope: digest(names.join()),

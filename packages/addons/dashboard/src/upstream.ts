@@ -56,9 +56,10 @@ export class Upstream {
     const index = this.#server % servers.length;
     const server = new URL(servers[index] ?? '');
     const { path, asTable } = apiPathOf(url) ?? { path: '/', asTable: false };
+    const defaultPort = server.protocol === 'https:' ? 443 : 80;
     const options = {
       host: urlHost(server),
-      port: server.port === '' ? (server.protocol === 'https:' ? 443 : 80) : server.port,
+      port: server.port === '' ? defaultPort : server.port,
       method,
       path,
       headers: {

@@ -148,12 +148,8 @@ async function clusterReport(
     };
   const findings = await snapshot.settle(analyse);
   const warnings = namespace === undefined ? { warnings: await snapshot.settle(warn) } : {};
-  const scope =
-    snapshot.skipped.size > 0
-      ? ' in the resources that you may read'
-      : namespace === undefined
-        ? ''
-        : ` in namespace ${namespace}`;
+  const askedScope = namespace === undefined ? '' : ` in namespace ${namespace}`;
+  const scope = snapshot.skipped.size > 0 ? ' in the resources that you may read' : askedScope;
   const summary = `${tally(findings)}${scope}.`;
   return { summary, findings, ...warnings, skipped: [...snapshot.skipped] };
 }

@@ -117,8 +117,9 @@ export class Backend {
     }
     this.#streak++;
     const { rise, fall } = this.options;
-    const needed = this.#state === 'unknown' || !this.#everUp ? 1 : target === 'up' ? rise : fall;
-    return this.#streak < needed ? undefined : this.#change(target, nowMs);
+    const isStarting = this.#state === 'unknown' || !this.#everUp;
+    const needed = target === 'up' ? rise : fall;
+    return isStarting || this.#streak >= needed ? this.#change(target, nowMs) : undefined;
   }
 
   /** Marks the backend down after a failed client connection, until its checks pass again. */

@@ -118,12 +118,11 @@ function withDetails(reason: string, { requests, pod }: PodInfo, { allocatable, 
   }
   const name = /^Insufficient (.*)$/.exec(reason)?.[1];
   if (name === undefined) return reason;
-  const show = (amount: number) =>
-    name === 'cpu'
-      ? `${amount / 1_000}`
-      : name === 'memory' || name.endsWith('storage')
-        ? `${Math.floor(amount / 2 ** 20)}Mi`
-        : `${amount}`;
+  const show = (amount: number) => {
+    if (name === 'cpu') return `${amount / 1_000}`;
+    if (name === 'memory' || name.endsWith('storage')) return `${Math.floor(amount / 2 ** 20)}Mi`;
+    return `${amount}`;
+  };
   const all = allocatable.get(name) ?? 0;
   return `${reason}: ${show(requests.get(name) ?? 0)} wanted, ${show(all - (requested.get(name) ?? 0))} of ${show(all)} free`;
 }

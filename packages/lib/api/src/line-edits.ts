@@ -26,7 +26,10 @@ function boundedDiff(before: string[], after: string[]): LineEdit[] {
   const maxEditLength = Math.ceil(stepsMax / (before.length + after.length + 1));
   const changes = diffArrays(before, after, { maxEditLength });
   if (changes === undefined) return [...marked('-', before), ...marked('+', after)];
-  return changes.flatMap(({ added, removed, value }) => marked(added ? '+' : removed ? '-' : ' ', value));
+  return changes.flatMap(({ added, removed, value }) => {
+    if (added) return marked('+', value);
+    return marked(removed ? '-' : ' ', value);
+  });
 }
 
 function marked(mark: LineEdit[0], lines: readonly string[]): LineEdit[] {

@@ -327,6 +327,7 @@ function literalType({ value }: Literal): CelType {
     case 'string':
       return celTypes.string;
     default:
-      return value instanceof Uint8Array ? celTypes.bytes : 'uint' in value ? celTypes.uint : typeOf(celTypes.dyn);
+      if (value instanceof Uint8Array) return celTypes.bytes;
+      return 'uint' in value ? celTypes.uint : typeOf(celTypes.dyn);
   }
 }

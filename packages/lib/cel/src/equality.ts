@@ -1,4 +1,5 @@
 import { equalJson, isRecord } from '@flotilla/api';
+import { ascending } from '@flotilla/base/internal/ascending.js';
 import { objectAsMap } from './json-values.js';
 import { ListBuckets } from './list-buckets.js';
 import { escapedName } from './schema-types.js';
@@ -105,8 +106,7 @@ function compareNumbers(a: Value, b: Value): number | undefined {
   const right = numberOf(b);
   if (left === undefined || right === undefined) return undefined;
   if (Number.isNaN(left) || Number.isNaN(right)) return Number.NaN;
-  // No conversion is needed, because JavaScript compares a bigint and a number by their exact values.
-  return left < right ? -1 : left > right ? 1 : 0;
+  return ascending(left, right);
 }
 
 function numberOf(value: Value): bigint | number | undefined {
@@ -124,6 +124,6 @@ export function compareValues(a: Value, b: Value): number | undefined {
   if (a instanceof Uint8Array && b instanceof Uint8Array) return Buffer.compare(a, b);
   const bothTimes = a instanceof CelTimestamp && b instanceof CelTimestamp;
   const bothDurations = a instanceof CelDuration && b instanceof CelDuration;
-  if (bothTimes || bothDurations) return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0;
+  if (bothTimes || bothDurations) return ascending(a.nanos, b.nanos);
   return compareNumbers(a, b);
 }

@@ -58,12 +58,10 @@ function findUnformattable(clause: Clause, item: Expression, typeOf: (part: Expr
   const type = typeOf(item);
   if (!isDyn(type) && !typesByVerb[clause.verb].has(runtimeName(type))) return item;
   if (clause.verb !== 's') return undefined;
+  if (item.kind !== 'list' && item.kind !== 'map') return undefined;
+
   const parts =
-    item.kind === 'list'
-      ? item.items.map(({ value }) => value)
-      : item.kind === 'map'
-        ? item.entries.flatMap(({ key, value }) => [key, value])
-        : [];
+    item.kind === 'list' ? item.items.map(({ value }) => value) : item.entries.flatMap(({ key, value }) => [key, value]);
   for (const part of parts) {
     const invalid = findUnformattable(clause, part, typeOf);
     if (invalid !== undefined) return invalid;

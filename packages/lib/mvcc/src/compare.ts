@@ -1,3 +1,4 @@
+import { ascending } from '@flotilla/base/internal/ascending.js';
 import { compareBytes, keySpan } from './bytes.js';
 import type { Compare } from './model.js';
 import type { ReadView } from './read-view.js';
@@ -43,6 +44,5 @@ function order(view: ReadView, target: Compare['target'], revision: KeyRevision)
   if ('createRevision' in target) return revision.createRevision - target.createRevision;
   if ('modRevision' in target) return revision.main - target.modRevision;
   if ('value' in target) return compareBytes(view.load(revision).value, target.value);
-  const lease = revision.lease ?? 0n;
-  return lease < target.lease ? -1 : lease > target.lease ? 1 : 0;
+  return ascending(revision.lease ?? 0n, target.lease);
 }

@@ -1,3 +1,4 @@
+import { ascending } from '@flotilla/base/internal/ascending.js';
 import type { ConfState, NodeId } from './types.js';
 
 export interface ConfChangeStep {
@@ -56,7 +57,8 @@ export function nextConfState(conf: ConfState, change: ConfChange): ConfState {
   const voters = new Set(conf.voters);
   const learners = new Set(conf.learners);
   const learnersNext = new Set(conf.learnersNext);
-  const outgoing = new Set(isJoint(conf) ? conf.votersOutgoing : joint ? conf.voters : []);
+  const oldVoters = isJoint(conf) ? conf.votersOutgoing : conf.voters;
+  const outgoing = new Set(joint ? oldVoters : []);
   for (const { type, node } of change.steps) {
     voters.delete(node);
     learners.delete(node);
@@ -75,6 +77,6 @@ function leaveJoint(conf: ConfState): ConfState {
 }
 
 function sorted(voters: Set<NodeId>, outgoing: Set<NodeId>, learners: Set<NodeId>, learnersNext: Set<NodeId>): ConfState {
-  const list = (set: Set<NodeId>) => [...set].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  const list = (set: Set<NodeId>) => [...set].sort(ascending);
   return { voters: list(voters), votersOutgoing: list(outgoing), learners: list(learners), learnersNext: list(learnersNext) };
 }

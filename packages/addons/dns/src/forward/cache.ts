@@ -101,8 +101,8 @@ function keyOf({ question, dnssecOk, checkingDisabled }: Query, scope: string): 
 function kindOf({ rcode: code, answers, authorities, truncated }: Answer): CacheKind | undefined {
   if (truncated) return undefined;
   const denied = authorities.some(({ type }) => type === recordType.soa);
-  if (code === rcode.noError) return answers.length > 0 ? 'success' : denied ? 'denial' : undefined;
-  if (code === rcode.nameError) return denied ? 'denial' : undefined;
+  if (code === rcode.noError && answers.length > 0) return 'success';
+  if (code === rcode.noError || code === rcode.nameError) return denied ? 'denial' : undefined;
   return code === rcode.serverFailure || code === rcode.notImplemented ? 'denial' : undefined;
 }
 

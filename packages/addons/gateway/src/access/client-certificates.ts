@@ -60,8 +60,10 @@ export class ClientCertificates {
     }
     if (auth.isSubject?.(peer?.subject ?? '') === false)
       throw new LocalReply(403, "the client certificate's subject is not allowed");
+
+    const verification = failure === undefined ? 'SUCCESS' : `FAILED:${failure}`;
     return {
-      'ssl-client-verify': peer === undefined ? 'NONE' : failure === undefined ? 'SUCCESS' : `FAILED:${failure}`,
+      'ssl-client-verify': peer === undefined ? 'NONE' : verification,
       'ssl-client-subject-dn': peer?.subject,
       'ssl-client-issuer-dn': peer?.issuer,
       'ssl-client-cert': auth.passesCertificate ? peer?.encodedPem : undefined,

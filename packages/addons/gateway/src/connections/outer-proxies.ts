@@ -70,7 +70,7 @@ export class TrustedProxies {
     const host = valuesOf(headers['x-forwarded-host']).at(-1) ?? '';
     forwardedRequests.set(request, {
       client,
-      scheme: proto === undefined ? undefined : /^(?:https|wss)$/i.test(proto) ? 'https' : 'http',
+      scheme: proto === undefined ? undefined : schemeOfProto(proto),
       host: /^[\w.:[\]-]+$/.test(host) ? host : undefined,
     });
   }
@@ -95,4 +95,8 @@ function valuesOf(header: string | readonly string[] = ''): string[] {
   return String(header)
     .split(/[\s,]+/)
     .filter(Boolean);
+}
+
+function schemeOfProto(proto: string): 'http' | 'https' {
+  return /^(?:https|wss)$/i.test(proto) ? 'https' : 'http';
 }

@@ -41,7 +41,8 @@ function hasName(certificate: X509Certificate, { type, hostname = '', uri }: Sub
 
 /** Node.js lists the names as `TYPE:value`, where a value with special characters is a JSON string. */
 function altNamesOf({ subjectAltName = '' }: X509Certificate, wanted: 'DNS' | 'URI'): readonly string[] {
-  return [...subjectAltName.matchAll(/([^:,]+):("(?:[^"\\]|\\.)*"|[^,]*)(?:, |$)/gy)].flatMap(([, type, value = '']) =>
-    type !== wanted ? [] : value.startsWith('"') ? String(JSON.parse(value)) : value,
-  );
+  return [...subjectAltName.matchAll(/([^:,]+):("(?:[^"\\]|\\.)*"|[^,]*)(?:, |$)/gy)].flatMap(([, type, value = '']) => {
+    if (type !== wanted) return [];
+    return value.startsWith('"') ? String(JSON.parse(value)) : value;
+  });
 }

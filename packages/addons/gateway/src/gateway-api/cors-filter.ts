@@ -46,5 +46,6 @@ export function corsOf(filter: CorsFilter): Cors {
 function parseOrigin(text: string): Origin | undefined {
   const [, scheme, host, port] = /^(https?):\/\/([\w*.-]+)(?::(\d+))?$/.exec(text.toLowerCase()) ?? [];
   if (scheme === undefined || host === undefined) return undefined;
-  return { scheme, host, port: port === undefined ? (scheme === 'https' ? 443 : 80) : Number(port) };
+  const defaultPort = scheme === 'https' ? 443 : 80;
+  return { scheme, host, port: Number(port ?? defaultPort) };
 }

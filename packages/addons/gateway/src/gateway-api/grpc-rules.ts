@@ -22,9 +22,11 @@ export function readGrpcMatch({ method: wanted = {}, headers = [] }: GRPCMatch, 
     const [, calledService = '', calledMethod = ''] = path.split('/');
     return isService?.isValue(calledService, budget) !== false && isMethod?.isValue(calledMethod, budget) !== false;
   };
+
+  // `pathType` and `path` only set precedence: service and method, then service, then method.
+  const typeWithService = method === '' ? 'Pattern' : 'Exact';
   return {
-    // `pathType` and `path` only set precedence: service and method, then service, then method.
-    pathType: service !== '' && method !== '' ? 'Exact' : service !== '' ? 'Pattern' : 'Prefix',
+    pathType: service === '' ? 'Prefix' : typeWithService,
     path: service + method,
     isPath,
     match: { method: undefined, headers: [isGrpc, ...headerTests(headers, compile)], queryParams: [] },

@@ -62,7 +62,9 @@ export class Placer {
       !listeners.some((listener) => this.#overlaps(listener, isSettled ? undefined : namespace));
     const isPinned = wanted === 'shared' || recordedPlacement(gateway) === 'Merged';
     if (!isDistinct && !isPinned) return 'OwnService';
-    const placement = !isDistinct ? 'Merged' : isPinned || isSettled ? 'Distinct' : this.#placeDistinct(gateway);
+
+    let placement: Placement = 'Merged';
+    if (isDistinct) placement = isPinned || isSettled ? 'Distinct' : this.#placeDistinct(gateway);
     if (placement !== 'OwnService')
       this.#shared.push(...listeners.map((listener) => ({ ...listener, hostname: hostnameOf(listener), namespace })));
     return placement;

@@ -21,7 +21,9 @@ export function otherUsers(claim: HostClaim, owners: HostnameOwners, isEnforced:
     const { kind, namespace, name } = other.source ?? other;
     if (other.host !== claim.host || namespace === own) return [];
     const consent = sharesWith(other.namespace) || sharesWith(namespace);
-    return `${kind} "${namespace}/${name}"${consent ? '' : isEnforced ? ' (refused)' : ' (without consent)'}`;
+    const user = `${kind} "${namespace}/${name}"`;
+    if (consent) return user;
+    return isEnforced ? `${user} (refused)` : `${user} (without consent)`;
   });
   return users.length === 0 ? undefined : `host "${claim.host}" is also named by ${[...new Set(users)].sort().join(', ')}`;
 }

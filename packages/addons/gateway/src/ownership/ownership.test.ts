@@ -19,7 +19,7 @@ async function takenWith(seed: number, isEnforced: boolean): Promise<readonly st
     await world.gateway(first, listener, of(['HTTP'], ['HTTPS']));
     await world.route(first, 'a.shop.test', { path: { type: 'PathPrefix', value: of(...paths) } });
   }
-  const reserved = hosts.slice(0, listener === 'none' ? 0 : listener.startsWith('*') ? 2 : 1);
+  const reserved = listener === 'none' ? [] : hosts.slice(0, listener.startsWith('*') ? 2 : 1);
   const named = [...reserved, ...own.map(({ host }) => host)];
   const certified = named.filter((host) => world.certifying(host) === first);
   const taken = new Set<string>();

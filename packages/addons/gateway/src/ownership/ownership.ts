@@ -91,7 +91,10 @@ export class Ownership {
     this.#seniority.update(
       before.flatMap(({ ranked }) => ranked),
       next.flatMap(({ ranked }) => ranked),
-      (uid) => (isFirst || !this.isEnforced() ? 'listed' : known.has(uid) ? 'edited' : 'created'),
+      (uid) => {
+        if (isFirst || !this.isEnforced()) return 'listed';
+        return known.has(uid) ? 'edited' : 'created';
+      },
     );
     this.#applied = this.#records.data;
     for (const key of all.keys()) this.#sources.delete(key);

@@ -12,7 +12,8 @@ export function resolveBackend(
   if (typeof found === 'string') return { reason: 'BackendNotFound', message: found };
   if (isInternal !== true || !found.isExternal) {
     const tls = tlsFor?.(found.portName ?? '');
-    return tls === undefined ? found : 'reason' in tls ? tls : { ...found, tls };
+    if (tls === undefined) return found;
+    return 'reason' in tls ? tls : { ...found, tls };
   }
   const name = `${namespace}/${backend.service?.name}`;
   return { reason: 'InvalidKind', message: `service "${name}" is of type ExternalName, which Gateway API routes do not support` };

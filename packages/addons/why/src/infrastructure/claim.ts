@@ -23,9 +23,9 @@ export function analyseClaim(view: View, claim: Claim): Analysis {
   const { metadata, spec, status } = claim;
   const findings = [...claimProblems(view, claim), ...claimSizeProblems(view, claim)];
   const users = usersOf(view, claim, (pod) => !podIsTerminal(pod));
-  const pending = users.length === 0 ? 'is Pending, and no pod uses it yet' : `is Pending, for pod ${listText(users)}`;
-  const state =
-    status?.phase === 'Bound' ? `is bound to volume ${spec.volumeName}` : status?.phase === 'Lost' ? 'is Lost' : pending;
+  let state = users.length === 0 ? 'is Pending, and no pod uses it yet' : `is Pending, for pod ${listText(users)}`;
+  if (status?.phase === 'Bound') state = `is bound to volume ${spec.volumeName}`;
+  if (status?.phase === 'Lost') state = 'is Lost';
   return { summary: `PersistentVolumeClaim ${metadata.name} ${state}.`, findings };
 }
 

@@ -45,16 +45,23 @@ function processProblem(view: View, node: Persisted<Node>): readonly Finding[] {
 
 /** @param clauses each starts with the name of a process, with `the network` or with `the limit` */
 export function processFinding(host: Persisted, place: string, clauses: readonly string[]): Finding {
+  return finding(host, { reason: 'ProcessProblem', cause: `On ${place}, ${clauses.join('; ')}`, ...processAdvice(clauses) });
+}
+
+function processAdvice(clauses: readonly string[]): { readonly fix: string; readonly command?: string } {
+  if (clauses.some((clause) => clause.endsWith('"flotilla lab"'))) {
+    return { fix: 'Undo the injected fault on that host.', command: 'flotilla lab undo' };
+  }
+
   const stopped = clauses.flatMap((clause) => /^([a-z][a-z0-9-]*) is stopped$/.exec(clause)?.[1] ?? []);
-  const advice = clauses.some((clause) => clause.endsWith('"flotilla lab"'))
-    ? { fix: 'Undo the injected fault on that host.', command: 'flotilla lab undo' }
-    : stopped.length > 0
-      ? { fix: 'Start it on that host.', command: `flotilla start ${stopped.join(' ')}` }
-      : (clauses.map(kernelLimitAdvice).find(Boolean) ?? {
-          fix: "Read the process's last error on that host.",
-          command: 'flotilla status',
-        });
-  return finding(host, { reason: 'ProcessProblem', cause: `On ${place}, ${clauses.join('; ')}`, ...advice });
+  if (stopped.length > 0) return { fix: 'Start it on that host.', command: `flotilla start ${stopped.join(' ')}` };
+
+  return (
+    clauses.map(kernelLimitAdvice).find(Boolean) ?? {
+      fix: "Read the process's last error on that host.",
+      command: 'flotilla status',
+    }
+  );
 }
 
 /** One finding for all nodes that have the same problem as `node`, because they most likely share its cause. */

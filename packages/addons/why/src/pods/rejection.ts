@@ -81,10 +81,13 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
       command: kubectl(undefined, 'describe', kind.toLowerCase(), policy),
     });
   }
-  const fix = /PodSecurity/.test(message)
-    ? "Set these securityContext fields, or lower the namespace's pod-security.kubernetes.io/enforce label."
-    : /usage per|ratio per/.test(message)
-      ? "Keep the resources within the namespace's LimitRange."
-      : 'Correct the pod template.';
+  const fix = admissionFix(message);
   return report({ reason: 'PodsRejected', cause: `The pods of ${title} are rejected: ${detail}`, evidence: [], fix });
+}
+
+function admissionFix(message: string): string {
+  if (/PodSecurity/.test(message))
+    return "Set these securityContext fields, or lower the namespace's pod-security.kubernetes.io/enforce label.";
+  if (/usage per|ratio per/.test(message)) return "Keep the resources within the namespace's LimitRange.";
+  return 'Correct the pod template.';
 }

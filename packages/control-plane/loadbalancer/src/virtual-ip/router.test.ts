@@ -72,9 +72,10 @@ class Host {
     if (actions.includes('take')) this.holds = true;
     if (actions.includes('leave')) this.holds = false;
     const advert = (priority: number) => ({ priority, intervalMs: 500, address: this.#address });
-    return actions.flatMap((action) =>
-      action === 'advertise' ? [advert(this.#priority)] : action === 'resign' ? [advert(0)] : [],
-    );
+    return actions.flatMap((action) => {
+      if (action === 'advertise') return [advert(this.#priority)];
+      return action === 'resign' ? [advert(0)] : [];
+    });
   }
 }
 

@@ -98,7 +98,10 @@ function readTls(given: unknown): ConnectionOptions {
 
 /** Checks that a mapping has only the fields of `defaults`, with their types, and fills in the missing ones. */
 function withDefaults<T extends Readonly<Record<string, unknown>>>(given: unknown, defaults: T): T {
-  const typeOf = (value: unknown) => (Array.isArray(value) ? 'list' : typeof value === 'object' ? 'mapping' : typeof value);
+  const typeOf = (value: unknown) => {
+    if (Array.isArray(value)) return 'list';
+    return typeof value === 'object' ? 'mapping' : typeof value;
+  };
   if (typeOf(given) !== 'mapping') throw new Error('want a mapping');
   const entries = Object.entries(given ?? {}).filter(([, value]) => value !== null);
   for (const [name, value] of entries) {

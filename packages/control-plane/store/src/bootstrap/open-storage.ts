@@ -1,4 +1,5 @@
 import type { Logger } from '@flotilla/base';
+import { ascending } from '@flotilla/base/internal/ascending.js';
 import { ConfigError } from '@flotilla/process';
 import type { ConfState, RestoredState } from '@flotilla/raft';
 import { PeerRecords } from '../admission/peer-records.js';
@@ -173,7 +174,7 @@ export async function createStorage(
   applied: AppliedEntry,
   pairs: AsyncIterable<readonly [Uint8Array, Uint8Array]> | Iterable<readonly [Uint8Array, Uint8Array]>,
 ): Promise<MemberStorage> {
-  const voters = bootstrap.initialMembers.map((member) => member.id).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  const voters = bootstrap.initialMembers.map((member) => member.id).sort(ascending);
   const membership = new Membership(bootstrap.initialMembers, { ...emptyConf, voters }, bootstrap.formerClusters);
   const vote = { term: applied.term, vote: 0n };
   await PeerRecords.remove(files);

@@ -61,7 +61,10 @@ export class DiskWriter {
   async run(kind: WriteKind, write: () => Promise<void>): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
-        await (kind === 'log' ? this.#timed(write) : kind === 'state' ? this.#observed(write) : write());
+        if (kind === 'log') await this.#timed(write);
+        else if (kind === 'state') await this.#observed(write);
+        else await write();
+
         if (this.#full) await this.#recovered();
         return;
       } catch (error) {

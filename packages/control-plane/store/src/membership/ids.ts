@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type Random, randomInt } from '@flotilla/base';
+import { ascending } from '@flotilla/base/internal/ascending.js';
 
 /** Formats an ID as etcd does: hexadecimal without leading zeros. */
 export function formatId(id: bigint): string {
@@ -20,7 +21,7 @@ export function memberId(peerUrls: readonly string[], clusterToken: string): big
 }
 
 export function clusterId(memberIds: readonly bigint[], clusterToken: string): bigint {
-  const sorted = [...memberIds].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+  const sorted = [...memberIds].sort(ascending);
   return hash(sorted.map(formatId).join(','), clusterToken);
 }
 

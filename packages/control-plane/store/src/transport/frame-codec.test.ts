@@ -40,8 +40,8 @@ test('decoded entry data does not retain the frame buffer', () => {
   for (const message of messages) {
     const frame = encodeMessage(message);
     const [decoded] = decodeMessages(frame);
-    const kept =
-      decoded?.type === 'append' ? decoded.entries.map(({ data }) => data) : decoded?.type === 'propose' ? [decoded.data] : [];
+    const kept = decoded?.type === 'append' ? decoded.entries.map(({ data }) => data) : [];
+    if (decoded?.type === 'propose') kept.push(decoded.data);
     for (const data of kept) assert.notEqual(data.buffer, frame.buffer, message.type);
   }
 });

@@ -122,8 +122,13 @@ function changesInOrder(type: ListSchema, old: readonly unknown[], now: readonly
 function changesOfItems(type: ListSchema, old: readonly unknown[], now: readonly unknown[]): Changes | undefined {
   if (old.length <= 1 && now.length <= 1) return changesOf(type.items, old[0], now[0], noFields);
   if (old.length > 1 && now.length > 1) return leafChange(old, now);
-  const removed = old.length > 1 ? leaf : old.length === 1 ? allFields(type.items, old[0]) : undefined;
-  const added = now.length > 1 ? leaf : now.length === 1 ? allFields(type.items, now[0]) : undefined;
+
+  const fieldsOfItems = (items: readonly unknown[]) => {
+    if (items.length > 1) return leaf;
+    return items.length === 1 ? allFields(type.items, items[0]) : undefined;
+  };
+  const removed = fieldsOfItems(old);
+  const added = fieldsOfItems(now);
   return { ...(removed === undefined ? {} : { removed }), ...(added === undefined ? {} : { added }) };
 }
 

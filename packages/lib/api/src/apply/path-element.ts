@@ -98,7 +98,8 @@ export function compareElements(a: string, b: string): number {
     const other = theirs[index];
     if (value === other) continue;
     if (other === undefined) return 1;
-    return isNumber(value) && isNumber(other) ? (value < other ? -1 : 1) : String(value) < String(other) ? -1 : 1;
+    const isLess = isNumber(value) && isNumber(other) ? value < other : String(value) < String(other);
+    return isLess ? -1 : 1;
   }
   return ours.length - theirs.length;
 }

@@ -224,7 +224,8 @@ function statusIn(object: object): unknown {
 function goTypeOf(value: unknown): string {
   if (Array.isArray(value)) return '[]interface {}';
   if (isRecord(value)) return 'map[string]interface {}';
-  return typeof value === 'number' ? 'float64' : typeof value === 'boolean' ? 'bool' : typeof value;
+  if (typeof value === 'number') return 'float64';
+  return typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
 /** Returns the value at a scale subresource path such as `.spec.replicas`. Only dot-separated field names are supported. */

@@ -55,7 +55,8 @@ function cellOf(type: string, value: unknown, nowMs: number): Cell {
   if (value === undefined) return null;
   switch (type) {
     case 'integer':
-      return typeof value === 'number' ? Math.trunc(value) : typeof value === 'bigint' ? value : null;
+      if (typeof value === 'number') return Math.trunc(value);
+      return typeof value === 'bigint' ? value : null;
     case 'number':
       return isNumber(value) ? Number(value) : null;
     case 'boolean':

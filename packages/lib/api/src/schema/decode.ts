@@ -115,7 +115,8 @@ function decodeMember(of: Schema, input: unknown, at: string | number, struct: s
 }
 
 function pathText(path: readonly (string | number)[]): string {
-  return path.map((at, index) => (typeof at === 'number' ? `[${at}]` : index === 0 ? at : `.${at}`)).join('');
+  const text = path.map((at) => (typeof at === 'number' ? `[${at}]` : `.${at}`)).join('');
+  return text.replace(/^\./, '');
 }
 
 function decodeScalar(type: Scalar, input: unknown, struct: string, walk: Walk): unknown {

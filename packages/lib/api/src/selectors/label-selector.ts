@@ -1,3 +1,4 @@
+import { compareText } from '@flotilla/base';
 import type { LabelSelector, LabelSelectorRequirement } from '../generated/types.js';
 import { matchesRequirements, type Requirement, requirementText } from './requirement.js';
 
@@ -32,7 +33,7 @@ export function labelSelectorRequirements(selector: LabelSelector): readonly Req
     ([key, value]): Requirement => ({ key, operator: '=', values: [value] }),
   );
   const expressions = (selector.matchExpressions ?? []).map(fromExpression);
-  return [...equalities, ...expressions].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+  return [...equalities, ...expressions].sort((a, b) => compareText(a.key, b.key));
 }
 
 function fromExpression({ key, operator, values = [] }: LabelSelectorRequirement): Requirement {

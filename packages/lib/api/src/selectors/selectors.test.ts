@@ -83,7 +83,7 @@ test('a label selector matches if and only if each of its requirements matches',
   const requirement = fc
     .tuple(fc.constantFrom('a', 'b'), operator, fc.uniqueArray(value, { minLength: 1 }))
     .map(([key, op, values]): Requirement => {
-      const count = op === 'exists' || op === '!' ? 0 : op === '=' || op === '!=' ? 1 : values.length;
+      const count = { exists: 0, '!': 0, '=': 1, '!=': 1, in: values.length, notin: values.length }[op];
       return { key, operator: op, values: values.slice(0, count).sort() };
     });
   fc.assert(

@@ -22,8 +22,10 @@ function escaped(character: string): string {
   if (simple !== undefined) return simple;
   const code = character.codePointAt(0) ?? 0;
   if (code >= 0xd800 && code < 0xe000) return '\ufffd';
-  const [letter, digits] = code < 0x80 ? ['x', 2] : code < 0x1_0000 ? ['u', 4] : ['U', 8];
-  return `\\${letter}${code.toString(16).padStart(digits, '0')}`;
+
+  const hex = (digits: number) => code.toString(16).padStart(digits, '0');
+  if (code < 0x80) return `\\x${hex(2)}`;
+  return code < 0x1_0000 ? `\\u${hex(4)}` : `\\U${hex(8)}`;
 }
 
 /** Serializes JSON like Go, which escapes HTML-sensitive characters. */

@@ -1,3 +1,5 @@
+import { ascending } from '@flotilla/base/internal/ascending.js';
+
 /**
  * A resource quantity: a decimal number with an optional suffix, such as `100m`, `1.5`, `128Mi` or
  * `2e3`. Stored exactly, as an integer of nano units; Kubernetes rounds finer values up.
@@ -85,7 +87,8 @@ function parse(text: string, decimalMax?: bigint): Quantity {
       : shift(digits, (exponent ?? 0) + nanoDigits - fraction.length, max);
   const capped = scaled > max && (binary >= 0 || decimalMax !== undefined || whole.length + fraction.length > exactDigits);
   const nano = capped ? max : scaled;
-  return { nano: sign === '-' ? -nano : nano, format: binary >= 0 ? 'BinarySI' : exponential ? 'DecimalExponent' : 'DecimalSI' };
+  const decimalFormat = exponential ? 'DecimalExponent' : 'DecimalSI';
+  return { nano: sign === '-' ? -nano : nano, format: binary >= 0 ? 'BinarySI' : decimalFormat };
 }
 
 const plainlyWhole = /^\d+(?:[kMGTPE]|[KMGTPE]i)?$/;
@@ -137,8 +140,7 @@ export function quantityMilliValue(text: string | number): number {
 
 /** Compares quantities by value. Returns -1 if `a` is smaller, 0 if they are equal, and 1 if `a` is larger. */
 export function compareQuantities(a: string | number, b: string | number): number {
-  const difference = parseQuantity(a).nano - parseQuantity(b).nano;
-  return difference < 0n ? -1 : difference > 0n ? 1 : 0;
+  return ascending(parseQuantity(a).nano, parseQuantity(b).nano);
 }
 
 /** Adds quantities. The sum has the format (binary, decimal or exponent) of the first non-zero quantity. */
@@ -168,6 +170,7 @@ function shift(digits: bigint, places: number, max: bigint): bigint {
 
 /** Divides and rounds away from zero, as Kubernetes does. */
 function divideUp(dividend: bigint, divisor: bigint): bigint {
-  const rest = dividend % divisor;
-  return dividend / divisor + (rest === 0n ? 0n : dividend < 0n ? -1n : 1n);
+  const quotient = dividend / divisor;
+  if (dividend % divisor === 0n) return quotient;
+  return dividend < 0n ? quotient - 1n : quotient + 1n;
 }

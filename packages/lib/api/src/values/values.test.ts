@@ -73,7 +73,7 @@ test('quantities survive a round trip through text, compare numerically and add 
       const y = quantityText({ nano: b, format: other });
       assert.equal(parseQuantity(x).nano, a);
       assert.equal(canonicalQuantity(x), x);
-      assert.equal(compareQuantities(x, y), a < b ? -1 : a > b ? 1 : 0);
+      assert.equal(compareQuantities(x, y), Math.sign(Number(a - b)));
       assert.equal(parseQuantity(addQuantities([x, y])).nano, a + b);
     }),
   );

@@ -178,7 +178,8 @@ function regexSearch({ target, args: [pattern] }: EstimatedCall): Estimate | und
 function split({ target, args: [, limit] }: EstimatedCall): Estimate | undefined {
   if (target === undefined) return undefined;
   const pieces = limit === undefined ? undefined : integerOf(limit);
-  const max = pieces === undefined ? sizeOf(target).max : pieces < 0 ? unknownSize.max : pieces;
+  const isUnlimited = pieces !== undefined && pieces < 0;
+  const max = isUnlimited ? unknownSize.max : (pieces ?? sizeOf(target).max);
   return { cost: scaled(sizeOf(target).max, 2 * traversalFactor), size: upTo(max) };
 }
 

@@ -127,10 +127,11 @@ function parseRange(text: string): Cidr {
   const length = text.slice(slash + 1);
   const context = 'network address parse error during conversion from string: ';
   const bits = isIpv6(bare) ? 128 : 32;
-  if (slash < 0 || address === undefined || !/^(0|[1-9]\d{0,2})$/.test(length) || Number(length) > bits) {
-    const why = slash < 0 ? "no '/'" : address === undefined ? 'unable to parse IP' : 'prefix length out of range';
-    throw new CelError(`${context}${context}netip.ParsePrefix(${JSON.stringify(text)}): ${why}`);
-  }
+
+  const malformed = (why: string) => new CelError(`${context}${context}netip.ParsePrefix(${JSON.stringify(text)}): ${why}`);
+  if (slash < 0) throw malformed("no '/'");
+  if (address === undefined) throw malformed('unable to parse IP');
+  if (!/^(0|[1-9]\d{0,2})$/.test(length) || Number(length) > bits) throw malformed('prefix length out of range');
   if (isMapped(bare, address)) throw new CelError(`${context}IPv4-mapped IPv6 address ${JSON.stringify(text)} is not allowed`);
   return { ...address, prefix: Number(length) };
 }

@@ -38,7 +38,8 @@ export function formatText(format: string, args: CelList): string {
  * @returns undefined if the clause cannot format the value
  */
 function formatArgument({ verb, digits = defaultPrecision }: Clause, value: Value): string | undefined {
-  const integer = typeof value === 'bigint' ? value : value instanceof CelUint ? value.value : undefined;
+  const unsigned = value instanceof CelUint ? value.value : undefined;
+  const integer = typeof value === 'bigint' ? value : unsigned;
   switch (verb) {
     case 's':
       return plainText(value);

@@ -1,4 +1,5 @@
 import { parseLargeQuantity, parseQuantity, type Quantity } from '@flotilla/api';
+import { ascending } from '@flotilla/base/internal/ascending.js';
 import { traversalCost } from '../cost.js';
 import { type Overload, overload, stricter } from '../overload.js';
 import { CelError, CelOpaque, sizeOf, type Value } from '../values.js';
@@ -33,10 +34,10 @@ const q = 'kubernetes.Quantity';
 export const quantities: readonly Overload[] = [
   overload(`quantity(string): ${q}`, celQuantity, parsing),
   overload('isQuantity(string): bool', isQuantity, parsing),
-  overload(`sign(${q}): int`, ({ nano }: CelQuantity) => (nano < 0n ? -1n : nano > 0n ? 1n : 0n)),
+  overload(`sign(${q}): int`, ({ nano }: CelQuantity) => BigInt(ascending(nano, 0n))),
   overload(`${q}.isGreaterThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano > b.nano),
   overload(`${q}.isLessThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano < b.nano),
-  overload(`${q}.compareTo(${q}): int`, (a: CelQuantity, b: CelQuantity) => (a.nano < b.nano ? -1n : a.nano > b.nano ? 1n : 0n)),
+  overload(`${q}.compareTo(${q}): int`, (a: CelQuantity, b: CelQuantity) => BigInt(ascending(a.nano, b.nano))),
   overload(`${q}.asApproximateFloat(): double`, ({ nano }: CelQuantity) => Number(`${nano}e-9`)),
   stricter(overload(`${q}.isInteger(): bool`, isInteger), (result: boolean, { isWhole }: CelQuantity) =>
     result && !isWhole ? false : undefined,

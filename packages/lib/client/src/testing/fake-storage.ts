@@ -153,7 +153,9 @@ export class FakeStorage {
     if (uid !== old.metadata.uid || resourceVersion !== old.metadata.resourceVersion) {
       throw statusErrors.conflict(resourceOf(definition), name, 'Precondition failed');
     }
-    const added = propagationPolicy === 'Foreground' ? ['foregroundDeletion'] : propagationPolicy === 'Orphan' ? ['orphan'] : [];
+    const added: string[] = [];
+    if (propagationPolicy === 'Foreground') added.push('foregroundDeletion');
+    if (propagationPolicy === 'Orphan') added.push('orphan');
     const finalizers = [...new Set([...(old.metadata.finalizers ?? []), ...added])];
     const key = keyFor(definition, namespace, name);
     if (finalizers.length === 0) return this.#remove(definition, key, old);

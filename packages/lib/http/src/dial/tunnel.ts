@@ -10,7 +10,8 @@ export class ProxyError extends Error {
 
 export function portOf({ port, protocol }: URL): number {
   if (port !== '') return Number(port);
-  return protocol === 'https:' ? 443 : protocol === 'http:' ? 80 : 1080;
+  if (protocol === 'https:') return 443;
+  return protocol === 'http:' ? 80 : 1080;
 }
 
 export function hostAndPort(url: URL): string {

@@ -108,6 +108,6 @@ export function checkFlagTable(command: Command, origins: ReadonlyMap<string, st
  * a boolean), or is empty, which Kubernetes treats as unset.
  */
 function isHarmless(value: string, harmless: readonly string[]): boolean {
-  const asBoolean = /^(1|t|true)$/i.test(value) ? 'true' : /^(0|f|false)$/i.test(value) ? 'false' : value;
+  const asBoolean = value.replace(/^(1|t|true)$/i, 'true').replace(/^(0|f|false)$/i, 'false');
   return value === '' || harmless.includes(value) || harmless.includes(asBoolean);
 }

@@ -26,7 +26,7 @@ function parseVerbosity(text: string): number {
 /** @throws ConfigError */
 export function logOptions(name: string, command: Command): LogOptions {
   const { logLevel, logFormat, v = 0, loggingFormat } = command.opts<LogFlags>();
-  const level = logLevel ?? (v >= 6 ? 'trace' : v >= 4 ? 'debug' : 'info');
+  const level = logLevel ?? levelOfVerbosity(v);
   if (!['trace', 'debug', 'info', 'warn', 'error'].includes(level))
     throw new ConfigError(`--log-level: unknown level "${level}"`);
   if (loggingFormat !== undefined && loggingFormat !== 'json' && loggingFormat !== 'text')
@@ -35,4 +35,9 @@ export function logOptions(name: string, command: Command): LogOptions {
   const format = logFormat ?? (isText ? 'pretty' : 'json');
   if (format !== 'json' && format !== 'pretty') throw new ConfigError(`--log-format: want json or pretty, not "${format}"`);
   return { name, level, format };
+}
+
+function levelOfVerbosity(verbosity: number): 'trace' | 'debug' | 'info' {
+  if (verbosity >= 6) return 'trace';
+  return verbosity >= 4 ? 'debug' : 'info';
 }

@@ -27,7 +27,8 @@ async function openFiles(): Promise<number> {
 
 async function limit(name: string): Promise<number | undefined> {
   const line = new RegExp(`^${name} +(\\S+)`, 'm').exec(await readFile('/proc/self/limits', 'utf8'));
-  return line?.[1] === 'unlimited' ? Number.POSITIVE_INFINITY : line === null ? undefined : Number(line[1]);
+  if (line === null) return undefined;
+  return line[1] === 'unlimited' ? Number.POSITIVE_INFINITY : Number(line[1]);
 }
 
 async function virtualBytes(): Promise<number | undefined> {

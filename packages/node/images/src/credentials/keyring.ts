@@ -1,3 +1,4 @@
+import { compareText } from '@flotilla/base';
 import { parseReference } from '../reference.js';
 import type { Credentials } from './credentials.js';
 
@@ -26,9 +27,7 @@ export function credentialsFor(image: string, configs: readonly string[]): Crede
   const entries = configs.flatMap(readConfig).map(([location, credentials]) => ({ key: keyOf(location), credentials }));
   const { domain, repository } = parseReference(image);
   const target = placeOf(repository);
-  const matching = entries
-    .filter(({ key }) => covers(placeOf(key), target))
-    .sort((a, b) => (a.key < b.key ? 1 : a.key > b.key ? -1 : 0));
+  const matching = entries.filter(({ key }) => covers(placeOf(key), target)).sort((a, b) => compareText(b.key, a.key));
   const chosen = matching.length > 0 || domain !== 'docker.io' ? matching : entries.filter(({ key }) => key === dockerHub);
   return chosen.map(({ credentials }) => credentials);
 }

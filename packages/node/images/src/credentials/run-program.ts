@@ -20,8 +20,9 @@ export function runCredentialProgram(
       args,
       { env, timeout: credentialProgramTimeoutMs, killSignal: 'SIGKILL' },
       (error, stdout, stderr) => {
-        const why =
-          error?.code === 'ENOENT' ? 'is not installed' : error?.killed ? 'timed out' : `failed (${error?.code}) ${stderr}`;
+        let why = `failed (${error?.code}) ${stderr}`;
+        if (error?.code === 'ENOENT') why = 'is not installed';
+        else if (error?.killed) why = 'timed out';
         resolve({ stdout, failure: error === null ? undefined : `${file} ${why}`.trim().slice(0, stderrCharsMax) });
       },
     );

@@ -64,7 +64,7 @@ export class ArchiveBlobs implements BlobSource {
     for (const [name, diffId] of pairLayers(Layers ?? [], parseConfiguration(configuration))) {
       const path = await inside(this.#folder, name);
       const head = await buffer(createReadStream(path, { end: 3 }));
-      const suffix = isGzip(head) ? '+gzip' : isZstd(head) ? '+zstd' : '';
+      const suffix = compressionSuffix(head);
       const digest = suffix === '' ? diffId : await digestOfStream(createReadStream(path));
       this.#known.set(digest, name);
       layers.push({ mediaType: `application/vnd.oci.image.layer.v1.tar${suffix}`, digest, size: (await stat(path)).size });
@@ -83,4 +83,9 @@ export class ArchiveBlobs implements BlobSource {
 
 function layoutPath(digest: string): string {
   return join('blobs', digest.replace(':', '/'));
+}
+
+function compressionSuffix(head: Buffer): string {
+  if (isGzip(head)) return '+gzip';
+  return isZstd(head) ? '+zstd' : '';
 }

@@ -80,7 +80,9 @@ async function* layerOf(files: readonly LocalFile[]): AsyncGenerator<Buffer, voi
       yield tarPadding(size);
       continue;
     }
-    const data = 'text' in file ? Buffer.from(file.text) : 'program' in file ? file.program : Buffer.alloc(0);
+    let data: Buffer = Buffer.alloc(0);
+    if ('text' in file) data = Buffer.from(file.text);
+    else if ('program' in file) data = file.program;
     yield tarHeaders(entryOf(name, file), data.length);
     yield data;
     yield tarPadding(data.length);

@@ -20,11 +20,16 @@ export function endpointsOf(domain: string, settings: RegistrySettings): Endpoin
       query: `?ns=${encodeURIComponent(domain)}`,
       isMirror: true,
     })),
-    ...(isLoopback(host) ? [own('http'), own('https')] : insecure ? [own('https'), own('http')] : [own('https')]),
+    ...schemesOf(host, insecure).map(own),
   ];
 }
 
 /** As in Docker and containerd, a loopback registry may use plain HTTP or an unverified certificate. */
 export function isLoopback(host: string): boolean {
   return /^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/.test(host);
+}
+
+function schemesOf(host: string, insecure: boolean): readonly string[] {
+  if (isLoopback(host)) return ['http', 'https'];
+  return insecure ? ['https', 'http'] : ['https'];
 }

@@ -28,13 +28,14 @@ function status(
   more: Partial<ContainerStatus> = {},
 ): ContainerStatus {
   const exited = typeof state === 'number';
+  const liveState = state === 'created' ? 'CONTAINER_CREATED' : 'CONTAINER_RUNNING';
   return {
     id: `${container.name}-id`,
     podSandboxId: 's',
     podUid: 'u',
     name: container.name,
     attempt: 0,
-    state: exited ? 'CONTAINER_EXITED' : state === 'created' ? 'CONTAINER_CREATED' : 'CONTAINER_RUNNING',
+    state: exited ? 'CONTAINER_EXITED' : liveState,
     createdAtMs: 0,
     startedAtMs: 0,
     finishedAtMs: exited ? 1_000 : undefined,

@@ -138,7 +138,8 @@ export class ProbeManager {
         const beginMs = clock.monotonicMs();
         const target = { runtime, containerId: status.id, podIp, ports: container.ports ?? [] };
         const verdict = await runProbe(probe, container, target, timeoutMs);
-        const result = verdict.isVoid === true ? 'unknown' : verdict.healthy ? 'successful' : 'failed';
+        const outcome = verdict.healthy ? 'successful' : 'failed';
+        const result = verdict.isVoid === true ? 'unknown' : outcome;
         if (this.#probed.has(status.id))
           results.add(pod, container, label[kind], result, (clock.monotonicMs() - beginMs) / 1_000);
         return verdict;

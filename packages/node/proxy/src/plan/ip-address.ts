@@ -14,6 +14,7 @@ import {
   type Subnet,
   subnetOf,
 } from '@flotilla/base';
+import { ascending } from '@flotilla/base/internal/ascending.js';
 
 export { familyOf, type IpFamily, isInCidr } from '@flotilla/base';
 
@@ -26,7 +27,8 @@ export const nftFamilyKeywords = {
 /** @returns undefined if the text is not an IP address */
 export function ipFamily(address: string): IpFamily | undefined {
   const version = isIP(address);
-  return version === 0 ? undefined : version === 4 ? 'IPv4' : 'IPv6';
+  if (version === 0) return undefined;
+  return version === 4 ? 'IPv4' : 'IPv6';
 }
 
 /**
@@ -35,7 +37,7 @@ export function ipFamily(address: string): IpFamily | undefined {
 export function widestRanges(texts: readonly string[], family: IpFamily): readonly Subnet[] {
   const version = family === 'IPv4' ? 4 : 6;
   const ranges = texts.flatMap((text) => parseCidr(text) ?? []).filter((range) => range.family === version);
-  const sorted = ranges.map(networkOf).sort((a, b) => (a.value === b.value ? a.prefix - b.prefix : a.value < b.value ? -1 : 1));
+  const sorted = ranges.map(networkOf).sort((a, b) => ascending(a.value, b.value) || a.prefix - b.prefix);
   const widest: Cidr[] = [];
   for (const range of sorted) {
     const last = widest.at(-1);

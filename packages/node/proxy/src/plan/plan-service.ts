@@ -145,12 +145,13 @@ function planPort(
     const isInternal = frontend.kind === 'clusterIP';
     const isLocal = (isInternal ? spec.internalTrafficPolicy : spec.externalTrafficPolicy) === 'Local';
     const targets = isLocal ? localTargets(endpoints, place) : anywhere;
+    const externalMasquerade = isLocal ? 'host' : 'everybody';
     return {
       ...frontend,
       ...common,
       targets,
       insideTargets: isInternal ? targets : anywhere,
-      masquerade: isInternal ? 'non-pods' : isLocal ? 'host' : 'everybody',
+      masquerade: isInternal ? 'non-pods' : externalMasquerade,
       sourceRanges: frontend.kind === 'loadBalancerIP' ? sourceRanges : undefined,
     };
   });

@@ -290,7 +290,7 @@ test('log rotation loses no lines', options, async (t) => {
   t.after(() => rotation.close());
   const dir = join(subject.dir, 'logs', 'main');
   const all = async () => {
-    const names = (await readdir(dir)).sort((a, b) => (a === '0.log' ? 1 : b === '0.log' ? -1 : a.localeCompare(b)));
+    const names = (await readdir(dir)).sort((a, b) => Number(a === '0.log') - Number(b === '0.log') || a.localeCompare(b));
     return Promise.all(names.map((name) => readFile(join(dir, name), 'utf8')));
   };
   while ((await readdir(dir)).length < 2) await rotation.rotate();

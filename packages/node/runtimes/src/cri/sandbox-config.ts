@@ -59,11 +59,12 @@ export function readSandboxConfig(shown: {
 
 function namespaceOptions({ hostAddress, hostPid, hostIpc, shareProcesses, userNamespace }: PodSandboxConfig) {
   const mapping = userNamespace && { ...userNamespace, containerId: 0 };
+  const ownPidMode = shareProcesses ? 'POD' : 'CONTAINER';
   return {
     ...(mapping !== undefined && { userNamespace: { mode: 'POD', uids: mapping, gids: mapping } as const }),
     network: hostAddress === undefined ? 'POD' : 'NODE',
     ipc: hostIpc ? 'NODE' : 'POD',
-    pid: hostPid ? 'NODE' : shareProcesses ? 'POD' : 'CONTAINER',
+    pid: hostPid ? 'NODE' : ownPidMode,
   } as const;
 }
 

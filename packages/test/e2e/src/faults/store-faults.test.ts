@@ -157,7 +157,9 @@ function anyOf(members: readonly StoreMember[]): StoreMember {
 function summary({ operations, watches }: StoreRecorder): string {
   const counts = new Map<string, number>();
   for (const { outcome } of operations) {
-    const name = typeof outcome === 'string' ? outcome : 'error' in outcome ? outcome.error : 'answered';
+    let name = 'answered';
+    if (typeof outcome === 'string') name = outcome;
+    else if ('error' in outcome) name = outcome.error;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   const events = watches.map(({ sessions }) => sessions[0]?.responses.length ?? 0);

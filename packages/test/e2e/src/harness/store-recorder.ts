@@ -179,7 +179,8 @@ class Client {
     } catch (error) {
       if (!isStoreError(error)) throw error;
       const notExecuted = error.code === 'unavailable' || error.code === 'too-many-requests';
-      outcome = notExecuted ? 'refused' : error.code === 'unknown-outcome' ? 'unknown' : { error: error.code };
+      if (notExecuted) outcome = 'refused';
+      else outcome = error.code === 'unknown-outcome' ? 'unknown' : { error: error.code };
     }
     const returnedMs = outcome === 'unknown' ? Number.POSITIVE_INFINITY : performance.now();
     return { client: this.#name, request, calledMs, returnedMs, outcome };

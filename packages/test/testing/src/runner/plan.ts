@@ -47,7 +47,8 @@ export function planRun(args: readonly string[], checkout: string, cwd: string, 
   const paths = named === undefined ? args : args.slice(1);
   const since = flags.since ?? (flags.changed ? 'HEAD' : undefined);
   const isNarrowed = paths.length > 0 || flags.title !== undefined;
-  const mode = named ?? (isNarrowed ? 'paths' : since === undefined ? 'default' : 'changed');
+  const modeWithoutPaths = since === undefined ? 'default' : 'changed';
+  const mode = named ?? (isNarrowed ? 'paths' : modeWithoutPaths);
 
   let files = findTestFiles(checkout);
   const times = readRecordedTimes(checkout, files);

@@ -156,10 +156,11 @@ function Tile({
 }) {
   const { name, status, isReady, pods, failing } = node;
   const label = `${name}: ${status}, ${countText(pods.length, 'pod')}${failing > 0 ? `, ${failing} failing` : ''}`;
+  const podsClass = failing > 0 ? 'degraded' : '';
   return (
     <button
       type="button"
-      class={`tile ${isReady ? (failing > 0 ? 'degraded' : '') : 'down'}`}
+      class={`tile ${isReady ? podsClass : 'down'}`}
       title={label}
       aria-label={label}
       aria-pressed={isSelected}

@@ -42,7 +42,8 @@ export function HostCard({ lab, name, processes, title = name, status, children 
       <div class="processes">
         {processes.map((process) => {
           const state = processState(process);
-          const role = process.role !== 'leader' ? '' : process.component === 'store' ? 'Raft leader' : 'leader';
+          const leaderTitle = process.component === 'store' ? 'Raft leader' : 'leader';
+          const role = process.role === 'leader' ? leaderTitle : '';
           return (
             <button
               type="button"

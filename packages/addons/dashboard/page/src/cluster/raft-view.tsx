@@ -79,8 +79,10 @@ export function RaftView() {
  */
 function LogStrip({ log, last }: { readonly log: Readonly<Record<string, number>>; readonly last: number }) {
   const places = Array.from({ length: shownEntries }, (_, i) => last - shownEntries + 1 + i).filter((index) => index > 0);
-  const stateOf = (index: number) =>
-    index > (log['last'] ?? 0) ? '' : index > (log['committed'] ?? 0) ? 'written' : 'committed';
+  const stateOf = (index: number) => {
+    if (index > (log['last'] ?? 0)) return '';
+    return index > (log['committed'] ?? 0) ? 'written' : 'committed';
+  };
   return (
     <div class="strip" role="img" aria-label={`Last log index ${log['last']} of ${last}`}>
       {places.map((index) => (

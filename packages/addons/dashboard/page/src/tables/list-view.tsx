@@ -83,8 +83,9 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
 
   const sortBy = (column: number) =>
     setOrder(order?.column === column ? { column, descending: !order.descending } : { column, descending: false });
+  const direction = order?.descending ? 'descending' : 'ascending';
   const heading = (name: string, column: number, title?: string) => (
-    <th scope="col" title={title} aria-sort={order?.column === column ? (order.descending ? 'descending' : 'ascending') : 'none'}>
+    <th scope="col" title={title} aria-sort={order?.column === column ? direction : 'none'}>
       <button type="button" onClick={() => sortBy(column)}>
         {name}
       </button>

@@ -6,7 +6,8 @@ type Cells = Readonly<Record<string, string>>;
 const rules: Readonly<Record<string, (cells: Cells) => string | undefined>> = {
   pods: ({ Status = '', Ready = '' }) => {
     if (['Completed', 'Succeeded', 'Terminating'].includes(Status)) return undefined;
-    return Status !== 'Running' ? Status : allOf(Ready) ? undefined : `${Ready} containers ready`;
+    if (Status !== 'Running') return Status;
+    return allOf(Ready) ? undefined : `${Ready} containers ready`;
   },
   deployments: ({ Ready = '' }) => (allOf(Ready) ? undefined : `${Ready} pods ready`),
   statefulsets: ({ Ready = '' }) => (allOf(Ready) ? undefined : `${Ready} pods ready`),

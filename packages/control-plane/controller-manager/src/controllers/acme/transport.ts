@@ -40,7 +40,7 @@ export function openTransport(settings: AcmeSettings, clock: Clock, signal: Abor
     const response = await http.send(url, config.method?.toUpperCase() ?? 'GET', config.data);
     const { status, data } = response;
     const { type, detail } = status < 400 ? { type: undefined, detail: '' } : problemOf(data);
-    const reason = status === 429 ? 'RateLimited' : status >= 500 ? 'ServerUnavailable' : reasonOfProblem(type, detail);
+    const reason = reasonOfStatus(status) ?? reasonOfProblem(type, detail);
     if (reason === undefined) return { ...response, statusText: '', config };
     throw new AcmeError(reason, `${url.host} responded with ${status}: ${detail}`, retryTime(response, clock.wallMs()));
   };
@@ -55,4 +55,9 @@ function problemOf(body: string): { readonly type: unknown; readonly detail: str
   } catch {
     return { type: undefined, detail: body };
   }
+}
+
+function reasonOfStatus(status: number): 'RateLimited' | 'ServerUnavailable' | undefined {
+  if (status === 429) return 'RateLimited';
+  return status >= 500 ? 'ServerUnavailable' : undefined;
 }

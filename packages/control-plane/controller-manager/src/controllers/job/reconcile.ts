@@ -118,8 +118,9 @@ async function act(
   const created = await pods.create(job, made, signal);
   const failed = error ?? deleteError ?? created;
   const idle = made.length === 0 && removed.length === active.length && failed === undefined;
+  const otherAction = plan.delete.length > 0 ? 'pods_deleted' : 'tracking';
   return {
-    action: made.length > 0 ? 'pods_created' : plan.delete.length > 0 ? 'pods_deleted' : 'tracking',
+    action: made.length > 0 ? 'pods_created' : otherAction,
     verdict: idle ? ifIdle : undefined,
     removed,
     managed: true,

@@ -74,5 +74,6 @@ function width(column: string): number {
 function shown(value: number): string {
   if (!Number.isFinite(value)) return '–'; // no samples, as on an overloaded machine
   if (Number.isInteger(value)) return String(value);
-  return value.toFixed(value >= 1_000 ? 0 : value >= 10 ? 1 : 2);
+  if (value >= 1_000) return value.toFixed(0);
+  return value.toFixed(value >= 10 ? 1 : 2);
 }

@@ -1,3 +1,4 @@
+import type { ContainerState } from '@flotilla/api';
 import { equalJson, type KubernetesObject, kinds, type Persisted, type Pod, type PodStatus } from '@flotilla/api';
 import type { ObservedCluster } from './observed-cluster.js';
 
@@ -75,14 +76,19 @@ export class SimulatedPods {
       const status = good ? 'True' : 'False';
       return { type, status, lastTransitionTime: told?.status === status ? told.lastTransitionTime : now };
     };
-    const state = ended
-      ? { terminated: { exitCode: life, reason: life === 0 ? 'Completed' : 'Error', startedAt: now, finishedAt: now } }
-      : life === 'stuck'
-        ? { waiting: { reason: 'ImagePullBackOff', message: 'Back-off pulling image' } }
-        : { running: { startedAt: pod.status?.startTime ?? now } };
+
+    let phase: 'Running' | 'Pending' | 'Succeeded' | 'Failed' = 'Running';
+    let state: ContainerState = { running: { startedAt: pod.status?.startTime ?? now } };
+    if (ended) {
+      phase = life === 0 ? 'Succeeded' : 'Failed';
+      state = { terminated: { exitCode: life, reason: life === 0 ? 'Completed' : 'Error', startedAt: now, finishedAt: now } };
+    } else if (life === 'stuck') {
+      phase = 'Pending';
+      state = { waiting: { reason: 'ImagePullBackOff', message: 'Back-off pulling image' } };
+    }
 
     return {
-      phase: ended ? (life === 0 ? 'Succeeded' : 'Failed') : life === 'stuck' ? 'Pending' : 'Running',
+      phase,
       startTime: pod.status?.startTime ?? now,
       hostIP: '10.8.0.1',
       ...(life !== 'stuck' && { podIP: ip, podIPs: [{ ip }] }),

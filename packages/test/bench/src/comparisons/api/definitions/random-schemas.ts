@@ -145,7 +145,9 @@ export class RandomSchemas {
     );
     if (this.#chance(0.08)) return { 'x-kubernetes-int-or-string': true };
     if (this.#chance(0.04)) return { 'x-kubernetes-preserve-unknown-fields': true };
-    const schema = type === 'object' ? this.#object(depth) : type === 'array' ? this.#array(depth) : { type };
+    let schema: Schema = { type };
+    if (type === 'object') schema = this.#object(depth);
+    if (type === 'array') schema = this.#array(depth);
     const proper = Object.entries(keywords[type] ?? {});
     for (let times = randomInt(this.#random, 0, 3); times > 0; times--) {
       const [name, values] = pick(this.#random, proper);

@@ -46,8 +46,13 @@ export class RandomEdits {
       manager: pick(random, ['one', 'two', 'kubectl']),
       ...(how === 'apply' && random.next() < 0.5 ? { force: true } : {}),
       ...(subresource === undefined ? {} : { subresource }),
-      body: how === 'json' ? this.#operations(part) : how === 'strategic' ? this.#directed(part) : part,
+      body: this.#bodyOf(how, part),
     };
+  }
+
+  #bodyOf(how: Edit['how'], part: Json): unknown {
+    if (how === 'json') return this.#operations(part);
+    return how === 'strategic' ? this.#directed(part) : part;
   }
 
   /** An edit that creates a valid object with a subset of the fields. */

@@ -90,7 +90,10 @@ export const jobScenarios = {
     await scenario.create(jobs, 'ignore', job({ backoffLimit: 0, ...failurePolicy(onDisruption) }));
     await scenario.snapshot('three have failed', 3_000);
     const [first] = scenario.podsNow().filter((pod) => jobOf(pod) === 'ignore');
-    await scenario.live((pod) => (pod.metadata.uid === first?.metadata.uid ? disrupted : jobOf(pod) === 'ignore' ? 'ready' : 0));
+    await scenario.live((pod) => {
+      if (pod.metadata.uid === first?.metadata.uid) return disrupted;
+      return jobOf(pod) === 'ignore' ? 'ready' : 0;
+    });
     await scenario.snapshot('a disruption is ignored', 14_000);
   },
   'job-failure-by-condition': async (scenario: Scenario) => {
