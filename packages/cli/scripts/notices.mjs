@@ -34,12 +34,8 @@ Copyright 2015 go-swagger maintainers
 ${apacheLicense}
 
 The API's types, schemas and descriptions are generated from the models of @kubernetes/client-node.
-Protocol definitions, and many error and event messages, are Kubernetes' too. In releases up to 0.6.0,
-parts of the API library, the API server, the scheduler, the controllers and the kubelet, and some help
-texts, are adapted from these projects. In 0.7.0, so are much of the API library's validation and the
-Pod Security checks and warnings. In all releases, so are parts of validation and of Pod Security
-admission, and the checks and pruning of custom resources and their schemas. Other code takes the same
-steps where compatibility requires it.`,
+Protocol definitions, and many error and event messages, are Kubernetes' too. Earlier releases contain
+code that is adapted from these projects.`,
 
   `govalidator
 
@@ -54,22 +50,21 @@ ${mitTerms}`,
 Copyright 2015 The etcd Authors
 ${apacheLicense}
 
-The store's protocol definitions and error messages are etcd's. In releases up to 0.6.0, much of the
-Raft library, the store's validation and some help texts are adapted from these projects.`,
+The store's protocol definitions and error messages are etcd's. Earlier releases contain code that is
+adapted from these projects.`,
 
   `cel-go
 
 Copyright 2018, 2022 Google LLC
 ${apacheLicense}
 
-In releases up to 0.6.0, CEL's type assignability and cost estimation are adapted from cel-go's checker.
-In 0.7.0, so is type inference. All releases use its rules for compatible types, its overload resolution,
-its cost formulas and its error messages.`,
+CEL's rules for compatible types, its overload resolution, its cost formulas and its error messages are
+cel-go's. Earlier releases contain code that is adapted from it.`,
 
   `robfig/cron
 
-The error messages for cron schedules are robfig/cron's. In releases up to 0.6.0, the parser of
-schedules is adapted from it.
+The error messages for cron schedules are robfig/cron's. Earlier releases contain a parser that is
+adapted from it.
 
 Copyright (C) 2012 Rob Figueiredo
 All Rights Reserved.
