@@ -149,11 +149,12 @@ export function mapEntries(
 
 /**
  * Like `each`, for a list whose items have a key.
- * @param describe returns the rules of an item, with `unique` among the rules of its key
+ * @param describe returns the rules of an item, with `unique` among the rules of its key. While they run, `seen` has
+ * the keys that `unique` has met.
  * @param onRepeat applies to a key that an earlier item has too
  */
 export function eachKeyed<L extends readonly unknown[]>(
-  describe: (unique: Rule<string | number>) => OneOrMore<NoInfer<L>[number]>,
+  describe: (unique: Rule<string | number>, seen: ReadonlySet<string | number>) => OneOrMore<NoInfer<L>[number]>,
   onRepeat: Rule<string | number> = (key, path) => [duplicate(path, key)],
 ): Rule<L> {
   // One set serves all lists, because rules are synchronous and none contains itself.
@@ -163,7 +164,7 @@ export function eachKeyed<L extends readonly unknown[]>(
     seen.add(key);
     return noErrors;
   };
-  const rule = each<L>(combine(describe(unique)));
+  const rule = each<L>(combine(describe(unique, seen)));
 
   return markOptional((items, path, update) => {
     try {
@@ -290,6 +291,18 @@ export function reportedAt<T>(replacement: string, ...rules: Rules<T>): Rule<T> 
     const end = path.lastIndexOf(path.endsWith(']') ? '[' : '.');
     return rule(value, pathOf(path.slice(0, Math.max(end, 0)), replacement), update);
   };
+}
+
+/** Replaces the whole path, for errors that Kubernetes reports far from their field. */
+export function atPath<T>(path: string, ...rules: Rules<T>): Rule<T> {
+  const rule = combine(rules);
+  return (value, _path, update) => rule(value, path, update);
+}
+
+/** Applies rules to something that is computed from the value, such as the domain in a name. The path stays the same. */
+export function transformed<T, U>(transform: (value: NoInfer<T> | undefined) => U | undefined, ...rules: Rules<U>): Rule<T> {
+  const rule = combine(rules);
+  return (value, path, update) => rule(transform(value), path, update && { old: transform(update.old) });
 }
 
 /** Turns a function that takes the path first, such as `validateIp`, into a rule for a string. */

@@ -1,4 +1,5 @@
 import { forbidden, invalid, notSupported, required, tooLong, tooMany } from '../errors/field-error.js';
+import { utf8Length } from '../values/utf8.js';
 import { portNumber, problemsOf } from './check.js';
 import { isSet, noErrors, optional, type Rule, untilError } from './rules.js';
 
@@ -21,6 +22,11 @@ export function reject(detail: string, shown?: unknown): Rule<unknown> {
   return (value, path) => [invalid(path, shown === undefined ? (value ?? '') : shown, detail)];
 }
 
+/** Like `reject`, but shows what `show` makes of the value. */
+export function rejectAs<T>(show: (value: NoInfer<T> | undefined) => unknown, detail: string): Rule<T> {
+  return (value, path) => [invalid(path, show(value), detail)];
+}
+
 /** The field must be present, but may be empty. */
 export function present(detail = ''): Rule<unknown> {
   return (value, path) => (value === undefined ? [required(path, detail)] : noErrors);
@@ -40,6 +46,10 @@ export function nonBlank(detail = ''): Rule<string> {
 
 export function among(...supported: readonly string[]): Rule<string> {
   return (text = '', path) => (supported.includes(text) ? noErrors : [notSupported(path, text, supported)]);
+}
+
+export function requiredAmong(...supported: readonly string[]): Rule<string> {
+  return untilError(nonEmpty(), among(...supported));
 }
 
 export function textThat(holds: (text: string) => boolean, detail: string): Rule<string> {
@@ -99,6 +109,14 @@ export function maxItems(max: number): Rule<readonly unknown[]> {
 
 export function maxLength(max: number): Rule<string> {
   return (text = '', path) => (text.length > max ? [tooLong(path, max)] : noErrors);
+}
+
+/**
+ * Limits a string's length in UTF-8.
+ * @param onExcess reports a longer string, by default as "Too long"
+ */
+export function maxBytes(max: number, onExcess: Rule<string> = (_text, path) => [tooLong(path, max)]): Rule<string> {
+  return (text = '', path) => (utf8Length(text) > max ? onExcess(text, path) : noErrors);
 }
 
 /** A list that has the wildcard `*` must have nothing else. */
