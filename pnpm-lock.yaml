@@ -1744,6 +1744,12 @@ importers:
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
+      acorn:
+        specifier: 8.16.0
+        version: 8.16.0
+      acorn-walk:
+        specifier: 8.3.5
+        version: 8.3.5
 
 packages:
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathMatcher } from '../runner/declaration.js';
 
-/** Sources in which a wrong condition loses data, runs something twice or lets someone in. Paths are patterns, as in `reads=`. */
+/** Sources in which a mistake loses data, runs something twice or lets someone in. Paths are patterns, as in `reads=`. */
 export interface GuardList {
   readonly name: string;
   readonly sources: readonly string[];

@@ -69,3 +69,15 @@ test("a mutant cannot delete the user's files", async (t) => {
   assert.deepEqual(await verdicts(t, source, "test('foreign', () => guard(false));"), { true: 'killed', false: 'survived' });
   assert.ok(existsSync(kept));
 });
+
+test('a flag, a time or a name that is passed on survives unless a test reads it', async (t) => {
+  const source = 'export const guard = (pod, dryRun, clock) => ({ dryRun, of: pod.name ?? "", at: clock.wallMs() });';
+  const tests = `test('passes the flag on', () => assert.equal(guard({ name: 'a' }, true, { wallMs: () => 1 }).dryRun, true));`;
+  const expected = { 'a wrong flag': 'killed', 'a wrong name': 'survived', 'a wrong time': 'survived' };
+  assert.deepEqual(await verdicts(t, source, tests), expected);
+});
+
+test('a value that only reaches an error or the log is not changed', async (t) => {
+  const source = 'export const guard = (name, log) => { log.warn({ name }); throw Error(name); };';
+  assert.deepEqual(await verdicts(t, source, ''), {});
+});

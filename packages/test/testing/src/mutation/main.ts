@@ -11,7 +11,8 @@ import { TestProcess } from './test-process.js';
 
 const usage = `Usage: scripts/pnpm mutate [OPTION...] [PATH | LIST]...
 
-Changes each condition in the given sources, one at a time, and prints the changes that no unit test notices.
+Changes each condition in the given sources, and each flag, time and name that they pass on, one at a time.
+Prints the changes that no unit test notices.
 A LIST is the name of a file in packages/test/testing/guards. The default is all lists.
 
   --tests PATH   use only these tests; may be repeated

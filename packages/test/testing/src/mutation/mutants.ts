@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { compiledPath } from '../runner/test-files.js';
+import { markPassedValues, withoutMarks } from './passed-values.js';
 
 export interface Mutant {
   /** Activates it in the instrumented modules. */
@@ -29,33 +30,38 @@ const excludedMutations = [
   ...['OptionalChaining', 'Regex', 'StringLiteral', 'UnaryOperator', 'UpdateOperator'],
 ];
 
-/** Mutates the conditions of compiled sources. */
+/** Mutates the conditions of compiled sources, and the flags, times and names that they pass on. */
 export async function instrument(checkout: string, sources: readonly string[]): Promise<Instrumented> {
-  const inputs = sources.map((source) => {
+  const inputs = sources.map((source, index) => {
     const name = join(checkout, compiledPath(source));
-    return { source, name, content: readFileSync(name, 'utf8'), mutate: true };
+    const { code, values } = markPassedValues(readFileSync(name, 'utf8'), `value${index}`);
+    return { source, name, content: code, values, mutate: true };
   });
   const result = await new Instrumenter(silentLogger()).instrument(inputs, { plugins: null, excludedMutations, ignorers: [] });
 
   const mutants: Mutant[] = [];
   const keys = new Set<string>();
-  for (const { source, name, content } of inputs) {
+  for (const { source, name, content, values } of inputs) {
     const lines = content.split('\n');
     const map = new SourceMap(JSON.parse(readFileSync(`${name}.map`, 'utf8')));
+    const add = (id: string, at: { line: number; column: number }, original: string, replacement: string): void => {
+      const entry = map.findEntry(at.line, at.column);
+      const line = ('originalLine' in entry ? entry.originalLine : at.line) + 1;
+      let key = JSON.stringify([source, withoutMarks(lines[at.line] ?? '').trim(), original, replacement]);
+      while (keys.has(key)) key += '+';
+      keys.add(key);
+      mutants.push({ id, source, line, original, replacement, key });
+    };
+
     for (const { id, fileName, status, mutatorName, replacement, location } of result.mutants) {
       if (fileName !== name || status === 'Ignored') continue;
       const { start, end } = location;
       const upToEnd = [...lines.slice(start.line, end.line), lines[end.line]?.slice(0, end.column)];
-      const original = upToEnd.join('\n').slice(start.column);
-      if (!changesCondition(mutatorName, original, replacement)) continue;
-
-      const entry = map.findEntry(start.line, start.column);
-      const line = ('originalLine' in entry ? entry.originalLine : start.line) + 1;
-      let key = JSON.stringify([source, lines[start.line]?.trim(), original, replacement]);
-      while (keys.has(key)) key += '+';
-      keys.add(key);
-      mutants.push({ id, source, line, original, replacement, key });
+      const original = withoutMarks(upToEnd.join('\n').slice(start.column));
+      const changed = withoutMarks(replacement);
+      if (changesCondition(mutatorName, original, changed)) add(id, start, original, changed);
     }
+    for (const value of values) add(value.id, value, value.text, `a wrong ${value.kind}`);
   }
   return { mutants, modules: Object.fromEntries(result.files.map(({ name, content }) => [pathToFileURL(name).href, content])) };
 }

@@ -1,10 +1,13 @@
 // A process that runs test files again and again. It loads the product's modules once, which costs more than most tests do.
+
 import { readFileSync } from 'node:fs';
 import { register } from 'node:module';
 import type { TestContext, TestOptions } from 'node:test';
 import * as real from 'node:test';
 import { pathToFileURL } from 'node:url';
+import type { ValueKind } from './passed-values.js';
 import type { Trial, TrialResult } from './test-process.js';
+import { wrongValue } from './wrong-value.js';
 
 type Body = (context: TestContext) => unknown;
 /** `passed` exists since Node.js 20.12, but is missing from the type declarations. */
@@ -76,7 +79,15 @@ async function run({ file, mutant, timeoutsMs }: Trial): Promise<TrialResult> {
   return { passed, failed: started.length - passed.length, reachedByLoad: reachedBy('load'), reachedByHooks: reachedBy('hooks') };
 }
 
-Object.assign(globalThis, { __stryker__: switches });
+/** Does for a marked value what Stryker's code does for its own mutants: records that it was reached, or changes it. */
+function passOn(id: string, kind: ValueKind, value: unknown): unknown {
+  const { perTest } = switches.mutantCoverage;
+  const testId = switches.currentTestId ?? 'load';
+  perTest[testId] = Object.assign(perTest[testId] ?? {}, { [id]: 1 });
+  return id === switches.activeMutant ? wrongValue(kind, value) : value;
+}
+
+Object.assign(globalThis, { __stryker__: switches, __passOn: passOn });
 register('./load-hooks.js', import.meta.url, { data: JSON.parse(readFileSync(process.argv.splice(2)[0] ?? '', 'utf8')) });
 
 // Test files import these in place of `node:test`.
