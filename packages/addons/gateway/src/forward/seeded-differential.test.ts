@@ -35,7 +35,7 @@ interface Outcome {
 }
 
 /**
- * The intended differences, which "Differences from nginx" in ingress.md explains.
+ * The intended differences, which "Differences from nginx" in docs/differences/gateway.md explains.
  * Each turns nginx's outcome into the gateway's.
  */
 const differences: Readonly<Record<string, (nginx: Outcome, sample: Sample) => Outcome>> = {

@@ -16,6 +16,12 @@ export function docsBlock(page: string, text: string): string {
   return docsBlocks(page).find((block) => block.includes(text)) ?? assert.fail(`${page} has no code block with "${text}"`);
 }
 
+/** @returns the first code span of a Markdown page that contains `text` */
+export function docsSpan(page: string, text: string): string {
+  const spans = readFileSync(join(checkout, page), 'utf8').matchAll(/`([^`\n]+)`/g);
+  return [...spans].find(([code]) => code.includes(text))?.[1] ?? assert.fail(`${page} has no code span with "${text}"`);
+}
+
 /**
  * Runs the README's curl against a local cluster.
  * @returns the names of the nodes that it lists

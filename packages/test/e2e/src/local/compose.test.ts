@@ -1,5 +1,5 @@
 // @test tier=all cluster=large process=compose timeout=60m
-// @test reads=packages/docs/try/compose.md,packages/docs/applications/first-application.md
+// @test reads=packages/docs/try/compose.md,packages/docs/reference/api.md,packages/docs/applications/first-application.md
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -63,6 +63,12 @@ describe('docker compose up', () => {
     const unnamed = logs.replaceAll(/ -p flotillaclone-\w+/g, '');
     for (const line of `${curl}${manual('admin-external.conf')}`.trim().split('\n')) assert.ok(unnamed.includes(line), line);
     assert.equal(JSON.parse(await project.shell(curl)).items.length, 3);
+  });
+
+  test("the API page's first commands authenticate", async () => {
+    const page = (text: string) => docsBlock('packages/docs/reference/api.md', text);
+    const printed = await project.shell(`${page('docker compose')}${page('api /version')}api /api/v1/nodes`);
+    assert.match(printed, /"gitVersion".*"NodeList"/s);
   });
 
   test('the image has the Node.js that runs the tests', async () => {

@@ -40,7 +40,7 @@ describe("a host without a default route, which has its owner's CA", () => {
   });
 
   test("the manual's commands install it, and a pod from the loaded image reaches the API's Service", async () => {
-    const commands = docsBlock('packages/docs/setup/install.md', '--skip-packages').replace('10.0.0.11', host.address);
+    const commands = docsBlock('packages/docs/setup/install.md', '--skip-packages').replace('203.0.113.11', host.address);
     await host.output(`set -e; cd release\n${commands}`);
     await fleet.administerThrough(host);
     await fleet.runPod('app', host, { image: 'app:1' });

@@ -136,7 +136,8 @@ test('the guided tour scales a Deployment, explains a pod that fits no node, and
 });
 
 test("the API page's requests succeed", async () => {
-  const printed = await sh(docsBlocks('packages/docs/reference/api.md').join(''));
+  const blocks = docsBlocks('packages/docs/reference/api.md').filter((block) => !block.includes('docker compose'));
+  const printed = await sh(blocks.join(''));
   assert.match(printed, /"Deployment".*"Apply".*"Scale".*"readyReplicas": 2.*listening on.*"ADDED".*"Success"/s);
   assert.doesNotMatch(printed, /"Failure"/);
 });

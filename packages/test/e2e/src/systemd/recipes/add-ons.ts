@@ -3,7 +3,7 @@ import { line, siteIsHealthy, soon, span, unsetSettings } from './owner.js';
 
 export async function chooseGatewayNodes(cluster: TutorialCluster): Promise<void> {
   const vm = cluster.vm(1);
-  const label = line('setup/add-ons', 'edge-1').replace('edge-1 edge-2', vm.name);
+  const label = line('setup/add-ons', 'kubectl label').replace('vm2 vm3', vm.name);
   const listGateways = line('setup/add-ons', 'endpointslice');
   await cluster.inRootShell(label);
   await soon(cluster, listGateways, new RegExp(` ${vm.address} `));

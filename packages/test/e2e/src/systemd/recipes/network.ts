@@ -24,11 +24,11 @@ const get = (cluster: TutorialCluster, host: string) => cluster.onWorkstation(`c
 
 export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
   const name = `shop-${randomUUID().slice(0, 8)}`;
-  const forSite = (command: string) => `${command.replace('shop:80', 'web:80').replaceAll('shop', name)} -n site`;
-  await cluster.inRootShell(forSite(line('applications/https', 'create ingress')));
+  const withName = (command: string) => command.replaceAll('shop', name);
+  await cluster.inRootShell(withName(line('applications/https', 'create ingress')));
 
   // The name has no DNS record yet, so the first order fails.
-  const why = `${forSite(line('applications/https', 'flotilla why'))} || true`;
+  const why = `${withName(line('applications/https', 'flotilla why'))} || true`;
   const retry = /kubectl .*delete configmap .*/;
   await soon(cluster, why, retry);
   await cluster.services.pebble.resolve(`${name}.example.com`, cluster.vm(0).address);
@@ -36,7 +36,7 @@ export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
   await cluster.inRootShell(retry.exec(advice)?.[0] ?? assert.fail(`why printed no command that retries:\n${advice}`));
 
   for (const vm of cluster.vms) await cluster.isServedAt(vm.address, `${name}.example.com`);
-  await cluster.inRootShell(forSite('kubectl delete ingress/shop secret/shop-tls'));
+  await cluster.inRootShell(withName('kubectl -n site delete ingress/shop secret/shop-tls'));
 }
 
 export async function publishPortOfService(cluster: TutorialCluster): Promise<void> {
@@ -89,7 +89,7 @@ export async function addIpv6ToPods(cluster: TutorialCluster): Promise<void> {
   assert.match(await cluster.inRootShell(span('setup/ipv6', 'kubeadm-config')), /podSubnet\W+10\.244\.0\.0\/16/);
   await cluster.inRootShell(line('setup/ipv6', 'change cidrs'));
   await applyClusterFile(cluster);
-  await cluster.inRootShell(`${line('setup/ipv6', 'rollout restart')} -n site
+  await cluster.inRootShell(`${line('setup/ipv6', 'rollout restart')}
     kubectl -n site rollout status deployment,statefulset --timeout=5m
     kubectl -n site patch service web -p '{"spec": {"ipFamilyPolicy": "RequireDualStack"}}'`);
 
@@ -118,7 +118,7 @@ function restoreEndpoint(cluster: TutorialCluster): Promise<void> {
 
 export async function useApiLoadBalancer(cluster: TutorialCluster, t: TestContext): Promise<void> {
   const backends = cluster.vms.map(({ address }) => `${address}:6443`).join();
-  const command = line('setup/load-balancer', '--bind-address 0.0.0.0').replace(/10\.0\.0\S+/, backends);
+  const command = line('setup/load-balancer', '--bind-address 0.0.0.0').replace(/203\.0\.113\S+/, backends);
   const balancer = spawn('sh', ['-c', `exec scripts/${command}`], { cwd: cluster.clone, stdio: 'ignore' });
   t.after(() => balancer.kill());
   await prints(() => cluster.onWorkstation(`curl -sk https://${bridge.address}:6443/readyz`), /^ok/);

@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWords } from '@flotilla/base';
 import { parse, stringify } from 'yaml';
-import { checkout } from '../../harness/checkout.js';
-import { docsBlock } from '../../harness/readme.js';
+import { docsBlock, docsSpan } from '../../harness/readme.js';
 import { whyIsRight } from '../../harness/why-rule.js';
 import { cloudUser } from '../cloud-vm.js';
 import { bridge, type SystemdHost } from '../host.js';
@@ -26,8 +25,7 @@ export function line(page: string, text: string): string {
 
 /** @returns the first code span in a page's prose that contains `text` */
 export function span(page: string, text: string): string {
-  const spans = readFileSync(join(checkout, `packages/docs/${page}.md`), 'utf8').matchAll(/`([^`\n]+)`/g);
-  return [...spans].find(([code]) => code.includes(text))?.[1] ?? assert.fail(`${page}.md has no code span with "${text}"`);
+  return docsSpan(`packages/docs/${page}.md`, text);
 }
 
 /** Moves the manual's addresses into the VMs' subnet. */
