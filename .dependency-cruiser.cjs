@@ -10,7 +10,7 @@ const packageRules = Object.entries(allowed).map(([name, others]) => ({
   from: {
     path: `^packages/(?:[^/]+/|)${name}/src/`,
     ...(['raft', 'mvcc'].includes(name) ? { pathNot: '\\.test\\.ts$|/testing/' } : {}),
-    ...(name === 'store' ? { pathNot: '^packages/control-plane/store/src/simulation/' } : {}),
+    ...(name === 'store' ? { pathNot: '^packages/control-plane/store/src/testing/simulation/' } : {}),
   },
   to: {
     path: '^packages/',
@@ -86,7 +86,7 @@ const directoryLayers = {
 
   'machine/credentials': [['certificates'], ['keys']],
 
-  operations: [['retire'], ['replace'], ['simulation']],
+  operations: [['retire'], ['replace']],
 
   supervisor: [['system'], ['sandbox'], ['processes'], ['hosts'], ['checks'], ['control'], ['compose']],
 
@@ -154,10 +154,9 @@ const directoryLayers = {
     ['bootstrap'],
     ['snapshot'],
     ['server'],
-    ['simulation'],
   ],
 
-  'store-client': [['contract', 'failover', 'local'], ['etcd', 'native'], ['detect']],
+  'store-client': [['failover', 'local'], ['etcd', 'native'], ['detect']],
 
   why: [['infrastructure', 'logs'], ['pods'], ['kinds']],
 };
@@ -187,15 +186,8 @@ module.exports = {
       name: 'layers-store-simulation',
       severity: 'error',
       comment: 'the simulation imports only the packages of the store, and sim',
-      from: { path: '^packages/control-plane/store/src/simulation/' },
+      from: { path: '^packages/control-plane/store/src/testing/simulation/' },
       to: { path: '^packages/', pathNot: '^packages/[^/]+/(store|base|raft|mvcc|store-client|process|sim|system|testing)/' },
-    },
-    {
-      name: 'no-simulation-imports',
-      severity: 'error',
-      comment: 'production code does not import its simulation',
-      from: { pathNot: '^packages/control-plane/store/src/simulation/' },
-      to: { path: '^packages/control-plane/store/src/simulation/' },
     },
     {
       name: 'one-yaml-module',
@@ -246,7 +238,7 @@ module.exports = {
       comment: 'production code imports no test utilities, and no package in test/',
       from: {
         path: '^packages/',
-        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/test/',
+        pathNot: '\\.test\\.ts$|/testing/|^packages/test/',
       },
       to: { path: '^packages/test/|^packages/.*/testing/' },
     },

@@ -6,7 +6,7 @@ import { planCallingOffReplacement, type ReplaceSite, replaceController } from '
 import { type RetireSite, retireController } from './retire/controller.js';
 import type { Volume } from './retire/volumes.js';
 import type { Plan, Planner } from './runner.js';
-import { pinnedTo, World } from './simulation/world.js';
+import { pinnedTo, World } from './testing/simulation/world.js';
 
 const mebibyte = 2 ** 20;
 

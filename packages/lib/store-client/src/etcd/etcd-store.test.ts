@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import test, { describe } from 'node:test';
 import { type Clock, type Random, silentLogger } from '@flotilla/base';
 import { longRun, program, requires } from '@flotilla/testing';
-import { contractSuite, failoverSuite } from '../contract/index.js';
 import { openDetected } from '../detect/detected-store.js';
 import type { KeyValueStore } from '../key-value-store.js';
+import { contractSuite, failoverSuite } from '../testing/contract/index.js';
 import { RealEtcd } from '../testing/real-etcd.js';
 import { openEtcd } from './etcd-store.js';
 

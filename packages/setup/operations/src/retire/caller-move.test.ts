@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { defined, seededRandom } from '@flotilla/base';
-import { Operator } from '../simulation/operator.js';
-import { SimProcess } from '../simulation/process.js';
-import { pinnedTo, tickMs, World } from '../simulation/world.js';
+import { Operator } from '../testing/simulation/operator.js';
+import { SimProcess } from '../testing/simulation/process.js';
+import { pinnedTo, tickMs, World } from '../testing/simulation/world.js';
 import { type MoveVolumes, retireController } from './controller.js';
 import { nodeOf, usesVolume } from './volumes.js';
 

@@ -1,9 +1,9 @@
 import { assert, pick, type Random, randomInt, seededRandom } from '@flotilla/base';
 import { Disk, type EventQueue, Host, isolate, SimDatabase, SimFiles } from '@flotilla/sim';
-import { clustersIn } from '../bootstrap/describe-cluster.js';
-import { decodeSnapshot } from '../snapshot/decode-snapshot.js';
-import { encodeSnapshot } from '../snapshot/encode-snapshot.js';
-import { restoreStorage } from '../snapshot/restore-snapshot.js';
+import { clustersIn } from '../../bootstrap/describe-cluster.js';
+import { decodeSnapshot } from '../../snapshot/decode-snapshot.js';
+import { encodeSnapshot } from '../../snapshot/encode-snapshot.js';
+import { restoreStorage } from '../../snapshot/restore-snapshot.js';
 import { type Cluster, foundingOf } from './cluster.js';
 import { request } from './connection.js';
 import type { Recorder } from './recorder.js';

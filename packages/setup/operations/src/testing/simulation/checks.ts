@@ -1,6 +1,6 @@
 import { moveOf, operationLease, StatusError, type UnfinishedOperation, unfinishedOperationsIn } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { isRetired, retirement } from '../node-state.js';
+import { isRetired, retirement } from '../../node-state.js';
 import type { SimProcess } from './process.js';
 import { type SimMachine, violation, type World } from './world.js';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { KeyValueStore } from '../key-value-store.js';
+import type { KeyValueStore } from '../../key-value-store.js';
 import { Relay } from './relay.js';
 import { bytes, checkTimeoutMs, consecutive, take, takeRevisions, text } from './support.js';
 

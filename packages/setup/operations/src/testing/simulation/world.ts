@@ -14,9 +14,9 @@ import {
 import { ManualClock, pick, type Random } from '@flotilla/base';
 import type { ClusterSettings } from '@flotilla/cluster';
 import { kubernetesVersion } from '@flotilla/process';
-import { isRetired, retirement } from '../node-state.js';
-import { revisionAnnotation } from '../plan-endpoint.js';
-import type { Volume } from '../retire/volumes.js';
+import { isRetired, retirement } from '../../node-state.js';
+import { revisionAnnotation } from '../../plan-endpoint.js';
+import type { Volume } from '../../retire/volumes.js';
 
 export const tickMs = 2_000;
 const nodeGraceMs = 50_000;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { StoreError } from '@flotilla/mvcc';
 import { longRun, type Requirement, requires } from '@flotilla/testing';
-import type { KeyValueStore } from '../key-value-store.js';
+import type { KeyValueStore } from '../../key-value-store.js';
 import { scale } from './scale-checks.js';
 import { all, bytes, type Check, checkTimeoutMs, describeEvents, take, text, under } from './support.js';
 

@@ -1,7 +1,7 @@
 import { pick, type Random, randomInt } from '@flotilla/base';
 import { isStoreError } from '@flotilla/mvcc';
 import { cutOneWay, type EventQueue, type Fault, healthyDisk, isolate, noise, splitInTwo } from '@flotilla/sim';
-import type { ClusterMember } from '../member.js';
+import type { ClusterMember } from '../../member.js';
 import type { Cluster } from './cluster.js';
 import { request } from './connection.js';
 import type { Operator } from './operator.js';

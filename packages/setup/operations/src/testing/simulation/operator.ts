@@ -1,11 +1,11 @@
 import { resourceTypes, type UnfinishedOperation } from '@flotilla/api';
 import { pick, randomInt } from '@flotilla/base';
-import { ClusterJournal } from '../cluster-journal.js';
-import { planForwardOnly } from '../forward-only.js';
-import { planEndpointChange } from '../plan-endpoint.js';
-import { retireController, retirementsUnderWay } from '../retire/controller.js';
-import { onlyCopies } from '../retire/volumes.js';
-import { type Context, callOff, type Journal, runController } from '../runner.js';
+import { ClusterJournal } from '../../cluster-journal.js';
+import { planForwardOnly } from '../../forward-only.js';
+import { planEndpointChange } from '../../plan-endpoint.js';
+import { retireController, retirementsUnderWay } from '../../retire/controller.js';
+import { onlyCopies } from '../../retire/volumes.js';
+import { type Context, callOff, type Journal, runController } from '../../runner.js';
 import { checkEnded, homeOf } from './checks.js';
 import { Disks } from './disks.js';
 import { FormerMachines } from './former-machines.js';

@@ -1,5 +1,5 @@
-import { stateKeyOffset } from '../../database/keys.js';
-import type { AppendFile, Files } from '../../disk/files.js';
+import { stateKeyOffset } from '../../../database/keys.js';
+import type { AppendFile, Files } from '../../../disk/files.js';
 import { every, type Mutation } from './mutation.js';
 
 /** The first byte of a lease's key in the state machine's backend. */

@@ -9,7 +9,7 @@ import {
   type TxnRequest,
 } from '@flotilla/mvcc';
 import type { EventQueue, KvOperation, KvOutcome } from '@flotilla/sim';
-import { DamagedValueError } from '../database/checked-value.js';
+import { DamagedValueError } from '../../database/checked-value.js';
 import { request } from './connection.js';
 import type { Recorder } from './recorder.js';
 import type { SimMember } from './sim-member.js';

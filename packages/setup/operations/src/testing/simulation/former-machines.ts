@@ -1,6 +1,6 @@
 import { nodeOwner, operationLease, registrationOf, unfinishedOperationsIn } from '@flotilla/api';
-import { isRetired, retirement } from '../node-state.js';
-import { belongingsOf, type NameFacts, successorOf } from '../succession.js';
+import { isRetired, retirement } from '../../node-state.js';
+import { belongingsOf, type NameFacts, successorOf } from '../../succession.js';
 import { type SimMachine, violation, type World } from './world.js';
 
 /** The decisions that keep two machines of one name apart. */

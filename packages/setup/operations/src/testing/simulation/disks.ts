@@ -1,6 +1,6 @@
 import { type DiskSpace, StatusError } from '@flotilla/api';
 import { randomInt } from '@flotilla/base';
-import type { RoomAccess } from '../room.js';
+import type { RoomAccess } from '../../room.js';
 import { type SimMachine, violation, type World } from './world.js';
 
 /** Every volume, and every archive of one, has this size. */

@@ -1,8 +1,8 @@
 import { backupAnnotations, isReady, resourceTypes } from '@flotilla/api';
 import { ConfigError, sleep } from '@flotilla/base';
-import { retirement } from '../node-state.js';
-import { nodeOf, possibleTargets, releasedVolume, usesVolume, type Volume } from '../retire/volumes.js';
-import { unknownStep } from '../runner.js';
+import { retirement } from '../../node-state.js';
+import { nodeOf, possibleTargets, releasedVolume, usesVolume, type Volume } from '../../retire/volumes.js';
+import { unknownStep } from '../../runner.js';
 import type { SimProcess } from './process.js';
 import type { World } from './world.js';
 

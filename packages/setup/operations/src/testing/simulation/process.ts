@@ -1,8 +1,8 @@
 import { type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
 import { type Clock, randomInt, sleep, unlessAborted } from '@flotilla/base';
-import type { Api } from '../cluster-journal.js';
-import type { RetireSite } from '../retire/controller.js';
-import type { Volume } from '../retire/volumes.js';
+import type { Api } from '../../cluster-journal.js';
+import type { RetireSite } from '../../retire/controller.js';
+import type { Volume } from '../../retire/volumes.js';
 import type { Disks } from './disks.js';
 import { pinnedTo, type SimMachine, type World } from './world.js';
 

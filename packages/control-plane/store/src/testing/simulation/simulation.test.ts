@@ -11,7 +11,7 @@ import { simulate } from './simulation.js';
 import type { SimulationReply, SimulationRequest } from './worker.js';
 
 /**
- * If SEED is set, only that seed runs: `SEED=17 node --test dist/simulation/simulation.test.js`. `pnpm sim`
+ * If SEED is set, only that seed runs: `SEED=17 node --test dist/testing/simulation/simulation.test.js`. `pnpm sim`
  * offers more options.
  */
 const only = process.env['SEED'];

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom, silentLogger } from '@flotilla/base';
 import { Disk, EventQueue, Host, SimDatabase, SimFiles } from '@flotilla/sim';
-import { openDisk } from '../bootstrap/open-disk.js';
-import { encodeBatch } from '../wal/record.js';
-import { segmentName, WriteAheadLog } from '../wal/write-ahead-log.js';
+import { openDisk } from '../../bootstrap/open-disk.js';
+import { encodeBatch } from '../../wal/record.js';
+import { segmentName, WriteAheadLog } from '../../wal/write-ahead-log.js';
 import { foundingOf } from './cluster.js';
 
 const batch = (index: number) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { WatchStream } from '../key-value-store.js';
-import { watchWindowBytes } from '../limits.js';
+import type { WatchStream } from '../../key-value-store.js';
+import { watchWindowBytes } from '../../limits.js';
 import { all, bytes, type Check, consecutive, take, takeRevisions, text, under } from './support.js';
 
 const keysMany = 50_000;
