@@ -4,17 +4,12 @@ import { analysers } from './analysers.js';
 import { type ReportOutput, renderReport } from './render.js';
 import { diagnose } from './report.js';
 
+export * from './compat.js';
 export type { Finding, Fix, ObjectRef } from './finding.js';
 export { type HostProblems, withHostProblems } from './host-problems.js';
 export { type BackupSchedule, backupScheduleOf } from './infrastructure/backup.js';
 export type { NodePlacement } from './placement.js';
-export {
-  type ReportOutput,
-  /** @deprecated Use `ReportOutput`. */
-  type ReportOutput as Told,
-  renderReport,
-  renderWarnings,
-} from './render.js';
+export { type ReportOutput, renderReport, renderWarnings } from './render.js';
 export {
   diagnose,
   diagnoseCluster,

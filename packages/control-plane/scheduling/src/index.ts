@@ -1,8 +1,10 @@
 // The parts of the scheduler that `flotilla why` also runs: the cache, the framework and the plugins.
+
 export { Cache } from './cache/cache.js';
 export type { NodeInfo } from './cache/node-info.js';
 export { type PodInfo, podInfo } from './cache/pod-info.js';
 export { type Snapshot, withNode } from './cache/snapshot.js';
+export * from './compat.js';
 export { defaultSelector } from './default-selector.js';
 export { ClusterDevices } from './devices/cluster-devices.js';
 export type { ClusterEvent } from './framework/cluster-event.js';
@@ -11,15 +13,11 @@ export { FitError, fitMessage, noNodesMessage } from './framework/fit-error.js';
 export { Framework } from './framework/framework.js';
 export {
   type FilterSimulation,
-  /** @deprecated Use `FilterSimulation`. */
-  type FilterSimulation as Trial,
   type NamedRejection,
   type Plugin,
   type PostFilterResult,
   type ProfilePlugin,
   slowPreBindKey,
-  /** @deprecated Use `slowPreBindKey`. */
-  slowPreBindKey as waitsForOthers,
 } from './framework/plugin.js';
 export { openInformers } from './informers.js';
 export { defaultArgs, defaultResources, type PluginArgs } from './plugin-args.js';

@@ -11,6 +11,7 @@ export {
 } from './clock.js';
 export { ClockSteps, onClockStep } from './clock-steps.js';
 export { compareText } from './compare-text.js';
+export * from './compat.js';
 export { ConfigError } from './config-error.js';
 export { DeadlineError, ProgressDeadline, withDeadline, within } from './deadline.js';
 export { errorMessage } from './error-message.js';
@@ -54,7 +55,7 @@ export {
   parseIpv4Range,
   prefixOf,
 } from './ip/ipv4-range.js';
-export { expandPool, expandPool as expandIpv4Pool } from './ip/pool.js';
+export { expandPool } from './ip/pool.js';
 export { urlHost } from './ip/url-host.js';
 export { type Logger, silentLogger } from './logger.js';
 export { ManualClock } from './manual-clock.js';

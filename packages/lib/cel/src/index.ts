@@ -1,4 +1,5 @@
 export { LazyObject, ValueList } from './collections.js';
+export * from './compat.js';
 export { CelCostError, CostBudget, matchConditionsCostBudget, runtimeCostBudget } from './cost.js';
 export { compileDeviceSelector, selectsDevice } from './device-selector.js';
 export { applyConfigurationType, type Environment, jsonPatchType, mutationEnvironment } from './environment.js';
@@ -6,14 +7,7 @@ export type { DeclaredSize, Path } from './estimate/operand.js';
 export { times, upTo } from './estimate/size.js';
 export type { Activation, Tolerates } from './frame.js';
 export { adapt } from './json-values.js';
-export {
-  type AccessCheck,
-  type AuthorizationQuery,
-  /** @deprecated Use `AuthorizationQuery`. */
-  type AuthorizationQuery as AccessQuestion,
-  CelAuthorizer,
-  CelResourceCheck,
-} from './libraries/authorizer.js';
+export { type AccessCheck, type AuthorizationQuery, CelAuthorizer, CelResourceCheck } from './libraries/authorizer.js';
 export { functions } from './libraries/libraries.js';
 export { libraryTypes } from './libraries/opaque-types.js';
 export { nonportableSyntax } from './nonportable-syntax.js';

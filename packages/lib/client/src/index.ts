@@ -1,16 +1,10 @@
 export type { ResourceNames, ResourceType } from '@flotilla/api';
 export type { Wire, WireListener, WireRequest } from '@flotilla/http';
 export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
-export {
-  nonResourceAccess,
-  /** @deprecated Use `nonResourceAccess`. */
-  nonResourceAccess as pageAccess,
-  openNonResourceAccess,
-  /** @deprecated Use `openNonResourceAccess`. */
-  openNonResourceAccess as openPageAccess,
-} from './access/page-access.js';
+export { nonResourceAccess, openNonResourceAccess } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
 export { checkReady } from './check-ready.js';
+export * from './compat.js';
 export { isGatewayService, watchGatewayIpv6 } from './conventions/gateway-services.js';
 export { readImageCatalog, updateImageCatalog } from './conventions/image-catalog.js';
 export { addonSliceLabel, afterLeavingService } from './conventions/leave-service.js';
@@ -49,9 +43,5 @@ export { ConnectionError, isTransientError } from './transport/connection-error.
 export { dialOptionsOf } from './transport/dial-options.js';
 export type { Query, RawRequest, RawResponse } from './transport/raw-request.js';
 export { requestUpgrade } from './transport/request-upgrade.js';
-export {
-  readUpgradeError,
-  /** @deprecated Use `readUpgradeError`. */
-  readUpgradeError as refusalOf,
-} from './transport/upgrade-error.js';
+export { readUpgradeError } from './transport/upgrade-error.js';
 export type { WatchEvent, WatchOptions } from './watch/watch.js';

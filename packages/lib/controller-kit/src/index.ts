@@ -1,31 +1,15 @@
 export { hardEffects, matchesRequiredNodes, matchesTerm, podIsTerminal, tolerates, untoleratedTaint } from '@flotilla/api';
-export {
-  /** @deprecated Import it from `@flotilla/base`. */
-  DeadlineError,
-  /** @deprecated Import it from `@flotilla/base`. */
-  withDeadline,
-} from '@flotilla/base';
+export * from './compat.js';
 export { type ConditionLike, microTimestamp, timestamp, withCondition, withoutZeroes } from './condition.js';
 export { type ControllerOptions, done, isNamespaceTerminating, type ReconcileResult, runController } from './controller.js';
-export {
-  ControllerBuilder,
-  combineRunnables,
-  /** @deprecated Use `combineRunnables`. */
-  combineRunnables as together,
-  type Runnable,
-} from './controller-builder.js';
+export { ControllerBuilder, combineRunnables, type Runnable } from './controller-builder.js';
 export { attachedVolumeName, attachmentName, type CsiVolume } from './csi-names.js';
 export { disruptionTarget } from './disruption-target.js';
 export { type EventHandler, type MapFunction, ownerKeyOf, ownKey, type SelectorOf } from './event-handlers.js';
 export { eventName } from './event-name.js';
 export { EventRecorder, type EventRecorderOptions } from './event-recorder.js';
 export { EventSender } from './event-sender.js';
-export {
-  ControllerExpectations,
-  hasReachedVersion,
-  /** @deprecated Use `hasReachedVersion`. */
-  hasReachedVersion as hasReached,
-} from './expectations.js';
+export { ControllerExpectations, hasReachedVersion } from './expectations.js';
 export { type HostPort, hostPortsCollide, hostPortsOf } from './host-ports.js';
 export {
   claimsConfigMap,
@@ -50,14 +34,7 @@ export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from '.
 export { type LeaseLock, leaseLock } from './lease-lock.js';
 export { keepsLegacy } from './legacy-behavior.js';
 export { type ManagerContext, managerContext, runWhenSynced } from './manager.js';
-export {
-  findVolume,
-  isBoundToClaim,
-  /** @deprecated Use `isBoundToClaim`. */
-  isBoundToClaim as isMeantFor,
-  isReachableFrom,
-  mismatchOf,
-} from './match-volume.js';
+export { findVolume, isBoundToClaim, isReachableFrom, mismatchOf } from './match-volume.js';
 export { controllerOf, controllerReference, isControlledBy } from './owner-references.js';
 export { msUntilAvailable, podCondition, podIsActive, podIsAvailable, podIsReady } from './pod-state.js';
 export { changed, matching, only, type Predicate } from './predicates.js';

@@ -1,6 +1,4 @@
 export {
-  /** @deprecated Use `CertificateAuthority`. */
-  CertificateAuthority as Authority,
   CertificateAuthority,
   type CertificateRequest,
   createSigningKey,
@@ -9,14 +7,8 @@ export {
   type SigningPolicy,
   uidOf,
 } from './authority.js';
-export {
-  createSigningRequest,
-  /** @deprecated Use `createSigningRequest`. */
-  createSigningRequest as askForCertificate,
-  type SigningRequestWithKey,
-  /** @deprecated Use `SigningRequestWithKey`. */
-  type SigningRequestWithKey as Asked,
-} from './generate-signing-request.js';
+export * from './compat.js';
+export { createSigningRequest, type SigningRequestWithKey } from './generate-signing-request.js';
 export { type Pkcs10, parsePkcs10 } from './pkcs10.js';
 export { renewalInfoId } from './renewal-info-id.js';
 export { SigningRequest } from './signing-request.js';

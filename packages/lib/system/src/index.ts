@@ -1,12 +1,8 @@
 export { writeFileAtomic } from './atomic-write.js';
 export { ByteReader } from './byte-reader.js';
-export {
-  prepareParentCgroup,
-  /** @deprecated Use `prepareParentCgroup`. */
-  prepareParentCgroup as leaveRoomForGroups,
-  unitPodsCgroup,
-} from './cgroup-leaf.js';
+export { prepareParentCgroup, unitPodsCgroup } from './cgroup-leaf.js';
 export { checkoutRoot } from './checkout-root.js';
+export * from './compat.js';
 export { connectTcp, connectTimeoutError, connectToHost } from './connect-tcp.js';
 export { isNoFlowDeleted } from './conntrack.js';
 export { isDiskFull } from './disk-full.js';
@@ -33,17 +29,7 @@ export {
   podRoutings,
   vxlan,
 } from './network-settings.js';
-export {
-  type NetworkInfo,
-  /** @deprecated Use `NetworkInfo`. */
-  type NetworkInfo as NetworkFacts,
-  primaryAddress,
-  /** @deprecated Use `primaryAddress`. */
-  primaryAddress as ownAddress,
-  readNetworkInfo,
-  /** @deprecated Use `readNetworkInfo`. */
-  readNetworkInfo as readNetworkFacts,
-} from './own-address.js';
+export { type NetworkInfo, primaryAddress, readNetworkInfo } from './own-address.js';
 export { parseCertificate } from './parse-certificate.js';
 export { type PodPath, readPodMtu } from './pod-mtu.js';
 export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } from './port-publishing-protocol.js';
@@ -62,13 +48,7 @@ export { type ListedRoute, podClashes, routeProtocol, routeText, serviceClashes 
 export { canaryChain, hasCanary, watchMonitor, watchRuleDeletions } from './ruleset-watch.js';
 export { Slabs } from './slabs.js';
 export { sleepCounts } from './sleep-counts.js';
-export {
-  abortSocket,
-  relaySockets,
-  type SocketRelay,
-  /** @deprecated Use `SocketRelay`. */
-  type SocketRelay as Relayed,
-} from './socket-relay.js';
+export { abortSocket, relaySockets, type SocketRelay } from './socket-relay.js';
 export { syncPaths } from './sync-paths.js';
 export { trustedCas } from './system-cas.js';
 export { hasSystemd, isShuttingDown } from './systemd-state.js';

@@ -1,5 +1,6 @@
 export { type BlobImage, listImageBlobs, manifestMediaType, openBlobImage, readDocumentBlob } from './blobs/blob-image.js';
 export { BlobStore } from './blobs/blob-store.js';
+export * from './compat.js';
 export type { Credentials } from './credentials/credentials.js';
 export { dockerCredentials } from './credentials/docker-config.js';
 export { credentialsFor, matchesImage } from './credentials/keyring.js';
@@ -13,8 +14,6 @@ export {
   type CollectionPolicy,
   type Disk,
   diskPressurePolicy,
-  /** @deprecated Use `diskPressurePolicy`. */
-  diskPressurePolicy as urgent,
   planCollection,
 } from './garbage-collection/plan-collection.js';
 export { describeLoaded, type ImageConfig, type StoredImage } from './image.js';
@@ -24,14 +23,7 @@ export { decompress } from './layers/decompress.js';
 export { documentBytesMax } from './limits.js';
 export type { NewImage, NewLayer } from './new-image.js';
 export { blobImageArchive, imageArchive } from './own/image-archive.js';
-export {
-  ensureBuiltinImages,
-  /** @deprecated Use `ensureBuiltinImages`. */
-  ensureBuiltinImages as ensureOwnImages,
-  findBuiltinImage,
-  /** @deprecated Use `findBuiltinImage`. */
-  findBuiltinImage as findOwnImage,
-} from './own/own-images.js';
+export { ensureBuiltinImages, findBuiltinImage } from './own/own-images.js';
 export { type LocalFile, type LocalImage, packLocalImage } from './own/pack-local-image.js';
 export { parseReference, type Reference } from './reference.js';
 export { serveConnect } from './registry/serve-connect.js';

@@ -1,6 +1,7 @@
 export { withControlPlane } from './access/control-plane.js';
 export { type BackupOutline, type Contents, errorsOf, isPartial } from './archive/format.js';
 export { readArchive, readOutline } from './archive/read-archive.js';
+export * from './compat.js';
 export { createBackup } from './create/create-backup.js';
 export { recordManualBackup } from './create/record-backup.js';
 export { decrypted, encryptionFor } from './locations/age.js';
@@ -10,7 +11,7 @@ export { Repository } from './locations/repository.js';
 export { repositorySettings } from './locations/repository-settings.js';
 export { restoreLostImages } from './lost-images.js';
 export { lostVolumeAccess } from './lost-volumes.js';
-export { moveVolumes, volumeAccess } from './move-volumes.js';
+export { volumeAccess } from './move-volumes.js';
 export { type Reporter, reportBytes, sizeText } from './reporter.js';
 export { importStore } from './restore/import-store.js';
 export {

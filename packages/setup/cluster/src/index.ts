@@ -1,27 +1,12 @@
 export { shellQuote } from '@flotilla/base';
-export {
-  applyAddons,
-  applyAddonsWithRetry,
-  /** @deprecated Use `applyAddonsWithRetry`. */
-  applyAddonsWithRetry as introduceAddons,
-  createOrReplace,
-  /** @deprecated Use `createOrReplace`. */
-  createOrReplace as put,
-  upgradedKinds,
-} from './addons/addons.js';
+export { applyAddons, applyAddonsWithRetry, createOrReplace, upgradedKinds } from './addons/addons.js';
 export { applyObject, checkAppliedName } from './addons/manifests.js';
 export { parseManifests, readManifests } from './addons/read-manifests.js';
 export { alertsFile } from './alerts-file.js';
 export { backupFiles } from './backup-files.js';
-export {
-  checkoutRoot,
-  cliCommandName,
-  /** @deprecated Use `cliCommandName`. */
-  cliCommandName as ownName,
-  defaultStateDir,
-  flotillaCommand,
-} from './checkout.js';
+export { checkoutRoot, cliCommandName, defaultStateDir, flotillaCommand } from './checkout.js';
 export { openCluster } from './cluster-client.js';
+export * from './compat.js';
 export { manifestErrors } from './manifests/manifest-errors.js';
 export { manifestBytesMax, manifestPaths, manifestsDirectory } from './manifests/manifest-paths.js';
 export { isFlotillaCa, isSameCa } from './pki/cluster-identity.js';
@@ -32,16 +17,7 @@ export {
   encryptionConfigText,
   parseEncryptionKeys,
 } from './pki/encryption-keys.js';
-export {
-  certificateInKubeconfig,
-  /** @deprecated Use `certificateInKubeconfig`. */
-  certificateInKubeconfig as inKubeconfig,
-  needsRenewal,
-  /** @deprecated Use `needsRenewal`. */
-  needsRenewal as isDue,
-  readCertificates,
-  userInKubeconfig,
-} from './pki/expiry.js';
+export { certificateInKubeconfig, needsRenewal, readCertificates, userInKubeconfig } from './pki/expiry.js';
 export { kubeconfig, valueInKubeconfig } from './pki/kubeconfig.js';
 export { type ClusterEntry, clusterOfContext, readKubeconfigFile } from './pki/kubeconfig-file.js';
 export { convertKubeconfigKeys, hasUnportableKeys } from './pki/kubeconfig-keys.js';

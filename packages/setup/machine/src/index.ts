@@ -13,21 +13,12 @@ export {
   uploadCertificates,
   waitForTokenSignature,
 } from './cluster/publish-cluster-config.js';
-export {
-  waitForHealthyProcesses,
-  /** @deprecated Use `waitForHealthyProcesses`. */
-  waitForHealthyProcesses as allHealthy,
-  waitForStoreListener,
-  /** @deprecated Use `waitForStoreListener`. */
-  waitForStoreListener as storeListens,
-} from './cluster/readiness.js';
+export { waitForHealthyProcesses, waitForStoreListener } from './cluster/readiness.js';
 export { StoreMembers } from './cluster/store-members.js';
 export { cancelOperations } from './commands/cancel/cancel.js';
 export { changeAddress, changeStoreHosts } from './commands/change/change-address.js';
-export { changeCidrs } from './commands/change/change-cidrs.js';
 export { changeEndpoint } from './commands/change/change-endpoint.js';
 export { changeNetwork } from './commands/change/change-network.js';
-export { changeWireguard } from './commands/change/change-wireguard.js';
 export { initSteps } from './commands/init/init.js';
 export { type Discovery, discoverCluster } from './commands/join/discover.js';
 export { discoverByFile } from './commands/join/discover-by-file.js';
@@ -38,7 +29,6 @@ export { resetSteps } from './commands/reset/reset.js';
 export { wipe } from './commands/reset/wipe.js';
 export { restoreSteps } from './commands/restore/restore.js';
 export { replaceNode } from './commands/retire/replace.js';
-export { retireNode } from './commands/retire/retire.js';
 export { dryRunReport } from './commands/shared/dry-run.js';
 export { outageWarning } from './commands/shared/outage.js';
 export { runOperation, runSteps } from './commands/shared/run-operation.js';
@@ -50,6 +40,7 @@ export { clusterNotes } from './commands/upgrade/cluster-notes.js';
 export { joinVersionCheck, machineVersions, upgradeOrderCheck } from './commands/upgrade/machine-versions.js';
 export { upgradeSteps } from './commands/upgrade/upgrade.js';
 export { createUserSteps, listUsers, revokeUserSteps } from './commands/users/users.js';
+export * from './compat.js';
 export {
   checkEndpoint,
   checkPool,

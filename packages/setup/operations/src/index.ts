@@ -1,4 +1,5 @@
 export { ClusterJournal } from './cluster-journal.js';
+export type { MoveVolumes } from './compat.js';
 export { planForwardOnly } from './forward-only.js';
 export { pollDelayMs, pollMs, waitMsMax } from './limits.js';
 export {
@@ -23,13 +24,7 @@ export {
 } from './plan-endpoint.js';
 export { type BackupAccess, planCallingOffReplacement, replaceController } from './replace/controller.js';
 export type { ReplaceRequest } from './replace/plan-replacement.js';
-export {
-  type MoveVolumes,
-  type RetireSite,
-  retireController,
-  retirementsUnderWay,
-  type VolumeAccess,
-} from './retire/controller.js';
+export { type RetireSite, retireController, retirementsUnderWay, type VolumeAccess } from './retire/controller.js';
 export type { RetireRequest } from './retire/facts.js';
 export { onlyCopies } from './retire/volumes.js';
 export { awaitFollowers, type RolloutFacts, restartWarnings, waitStep } from './rollout.js';

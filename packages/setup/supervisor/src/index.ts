@@ -1,7 +1,3 @@
-export {
-  /** @deprecated Import it from `@flotilla/base`. */
-  ProgressDeadline,
-} from '@flotilla/base';
 export { runRenewal } from './certificate-renewal.js';
 export type { CheckContext, ProxyReport } from './checks/check.js';
 export { type FirewallReport, firewallPreflight, inspectFirewall } from './checks/firewall/index.js';
@@ -17,6 +13,7 @@ export { startChecks } from './checks/index.js';
 export { tryProxy, vxlanProblem } from './checks/network-checks.js';
 export { automaticRuntime, detectNodeSetup, nodeSetup, withAddOnRuntime } from './checks/node-setup.js';
 export { ensureOciRuntime } from './checks/oci-runtime.js';
+export * from './compat.js';
 export { ComposeHost } from './compose/compose-host.js';
 export { ControlClient } from './control/control-client.js';
 export { lastLogLine, lastProblem } from './control/last-log-line.js';
@@ -37,22 +34,10 @@ export type { ProcessStatus } from './supervisor.js';
 export { downloadRunc } from './system/download-runc.js';
 export { installCommand } from './system/install-command.js';
 export { namespacesProblem } from './system/namespace-support.js';
-export {
-  logoutWarning,
-  /** @deprecated Use `logoutWarning`. */
-  logoutWarning as endsAtLogout,
-  ownCgroup,
-} from './system/own-cgroup.js';
+export { logoutWarning, ownCgroup } from './system/own-cgroup.js';
 export { requireLinux } from './system/platform.js';
 export type { CheckResult } from './system/problem.js';
 export { removeTree } from './system/remove-tree.js';
-export {
-  needsUserNamespace,
-  /** @deprecated Use `needsUserNamespace`. */
-  needsUserNamespace as needsOwnRoot,
-  rerunInUserNamespace,
-  /** @deprecated Use `rerunInUserNamespace`. */
-  rerunInUserNamespace as rerunAsOwnRoot,
-} from './system/run-in-user-namespace.js';
+export { needsUserNamespace, rerunInUserNamespace } from './system/run-in-user-namespace.js';
 export { inNetworkNamespace, runTrial } from './system/try-command.js';
 export { isInstalled, isRoot } from './system/unshare-flags.js';

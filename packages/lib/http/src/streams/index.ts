@@ -1,10 +1,2 @@
-export {
-  endAndFlush,
-  /** @deprecated Use `endAndFlush`. */
-  endAndFlush as flushed,
-  StreamCopy,
-  tunnel,
-  writeAndFlush,
-  /** @deprecated Use `writeAndFlush`. */
-  writeAndFlush as written,
-} from './stream-copy.js';
+export * from './compat.js';
+export { endAndFlush, StreamCopy, tunnel, writeAndFlush } from './stream-copy.js';

@@ -1,7 +1,4 @@
+export * from './compat.js';
 export { CriNodeImages } from './node-images.js';
 export { openCri } from './open-cri.js';
-export {
-  recordRuntime,
-  /** @deprecated Use `recordRuntime`. */
-  recordRuntime as rememberPods,
-} from './stop-without-kubelet.js';
+export { recordRuntime } from './stop-without-kubelet.js';

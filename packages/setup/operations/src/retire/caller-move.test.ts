@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { defined, seededRandom } from '@flotilla/base';
+import type { MoveVolumes } from '../compat.js';
 import { Operator } from '../testing/simulation/operator.js';
 import { SimProcess } from '../testing/simulation/process.js';
 import { pinnedTo, tickMs, World } from '../testing/simulation/world.js';
-import { type MoveVolumes, retireController } from './controller.js';
+import { retireController } from './controller.js';
 import { nodeOf, usesVolume } from './volumes.js';
 
 /** Retires n1, which has volumes, on virtual time. */

@@ -1,28 +1,25 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   type BackupVolume,
-  hasReason,
   ignoreNotFound,
   moveOf,
   operationAnnotations,
-  type Pod,
-  podIsTerminal,
   resourceTypes,
   type UnfinishedOperation,
 } from '@flotilla/api';
-import { type Clock, ConfigError, defined, errorMessage, NotYet, ProgressDeadline, waitFor } from '@flotilla/base';
+import { ConfigError, defined, errorMessage } from '@flotilla/base';
 import type { Host } from '@flotilla/cluster';
 import type { Api } from '../cluster-journal.js';
-import { drainWaitMs, pollDelayMs } from '../limits.js';
+import { type CallerMove, moveByCaller } from '../compat.js';
 import { apiServerAddresses, isRetired, retirement } from '../node-state.js';
 import { OperationSubject } from '../operation-subject.js';
 import { type RoomAccess, RoomSurvey } from '../room.js';
 import { type Controller, unknownStep, wait } from '../runner.js';
 import type { RetireFacts, RetireRequest, RunFacts } from './facts.js';
 import { movedFrom, planCallingOff, planRetirement } from './plan-retirement.js';
-import { podName } from './pods.js';
+import { evict, inventory } from './requests.js';
 import type { RetireActions } from './steps.js';
-import { canCopy, heldVolume, type Inventory, isStandard, nodeOf, releasedVolume, usesVolume, type Volume } from './volumes.js';
+import { canCopy, heldVolume, isStandard, nodeOf, releasedVolume, type Volume } from './volumes.js';
 
 /** Access to the directories of `standard` volumes, and to the fields of PersistentVolumes that the API keeps immutable. */
 export interface VolumeAccess {
@@ -47,17 +44,6 @@ export interface VolumeAccess {
   ): Promise<(volume: Volume) => Volume>;
   /** Changes those that exist, in one transaction. */
   update(names: readonly string[], change: (volumes: readonly Volume[]) => readonly Volume[]): Promise<void>;
-}
-
-/** Copies volumes to another node and points them there. It calls `stopUsers` once no new pod can mount them. */
-export type MoveVolumes = (
-  move: { readonly from: string; readonly to: string; readonly names: readonly string[] },
-  stopUsers: () => Promise<void>,
-) => Promise<void>;
-
-interface CallerMove {
-  readonly moveVolumes: MoveVolumes;
-  readonly clock: Clock;
 }
 
 /** What a retirement uses of the control plane that runs it. */
@@ -112,11 +98,6 @@ export async function retirementsUnderWay(client: Api): Promise<readonly Unfinis
     ...volumes.flatMap((volume) => moveOf(volume) ?? []).map(({ from, run }) => entry(from, run ? 'hold' : unknownStep)),
     ...nodes.filter(isRetired).map(({ metadata }) => entry(metadata.name, 'stop')),
   ];
-}
-
-export async function inventory(client: Api): Promise<Inventory> {
-  const { items: nodes } = await client.resource(resourceTypes.nodes).list();
-  return { nodes, volumes: (await client.resource(resourceTypes.persistentVolumes).list()).items };
 }
 
 async function observe(name: string, site: RetireSite, run: RunFacts, survey: RoomSurvey): Promise<RetireFacts> {
@@ -255,48 +236,4 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
       async () =>
         void (await nodes().delete(from, { preconditions: { uid, resourceVersion } }).catch(ignoreNotFound)),
   };
-}
-
-async function moveByCaller(
-  client: Api,
-  { moveVolumes, clock }: CallerMove,
-  { volumes, from, to }: { readonly volumes: readonly Volume[]; readonly from: string; readonly to: string },
-  signal: AbortSignal,
-): Promise<undefined> {
-  const names = volumes.map(({ metadata }) => metadata.name);
-  const stopUsers = async () => {
-    const list = async () => (await client.resource(resourceTypes.pods).list({ fieldSelector: `spec.nodeName=${from}` })).items;
-    // Their replacements cannot mount the volumes, so only these pods have to stop.
-    const users = (await list()).filter((pod) => !podIsTerminal(pod) && volumes.some((volume) => usesVolume(pod, volume)));
-    const evictRemaining = async () => {
-      const remaining = (await list()).filter((pod) => users.some((user) => user.metadata.uid === pod.metadata.uid));
-      const reasons = await Promise.all(remaining.map((pod) => evict(client, pod)));
-      return reasons.length === 0 || new NotYet(`these pods to stop: ${reasons.join(', ')}`);
-    };
-    const deadline = new ProgressDeadline(clock, drainWaitMs, drainWaitMs);
-    await waitFor(`the pods of ${from} to stop`, evictRemaining, { clock, signal, deadline, delayMs: pollDelayMs });
-  };
-  await moveVolumes({ from, to, names }, stopUsers);
-  const after = await inventory(client);
-  const left = after.volumes.find((volume) => names.includes(volume.metadata.name) && nodeOf(volume, after.nodes) === from);
-  if (left !== undefined)
-    throw new ConfigError(`${left.metadata.name} is still on ${from} after its move; run "flotilla retire ${from}"`);
-}
-
-/** @returns the pod's name, and why it was not evicted, such as its disruption budget */
-async function evict(client: Api, pod: Pod): Promise<string> {
-  const { name, namespace, uid, deletionTimestamp } = pod.metadata;
-  const body = {
-    apiVersion: 'policy/v1',
-    kind: 'Eviction',
-    metadata: { name, namespace },
-    deleteOptions: { preconditions: { uid } },
-  };
-  try {
-    if (deletionTimestamp === undefined)
-      await client.request({ method: 'POST', path: `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, body });
-  } catch (error) {
-    if (!hasReason(error, 'NotFound', 'Conflict')) return `${podName(pod)} (${errorMessage(error)})`;
-  }
-  return podName(pod);
 }

@@ -16,16 +16,12 @@ import { ConfigError } from '@flotilla/process';
 import { ipv6Problem } from '@flotilla/system';
 import { checkSubnets } from '../../config/cluster-settings.js';
 import type { Cidrs } from '../../config/standard-cidrs.js';
-import type { Operation, Print } from '../../local/operation.js';
+import type { Operation } from '../../local/operation.js';
 import { observeRollout, publisher, rollout } from '../shared/rollout.js';
-import { type OperationWithSteps, withSteps } from '../shared/with-steps.js';
 
 /** Adds IPv6 to a running cluster. */
-export function changeCidrs(state: StateDir, wanted: Cidrs): Operation;
-/** @deprecated The arguments of release 0.5. Pass `print` only to `runOperation`. */
-export function changeCidrs(state: StateDir, wanted: Cidrs, print: Print): OperationWithSteps;
-export function changeCidrs(state: StateDir, wanted: Cidrs, print?: Print): Operation {
-  const operation: Operation = {
+export function changeCidrs(state: StateDir, wanted: Cidrs): Operation {
+  return {
     ...rollout,
     name: 'cidrs',
     command: `flotilla change cidrs --pod-network-cidr ${wanted.podSubnet} --service-cidr ${wanted.serviceSubnet}`,
@@ -36,7 +32,6 @@ export function changeCidrs(state: StateDir, wanted: Cidrs, print?: Print): Oper
       return planCidrs(wanted, facts, publisher(state));
     },
   };
-  return print === undefined ? operation : withSteps(state, operation, print);
 }
 
 function planCidrs(wanted: Cidrs, { nodes, settings, nowMs }: RolloutFacts, publish: ReturnType<typeof publisher>): Plan {

@@ -15,10 +15,9 @@ import {
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { patchSettings } from '../../cluster/publish-cluster-config.js';
 import { wireguardKeys, wireguardProgress, wireguardSettingsText } from '../../config/wireguard-settings.js';
-import type { Operation, Print } from '../../local/operation.js';
+import type { Operation } from '../../local/operation.js';
 import { loadMachine } from '../../local/preconditions.js';
 import { observeRollout, rollout } from '../shared/rollout.js';
-import { type OperationWithSteps, withSteps } from '../shared/with-steps.js';
 
 type Publish = (data: Readonly<Record<string, string | null>>) => Promise<undefined>;
 
@@ -27,10 +26,7 @@ const noCheckRequest = { [wireguardKeys.check]: null, [wireguardKeys.directPeers
 const providerWarning = `your provider's firewall must allow all of the cluster's ports between the machines, including 8472/UDP; to go back, run "flotilla change wireguard on"`;
 
 /** Turns WireGuard on or off on every machine. Only the proxies restart. */
-export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined): Operation;
-/** @deprecated The arguments of release 0.5. Pass `print` only to `runOperation`. */
-export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined, print: Print): OperationWithSteps;
-export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined, print?: Print): Operation {
+export function changeWireguard(state: StateDir, enabled: boolean, mtu: number | undefined): Operation {
   const wanted = { enabled, apiPort: loadMachine(state).bindPort ?? 6_443, mtu };
   const checkId = randomUUID();
   const publish: Publish = (data) =>
@@ -38,13 +34,13 @@ export function changeWireguard(state: StateDir, enabled: boolean, mtu: number |
       await patchSettings(client, state.pki, data);
       return undefined;
     });
-  const operation: Operation = {
+
+  return {
     ...rollout,
     name: 'wireguard',
     command: `flotilla change wireguard ${enabled ? 'on' : 'off'}${mtu === undefined ? '' : ` --mtu ${mtu}`}`,
     next: async () => planWireguard(wanted, checkId, await observeRollout(state), publish),
   };
-  return print === undefined ? operation : withSteps(state, operation, print);
 }
 
 export function planWireguard(

@@ -14,11 +14,8 @@ import { clusterOf, kubeconfigNames, type Machine, StateDir } from '@flotilla/cl
 import { retirement } from '@flotilla/operations';
 import { flotillaVersion } from '@flotilla/process';
 import { ControlClient } from '@flotilla/supervisor';
-import { changeCidrs } from '../change/change-cidrs.js';
-import { changeWireguard } from '../change/change-wireguard.js';
-import { retireNode } from '../retire/retire.js';
-import { runOperation } from './run-operation.js';
-import type { OperationWithSteps } from './with-steps.js';
+import { runOperation } from './commands/shared/run-operation.js';
+import { changeCidrs, changeWireguard, retireNode } from './compat.js';
 
 const cidrs = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' };
 const machine: Machine = {
@@ -73,7 +70,7 @@ async function controlPlane(t: TestContext) {
   return { state, objects, lines, print: (line: string) => void lines.push(line) };
 }
 
-async function takeSteps(operation: OperationWithSteps): Promise<void> {
+async function takeSteps(operation: ReturnType<typeof retireNode>): Promise<void> {
   for (const step of operation.steps(await operation.prepare(undefined))) await step.run();
 }
 
