@@ -1,3 +1,5 @@
+import { binarySizeText } from '@flotilla/base/internal/byte-sizes.js';
+
 /** Receives the messages of a long operation. */
 export interface Reporter {
   /** Reports progress. It is called very often, so implementations must limit their output rate. */
@@ -7,7 +9,7 @@ export interface Reporter {
 }
 
 export function sizeText(bytes: number): string {
-  return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(2)} GiB`;
+  return binarySizeText(bytes, 1);
 }
 
 /** Passes chunks through, and reports their total size. */

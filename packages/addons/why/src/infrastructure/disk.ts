@@ -1,4 +1,5 @@
 import { isReady, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
 import { type Finding, finding } from '../finding.js';
 import { fullDisk, warnAboveFraction } from '../limits.js';
 import { conditionOf, type Disk, type FileSystem, type View } from '../view.js';
@@ -14,7 +15,7 @@ interface Usage {
 }
 
 function usagesOf({ availableBytes, capacityBytes, inodes = 0, inodesFree = 0 }: FileSystem, title: Usage['title']): Usage[] {
-  const mebibytes = (bytes: number) => `${Math.floor(bytes / 2 ** 20)}Mi`;
+  const mebibytes = (bytes: number) => mebibytesQuantity(bytes, Math.floor);
   const ofBytes: Usage = {
     resource: 'bytes',
     title,

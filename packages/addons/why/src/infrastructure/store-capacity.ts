@@ -1,3 +1,4 @@
+import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
 import { type Finding, finding } from '../finding.js';
 import { storeRequestBytesMax, warnAboveFraction } from '../limits.js';
 import type { View } from '../view.js';
@@ -55,7 +56,7 @@ function highUsage(view: View) {
     return {
       status,
       fraction: usedBytes / quotaBytes,
-      quota: `${Math.round(quotaBytes / 2 ** 20)}Mi`,
+      quota: mebibytesQuantity(quotaBytes),
       isFull: annotations['flotilla.local/store-auto-reclaim'] === 'true' && quotaBytes - usedBytes < storeRequestBytesMax,
       evidence: [
         ...(kinds === undefined ? [] : [`Largest kinds: ${kinds}.`]),

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { errorMessage, type Logger, silentLogger } from '@flotilla/base';
+import { dockerSizeText } from '@flotilla/base/internal/byte-sizes.js';
 import { StateDir } from '@flotilla/cluster';
 import type { ImageStore, LayerProgress, StoredImage } from '@flotilla/images';
 import { ConfigError, systemClock, withProgress } from '@flotilla/process';
@@ -99,19 +100,7 @@ function list(images: readonly ListedImage[], { output, quiet }: ImageFlags): nu
 function rowOf({ id, repoDigests, sizeBytes }: ListedImage, tag?: string) {
   const colon = tag?.lastIndexOf(':') ?? -1;
   const name = tag?.slice(0, colon) ?? repoDigests[0]?.replace(/@.*/, '') ?? '<none>';
-  return { IMAGE: name, TAG: tag?.slice(colon + 1) ?? '<none>', 'IMAGE ID': id.slice(7, 20), SIZE: humanSize(sizeBytes) };
-}
-
-/** Three digits and a decimal unit, as Docker and crictl write sizes: `56.7MB`. */
-function humanSize(bytes: number): string {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1000 && unit < units.length - 1) {
-    value /= 1000;
-    unit++;
-  }
-  return `${Number(value.toPrecision(3))}${units[unit]}`;
+  return { IMAGE: name, TAG: tag?.slice(colon + 1) ?? '<none>', 'IMAGE ID': id.slice(7, 20), SIZE: dockerSizeText(sizeBytes) };
 }
 
 async function load(store: Store, file: string, name: string | undefined): Promise<number> {
@@ -134,11 +123,11 @@ async function pull(store: Store, name: string, creds: string | undefined): Prom
   const layers = new Map<string, LayerProgress>();
   const onProgress = (layer: LayerProgress) => {
     if (!layers.has(layer.digest))
-      console.error(`Downloading layer ${layer.digest.slice(7, 19)} (${humanSize(layer.sizeBytes)})`);
+      console.error(`Downloading layer ${layer.digest.slice(7, 19)} (${dockerSizeText(layer.sizeBytes)})`);
     layers.set(layer.digest, layer);
   };
   const total = (field: 'doneBytes' | 'sizeBytes') =>
-    humanSize([...layers.values()].reduce((sum, layer) => sum + layer[field], 0));
+    dockerSizeText([...layers.values()].reduce((sum, layer) => sum + layer[field], 0));
   // Omit the byte counts if no layer progress is reported, as with a CRI runtime.
   const describe = () => `Pulling ${name}${layers.size === 0 ? '' : `: ${total('doneBytes')} of ${total('sizeBytes')}`}`;
   const { id } = await withProgress(describe, store.pull(name, { credentials, onProgress }));

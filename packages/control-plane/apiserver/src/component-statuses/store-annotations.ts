@@ -1,3 +1,4 @@
+import { sizeQuantity } from '@flotilla/base/internal/byte-sizes.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { Keys } from '../storage/keys.js';
 import type { WriterTally } from '../storage/writer-tally.js';
@@ -27,7 +28,7 @@ export function storeAnnotations(
     // etcd's Status has its alarms only as text.
     ...(errors.some((error) => error.includes('alarm:NOSPACE')) && { 'flotilla.local/store-alarm': 'NOSPACE' }),
     ...(directories && { 'flotilla.local/store-largest-kinds': largestKinds(directories, new Keys(prefix), catalogue) }),
-    ...(writer && { 'flotilla.local/store-busiest-writer': `${writer.username} (${sizeText(writer.bytes)})` }),
+    ...(writer && { 'flotilla.local/store-busiest-writer': `${writer.username} (${sizeQuantity(writer.bytes)})` }),
     ...(slowDiskMs !== undefined && { 'flotilla.local/store-disk-latency-ms': String(slowDiskMs) }),
   };
 }
@@ -50,7 +51,7 @@ function largestKinds(
     const name = names.get(directory) ?? names.get(parent) ?? `keys below "${directory}"`;
     const kind = kinds.get(name) ?? {
       bytes: 0,
-      detail: names.has(parent) ? ` (${sizeText(bytes)} in namespace ${namespace})` : '',
+      detail: names.has(parent) ? ` (${sizeQuantity(bytes)} in namespace ${namespace})` : '',
     };
     kind.bytes += bytes;
     kinds.set(name, kind);
@@ -58,10 +59,6 @@ function largestKinds(
   return [...kinds]
     .sort(([, a], [, b]) => b.bytes - a.bytes)
     .slice(0, kindsListedMax)
-    .map(([name, { bytes, detail }]) => `${name} ${sizeText(bytes)}${detail}`)
+    .map(([name, { bytes, detail }]) => `${name} ${sizeQuantity(bytes)}${detail}`)
     .join(', ');
-}
-
-function sizeText(bytes: number): string {
-  return bytes < 2 ** 20 ? `${Math.ceil(bytes / 2 ** 10)}Ki` : `${Math.round(bytes / 2 ** 20)}Mi`;
 }

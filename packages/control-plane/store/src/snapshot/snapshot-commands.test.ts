@@ -9,10 +9,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { etcdSizeText } from '@flotilla/base/internal/byte-sizes.js';
 import { encodeCommand } from '@flotilla/mvcc';
 import { flotillaBundle } from '@flotilla/testing';
 import { serveForTest, testTls } from '../testing/serve-for-test.js';
-import { humanBytes } from './snapshot-status.js';
 
 /** Runs `flotilla store snapshot …`. Resolves with its stdout, or rejects with its stderr. */
 async function snapshot(...args: string[]): Promise<string> {
@@ -125,6 +125,6 @@ test('formats sizes in SI units', () => {
     [987_654_321, '988 MB'],
     [5_000_000_000_000, '5.0 TB'],
   ] as const) {
-    assert.equal(humanBytes(bytes), text);
+    assert.equal(etcdSizeText(bytes), text);
   }
 });

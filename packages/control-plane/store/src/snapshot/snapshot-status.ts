@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
+import { etcdSizeText } from '@flotilla/base/internal/byte-sizes.js';
 import { decodeSnapshot } from './decode-snapshot.js';
 import { readSnapshotFile, verifySnapshotFile } from './snapshot-file.js';
 import { digestBytes } from './snapshot-format.js';
@@ -36,7 +37,7 @@ export function formatStatus(status: SnapshotStatus, format: StatusFormat): stri
   const { hash, revision, totalKey, totalSize } = status;
   if (format === 'json') return `${JSON.stringify({ hash, revision, totalKey, totalSize })}\n`;
   if (format === 'fields') return `"Hash" : ${hash}\n"Revision" : ${revision}\n"Keys" : ${totalKey}\n"Size" : ${totalSize}\n`;
-  const cells = [hash.toString(16), String(revision), String(totalKey), humanBytes(totalSize)];
+  const cells = [hash.toString(16), String(revision), String(totalKey), etcdSizeText(totalSize)];
   return format === 'simple' ? `${cells.join(', ')}\n` : table(['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE'], cells);
 }
 
@@ -52,15 +53,4 @@ function table(titles: readonly string[], cells: readonly string[]): string {
 function centred(text: string, width: number): string {
   const left = Math.floor((width - text.length) / 2);
   return text.padStart(text.length + left).padEnd(width);
-}
-
-const units = ['B', 'kB', 'MB', 'GB', 'TB'];
-
-/** Formats a size in SI units, with one decimal below ten: `20 kB`, `1.4 MB`. */
-export function humanBytes(bytes: number): string {
-  if (bytes < 10) return `${bytes} B`;
-  const unit = Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
-  const value = Math.floor((bytes / 1_000 ** unit) * 10 + 0.5) / 10;
-  const whole = value % 1 === 0.5 ? 2 * Math.round(value / 2) : Math.round(value); // rounds half to even, as Go does
-  return `${value < 10 ? value.toFixed(1) : whole} ${units[unit]}`;
 }

@@ -1,8 +1,7 @@
 import { stat, statfs } from 'node:fs/promises';
 import { type DiskRoom, type DiskSpace, spareSpace } from '@flotilla/api';
+import { mebibytesText } from '@flotilla/base/internal/byte-sizes.js';
 import { absoluteAmount, type Threshold } from '../configuration/eviction-thresholds.js';
-
-const mebibytes = (bytes: number) => `${Math.max(0, Math.round(bytes / 2 ** 20))} MiB`;
 
 export class NoRoomError extends Error {
   override readonly name = 'NoRoomError';
@@ -39,7 +38,7 @@ export async function requireRoom(
   if (spare.bytes < 0) throw new NoRoomError("the node's disk is almost full");
   if (spare.bytes < needed.bytes)
     throw new NoRoomError(
-      `a copy needs ${mebibytes(needed.bytes)}, but the node's disk can spare only ${mebibytes(spare.bytes)}`,
+      `a copy needs ${mebibytesText(needed.bytes)}, but the node's disk can spare only ${mebibytesText(spare.bytes)}`,
     );
   if (spare.files < 0) throw new NoRoomError("the node's disk has too few free inodes");
   if (spare.files < needed.files)

@@ -1,4 +1,5 @@
 import { type Pod, quantityValue } from '@flotilla/api';
+import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
 import { significantFraction } from '../limits.js';
 import type { Machine } from '../node/machine.js';
 import { podUid } from '../pod-model/pod-state.js';
@@ -28,7 +29,7 @@ export function claimUsage(
   const sizeBytes = quantityValue(claim.size);
   const used = resource === 'inodes' ? inodesUsed : usedBytes;
   const allowed = resource === 'inodes' ? (inodes * sizeBytes) / diskBytes : sizeBytes;
-  const usedText = resource === 'inodes' ? `${inodesUsed} inodes` : `${Math.ceil(usedBytes / 2 ** 20)}Mi`;
+  const usedText = resource === 'inodes' ? `${inodesUsed} inodes` : mebibytesQuantity(usedBytes, Math.ceil);
   const message = `PersistentVolumeClaim ${claim.name} was using ${usedText}, its size is ${claim.size}. `;
   return { used, excess: Math.max(0, used - allowed), fillsDisk: fillers?.has(name), podUids, message };
 }

@@ -1,6 +1,7 @@
 import { type Pod, quantityValue } from '@flotilla/api';
 import { isSubstitute, measuredMemoryOf, noMemoryReason } from '@flotilla/api/internal/lost-nodes.js';
 import { errorMessage } from '@flotilla/base';
+import { mebibytesText } from '@flotilla/base/internal/byte-sizes.js';
 import { substituteLimits } from '../limits.js';
 import type { AdmissionRejection } from '../pod-model/admission.js';
 import { podUid } from '../pod-model/pod-state.js';
@@ -44,7 +45,7 @@ export class SubstituteRoom {
     const measuredBytes = measuredMemoryOf(pod);
     const expectedBytes = measuredBytes ?? assumedBytesOf(pod);
     if (expectedBytes >= roomBytes) {
-      const message = `The substitute would use about ${mebibytes(expectedBytes)} of memory, and the node has ${mebibytes(roomBytes)} to spare.`;
+      const message = `The substitute would use about ${mebibytesText(expectedBytes)} of memory, and the node has ${mebibytesText(roomBytes)} to spare.`;
       return { reason: noMemoryReason, message };
     }
 
@@ -71,8 +72,4 @@ function assumedBytesOf({ spec }: Pod): number {
   const { requests = {}, limits = {} } = podRequirements(spec);
   const bytes = Math.max(quantityValue(requests['memory'] ?? '0'), substituteLimits.assumedBytes);
   return limits['memory'] === undefined ? bytes : Math.min(bytes, quantityValue(limits['memory']));
-}
-
-function mebibytes(bytes: number): string {
-  return `${Math.max(0, Math.round(bytes / 2 ** 20))} MiB`;
 }

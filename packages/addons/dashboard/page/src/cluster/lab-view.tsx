@@ -1,3 +1,4 @@
+import { mebibytesText } from '@flotilla/base/internal/byte-sizes.js';
 import { TableHead } from '../tables/table-head.js';
 import { HostActions, ProcessActions, UndoButton, useLab } from './lab.js';
 import { processState } from './map-model.js';
@@ -42,7 +43,7 @@ export function LabView() {
                   <td>{processState(process)}</td>
                   <td>{process.role}</td>
                   <td>{process.restarts}</td>
-                  <td>{`${Math.round(process.rssBytes / 2 ** 20)} MiB`}</td>
+                  <td>{mebibytesText(process.rssBytes)}</td>
                   <td>
                     <ProcessActions lab={lab} process={process} />
                   </td>

@@ -1,4 +1,5 @@
 import { parseQuantity } from '@flotilla/api';
+import { mebibytesQuantity } from '@flotilla/base/internal/byte-sizes.js';
 import { useMemo } from 'preact/hooks';
 import type { ObjectMeta } from '../api/api.js';
 import { usePoll } from '../api/use-poll.js';
@@ -22,7 +23,7 @@ const keyOf = ({ namespace, name }: PodMetrics['metadata']) => `${namespace}/${n
 export function usageCells({ containers }: PodMetrics): readonly string[] {
   const total = (resource: 'cpu' | 'memory') =>
     containers.reduce((sum, { usage }) => sum + Number(parseQuantity(usage[resource]).nano) / 1e9, 0);
-  return [`${Math.ceil(total('cpu') * 1_000)}m`, `${Math.round(total('memory') / 2 ** 20)}Mi`];
+  return [`${Math.ceil(total('cpu') * 1_000)}m`, mebibytesQuantity(total('memory'))];
 }
 
 /** Adds CPU and memory to a table of pods, if the user may read their metrics. */

@@ -1,3 +1,4 @@
+import { binarySizeText } from '@flotilla/base/internal/byte-sizes.js';
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 
@@ -126,5 +127,5 @@ export function coresText(cores: number): string {
 }
 
 export function bytesText(bytes: number): string {
-  return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+  return binarySizeText(bytes, 0);
 }
