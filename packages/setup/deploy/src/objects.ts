@@ -17,11 +17,11 @@ export function kindOf({ type: { group, kind } }: Pick<Named, 'type'>): string {
   return group === '' ? kind : `${kind}.${group}`;
 }
 
-export function isJob(named: Named): boolean {
+export function isJob(named: Pick<Named, 'type'>): boolean {
   return kindOf(named) === 'Job.batch';
 }
 
-export function isWorkload(named: Named): boolean {
+export function isWorkload(named: Pick<Named, 'type'>): boolean {
   return workloadKinds.includes(kindOf(named));
 }
 
@@ -84,7 +84,7 @@ export function withAnnotation(object: KubernetesObject, key: string, value: str
 }
 
 /** The pod spec of a workload, Job or CronJob. */
-export function podSpecOf(named: Named, object: KubernetesObject | undefined): unknown {
+export function podSpecOf(named: Pick<Named, 'type'>, object: KubernetesObject | undefined): unknown {
   if (kindOf(named) === 'Pod') return fieldAt(object, 'spec');
   if (kindOf(named) === 'CronJob.batch') return fieldAt(object, 'spec', 'jobTemplate', 'spec', 'template', 'spec');
   return isWorkload(named) || isJob(named) ? fieldAt(object, 'spec', 'template', 'spec') : undefined;

@@ -1,6 +1,6 @@
 import { hardEffects, type KubernetesObject, matchesRequiredNodes, type Node, untoleratedTaint } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
-import { podSpecOf } from './workloads.js';
+import { workloadSpecOf } from './workloads.js';
 
 function architectureOf({ metadata, status }: Node): string | undefined {
   return status?.nodeInfo?.architecture || metadata.labels?.['kubernetes.io/arch'];
@@ -13,7 +13,7 @@ export function canRun(node: Node, architectures: readonly string[]): boolean {
 
 /** Kubernetes' own taints are temporary, and DaemonSets tolerate them. */
 function maySchedule(workload: KubernetesObject, node: Node): boolean {
-  const spec = podSpecOf(workload);
+  const spec = workloadSpecOf(workload);
   if (spec === undefined) return false;
   if (spec.nodeName) return spec.nodeName === node.metadata.name;
 

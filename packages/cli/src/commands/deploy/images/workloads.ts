@@ -1,4 +1,5 @@
 import { type KubernetesObject, type PodSpec, type ResourceType, workloadTypes } from '@flotilla/api';
+import { podSpecOf } from '@flotilla/deploy/internal/index.js';
 
 /** How a release names an image. */
 export interface Pin {
@@ -15,24 +16,20 @@ interface ImageField {
   readonly reference: string;
 }
 
-interface NestedSpec extends PodSpec {
-  readonly template?: { readonly spec?: NestedSpec };
-  readonly jobTemplate?: { readonly spec?: NestedSpec };
-}
-
 /** Only these kinds keep a loaded image from being garbage-collected, so the images of custom resources stay as written. */
 export function workloadTypeOf({ apiVersion, kind }: KubernetesObject): ResourceType<KubernetesObject> | undefined {
   return workloadTypes.find((type) => type.kind === kind && [type.group, type.version].filter(Boolean).join('/') === apiVersion);
 }
 
-export function podSpecOf(object: KubernetesObject): PodSpec | undefined {
-  if (workloadTypeOf(object) === undefined) return undefined;
-  const { spec } = object as { readonly spec?: NestedSpec }; // Each workload kind has this shape.
-  return (spec?.jobTemplate?.spec ?? spec)?.template?.spec ?? spec;
+/** The pod spec of a kind that `workloadTypeOf` knows. */
+export function workloadSpecOf(object: KubernetesObject): PodSpec | undefined {
+  const type = workloadTypeOf(object);
+  if (type === undefined) return undefined;
+  return (podSpecOf({ type }, object) ?? undefined) as PodSpec | undefined; // Not validated yet, so callers check each field.
 }
 
 function imageFields(object: KubernetesObject): readonly ImageField[] {
-  const spec = podSpecOf(object);
+  const spec = workloadSpecOf(object);
   const fields: ImageField[] = [];
   const add = (value: object | undefined, imageKey: ImageField['imageKey'], policyKey: ImageField['policyKey']) => {
     const owner = (value ?? {}) as ImageField['owner'];
