@@ -2,6 +2,7 @@ import { get } from 'node:http';
 import type { EndpointSlice, Persisted } from '@flotilla/api';
 import { type Clock, Wakeup } from '@flotilla/base';
 import type { Informer } from '@flotilla/client';
+import { respondsOk } from '@flotilla/system/internal/http-probe.js';
 import { localAddonProbe } from './limits.js';
 
 type Slice = Persisted<EndpointSlice>;
@@ -71,11 +72,7 @@ export class LocalAddonProbes {
   }
 }
 
-function passes(host: string, port: number, path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const signal = AbortSignal.timeout(localAddonProbe.timeoutMs);
-    get({ host, port, path, signal }, (response) => resolve(response.resume().statusCode === 200)).on('error', () =>
-      resolve(false),
-    );
-  });
+async function passes(host: string, port: number, path: string): Promise<boolean> {
+  const signal = AbortSignal.timeout(localAddonProbe.timeoutMs);
+  return respondsOk(get({ host, port, path, signal })).catch(() => false);
 }

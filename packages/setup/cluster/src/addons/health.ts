@@ -1,6 +1,7 @@
 import { Agent as HttpAgent, get as httpGet } from 'node:http';
 import { Agent as HttpsAgent, get as httpsGet } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { respondsOk } from '@flotilla/system/internal/http-probe.js';
 import type { AddonService } from './catalog.js';
 import type { Member } from './endpoint-objects.js';
 import { probeTimeoutMs } from './limits.js';
@@ -32,16 +33,11 @@ export function httpProber(caPem: () => string): Prober {
     return trust;
   };
 
-  const passes = ({ healthPort: port, serverName: servername }: AddonService, { address, outside }: Member, path: string) =>
-    new Promise<boolean>((resolve, reject) => {
-      const target = { host: outside ?? address, port, path, signal: AbortSignal.timeout(probeTimeoutMs) };
-      const request =
-        servername === undefined
-          ? httpGet({ ...target, agent: plain })
-          : httpsGet({ ...target, agent: secure, servername, ...currentTrust() });
-      request.on('error', reject);
-      request.on('response', (response) => resolve(response.resume().statusCode === 200));
-    });
+  const passes = ({ healthPort: port, serverName: servername }: AddonService, { address, outside }: Member, path: string) => {
+    const target = { host: outside ?? address, port, path, signal: AbortSignal.timeout(probeTimeoutMs) };
+    if (servername === undefined) return respondsOk(httpGet({ ...target, agent: plain }));
+    return respondsOk(httpsGet({ ...target, agent: secure, servername, ...currentTrust() }));
+  };
 
   return {
     async probe(service, member) {

@@ -1,5 +1,6 @@
 import { get } from 'node:http';
 import { flagOf, type ProcessSpec } from '@flotilla/cluster';
+import { respondsOk } from '@flotilla/system/internal/http-probe.js';
 import { holdMsMax, probeTimeoutMs } from '../limits.js';
 import { runTrial } from '../system/try-command.js';
 
@@ -40,10 +41,8 @@ export async function releaseTraffic(spec: ProcessSpec): Promise<void> {
 }
 
 /** Probes the readiness of a process whose traffic may be held. */
-export function isReadyForTraffic({ component, health }: ProcessSpec): Promise<boolean> {
+export async function isReadyForTraffic({ component, health }: ProcessSpec): Promise<boolean> {
   const url = new URL(component === 'dns' ? '/ready' : '/readyz', health.url);
   const options = { agent: false, localAddress: probeSource, signal: AbortSignal.timeout(probeTimeoutMs) };
-  return new Promise((resolve) => {
-    get(url, options, (response) => resolve(response.resume().statusCode === 200)).on('error', () => resolve(false));
-  });
+  return respondsOk(get(url, options)).catch(() => false);
 }
