@@ -68,7 +68,7 @@ after(() => sh('flotilla down --wipe --force').finally(() => rmSync(cwd, { recur
 after(() => engine.remove());
 
 test("the README's first commands start a cluster, and print a link to the dashboard", async () => {
-  const script = docsBlock('README.md', './scripts/up').replace(/^(sudo apt|\.\/scripts\/test) .*/gm, '');
+  const script = docsBlock('README.md', './scripts/up').replace(/^\.\/scripts\/test .*/m, '');
   assert.match(await sh(script), /http:\/\/127\.0\.0\.1:8480\/login\//);
 });
 
