@@ -1,29 +1,20 @@
 import { gatewayIdentity } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import { nodeOf } from '../../../auth/authorizers/node/index.js';
-import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
+import type { AdmissionPlugin } from '../../admission.js';
 import { admissionDenied } from '../rejection.js';
 import { checkGateway } from './check-gateway.js';
-import { checkNode } from './check-node.js';
-import { checkClaim, checkCsiNode, checkLease, checkResourceSlice, checkSigningRequest } from './check-others.js';
-import { checkPod } from './check-pod.js';
-import { checkToken } from './check-token.js';
+import { identifyWrite } from './kubelet-write.js';
+import { recordMachine } from './machine.js';
+import { mirrorPodProblem } from './mirror-pod.js';
+import { ownershipProblem } from './ownership.js';
+import { protectedFieldProblem } from './protected-fields.js';
+import { checkAudience } from './token-audience.js';
 
-type Check = (request: AdmissionRequest, node: string, reads: AdmissionReads, authorizer: Authorizer) => Promise<void> | void;
-
-/** The check that restricts a kubelet's writes to each resource, keyed by `group/resource`. */
-const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
-  ['/pods', checkPod],
-  ['/nodes', checkNode],
-  ['/persistentvolumeclaims', checkClaim],
-  ['/serviceaccounts', checkToken],
-  ['coordination.k8s.io/leases', checkLease],
-  ['storage.k8s.io/csinodes', checkCsiNode],
-  ['resource.k8s.io/resourceslices', checkResourceSlice],
-  ['certificates.k8s.io/certificatesigningrequests', checkSigningRequest],
-]);
-
-/** Limits a kubelet's writes to its own node's objects, and its tokens and certificates to its own pods and name. Also limits a node's gateway. */
+/**
+ * Limits what a kubelet writes. The write must be of a type that kubelets need, belong to the kubelet's own node,
+ * leave the protected fields alone, and gain the node no further access. Also limits a node's gateway.
+ */
 export function nodeRestriction(authorizer: Authorizer): AdmissionPlugin {
   return {
     name: 'NodeRestriction',
@@ -32,11 +23,20 @@ export function nodeRestriction(authorizer: Authorizer): AdmissionPlugin {
 
     // Runs before validation, so that a forbidden write gets 403 instead of validation errors.
     async mutate(request, reads) {
-      const { user, definition } = request;
+      const { user } = request;
       const node = nodeOf(user);
       if (node === undefined) return checkGateway(request);
       if (node === '') throw admissionDenied(request, `could not determine node from user ${JSON.stringify(user.username)}`);
-      await checks.get(`${definition.group}/${definition.plural}`)?.(request, node, reads, authorizer);
+
+      const write = await identifyWrite(request, node, reads);
+      if (write === undefined) return;
+
+      let problem = ownershipProblem(write, request, node) ?? protectedFieldProblem(write, request, node);
+      if (write.type === 'mirror-pod') problem ??= await mirrorPodProblem(write.pod, node, reads);
+      if (problem !== undefined) throw admissionDenied(request, problem);
+
+      if (write.type === 'token') await checkAudience(request, { ...write, reads, authorizer });
+      if (write.type === 'node-registration' || write.type === 'node-update') recordMachine(request);
     },
   };
 }

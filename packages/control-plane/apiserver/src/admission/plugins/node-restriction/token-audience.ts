@@ -1,6 +1,7 @@
 import { claimNameOf, type KubernetesObject, type Pod, type ResourceType, resourceTypes, type Volume } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
+import { isPermitted } from '../permission.js';
 import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
 
@@ -34,20 +35,8 @@ export async function checkAudience(
   for await (const needed of neededAudiences(pod, reads)) if (needed === audience) return;
 
   const { user, namespace, name } = request;
-  const { verdict } = await authorizer.authorize({
-    isResourceRequest: true,
-    user,
-    verb: 'request-serviceaccounts-token-audience',
-    apiGroup: '',
-    apiVersion: 'v1',
-    resource: audience,
-    subresource: '',
-    namespace,
-    name,
-    path: '',
-    fieldSelector: '',
-  });
-  if (verdict === 'allow') return;
+  const verb = 'request-serviceaccounts-token-audience';
+  if (await isPermitted({ verb, apiGroup: '', apiVersion: 'v1', resource: audience, namespace, name }, user, authorizer)) return;
   throw admissionDenied(
     request,
     `audience ${JSON.stringify(audience)} not found in pod spec volume, ${user.username} is not authorized to request tokens for this audience`,
