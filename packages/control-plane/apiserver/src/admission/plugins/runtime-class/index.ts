@@ -3,54 +3,83 @@ import {
   compareQuantities,
   type Draft,
   type Pod,
+  type PodSpec,
   type RuntimeClass,
   resourceTypes,
-  type Toleration,
 } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
 import { forKind, type TypedRequest } from '../for-kind.js';
 import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
+import { withoutRedundant } from './tolerations.js';
 
-/** Applies a RuntimeClass's overhead, node selector and tolerations to new pods. */
+type Amounts = Readonly<Record<string, string | undefined>>;
+type Settings = Pick<RuntimeClass, 'overhead' | 'scheduling'>;
+
+const otherOverhead = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
+const overheadWithoutClass = 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead';
+
+/** Lays the settings of a RuntimeClass over a new pod's spec. A pod that would lose a value of its own is rejected. */
 export function runtimeClass(): AdmissionPlugin {
   return forKind(resourceTypes.pods, {
     name: 'RuntimeClass',
     on: ['CREATE'],
 
     async mutate(request, reads) {
-      const pod = request.object;
-      const found = await classOf(request, reads);
-      if (found === undefined) return;
-      addOverhead(request, pod, found);
-      addScheduling(request, pod, found);
+      const { spec = {} } = request.object;
+      const settings = await settingsFor(request, reads);
+
+      const conflict = firstConflict(spec, settings);
+      if (conflict !== undefined) throw admissionDenied(request, conflict);
+      Object.assign(spec, combinedFields(spec, settings));
     },
 
+    /** The scheduler and quotas count the overhead, so neither the user nor a webhook may choose it. */
     async validate(request, reads) {
-      const { spec } = request.object;
-      const { podFixed = {} } = (await classOf(request, reads))?.overhead ?? {};
-      if (Object.keys(podFixed).length === 0) {
-        if (Object.keys(spec.overhead ?? {}).length === 0) return;
-        throw admissionDenied(request, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
-      }
-      if (!sameAmounts(podFixed, spec.overhead ?? {})) throw admissionDenied(request, mismatch);
+      const { podFixed = {} } = (await settingsFor(request, reads)).overhead ?? {};
+      if (sameAmounts(podFixed, request.object.spec.overhead)) return;
+      throw admissionDenied(request, isEmpty(podFixed) ? overheadWithoutClass : otherOverhead);
     },
   });
 }
 
-const mismatch = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
+/** A pod that names no class gets no settings. */
+async function settingsFor(request: TypedRequest<Draft<Pod> | Pod>, reads: AdmissionReads): Promise<Settings> {
+  const name = request.object.spec?.runtimeClassName;
+  if (name === undefined) return {};
 
-async function classOf(request: TypedRequest<Draft<Pod> | Pod>, reads: AdmissionReads): Promise<RuntimeClass | undefined> {
-  const { runtimeClassName: name } = request.object.spec ?? {};
-  if (name === undefined) return undefined;
   const found = await getObject(reads, resourceTypes.runtimeClasses, '', name);
   if (found === undefined) throw admissionDenied(request, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
   return found;
 }
 
-type Amounts = Readonly<Record<string, string | undefined>>;
+/** Describes the first value that both the pod and its class set, and on which they disagree. */
+function firstConflict(spec: Draft<PodSpec>, { overhead, scheduling }: Settings): string | undefined {
+  if (overhead !== undefined && !isEmpty(spec.overhead) && !sameAmounts(overhead.podFixed, spec.overhead)) return otherOverhead;
 
-function sameAmounts(a: Amounts, b: Amounts): boolean {
+  const selected = new Map(Object.entries(spec.nodeSelector ?? {}));
+  for (const [label, ofClass] of Object.entries(scheduling?.nodeSelector ?? {})) {
+    const ofPod = selected.get(label) ?? ofClass;
+    if (ofPod === ofClass) continue;
+    return `conflict: runtimeClass.scheduling.nodeSelector[${label}] = ${ofClass}; pod.spec.nodeSelector[${label}] = ${ofPod}`;
+  }
+  return undefined;
+}
+
+/** Returns the new values of the fields of the spec that the class contributes to. */
+function combinedFields(spec: Draft<PodSpec>, { overhead, scheduling }: Settings): Draft<PodSpec> {
+  const fields: Draft<PodSpec> = {};
+  if (overhead !== undefined) fields.overhead = { ...overhead.podFixed };
+  if (scheduling === undefined) return fields;
+
+  const nodeSelector = { ...spec.nodeSelector, ...scheduling.nodeSelector };
+  if (!isEmpty(nodeSelector)) fields.nodeSelector = nodeSelector;
+  const tolerations = [...(spec.tolerations ?? []), ...cloneJson(scheduling.tolerations ?? [])];
+  if (tolerations.length > 0) fields.tolerations = withoutRedundant(tolerations);
+  return fields;
+}
+
+function sameAmounts(a: Amounts = {}, b: Amounts = {}): boolean {
   const names = Object.keys(a);
   return (
     names.length === Object.keys(b).length &&
@@ -58,66 +87,6 @@ function sameAmounts(a: Amounts, b: Amounts): boolean {
   );
 }
 
-function addOverhead(request: TypedRequest<Draft<Pod> | Pod>, pod: Draft<Pod>, { overhead }: RuntimeClass): void {
-  if (overhead === undefined) return;
-  const own = pod.spec?.overhead ?? {};
-  if (Object.keys(own).length > 0 && !sameAmounts(overhead.podFixed ?? {}, own)) throw admissionDenied(request, mismatch);
-  pod.spec = { ...pod.spec, overhead: cloneJson(overhead.podFixed ?? {}) };
-}
-
-function addScheduling(request: TypedRequest<Draft<Pod> | Pod>, pod: Draft<Pod>, { scheduling }: RuntimeClass): void {
-  if (scheduling === undefined) return;
-  pod.spec ??= {};
-  const { spec } = pod;
-  const nodeSelector = { ...spec.nodeSelector };
-  for (const [key, value] of Object.entries(scheduling.nodeSelector ?? {})) {
-    const own = Object.hasOwn(nodeSelector, key) ? nodeSelector[key] : undefined;
-    if (own !== undefined && own !== value) {
-      const wants = `runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`;
-      throw admissionDenied(request, `conflict: ${wants}`);
-    }
-    nodeSelector[key] = value;
-  }
-  if (Object.keys(nodeSelector).length > 0) spec.nodeSelector = nodeSelector;
-  const tolerations = withoutRedundant([...(spec.tolerations ?? []), ...cloneJson(scheduling.tolerations ?? [])]);
-  if (tolerations.length > 0) spec.tolerations = tolerations;
-}
-
-/**
- * Drops each toleration that another one covers; of equivalent ones, the first stays. Otherwise the
- * default 300 s would evict a pod whose class tolerates an unreachable node for longer.
- */
-function withoutRedundant(all: readonly Draft<Toleration>[]): Draft<Toleration>[] {
-  // Indexed by scope, because comparing all pairs of a large pod's tolerations blocks the server.
-  const longest = new Map<string, Draft<Toleration>>();
-  for (const toleration of all) {
-    const scope = scopeOf(toleration);
-    const known = longest.get(scope);
-    if (known !== undefined && secondsOf(known) >= secondsOf(toleration)) continue;
-    longest.delete(scope); // keeps the map in the order of the list
-    longest.set(scope, toleration);
-  }
-  return [...longest.values()].filter((toleration) =>
-    enclosingScopes(toleration).every((scope) => {
-      const other = longest.get(scope) ?? toleration;
-      return other === toleration || secondsOf(other) < secondsOf(toleration);
-    }),
-  );
-}
-
-/** Identifies the set of taints that a toleration matches. */
-function scopeOf({ key = '', operator, value = '', effect = '' }: Draft<Toleration>): string {
-  return JSON.stringify([key, operator === 'Exists' ? null : value, effect]);
-}
-
-function enclosingScopes({ key = '', operator = '', value = '', effect = '' }: Draft<Toleration>): string[] {
-  return ([effect, ''] as const).flatMap((wider) => [
-    scopeOf({ key, operator, value, effect: wider }),
-    scopeOf({ key, operator: 'Exists', effect: wider }),
-    scopeOf({ operator: 'Exists', effect: wider }),
-  ]);
-}
-
-function secondsOf({ tolerationSeconds }: Draft<Toleration>): number | bigint {
-  return tolerationSeconds ?? Number.POSITIVE_INFINITY;
+function isEmpty(map: object = {}): boolean {
+  return Object.keys(map).length === 0;
 }

@@ -1,90 +1,91 @@
-import { type Draft, isMirror, type Pod, type ServiceAccount } from '@flotilla/api';
+import { type Draft, isMirror, type Pod, resourceTypes, type ServiceAccount } from '@flotilla/api';
 import { type Clock, type Random, sleep } from '@flotilla/base';
 import { defaultAccountAttempts, defaultAccountRetryMaxMs, defaultAccountRetryMinMs } from '../../../limits.js';
-import { generateName } from '../../../storage/identity.js';
-import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
+import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
+import { forKind, type TypedRequest } from '../for-kind.js';
 import { admissionDenied } from '../rejection.js';
-import { mountToken, tokenVolumePrefix } from './mount-token.js';
-import { mirrorPodProblem, unlistedSecret, wantsToken } from './rules.js';
+import { getObject } from '../typed-reads.js';
+import { inheritFrom } from './inheritance.js';
+import { credentialOfMirrorPod, unlistedSecret } from './rules.js';
 
-const serviceAccounts = { group: '', plural: 'serviceaccounts' } as const;
-const defaultName = 'default';
+type PodRequest = TypedRequest<Draft<Pod> | Pod>;
 
 interface Tools {
   readonly clock: Clock;
   readonly random: Random;
 }
 
+const { pods, serviceAccounts } = resourceTypes;
+const defaultName = 'default';
+
 /**
- * Defaults a pod's ServiceAccount to `default`, checks that it exists, and adds its token volume
- * and image pull secrets.
+ * Gives a pod the credentials of its ServiceAccount, and keeps it from using others. A mirror pod has no account, and
+ * may use no credentials. Every other pod needs an account that exists.
  */
-export function serviceAccount({ clock, random }: Tools): AdmissionPlugin {
-  return {
+export function serviceAccount(tools: Tools): AdmissionPlugin {
+  /**
+   * Returns the account that the pod runs as, or undefined for a mirror pod.
+   * @throws StatusError if the pod cannot run as that account
+   */
+  async function accountFor(request: PodRequest, name: string | undefined, reads: AdmissionReads) {
+    const { operation, namespace, object: pod } = request;
+    if (operation === 'CREATE' && isMirror(pod)) {
+      const use = credentialOfMirrorPod(pod as Pod); // The cast is safe, because missing fields are tolerated.
+      if (use !== undefined) throw admissionDenied(request, `a mirror pod may not ${use}`);
+      return undefined;
+    }
+
+    if (!name) throw admissionDenied(request, `no service account specified for pod ${namespace}/${pod.metadata?.name ?? ''}`);
+    let account = await getObject(reads, serviceAccounts, namespace, name);
+    if (name === defaultName) account ??= await waitForDefaultAccount(request, reads, tools);
+    if (account !== undefined) return account;
+
+    const why = `serviceaccount ${JSON.stringify(name)} not found`;
+    throw admissionDenied(request, `error looking up service account ${namespace}/${name}: ${why}`);
+  }
+
+  return forKind(pods, {
     name: 'ServiceAccount',
-    handles({ operation, definition, subresource }) {
-      if (definition.storagePath !== 'pods') return false;
-      return operation === 'CREATE' ? subresource === '' : operation === 'UPDATE' && subresource === 'ephemeralcontainers';
-    },
+    on: ['CREATE', 'UPDATE ephemeralcontainers'],
 
     async mutate(request, reads) {
-      const pod = request.object as Draft<Pod>; // The cast is safe, because this plugin handles only pods.
-      if (request.operation !== 'CREATE') return;
-      if (isMirror(pod)) return checkMirror(request, pod);
+      const { operation, object: pod } = request;
+      if (operation !== 'CREATE') return;
+      const name = pod.spec?.serviceAccountName || defaultName;
+      const account = await accountFor(request, name, reads);
+      if (account === undefined) return;
+
       pod.spec ??= {};
-      const { spec } = pod;
-      spec.serviceAccountName ||= defaultName;
+      pod.spec.serviceAccountName = name;
       // Mutating webhooks and policies may read the deprecated alias.
-      spec.serviceAccount = spec.serviceAccountName;
-      const account = await accountOf(request, spec.serviceAccountName, reads, { clock, random });
-      if (wantsToken(account, spec)) mountToken(spec, () => generateName(tokenVolumePrefix, random));
-      const { imagePullSecrets = [] } = account;
-      if ((spec.imagePullSecrets ?? []).length === 0 && imagePullSecrets.length > 0) {
-        spec.imagePullSecrets = imagePullSecrets.map(({ name = '' }) => ({ name }));
-      }
+      pod.spec.serviceAccount = name;
+      inheritFrom(account, pod.spec, tools.random);
     },
 
     async validate(request, reads) {
-      const pod = request.object as Draft<Pod>; // The cast is safe, because this plugin handles only pods.
-      if (request.operation === 'CREATE' && isMirror(pod)) return checkMirror(request, pod);
-      const { serviceAccountName: name = '' } = pod.spec ?? {};
-      if (name === '') {
-        throw admissionDenied(request, `no service account specified for pod ${request.namespace}/${pod.metadata?.name ?? ''}`);
-      }
-      const account = await accountOf(request, name, reads, { clock, random });
-      const problem = unlistedSecret(account, pod, request.operation === 'UPDATE');
+      const { operation, object: pod } = request;
+      const account = await accountFor(request, pod.spec.serviceAccountName, reads);
+      if (account === undefined) return;
+
+      // An update can add nothing but ephemeral containers, and the rest of the pod stays admitted.
+      const problem = unlistedSecret(account, pod.spec, operation === 'CREATE' ? 'pod' : 'ephemeral-containers');
       if (problem !== undefined) throw admissionDenied(request, problem);
     },
-  };
+  });
 }
 
-function checkMirror(request: AdmissionRequest, pod: Draft<Pod>): void {
-  const problem = mirrorPodProblem(pod);
-  if (problem !== undefined) throw admissionDenied(request, problem);
-}
-
-/**
- * Looks up a ServiceAccount. Retries for `default`, which is created shortly after its namespace.
- */
-async function accountOf(
-  request: AdmissionRequest,
-  name: string,
+/** A controller creates the account `default` shortly after its namespace, so a manifest's pod may arrive first. */
+async function waitForDefaultAccount(
+  { namespace, signal }: PodRequest,
   reads: AdmissionReads,
   { clock, random }: Tools,
-): Promise<ServiceAccount> {
-  const { namespace, signal } = request;
-  const cached = (await reads.cached(serviceAccounts)).get(namespace, name);
-  // The cast is safe, because the object was read from `serviceaccounts`.
-  if (cached !== undefined) return cached as ServiceAccount;
-  const attempts = name === defaultName ? defaultAccountAttempts : 1;
+): Promise<ServiceAccount | undefined> {
   const delayMs = defaultAccountRetryMinMs + random.next() * (defaultAccountRetryMaxMs - defaultAccountRetryMinMs);
-  for (let attempt = 1; ; attempt++) {
-    const stored = await reads.live(serviceAccounts, namespace, name);
-    // The cast is safe, because the object was read from `serviceaccounts`.
-    if (stored !== undefined) return stored as ServiceAccount;
-    if (attempt === attempts) break;
+  // The caller has made the first attempt.
+  for (let attempt = 2; attempt <= defaultAccountAttempts; attempt++) {
     await sleep(clock, delayMs, signal);
+    const account = await reads.live(serviceAccounts, namespace, defaultName);
+    if (account !== undefined) return account as ServiceAccount; // The cast is safe, because the resource determines the type.
   }
-  const why = `serviceaccount ${JSON.stringify(name)} not found`;
-  throw admissionDenied(request, `error looking up service account ${namespace}/${name}: ${why}`);
+  return undefined;
 }

@@ -1,66 +1,77 @@
-import type { Container, Draft, Pod, PodSpec, ServiceAccount } from '@flotilla/api';
+import type { Container, Pod, PodSpec, ServiceAccount } from '@flotilla/api';
 import { referencesOfPod } from '../../../auth/authorizers/node/references.js';
 
 const enforceAnnotation = 'kubernetes.io/enforce-mountable-secrets';
 /** The strings that Go's `strconv.ParseBool` accepts as true. */
 const trueTexts: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
 
-/** The pod's `automountServiceAccountToken` overrides the account's. The default is true. */
-export function wantsToken({ automountServiceAccountToken: ofAccount }: ServiceAccount, spec: Draft<PodSpec>): boolean {
-  return spec.automountServiceAccountToken ?? ofAccount ?? true;
-}
-
-/** Returns an error message if a mirror pod references a service account, a secret or a token. */
-export function mirrorPodProblem(pod: Draft<Pod>): string | undefined {
-  const { spec = {} } = pod;
-  if ((spec.serviceAccountName ?? '') !== '') return 'a mirror pod may not reference service accounts';
-  const references = referencesOfPod(pod as Pod); // the cast is safe: missing fields are tolerated
-  if (references.some((key) => key.startsWith('secrets/'))) return 'a mirror pod may not reference secrets';
-  const projects = (spec.volumes ?? []).some(({ projected }) =>
-    (projected?.sources ?? []).some(({ serviceAccountToken }) => serviceAccountToken !== undefined),
-  );
-  return projects ? 'a mirror pod may not use ServiceAccountToken volume projections' : undefined;
+/** A place where a pod names a Secret. */
+interface SecretUse {
+  readonly name: string | undefined;
+  /** Which of the account's two lists must have the Secret. */
+  readonly list: 'secret' | 'imagePullSecret';
+  /** Describes the place. A message continues with `="NAME"`. */
+  readonly place: string;
 }
 
 /**
- * If the account enforces mountable secrets, returns an error message for the first Secret that the
- * pod uses and the account does not list.
- * @param ephemeral whether to check only the ephemeral containers
+ * Finds a credential that a mirror pod uses.
+ * @returns the end of the sentence "a mirror pod may not …"
  */
-export function unlistedSecret(account: ServiceAccount, { spec = {} }: Draft<Pod>, ephemeral: boolean): string | undefined {
-  if (!trueTexts.has(account.metadata.annotations?.[enforceAnnotation] ?? '')) return undefined;
-  const by = account.metadata.name ?? '';
-  const listed = new Set((account.secrets ?? []).map(({ name }) => name));
-  const refuse = (what: string) => `${what} is not allowed because service account ${by} does not reference that`;
-  const ofContainers = (list: readonly Draft<Container>[] | undefined, kind: string) =>
-    secretsOf(list ?? [], kind).find(({ name }) => !listed.has(name))?.what;
-  if (ephemeral) {
-    const what = ofContainers(spec.ephemeralContainers, 'ephemeral container');
-    return what === undefined ? undefined : `${refuse(what)} secret`;
-  }
-  const volume = (spec.volumes ?? []).find(({ secret }) => secret !== undefined && !listed.has(secret.secretName));
-  const what =
-    (volume === undefined ? undefined : `volume with secret.secretName="${volume.secret?.secretName ?? ''}"`) ??
-    ofContainers(spec.initContainers, 'init container') ??
-    ofContainers(spec.containers, 'container');
-  if (what !== undefined) return `${refuse(what)} secret`;
-  const pulled = new Set((account.imagePullSecrets ?? []).map(({ name }) => name));
-  const index = (spec.imagePullSecrets ?? []).findIndex(({ name }) => !pulled.has(name));
-  const name = spec.imagePullSecrets?.[index]?.name ?? '';
-  return index < 0 ? undefined : `${refuse(`imagePullSecrets[${index}].name="${name}"`)} imagePullSecret`;
+export function credentialOfMirrorPod(pod: Pod): string | undefined {
+  const references = referencesOfPod(pod);
+  if (references.some((key) => key.startsWith('serviceaccounts/'))) return 'reference service accounts';
+  if (references.some((key) => key.startsWith('secrets/'))) return 'reference secrets';
+
+  const projections = (pod.spec?.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
+  const projectsToken = projections.some(({ serviceAccountToken }) => serviceAccountToken !== undefined);
+  return projectsToken ? 'use ServiceAccountToken volume projections' : undefined;
 }
 
-function secretsOf(containers: readonly Draft<Container>[], kind: string) {
-  return containers.flatMap(({ name: container = '', env = [], envFrom = [] }) => [
-    ...env.flatMap(({ name, valueFrom }) => {
-      const secret = valueFrom?.secretKeyRef?.name;
-      const what = `${kind} ${container} with envVar ${name ?? ''} referencing secret.secretName="${secret ?? ''}"`;
-      return secret === undefined ? [] : [{ name: secret, what }];
-    }),
-    ...envFrom.flatMap(({ secretRef }) => {
-      const secret = secretRef?.name;
-      const what = `${kind} ${container} with envFrom referencing secret.secretName="${secret ?? ''}"`;
-      return secret === undefined ? [] : [{ name: secret, what }];
-    }),
-  ]);
+/** If the account limits its pods to the Secrets that it lists, describes the first use of another one. */
+export function unlistedSecret(
+  account: ServiceAccount,
+  spec: PodSpec,
+  scope: 'pod' | 'ephemeral-containers',
+): string | undefined {
+  const { metadata, secrets = [], imagePullSecrets = [] } = account;
+  if (!trueTexts.has(metadata.annotations?.[enforceAnnotation] ?? '')) return undefined;
+
+  const listed = {
+    secret: new Set(secrets.map(({ name }) => name)),
+    imagePullSecret: new Set(imagePullSecrets.map(({ name }) => name)),
+  };
+  const uses = scope === 'pod' ? usesInPod(spec) : usesInContainers('ephemeral container', spec.ephemeralContainers);
+  for (const { name, list, place } of uses) {
+    if (listed[list].has(name)) continue;
+    return `${place}="${name ?? ''}" is not allowed because service account ${metadata.name} does not reference that ${list}`;
+  }
+  return undefined;
+}
+
+function* usesInPod({ volumes = [], initContainers, containers, imagePullSecrets = [] }: PodSpec): Iterable<SecretUse> {
+  for (const { secret } of volumes) {
+    if (secret !== undefined) yield { name: secret.secretName, list: 'secret', place: 'volume with secret.secretName' };
+  }
+  yield* usesInContainers('init container', initContainers);
+  yield* usesInContainers('container', containers);
+  for (const [index, { name }] of imagePullSecrets.entries()) {
+    yield { name, list: 'imagePullSecret', place: `imagePullSecrets[${index}].name` };
+  }
+}
+
+function* usesInContainers(
+  kind: string,
+  containers: readonly Pick<Container, 'name' | 'env' | 'envFrom'>[] = [],
+): Iterable<SecretUse> {
+  for (const { name: container, env = [], envFrom = [] } of containers) {
+    const sources = [
+      ...env.map(({ name, valueFrom }) => ({ name: valueFrom?.secretKeyRef?.name, source: `envVar ${name}` })),
+      ...envFrom.map(({ secretRef }) => ({ name: secretRef?.name, source: 'envFrom' })),
+    ];
+    for (const { name, source } of sources) {
+      if (name === undefined) continue;
+      yield { name, list: 'secret', place: `${kind} ${container} with ${source} referencing secret.secretName` };
+    }
+  }
 }
