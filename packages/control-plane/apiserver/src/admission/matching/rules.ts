@@ -1,4 +1,5 @@
 import type { Definition, RuleWithOperations } from '@flotilla/api';
+import { listsAny } from '../../auth/authorizers/rbac/rule-matching.js';
 import type { AdmissionRequest } from '../admission.js';
 
 /** A resource rule of an admission webhook or policy. Only policy rules can have `resourceNames`. */
@@ -18,50 +19,35 @@ export function matchRules(
   matchPolicy: string | undefined,
 ): Definition | undefined {
   const { definition } = request;
-  if (rules.some((rule) => matches(rule, request, definition))) return definition;
+  const relevant = rules.filter((rule) => coversWrite(rule, request));
+  if (relevant.some((rule) => namesResource(rule, definition, request.subresource))) return definition;
   if (matchPolicy !== 'Equivalent') return undefined;
-  const equivalents = definitions.filter((other) => other.storagePath === definition.storagePath);
-  for (const rule of rules) {
-    // Also consider CRD versions that are no longer served, so that a rule for such a version still matches
-    // the custom resource.
+
+  const served = definitions.filter((other) => other.storagePath === definition.storagePath);
+  for (const rule of relevant) {
+    // A rule for a CRD version that is no longer served still matches the custom resource.
     const unserved = (rule.apiVersions ?? []).flatMap(
       (version) => definition.unservedVersion?.(`${definition.group}/${version}`) ?? [],
     );
-    const equivalent = [...equivalents, ...unserved].find((other) => matches(rule, request, other));
+    const equivalent = [...served, ...unserved].find((other) => namesResource(rule, other, request.subresource));
     if (equivalent !== undefined) return equivalent;
   }
   return undefined;
 }
 
-function matches(rule: MatchRule, request: AdmissionRequest, definition: Definition): boolean {
-  const { operations = [], apiGroups = [], apiVersions = [], resources = [], resourceNames = [] } = rule;
-  return (
-    inScope(rule.scope, definition) &&
-    has(operations, request.operation) &&
-    has(apiGroups, definition.group) &&
-    has(apiVersions, definition.version) &&
-    resources.some((resource) => isResource(resource, definition.plural, request.subresource)) &&
-    (resourceNames.length === 0 || resourceNames.includes(request.name))
-  );
+/** The part of a rule that is the same for every version of the resource: the operation, the scope and the object's name. */
+function coversWrite({ operations, scope, resourceNames = [] }: MatchRule, request: AdmissionRequest): boolean {
+  const otherScope = request.definition.namespaced ? 'Cluster' : 'Namespaced';
+  if (scope === otherScope || !listsAny(operations, [request.operation, '*'])) return false;
+  return resourceNames.length === 0 || resourceNames.includes(request.name);
 }
 
-function has(items: readonly string[], wanted: string): boolean {
-  return items.includes('*') || items.includes(wanted);
-}
-
-function inScope(scope: string | undefined, { namespaced }: Definition): boolean {
-  if (scope === 'Namespaced') return namespaced;
-  return scope === 'Cluster' ? !namespaced : true;
-}
-
-/**
- * Matches a resource pattern: `pods`, `pods/status`, `pods/*`, `*`, or `*` followed by `/status`.
- */
-function isResource(text: string, plural: string, subresource: string): boolean {
-  const slash = text.indexOf('/');
-  const resource = slash < 0 ? text : text.slice(0, slash);
-  const sub = slash < 0 ? '' : text.slice(slash + 1);
-  return (resource === '*' || resource === plural) && (sub === '*' || sub === subresource);
+/** Whether a rule names this version of a resource, literally or by wildcards. */
+function namesResource(rule: MatchRule, { group, version, plural }: Definition, subresource: string): boolean {
+  if (!listsAny(rule.apiGroups, [group, '*']) || !listsAny(rule.apiVersions, [version, '*'])) return false;
+  // Unlike in RBAC, `*` covers no subresource, and `pods/*` covers `pods` itself.
+  const suffixes = subresource === '' ? ['', '/', '/*'] : [`/${subresource}`, '/*'];
+  return suffixes.some((suffix) => listsAny(rule.resources, [`${plural}${suffix}`, `*${suffix}`]));
 }
 
 /** Webhook and policy configurations bypass webhooks, so that a broken one can be fixed. */

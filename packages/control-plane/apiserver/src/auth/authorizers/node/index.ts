@@ -1,7 +1,7 @@
 import { nodesGroup, nodeUserPrefix, type UserInfo } from '../../../requests/user-info.js';
 import { componentRoles } from '../../policy/component-roles.js';
 import { type Attributes, type Authorizer, type Decision, noOpinion, noRules, type RuleSet } from '../authorizer.js';
-import { ruleAllows } from '../rbac/rule-matching.js';
+import { allowsRequest } from '../rbac/rule-matching.js';
 import { decideNodeAccess } from './decide.js';
 import type { NodeGraph } from './node-graph.js';
 import type { NodeMachines } from './node-machines.js';
@@ -31,7 +31,7 @@ export function nodeAuthorizer(graph: NodeGraph, machines: NodeMachines): Author
       const denial = special === undefined ? undefined : machines.denial(node, attributes);
       if (denial !== undefined) return { verdict: 'deny', reason: denial };
       if (special !== undefined) return special === 'allow' ? allowed : { verdict: 'no-opinion', reason: special.reason };
-      return nodeRules.some((rule) => ruleAllows(rule, attributes)) ? allowed : noOpinion;
+      return nodeRules.some(allowsRequest(attributes)) ? allowed : noOpinion;
     },
     rulesFor: (user: UserInfo): RuleSet => (nodeOf(user) === undefined ? noRules : notEnumerable),
   };

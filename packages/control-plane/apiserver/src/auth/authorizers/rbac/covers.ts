@@ -1,5 +1,5 @@
 import type { PolicyRule } from '../authorizer.js';
-import { includesOrWildcard, pathMatches } from './rule-matching.js';
+import { hasAllNames, listsAny, pathMatches, resourceEntries } from './rule-matching.js';
 
 /**
  * Returns the wanted rules that the owned ones do not cover, split into one verb and resource each.
@@ -23,11 +23,18 @@ export function missingRules(
 }
 
 /**
- * Formats rules as `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`, sorted, with the
- * verbs of each resource merged.
+ * Formats the result of `missingRules` as sorted lines, such as `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`.
+ * A resource has one line for all its verbs, and a URL one line for each.
  */
 export function describeRules(rules: readonly PolicyRule[]): readonly string[] {
-  return [...new Set(compact(rules).map(ruleText))].sort();
+  const lines = new Map<string, PolicyRule>();
+  for (const rule of rules) {
+    const isUrl = rule.nonResourceURLs !== undefined;
+    const key = ruleText(isUrl ? rule : { ...rule, verbs: [] });
+    const earlierVerbs = isUrl ? [] : (lines.get(key)?.verbs ?? []);
+    lines.set(key, { ...rule, verbs: [...earlierVerbs, ...rule.verbs] });
+  }
+  return [...lines.values()].map(ruleText).sort();
 }
 
 /**
@@ -49,9 +56,8 @@ function productsOf({
   resources = [],
   resourceNames = [],
 }: PolicyRule): readonly (readonly Axis[])[] {
-  const hasAllNames = (owned: PolicyRule) => (owned.resourceNames ?? []).length === 0;
-  const hasName = (owned: PolicyRule, name: string) => hasAllNames(owned) || owned.resourceNames?.includes(name) === true;
-  const verbAxis: Axis = { field: 'verbs', values: verbs, covers: (owned, verb) => includesOrWildcard(owned.verbs, verb) };
+  const hasName = (owned: PolicyRule, name: string) => hasAllNames(owned) || listsAny(owned.resourceNames, [name]);
+  const verbAxis: Axis = { field: 'verbs', values: verbs, covers: (owned, verb) => listsAny(owned.verbs, [verb, '*']) };
   return [
     [
       verbAxis,
@@ -59,8 +65,12 @@ function productsOf({
     ],
     [
       verbAxis,
-      { field: 'apiGroups', values: apiGroups, covers: (owned, group) => includesOrWildcard(owned.apiGroups, group) },
-      { field: 'resources', values: resources, covers: (owned, resource) => coversResource(owned.resources ?? [], resource) },
+      { field: 'apiGroups', values: apiGroups, covers: (owned, group) => listsAny(owned.apiGroups, [group, '*']) },
+      {
+        field: 'resources',
+        values: resources,
+        covers: (owned, resource) => listsAny(owned.resources, entriesCovering(resource)),
+      },
       resourceNames.length === 0
         ? { values: [''], covers: hasAllNames }
         : { field: 'resourceNames', values: resourceNames, covers: hasName },
@@ -97,24 +107,10 @@ function* uncovered(
   }
 }
 
-function coversResource(owned: readonly string[], resource: string): boolean {
-  if (owned.includes('*') || owned.includes(resource)) return true;
-  const slash = resource.indexOf('/');
-  return slash >= 0 && owned.includes(`*${resource.slice(slash)}`);
-}
-
-function compact(rules: readonly PolicyRule[]): readonly PolicyRule[] {
-  const simple = new Map<string, PolicyRule>();
-  const others: PolicyRule[] = [];
-  for (const rule of rules) {
-    if (rule.nonResourceURLs !== undefined) {
-      others.push(rule);
-      continue;
-    }
-    const key = JSON.stringify([rule.apiGroups, rule.resources, rule.resourceNames]);
-    simple.set(key, { ...rule, verbs: [...(simple.get(key)?.verbs ?? []), ...rule.verbs] });
-  }
-  return [...others, ...simple.values()];
+/** @param wanted an entry of `resources`, such as `pods` or `pods/log` */
+function entriesCovering(wanted: string): readonly string[] {
+  const slash = wanted.indexOf('/');
+  return slash < 0 ? resourceEntries(wanted, undefined) : resourceEntries(wanted.slice(0, slash), wanted.slice(slash + 1));
 }
 
 function ruleText({ apiGroups, resources, nonResourceURLs, resourceNames, verbs }: PolicyRule): string {

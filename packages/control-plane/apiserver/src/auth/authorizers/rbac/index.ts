@@ -1,25 +1,20 @@
 import type { UserInfo } from '../../../requests/user-info.js';
 import type { Attributes, Authorizer, Decision, PolicyRule, RuleSet } from '../authorizer.js';
 import type { Grant, PolicyIndex } from './policy-index.js';
-import { ruleAllows } from './rule-matching.js';
+import { allowsRequest } from './rule-matching.js';
 
 /** The RBAC authorizer. Permissions are additive and are read from an in-memory index. */
 export function rbacAuthorizer(policy: PolicyIndex): Authorizer {
   return {
     name: 'RBAC',
     authorize(attributes: Attributes): Decision {
-      let missing: string[] | undefined;
+      const allows = allowsRequest(attributes);
+      const missing: string[] = [];
       for (const grant of policy.grants(attributes.user, attributes.isResourceRequest ? attributes.namespace : '')) {
-        if (grant.rules === undefined) {
-          missing = missing ?? [];
-          missing.push(notFoundText(grant));
-          continue;
-        }
-        for (const rule of grant.rules) {
-          if (ruleAllows(rule, attributes)) return { verdict: 'allow', reason: reasonOf(grant) };
-        }
+        if (grant.rules === undefined) missing.push(notFoundText(grant));
+        else if (grant.rules.some(allows)) return { verdict: 'allow', reason: reasonOf(grant) };
       }
-      return { verdict: 'no-opinion', reason: missing === undefined ? '' : `RBAC: ${reasonsOf(missing)}` };
+      return { verdict: 'no-opinion', reason: missing.length === 0 ? '' : `RBAC: ${reasonsOf(missing)}` };
     },
 
     rulesFor(user: UserInfo, namespace: string): RuleSet {

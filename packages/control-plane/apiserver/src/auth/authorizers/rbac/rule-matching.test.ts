@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requestBy, userNamed } from '../../../testing/auth-requests.js';
-import { ruleAllows } from './rule-matching.js';
+import { allowsRequest } from './rule-matching.js';
 
 const core = { verbs: ['get', 'list'], apiGroups: [''] };
 
@@ -45,7 +45,7 @@ for (const { title, rule, allowed, refused } of [
   { title: 'a rule without resources grants nothing', rule: core, allowed: [], refused: ['get pods a'] },
 ]) {
   test(title, () => {
-    const granted = [...allowed, ...refused].filter((request) => ruleAllows(rule, requestBy(userNamed('ann'), request)));
+    const granted = [...allowed, ...refused].filter((request) => allowsRequest(requestBy(userNamed('ann'), request))(rule));
     assert.deepEqual(granted, allowed);
   });
 }

@@ -1,42 +1,40 @@
+// A list of a rule grants something if it has one of a few entries, such as `get` or `*` for the verb `get`.
+// So a request is expanded into those entries once, and then compared with any number of rules.
 import type { Attributes, PolicyRule } from '../authorizer.js';
 
-/** Whether one rule covers the request (RBAC reference, "Referring to resources"). */
-export function ruleAllows(rule: PolicyRule, attributes: Attributes): boolean {
-  if (!includesOrWildcard(rule.verbs, attributes.verb)) return false;
-  if (!attributes.isResourceRequest) return pathMatches(rule.nonResourceURLs, attributes.path);
-  return (
-    includesOrWildcard(rule.apiGroups, attributes.apiGroup) &&
-    resourceMatches(rule.resources, attributes.resource, attributes.subresource) &&
-    nameMatches(rule.resourceNames, attributes.name)
-  );
+/** Returns a test of whether a rule allows the request (RBAC reference, "Referring to resources"). */
+export function allowsRequest(request: Attributes): (rule: PolicyRule) => boolean {
+  const verbs = [request.verb, '*'];
+  if (!request.isResourceRequest) return (rule) => listsAny(rule.verbs, verbs) && pathMatches(rule.nonResourceURLs, request.path);
+
+  const groups = [request.apiGroup, '*'];
+  const resources = resourceEntries(request.resource, request.subresource === '' ? undefined : request.subresource);
+  return (rule) =>
+    listsAny(rule.verbs, verbs) &&
+    listsAny(rule.apiGroups, groups) &&
+    listsAny(rule.resources, resources) &&
+    (hasAllNames(rule) || listsAny(rule.resourceNames, [request.name]));
 }
 
-export function includesOrWildcard(allowed: readonly string[] | undefined, wanted: string): boolean {
-  return allowed !== undefined && (allowed.includes('*') || allowed.includes(wanted));
+/** The entries of `resources` that grant a resource or its subresource. No entry grants all subresources of just one resource. */
+export function resourceEntries(resource: string, subresource: string | undefined): readonly string[] {
+  return subresource === undefined ? [resource, '*'] : [`${resource}/${subresource}`, `*/${subresource}`, '*'];
 }
 
-/**
- * `*` matches everything, and `pods/log` one subresource. A `*` before the slash matches that
- * subresource of any resource.
- */
-function resourceMatches(allowed: readonly string[] | undefined, resource: string, subresource: string): boolean {
-  if (allowed === undefined) return false;
-  if (allowed.includes('*')) return true;
-  if (subresource === '') return allowed.includes(resource);
-  return allowed.includes(`${resource}/${subresource}`) || allowed.includes(`*/${subresource}`);
+export function listsAny(list: readonly string[] | undefined, entries: readonly string[]): boolean {
+  return list !== undefined && entries.some((entry) => list.includes(entry));
 }
 
-function nameMatches(allowed: readonly string[] | undefined, name: string): boolean {
-  return allowed === undefined || allowed.length === 0 || allowed.includes(name);
+export function hasAllNames({ resourceNames = [] }: PolicyRule): boolean {
+  return resourceNames.length === 0;
 }
 
-export function pathMatches(allowed: readonly string[] | undefined, path: string): boolean {
-  if (allowed === undefined) return false;
-  for (const pattern of allowed) {
-    if (pattern === path) return true;
-    if (pattern.endsWith('*') && path.startsWith(withoutTrailingStars(pattern))) return true;
-  }
-  return false;
+/** A pattern is a path, or a prefix of paths that is followed by asterisks. */
+export function pathMatches(patterns: readonly string[] | undefined, path: string): boolean {
+  return (patterns ?? []).some((pattern) => {
+    const prefix = withoutTrailingStars(pattern);
+    return prefix === pattern ? path === pattern : path.startsWith(prefix);
+  });
 }
 
 function withoutTrailingStars(pattern: string): string {
