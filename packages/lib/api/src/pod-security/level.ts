@@ -16,10 +16,21 @@ export interface PodSecurityPolicy {
   readonly warn: LevelVersion;
 }
 
+type Labels = Readonly<Record<string, string | undefined>>;
+
 const strictness: readonly string[] = ['privileged', 'baseline', 'restricted'] satisfies PodSecurityLevel[];
 const prefix = 'pod-security.kubernetes.io/';
 const modes = ['enforce', 'audit', 'warn'] as const;
-const policyLabels = modes.flatMap((mode) => [`${prefix}${mode}`, `${prefix}${mode}-version`]);
+
+/** The labels of a policy, in the order in which their errors are reported. */
+const policyLabels = modes.flatMap((mode) => [
+  { name: `${prefix}${mode}`, parse: parseLevel, rule: `must be one of ${strictness.join(', ')}` },
+  { name: `${prefix}${mode}-version`, parse: parseVersion, rule: 'must be "latest" or "v1.x"' },
+]);
+
+/** What an invalid level counts as. A typing error must not turn enforcement off. */
+const levelIfInvalid = { enforce: 'restricted', audit: 'privileged', warn: 'privileged' } as const;
+
 const unrestricted: LevelVersion = { level: 'privileged', version: 'latest' };
 
 /** The policy of a namespace without Pod Security labels. */
@@ -40,9 +51,9 @@ export function compareLevels(a: PodSecurityLevel, b: PodSecurityLevel): number 
 }
 
 /**
- * Parses a namespace's `pod-security.kubernetes.io/…` labels. An invalid level counts as
- * `restricted` for enforce and as `privileged` for audit and warn. Without a warn label, warn is
- * raised to the level of the enforce label.
+ * Returns the policy that a namespace's `pod-security.kubernetes.io/…` labels set, and what is wrong with them.
+ * An invalid level counts as `restricted` for enforce and as `privileged` for audit and warn. Without a warn label,
+ * warn is raised to the level of the enforce label.
  * @param defaults used for absent labels
  */
 export function podSecurityPolicyOf(
@@ -52,43 +63,42 @@ export function podSecurityPolicyOf(
   readonly policy: PodSecurityPolicy;
   readonly errors: readonly FieldError[];
 } {
-  if (!policyLabels.some((label) => label in labels)) return { policy: defaults, errors: [] };
-  const errors: FieldError[] = [];
-  const read = (mode: (typeof modes)[number], unreadable: PodSecurityLevel): LevelVersion => ({
-    level: readLevel(labels, `${prefix}${mode}`, unreadable, errors) ?? defaults[mode].level,
-    version: readVersion(labels, `${prefix}${mode}-version`, errors) ?? defaults[mode].version,
+  if (!policyLabels.some(({ name }) => name in labels)) return { policy: defaults, errors: [] };
+
+  const enforce = overlay(defaults.enforce, 'enforce', labels);
+  const audit = overlay(defaults.audit, 'audit', labels);
+  // Workloads are never rejected, so without a warning their author would not learn that their pods will be.
+  const chosen = parseLevel(labels[`${prefix}enforce`]) ?? 'privileged';
+  const warnsLikeEnforce = labels[`${prefix}warn`] === undefined && compareLevels(chosen, defaults.warn.level) > 0;
+  const warn = overlay(warnsLikeEnforce ? enforce : defaults.warn, 'warn', labels);
+
+  return { policy: { enforce, audit, warn }, errors: labelErrors(labels) };
+}
+
+/** Lays the two labels of a mode over the setting that applies without them. */
+function overlay(base: LevelVersion, mode: keyof PodSecurityPolicy, labels: Labels): LevelVersion {
+  const level = labels[`${prefix}${mode}`];
+  const version = labels[`${prefix}${mode}-version`];
+  return {
+    level: level === undefined ? base.level : (parseLevel(level) ?? levelIfInvalid[mode]),
+    version: version === undefined ? base.version : (parseVersion(version) ?? 'latest'),
+  };
+}
+
+function labelErrors(labels: Labels): FieldError[] {
+  return policyLabels.flatMap(({ name, parse, rule }) => {
+    const text = labels[name];
+    return text === undefined || parse(text) !== undefined ? [] : [invalid(`metadata.labels[${name}]`, text, rule)];
   });
-  const enforce = read('enforce', 'restricted');
-  const audit = read('audit', 'privileged');
-  const readable = labels[`${prefix}enforce`] === enforce.level;
-  const warn = read('warn', 'privileged');
-  const implied = readable && labels[`${prefix}warn`] === undefined && compareLevels(enforce.level, warn.level) > 0;
-  if (!implied) return { policy: { enforce, audit, warn }, errors };
-  const version = labels[`${prefix}warn-version`] === undefined ? enforce.version : warn.version;
-  return { policy: { enforce, audit, warn: { level: enforce.level, version } }, errors };
 }
 
-type Labels = Readonly<Record<string, string | undefined>>;
-
-function readLevel(
-  labels: Labels,
-  name: string,
-  unreadable: PodSecurityLevel,
-  errors: FieldError[],
-): PodSecurityLevel | undefined {
-  const text = labels[name];
-  if (text === undefined) return undefined;
+function parseLevel(text = ''): PodSecurityLevel | undefined {
   // The cast is safe, because `strictness` contains only levels.
-  if (strictness.includes(text)) return text as PodSecurityLevel;
-  errors.push(invalid(`metadata.labels[${name}]`, text, `must be one of ${strictness.join(', ')}`));
-  return unreadable;
+  return strictness.includes(text) ? (text as PodSecurityLevel) : undefined;
 }
 
-function readVersion(labels: Labels, name: string, errors: FieldError[]): LevelVersion['version'] | undefined {
-  const text = labels[name];
-  if (text === undefined || text === 'latest') return text;
+function parseVersion(text: string): LevelVersion['version'] | undefined {
+  if (text === 'latest') return text;
   const minor = /^v1\.(0|[1-9]\d{0,5})$/.exec(text)?.[1];
-  if (minor !== undefined) return Number(minor);
-  errors.push(invalid(`metadata.labels[${name}]`, text, 'must be "latest" or "v1.x"'));
-  return 'latest';
+  return minor === undefined ? undefined : Number(minor);
 }

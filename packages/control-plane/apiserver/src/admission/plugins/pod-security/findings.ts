@@ -14,7 +14,7 @@ import type { AdmissionRequest } from '../../admission.js';
 import { podPartsOf } from '../pod-templates.js';
 import type { PodSecurityConfig } from './config.js';
 import { type Mode, modes } from './modes.js';
-import { isSignificantUpdate } from './pod-update.js';
+import { runsSomethingNew } from './pod-update.js';
 
 interface Verdict {
   readonly type: Mode;
@@ -52,7 +52,7 @@ export function findingsOf(
 ): readonly Finding[] {
   const isPod = storagePath === 'pods';
   const isPodUpdate = isPod && object !== undefined && old !== undefined;
-  if (namespace === undefined && isPodUpdate && isSignificantUpdate(object, old)) return [{ type: 'unknown-policy' }];
+  if (namespace === undefined && isPodUpdate && runsSomethingNew(object, old)) return [{ type: 'unknown-policy' }];
 
   const { policy, errors } = podSecurityPolicyOf(namespace?.metadata.labels, defaults);
   const applicable: readonly Mode[] = isPod ? modes : workloadModes;
@@ -60,7 +60,7 @@ export function findingsOf(
     return isPod ? [{ type: 'unrestricted', level: policy.enforce }] : [];
   }
   const pod = podPartsOf(storagePath, object);
-  if (pod === undefined || (isPodUpdate && !isSignificantUpdate(object, old))) return [];
+  if (pod === undefined || (isPodUpdate && !runsSomethingNew(object, old))) return [];
 
   const verdicts: Verdict[] = [];
   for (const mode of applicable) {

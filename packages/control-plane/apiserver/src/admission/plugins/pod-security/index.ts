@@ -1,14 +1,15 @@
 import { levelVersionText, resourceTypes, type StatusError, statusErrors } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
-import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
+import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import type { PodSecurityMetrics } from '../../pod-security-metrics.js';
 import { podTemplateResources } from '../pod-templates.js';
 import { admissionDenied } from '../rejection.js';
-import { getObject } from '../typed-reads.js';
+import { getObject, listCached } from '../typed-reads.js';
 import type { PodSecurityConfig } from './config.js';
+import { warningsOnPods } from './existing-pod-warnings.js';
 import { exemptionOf, type Finding, findingsOf } from './findings.js';
 import { keyPrefix } from './modes.js';
-import { reviewPolicyChange } from './policy-change.js';
+import { policyChangeOf } from './policy-change.js';
 
 /** These cannot change what a pod runs. Every other subresource is checked, so that a new one fails closed. */
 const harmlessSubresources: ReadonlySet<string> = new Set([
@@ -33,16 +34,34 @@ export function podSecurity(clock: Clock, config?: PodSecurityConfig, metrics?: 
     },
 
     async validate(request, reads) {
-      if (request.definition.storagePath === 'namespaces') {
-        for (const warning of await reviewPolicyChange(request, reads, clock, config)) request.notes?.warn(warning);
-        return;
-      }
+      if (request.definition.storagePath === 'namespaces') return actOnPolicyChange(request, reads, clock, config);
+
       const exemption = exemptionOf(request, config);
       if (exemption !== undefined) return actOn([exemption], request, metrics);
       const namespace = await getObject(reads, resourceTypes.namespaces, '', request.namespace);
       actOn(findingsOf(request, namespace, config?.defaults), request, metrics);
     },
   };
+}
+
+/** @throws StatusError if the namespace's labels are invalid */
+async function actOnPolicyChange(
+  request: AdmissionRequest,
+  reads: AdmissionReads,
+  clock: Clock,
+  config: PodSecurityConfig | undefined,
+): Promise<void> {
+  const { errors, warning, tightenedTo } = policyChangeOf(request, config);
+  const name = request.object?.metadata?.name ?? '';
+  if (errors.length > 0) throw statusErrors.invalid({ group: '', kind: 'Namespace' }, request.name || name, errors);
+  if (warning !== undefined) request.notes?.warn(warning);
+  if (tightenedTo === undefined) return;
+
+  // The listing is not awaited here, because `warningsOnPods` limits its time.
+  const listing = listCached(reads, resourceTypes.pods, name).then((pods) =>
+    pods.filter(({ spec }) => !spec.runtimeClassName || !config?.exemptRuntimeClasses.includes(spec.runtimeClassName)),
+  );
+  for (const text of await warningsOnPods(name, tightenedTo, listing, clock)) request.notes?.warn(text);
 }
 
 /**

@@ -1,16 +1,19 @@
-import type { Container, Draft, KubernetesObject, Pod } from '@flotilla/api';
+import type { Draft, KubernetesObject, Pod } from '@flotilla/api';
 
-/** Whether a pod update changes an image or a container list, and so needs a new check. */
-export function isSignificantUpdate(object: Draft<KubernetesObject>, before: KubernetesObject): boolean {
-  const pod = object as Draft<Pod>;
-  const old = before as Pod; // The cast is safe, because callers pass only pods.
-  const changed = (container: Draft<Container>, previous: { readonly image?: string | undefined } | undefined) =>
-    previous === undefined || container.image !== previous.image;
-  for (const name of ['containers', 'initContainers'] as const) {
-    const list = pod.spec?.[name] ?? [];
-    const previous = old.spec[name] ?? [];
-    if (list.length !== previous.length || list.some((container, index) => changed(container, previous[index]))) return true;
-  }
-  const ephemeral = new Map((old.spec.ephemeralContainers ?? []).map((container) => [container.name, container]));
-  return (pod.spec?.ephemeralContainers ?? []).some((container) => changed(container, ephemeral.get(container.name ?? '')));
+/**
+ * Whether an update makes a pod run something that it did not run before. Only such an update is checked, so that a
+ * pod which predates a stricter level can still be labeled, or lose its finalizers.
+ */
+export function runsSomethingNew(pod: Draft<KubernetesObject>, stored: KubernetesObject): boolean {
+  const before = new Set(imageKeysOf(stored));
+  return imageKeysOf(pod).some((key) => !before.has(key));
+}
+
+/** Returns one key for the images of all regular containers, and one for each ephemeral container. */
+function imageKeysOf(pod: object): readonly string[] {
+  // The cast is safe, because callers pass only pods.
+  const { initContainers = [], containers = [], ephemeralContainers = [] } = (pod as Draft<Pod>).spec ?? {};
+  const regular = [initContainers, containers].map((list) => list.map(({ image }) => image));
+  const ephemeral = ephemeralContainers.map(({ name, image }) => ({ name, image }));
+  return [regular, ...ephemeral].map((images) => JSON.stringify(images));
 }

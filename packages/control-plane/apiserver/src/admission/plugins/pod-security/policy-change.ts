@@ -1,45 +1,53 @@
-import { equalJson, levelVersionText, podSecurityPolicyOf, resourceTypes, sameLevelVersion, statusErrors } from '@flotilla/api';
-import type { Clock } from '@flotilla/base';
-import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { listCached } from '../typed-reads.js';
+import {
+  compareLevels,
+  equalJson,
+  type FieldError,
+  type LevelVersion,
+  levelVersionText,
+  type PodSecurityPolicy,
+  podSecurityPolicyOf,
+  sameLevelVersion,
+} from '@flotilla/api';
+import type { AdmissionRequest } from '../../admission.js';
 import type { PodSecurityConfig } from './config.js';
-import { warningsOnPods } from './existing-pod-warnings.js';
 import { keyPrefix, modes } from './modes.js';
-import { isStricter } from './stricter.js';
 
-/**
- * Reviews a write of a namespace.
- * @returns warnings about what its new policy will not achieve
- * @throws StatusError if its labels are invalid, unless they already were in the same way
- */
-export async function reviewPolicyChange(
-  request: AdmissionRequest,
-  reads: AdmissionReads,
-  clock: Clock,
-  config: PodSecurityConfig | undefined,
-): Promise<readonly string[]> {
-  const { name = '', labels = {} } = request.object?.metadata ?? {};
-  const { policy, errors } = podSecurityPolicyOf(labels, config?.defaults);
-  const before = podSecurityPolicyOf(request.old?.metadata.labels, config?.defaults);
-  if (errors.length > 0 && !equalJson(errors, before.errors)) {
-    throw statusErrors.invalid({ group: '', kind: 'Namespace' }, request.name || name, errors);
-  }
-  const isNew = request.old === undefined;
-  if (!isNew && !isStricter(policy.enforce, before.policy.enforce)) return [];
+/** What the write of a namespace means for Pod Security. */
+interface PolicyChange {
+  /** Why the labels are invalid. Empty if they already were in the same way, so that the namespace stays editable. */
+  readonly errors: readonly FieldError[];
+  /** Set if the labels ask for a policy that will not apply. */
+  readonly warning?: string | undefined;
+  /** The enforced level, if pods that exist may violate it although they passed the previous one. */
+  readonly tightenedTo?: LevelVersion | undefined;
+}
 
-  if (config?.exemptNamespaces.includes(name)) {
-    const ignored = modes
-      .filter((mode) => policy[mode].level !== 'privileged')
-      .filter((mode) => `${keyPrefix}${mode}` in labels || `${keyPrefix}${mode}-version` in labels)
-      .map((mode) => `${mode}=${levelVersionText(policy[mode])}`);
-    const isDefault = modes.every((mode) => sameLevelVersion(policy[mode], config.defaults[mode]));
-    if (isDefault || ignored.length === 0) return [];
-    return [`namespace "${name}" is exempt from Pod Security, and the policy (${ignored.join(', ')}) will be ignored`];
-  }
-  if (isNew) return [];
-  // The listing is not awaited here, because `warningsOnPods` limits its time.
-  const listing = listCached(reads, resourceTypes.pods, name).then((pods) =>
-    pods.filter(({ spec }) => !spec.runtimeClassName || !config?.exemptRuntimeClasses.includes(spec.runtimeClassName)),
-  );
-  return warningsOnPods(name, policy.enforce, listing, clock);
+export function policyChangeOf({ object, old }: AdmissionRequest, config: PodSecurityConfig | undefined): PolicyChange {
+  const { name = '', labels = {} } = object?.metadata ?? {};
+  const wanted = podSecurityPolicyOf(labels, config?.defaults);
+  const stored = podSecurityPolicyOf(old?.metadata.labels, config?.defaults);
+  const errors = equalJson(wanted.errors, stored.errors) ? [] : wanted.errors;
+
+  const { enforce } = wanted.policy;
+  const isTightened = old !== undefined && !implies(stored.policy.enforce, enforce);
+  if (!config?.exemptNamespaces.includes(name)) return { errors, tightenedTo: isTightened ? enforce : undefined };
+
+  const ignored = old === undefined || isTightened ? restrictionsIn(labels, wanted.policy, config.defaults) : '';
+  if (ignored === '') return { errors };
+  return { errors, warning: `namespace "${name}" is exempt from Pod Security, and the policy (${ignored}) will be ignored` };
+}
+
+/** Whether every pod that passes `passed` is known to pass `other`. The checks of two versions are not comparable. */
+function implies(passed: LevelVersion, other: LevelVersion): boolean {
+  return other.level === 'privileged' || (passed.version === other.version && compareLevels(passed.level, other.level) >= 0);
+}
+
+/** Lists the restrictions that labels set, such as `enforce=baseline:latest`. Labels that only repeat the defaults set none. */
+function restrictionsIn(labels: object, policy: PodSecurityPolicy, defaults: PodSecurityPolicy): string {
+  if (modes.every((mode) => sameLevelVersion(policy[mode], defaults[mode]))) return '';
+  return modes
+    .filter((mode) => `${keyPrefix}${mode}` in labels || `${keyPrefix}${mode}-version` in labels)
+    .filter((mode) => policy[mode].level !== 'privileged')
+    .map((mode) => `${mode}=${levelVersionText(policy[mode])}`)
+    .join(', ');
 }
