@@ -1,16 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import {
-  type Definition,
-  groupVersionKindText,
-  isRecord,
-  parseApiVersion,
-  parseJson,
-  type StatusDetails,
-  StatusError,
-} from '@flotilla/api';
+import { type Definition, isRecord, parseJson, type StatusDetails, StatusError } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { AdmissionRequest } from '../admission.js';
 import { reviewRequest, type VersionedObjects, versionedObjects } from '../matching/review-request.js';
+import { requireEcho, requirePatchFields } from './v1-response.js';
 
 const versions: readonly string[] = ['v1', 'v1beta1'];
 
@@ -58,31 +51,24 @@ interface Rejection {
 
 /** @throws TypeError if the response is invalid */
 export function readAdmissionResponse(review: Review, answer: unknown, mutating: boolean): AdmissionResponse {
-  const { apiVersion, kind, response: sent } = isRecord(answer) ? answer : {};
-  if (!isRecord(sent)) throw new TypeError('webhook response was absent');
-  const response = withoutNulls(sent);
+  const envelope = isRecord(answer) ? answer : {};
+  if (!isRecord(envelope['response'])) throw new TypeError('webhook response was absent');
+  const response = withoutNulls(envelope['response']);
+  const isV1 = review.apiVersion.endsWith('/v1');
+  if (isV1) requireEcho({ ...review, uid: review.request.uid }, { ...envelope, uid: response['uid'] });
 
-  const exact = review.apiVersion.endsWith('/v1');
-  if (exact && response['uid'] !== review.request.uid) {
-    throw new TypeError(
-      `expected response.uid=${JSON.stringify(review.request.uid)}, got ${JSON.stringify(response['uid'] ?? '')}`,
-    );
-  }
-  if (exact && (apiVersion !== review.apiVersion || kind !== review.kind)) {
-    throw new TypeError(
-      `expected webhook response of ${gvkText(review.apiVersion, review.kind)}, got ${gvkText(apiVersion, kind)}`,
-    );
-  }
-
-  const { allowed = false, status, warnings, auditAnnotations } = response;
+  const { allowed = false, status, warnings, auditAnnotations, patch = '', patchType } = response;
   if (typeof allowed !== 'boolean') throw new TypeError('response.allowed must be a boolean');
-  const patch = readPatch(response, mutating, exact);
+  const bytes = patchBytes(patch);
+  const hasPatch = bytes.length > 0 || (typeof patch === 'string' && patch !== '');
+  if (isV1) requirePatchFields(mutating, hasPatch, patchType);
+
+  // The patch of a denial is not decoded, so that an invalid one cannot turn the denial into an ignorable call failure.
+  const appliesPatch = mutating && allowed && hasPatch;
   return {
     allowed,
     status: isRecord(status) ? readRejection(status) : undefined,
-    // Decode the patch only if the request is allowed, so that an invalid patch cannot turn a denial into an
-    // ignorable call failure.
-    patch: allowed && patch !== undefined ? decodePatch(patch) : [],
+    patch: appliesPatch ? decodePatch(bytes, isV1 ? patchType : 'JSONPatch') : [],
     reviewed: review.request.object,
     warnings: Array.isArray(warnings) ? warnings.filter((warning) => typeof warning === 'string' && warning !== '') : [],
     auditAnnotations: isRecord(auditAnnotations)
@@ -105,29 +91,6 @@ function readRejection({ code, reason, message, details }: Readonly<Record<strin
   };
 }
 
-interface EncodedPatch {
-  readonly type: unknown;
-  readonly bytes: Buffer;
-}
-
-function readPatch(response: Readonly<Record<string, unknown>>, mutating: boolean, exact: boolean): EncodedPatch | undefined {
-  const { patch = '', patchType } = response;
-  const bytes = patchBytes(patch);
-  const given = typeof patch === 'string' ? patch !== '' : bytes.length > 0;
-  if (!mutating) {
-    if (exact && given) throw new TypeError('validating webhook may not return response.patch');
-    if (exact && patchType !== undefined) throw new TypeError('validating webhook may not return response.patchType');
-    return undefined;
-  }
-  if (exact && given && patchType === undefined)
-    throw new TypeError('webhook returned response.patch but not response.patchType');
-  if (exact && !given && patchType !== undefined)
-    throw new TypeError('webhook returned response.patchType but not response.patch');
-  if (!given) return undefined;
-  if (exact && patchType === '') throw new TypeError('webhook returned invalid response.patchType of ""');
-  return { type: exact ? patchType : 'JSONPatch', bytes };
-}
-
 /** Go also decodes bytes from an array of numbers, which webhooks built with kube-rs send. */
 function patchBytes(patch: unknown): Buffer {
   if (typeof patch === 'string') return Buffer.from(patch, 'base64');
@@ -137,7 +100,7 @@ function patchBytes(patch: unknown): Buffer {
 }
 
 /** @throws UnsupportedPatchError */
-function decodePatch({ type, bytes }: EncodedPatch): readonly unknown[] {
+function decodePatch(bytes: Buffer, type: unknown): readonly unknown[] {
   const undecodable = (why: string) => new UnsupportedPatchError(`received undecodable patch in webhook response: ${why}`);
   let operations: unknown;
   try {
@@ -154,10 +117,6 @@ function decodePatch({ type, bytes }: EncodedPatch): readonly unknown[] {
 
 /** A patch that is permitted in the response, but cannot be decoded or has an unknown type. */
 export class UnsupportedPatchError extends Error {}
-
-function gvkText(apiVersion: unknown, kind: unknown): string {
-  return groupVersionKindText({ ...parseApiVersion(String(apiVersion ?? '')), kind: String(kind ?? '') });
-}
 
 /**
  * Returns the error that the client gets when a webhook denies its request.

@@ -1,5 +1,5 @@
 import { compareQuantities, type PersistentVolumeClaim, resourceTypes, storageClassOf } from '@flotilla/api';
-import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
+import type { AdmissionPlugin } from '../../admission.js';
 import { forKind } from '../for-kind.js';
 import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
@@ -12,10 +12,14 @@ export function persistentVolumeClaimResize(): AdmissionPlugin {
 
     async validate(request, reads) {
       const { object: claim, old } = request;
-      const size = ({ spec }: typeof claim) => spec?.resources?.requests?.['storage'] ?? '0';
-      if (compareQuantities(size(claim), size(old)) <= 0) return;
+      const isExpansion = compareQuantities(requestedSize(claim), requestedSize(old)) > 0;
+      if (!isExpansion) return;
       if (old.status?.phase !== 'Bound') throw admissionDenied(request, 'Only bound persistent volume claims can be expanded');
-      if (await allowsExpansion(claim, old, reads)) return;
+
+      // A class that this very update sets has not provisioned the volume, so it cannot permit the expansion.
+      const className = storageClassOf(old) === '' ? '' : storageClassOf(claim);
+      const storageClass = className === '' ? undefined : await getObject(reads, resourceTypes.storageClasses, '', className);
+      if (storageClass?.allowVolumeExpansion === true) return;
       throw admissionDenied(
         request,
         'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize',
@@ -24,14 +28,6 @@ export function persistentVolumeClaimResize(): AdmissionPlugin {
   });
 }
 
-async function allowsExpansion(
-  claim: PersistentVolumeClaim,
-  old: PersistentVolumeClaim,
-  reads: AdmissionReads,
-): Promise<boolean> {
-  const name = storageClassOf(claim);
-  const before = storageClassOf(old);
-  if (name === '' || before === '') return false;
-  const found = await getObject(reads, resourceTypes.storageClasses, '', name);
-  return found?.allowVolumeExpansion === true;
+function requestedSize({ spec }: PersistentVolumeClaim): string {
+  return spec?.resources?.requests?.['storage'] ?? '0';
 }
