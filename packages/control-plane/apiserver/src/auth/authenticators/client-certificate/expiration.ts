@@ -15,7 +15,7 @@ export function certificateExpiration({ registry }: Metrics): (remainingSeconds:
   readHistogram(
     {
       name: 'apiserver_client_certificate_expiration_seconds',
-      help: 'Distribution of the remaining lifetime on the certificate used to authenticate a request.',
+      help: 'Seconds until a client certificate expires, observed for each request that presents one.',
       buckets,
       registry,
     },
