@@ -169,8 +169,15 @@ const table: readonly (readonly [Call, string, string, number, string?])[] = [
   [node, 'DELETE', `${inDefault}/services/x`, 403],
 ];
 
+function nameOf(who: (typeof table)[number][0]) {
+  if (who.as === nodePair) return 'node';
+  if (who.as === alicePair) return 'alice';
+  if (who === bob) return 'bob';
+  return who === anonymous ? 'anonymous' : 'admin';
+}
+
 for (const [who, method, path, code, message] of table) {
-  test(`authorization: a request by ${who.as === nodePair ? 'node' : who.as === alicePair ? 'alice' : who === bob ? 'bob' : who === anonymous ? 'anonymous' : 'admin'} to ${method} ${path} gets ${code}`, async () => {
+  test(`authorization: a request by ${nameOf(who)} to ${method} ${path} gets ${code}`, async () => {
     const reply = await server.call(path, { ...who, method });
     assert.equal(reply.code, code, reply.text.slice(0, 300));
     if (message !== undefined) assert.equal(reply.json.message, message);

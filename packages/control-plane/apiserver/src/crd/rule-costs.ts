@@ -84,7 +84,9 @@ function ownCosts({ schema, rules }: RuleNode, position: Position): RuleCost[] {
 /** The maximum number of items or map entries (1 for other types); undefined if unbounded. */
 function elementsMax(schema: StructuralSchema): number | undefined {
   const { type, additionalProperties, maxProperties, maxItems } = schema;
-  const limit = type === 'array' ? maxItems : type === 'object' && additionalProperties !== undefined ? maxProperties : 1;
+  const isMap = type === 'object' && additionalProperties !== undefined;
+  if (type !== 'array' && !isMap) return 1;
+  const limit = isMap ? maxProperties : maxItems;
   return limit === undefined ? undefined : Math.max(0, Number(limit));
 }
 

@@ -95,7 +95,8 @@ export class SchemaSizes {
     if (type === 'object' && additionalSchema(schema) === undefined) return this.#objectBytesMin(schema, root);
     if (type !== 'string') return bracketBytes;
     if (format === 'duration') return durationBytes.min;
-    return format === 'date' ? dateBytes : format === 'date-time' ? timeBytes.min : bracketBytes;
+    if (format === 'date') return dateBytes;
+    return format === 'date-time' ? timeBytes.min : bracketBytes;
   }
 
   /**

@@ -4,10 +4,11 @@ import { longRun, requires } from '@flotilla/testing';
 import { FrameSplitter } from './web-socket-frames.js';
 
 function frame(payloadBytes: number, mask = 0): Buffer {
-  const short = payloadBytes < 126;
-  const header = Buffer.alloc(short ? 2 : payloadBytes < 65_536 ? 4 : 10);
+  let [headerBytes, lengthField] = [2, payloadBytes];
+  if (payloadBytes >= 126) [headerBytes, lengthField] = payloadBytes < 65_536 ? [4, 126] : [10, 127];
+  const header = Buffer.alloc(headerBytes);
   header[0] = 0x82;
-  header[1] = mask | (short ? payloadBytes : payloadBytes < 65_536 ? 126 : 127);
+  header[1] = mask | lengthField;
   if (header.length === 4) header.writeUInt16BE(payloadBytes, 2);
   if (header.length === 10) header.writeBigUInt64BE(BigInt(payloadBytes), 2);
   return Buffer.concat([header, Buffer.alloc(mask === 0 ? 0 : 4, 7), Buffer.alloc(payloadBytes, 1)]);

@@ -35,11 +35,17 @@ export class FrameSplitter {
     if (this.#headerBytes < 2) return false;
     const second = this.#header.readUInt8(1);
     const length = second & 0x7f;
-    const lengthBytes = length <= shortLengthMax ? 0 : length === mediumLength ? 2 : 8;
+    const lengthBytes = extendedLengthBytes(length);
     if (this.#headerBytes < 2 + lengthBytes + (second > 0x7f ? maskBytes : 0)) return false;
     if (lengthBytes === 0) this.#bytesLeft = length;
     else this.#bytesLeft = lengthBytes === 2 ? this.#header.readUInt16BE(2) : Number(this.#header.readBigUInt64BE(2));
     this.#headerBytes = 0;
     return true;
   }
+}
+
+/** How many bytes after a header's 7-bit length hold the payload's real length (RFC 6455, section 5.2). */
+function extendedLengthBytes(length: number): 0 | 2 | 8 {
+  if (length <= shortLengthMax) return 0;
+  return length === mediumLength ? 2 : 8;
 }

@@ -236,8 +236,9 @@ test('sends END_STREAM before RST_STREAM when the request body is unfinished', a
       const flags = buffer.readUInt8(4);
       const stream = buffer.readUInt32BE(5);
       if (type === 3) resets++;
-      const event = type === 3 ? `reset ${buffer.readUInt32BE(9)}` : type < 2 && flags % 2 === 1 ? 'end' : undefined;
-      if (event !== undefined) seen.set(stream, [...(seen.get(stream) ?? []), event]);
+      const record = (event: string) => seen.set(stream, [...(seen.get(stream) ?? []), event]);
+      if (type === 3) record(`reset ${buffer.readUInt32BE(9)}`);
+      if (type < 2 && flags % 2 === 1) record('end');
       buffer = buffer.subarray(length);
     }
     if (resets === requests) break;

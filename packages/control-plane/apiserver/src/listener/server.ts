@@ -224,18 +224,24 @@ function auditIdOf({ headers }: Request): string {
 
 const upgrades = new WeakMap<Request, Upgrade>();
 
+function malformedRequestError(error: Error): StatusError {
+  switch ('code' in error ? error.code : '') {
+    case 'HPE_HEADER_OVERFLOW':
+      return new StatusError(431, '', `request header fields too large: limit is ${headerBytesMax} bytes`);
+    case 'ERR_HTTP_REQUEST_TIMEOUT':
+      return new StatusError(408, 'Timeout', 'Timeout: the request was not complete in time');
+    default:
+      return statusErrors.badRequest('malformed HTTP request');
+  }
+}
+
 function rejectMalformed(error: Error, socket: Socket, clock: Clock): void {
   if (socket.destroyed || !socket.writable) return;
   // `end` alone would leak the socket if the client never closes its side, or if the error is a TLS handshake that timed out.
   const cancel = clock.after(lingerMs, () => socket.destroy());
   socket.once('close', cancel);
-  const code = 'code' in error ? error.code : '';
-  const failure =
-    code === 'HPE_HEADER_OVERFLOW'
-      ? new StatusError(431, '', `request header fields too large: limit is ${headerBytesMax} bytes`)
-      : code === 'ERR_HTTP_REQUEST_TIMEOUT'
-        ? new StatusError(408, 'Timeout', 'Timeout: the request was not complete in time')
-        : statusErrors.badRequest('malformed HTTP request');
+
+  const failure = malformedRequestError(error);
   const body = JSON.stringify(failure.status);
   const reason = { 400: 'Bad Request', 408: 'Request Timeout', 431: 'Request Header Fields Too Large' }[failure.code] ?? '';
   socket.end(

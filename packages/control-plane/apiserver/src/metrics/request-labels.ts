@@ -41,7 +41,7 @@ const verbs: Readonly<Record<string, string>> = {
  * @param applies whether the request is a server-side apply
  */
 export function labelsOf(info: RequestInfo, known: boolean, applies: boolean): RequestLabels {
-  const { isResourceRequest, name, namespace, apiGroup, apiVersion, resource, subresource, path } = info;
+  const { isResourceRequest, apiGroup, apiVersion, resource, subresource, path } = info;
   if (isResourceRequest && !known) return unknownResource;
   return {
     verb: applies ? 'APPLY' : verbOf(info),
@@ -49,9 +49,14 @@ export function labelsOf(info: RequestInfo, known: boolean, applies: boolean): R
     version: apiVersion,
     resource: isResourceRequest ? resource : '',
     subresource: isResourceRequest ? subresource : (servedPaths.exec(path)?.[0] ?? 'other'),
-    scope: !isResourceRequest ? '' : name !== '' ? 'resource' : namespace !== '' ? 'namespace' : 'cluster',
+    scope: isResourceRequest ? scopeOf(info) : '',
     component,
   };
+}
+
+function scopeOf({ name, namespace }: RequestInfo): string {
+  if (name !== '') return 'resource';
+  return namespace === '' ? 'cluster' : 'namespace';
 }
 
 function verbOf(info: RequestInfo): string {

@@ -67,8 +67,11 @@ export interface VersionedObjects {
 
 /** @throws StatusError when an object cannot be converted */
 export async function versionedObjects(request: AdmissionRequest, shown: Definition): Promise<VersionedObjects> {
-  const show = async (object: KubernetesObject | undefined) =>
-    object === undefined ? null : request.kind === undefined ? convertObject(object, request.definition, shown) : object;
+  const show = async (object: KubernetesObject | undefined) => {
+    if (object === undefined) return null;
+    // A body of another kind than the resource's, such as a Scale, has only one version.
+    return request.kind === undefined ? convertObject(object, request.definition, shown) : object;
+  };
   // The cast is safe: the draft has every field that conversion needs.
   const [object, oldObject] = await Promise.all([show(request.object as KubernetesObject | undefined), show(request.old)]);
   return { object, oldObject };

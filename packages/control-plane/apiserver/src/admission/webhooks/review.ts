@@ -125,7 +125,8 @@ export class UnsupportedPatchError extends Error {}
 export function rejection(name: string, status: Rejection | undefined): StatusError {
   const deniedBy = `admission webhook ${JSON.stringify(name)} denied the request`;
   const { code, message, reason, details } = status ?? { code: 0, message: '', reason: '', details: undefined };
-  const why = message !== '' ? `: ${message}` : reason !== '' ? `: ${reason}` : ' without explanation';
+  const explanation = message || reason;
+  const why = explanation === '' ? ' without explanation' : `: ${explanation}`;
   // Replace a code outside 400-599 with 400: a denial must be an error, and Node.js cannot send a status above 599 over HTTP/2.
   const isFailure = Number.isInteger(code) && code >= 400 && code <= 599;
   return new StatusError(isFailure ? code : 400, reason, deniedBy + why, details);

@@ -97,8 +97,9 @@ function readRequirements<T>(
  * authorizers take the query string syntax, which cannot express it.
  */
 function fieldRequirement({ key, operator, values: [value, ...more] }: Requirement): FieldRequirement | undefined {
-  const known = operator === 'In' ? '=' : operator === 'NotIn' ? '!=' : undefined;
-  return known === undefined || value === undefined || more.length > 0 ? undefined : { field: key, operator: known, value };
+  if (value === undefined || more.length > 0) return undefined;
+  if (operator === 'In') return { field: key, operator: '=', value };
+  return operator === 'NotIn' ? { field: key, operator: '!=', value } : undefined;
 }
 
 /** @throws SelectorError */

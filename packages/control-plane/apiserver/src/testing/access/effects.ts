@@ -56,7 +56,9 @@ export function readsOf(method: string, responseText: string): readonly Effect[]
     const resource = sampleResources.find((candidate) => candidate.kind === kind);
     if (resource === undefined) return [];
     const { group, plural } = resource;
-    const verbs = method !== 'GET' ? (verbsOfMethod[method] ?? []) : [isEvent ? 'watch' : isList ? 'list' : 'get'];
+    const fetchVerb = isList ? 'list' : 'get';
+    const readVerb = isEvent ? 'watch' : fetchVerb;
+    const verbs = method === 'GET' ? [readVerb] : (verbsOfMethod[method] ?? []);
     const objects: Loose[] = isList ? document.items : [top];
     return objects.map(
       ({ metadata: { namespace = '', name } }): Effect => ({ kind: 'read', group, plural, namespace, name, verbs }),
@@ -97,7 +99,8 @@ export class StoreChanges {
     for (const key of new Set([...this.#before.keys(), ...after.keys()])) {
       const old = this.#before.get(key);
       if (old?.modRevision === after.get(key)?.modRevision) continue;
-      effects.push(writeEffect(key, old === undefined ? 'create' : after.has(key) ? 'change' : 'delete'));
+      const ofExisting = after.has(key) ? 'change' : 'delete';
+      effects.push(writeEffect(key, old === undefined ? 'create' : ofExisting));
       if (old === undefined) await this.#store.deleteRange({ key: keyBytes(key) });
       else await this.#store.put({ key: old.key, value: old.value });
     }

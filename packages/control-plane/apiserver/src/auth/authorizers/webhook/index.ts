@@ -4,7 +4,7 @@ import type { Egress } from '../../../webhooks/egress.js';
 import type { RemoteServer } from '../../../webhooks/kubeconfig.js';
 import { ReviewClient } from '../../../webhooks/review-client.js';
 import { text } from '../../reviews/review.js';
-import { type Attributes, type Authorizer, noOpinion } from '../authorizer.js';
+import { type Attributes, type Authorizer, type Decision, noOpinion } from '../authorizer.js';
 import { matchesConditions } from './match-conditions.js';
 import { selectorsOf } from './selectors.js';
 
@@ -42,14 +42,7 @@ export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, l
       try {
         if (!matchesConditions(webhook.matchConditions ?? [], attributes)) return noOpinion;
 
-        const { allowed, denied, reason } = await client.review(specOf(attributes, webhook.version));
-        if (denied === true && allowed === true)
-          return {
-            verdict: 'deny',
-            reason: text(reason),
-            error: 'the authorization webhook both allowed and denied the request',
-          };
-        return { verdict: denied === true ? 'deny' : allowed === true ? 'allow' : 'no-opinion', reason: text(reason) };
+        return decisionOf(await client.review(specOf(attributes, webhook.version)));
       } catch (error) {
         log.error({ error: errorMessage(error) }, failure);
         return { verdict: webhook.denyOnFailure ? 'deny' : 'no-opinion', reason: failure, error: failure };
@@ -57,6 +50,14 @@ export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, l
     },
     rulesFor: () => ({ rules: [], incomplete: true, error: 'webhook authorizer does not support user rule resolution' }),
   };
+}
+
+function decisionOf(status: Readonly<Record<string, unknown>>): Decision {
+  const reason = text(status['reason']);
+  const isAllowed = status['allowed'] === true;
+  if (status['denied'] !== true) return { verdict: isAllowed ? 'allow' : 'no-opinion', reason };
+  if (!isAllowed) return { verdict: 'deny', reason };
+  return { verdict: 'deny', reason, error: 'the authorization webhook both allowed and denied the request' };
 }
 
 function specOf(attributes: Attributes, version: string): object {
