@@ -30,7 +30,7 @@ function addClusterFlags(command: Command): void {
     .option('--initial-cluster <members>', 'initial members of the cluster: name=url,name=url,…')
     .option('--initial-cluster-state <state>', '"new" to bootstrap a cluster, or "existing" to join one', 'new')
     .option('--initial-cluster-token <token>', 'token that distinguishes clusters with the same peer URLs', 'etcd-cluster');
-  booleanFlag(command, 'strict-reconfig-check', 'reject membership changes that would cause quorum loss', true);
+  booleanFlag(command, 'strict-reconfig-check', 'add or remove a member only if enough members stay active for a quorum', true);
   booleanFlag(command, 'force-new-cluster', 'start a single-member cluster from the existing data, after quorum loss', false);
   booleanFlag(
     command,

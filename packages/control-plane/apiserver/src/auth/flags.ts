@@ -91,9 +91,9 @@ function addOidcFlags(command: Command): void {
     .option('--oidc-issuer-url <url>', 'URL of an OpenID provider whose ID tokens are accepted')
     .option('--oidc-client-id <id>', 'required audience of ID tokens')
     .option('--oidc-ca-file <file>', 'CA certificate that verifies the OpenID provider')
-    .option('--oidc-username-claim <claim>', 'claim to use as the username', 'sub')
+    .option('--oidc-username-claim <claim>', 'the ID token claim that names the user', 'sub')
     .option('--oidc-username-prefix <prefix>', 'prefix of usernames; - disables it (default: issuer#, none for email)')
-    .option('--oidc-groups-claim <claim>', 'claim to use as the groups')
+    .option('--oidc-groups-claim <claim>', 'the ID token claim that lists the groups')
     .option('--oidc-groups-prefix <prefix>', 'prefix of group names');
   listFlag(command, 'oidc-signing-algs', 'accepted signing algorithms', ['RS256']);
   command.option(

@@ -36,7 +36,7 @@ export class HealthMetrics {
           .filter((status) => results[status] > 0)
           .map((status) => `kubernetes_healthchecks_total{name="${name}",status="${status}",type="${type}"} ${results[status]}`),
       ),
-      '# HELP process_start_time_seconds The start time of the process, in seconds since the Unix epoch.',
+      '# HELP process_start_time_seconds When this process started, as a Unix time in seconds.',
       '# TYPE process_start_time_seconds gauge',
       `process_start_time_seconds ${Math.round(performance.timeOrigin / 1_000)}`,
     ];
