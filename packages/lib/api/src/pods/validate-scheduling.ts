@@ -9,7 +9,13 @@ import type {
   TopologySpreadConstraint,
 } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { validateLabelSelector } from '../validation/label-selector.js';
+import {
+  type Expression,
+  labelOperands,
+  operatorAmong,
+  setOperators,
+  validateLabelSelector,
+} from '../validation/label-selector.js';
 import {
   dns1123LabelProblems,
   dns1123SubdomainProblems,
@@ -71,44 +77,18 @@ export const validateTolerations: Rule<readonly Draft<Toleration>[]> = each(
   fields({ operator: unlessEmpty(among('Equal', 'Exists')), effect: unlessEmpty(among(...taintEffects)) }),
 );
 
-/** How many values some operators of a node selector take, and the error for any other number. */
-interface Arity {
-  readonly operators: readonly string[];
-  readonly min: number;
-  readonly max?: number;
-  readonly error: Rule<unknown>;
+function oneValue(detail: string): Rule<Expression> {
+  return when(({ values = [] }) => values.length !== 1, fields({ values: demand(detail) }));
 }
 
-const labelOperators: readonly Arity[] = [
-  { operators: ['In', 'NotIn'], min: 1, error: demand("must be specified when `operator` is 'In' or 'NotIn'") },
-  {
-    operators: ['Exists', 'DoesNotExist'],
-    min: 0,
-    max: 0,
-    error: forbid("may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
-  },
-  { operators: ['Gt', 'Lt'], min: 1, max: 1, error: demand("must be specified single value when `operator` is 'Lt' or 'Gt'") },
-];
-const fieldOperators: readonly Arity[] = [
-  {
-    operators: ['In', 'NotIn'],
-    min: 1,
-    max: 1,
-    error: demand("must be only one value when `operator` is 'In' or 'NotIn' for node field selector"),
-  },
-];
+const comparison = oneValue("must be specified single value when `operator` is 'Lt' or 'Gt'");
+const labelOperator = operatorAmong({ ...setOperators, Gt: comparison, Lt: comparison });
 
-function operatorFrom(arities: readonly Arity[]): Rule<Draft<NodeSelectorRequirement>> {
-  return ({ operator = '', values = [] } = {}, path) => {
-    const arity = arities.find(({ operators }) => operators.includes(operator));
-    if (arity === undefined) return [invalid(`${path}.operator`, operator, 'not a valid selector operator')];
-    const { min, max = Number.POSITIVE_INFINITY, error } = arity;
-    return values.length < min || values.length > max ? error(values, `${path}.values`) : noErrors;
-  };
-}
+const equality = oneValue("must be only one value when `operator` is 'In' or 'NotIn' for node field selector");
+const fieldOperator = operatorAmong({ In: equality, NotIn: equality });
 
 const matchFields: Rule<readonly Draft<NodeSelectorRequirement>[]> = each(
-  operatorFrom(fieldOperators),
+  fieldOperator,
   cases(
     'key',
     { 'metadata.name': fields({ values: each(format(dns1123SubdomainProblems)) }) },
@@ -121,7 +101,7 @@ export const validateNodeSelector: Rule<Draft<NodeSelector>> = fields({
     nonEmpty('must have at least one node selector term'),
     each(
       fields({
-        matchExpressions: each(operatorFrom(labelOperators), fields({ key: labelKey, values: each(format(labelValueProblems)) })),
+        matchExpressions: each(labelOperator, labelOperands),
         matchFields,
       }),
     ),
@@ -182,7 +162,7 @@ export const validateAffinity: Rule<Draft<Affinity>> = optional(
         fields({
           weight,
           // A preference may compare with any string, not only with valid label values.
-          preference: fields({ matchExpressions: each(operatorFrom(labelOperators), fields({ key: labelKey })), matchFields }),
+          preference: fields({ matchExpressions: each(labelOperator, fields({ key: labelKey })), matchFields }),
         }),
       ),
     }),

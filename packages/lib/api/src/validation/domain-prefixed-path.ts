@@ -1,16 +1,27 @@
-import { type FieldError, invalid, required } from '../errors/field-error.js';
-import { problemsOf } from './check.js';
+import type { FieldError } from '../errors/field-error.js';
 import { dns1123SubdomainProblems } from './names.js';
+import { all, type Rule, untilError } from './rules.js';
+import { format, nonEmpty, textThat } from './value-rules.js';
+
+const twoParts = /^(?<domain>[^/]+)\/(?<path>.+)$/s;
+const pathSyntax = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
+const pathPattern = new RegExp(`^${pathSyntax}$`);
+
+/** Applies a rule to one part, so that its errors show only that part. */
+function part(name: 'domain' | 'path', rule: Rule<string>): Rule<string> {
+  return (text = '', field) => rule(twoParts.exec(text)?.groups?.[name], field);
+}
+
+const validPath = textThat((path) => pathPattern.test(path), `Invalid path (regex used for validation is '${pathSyntax}')`);
+
+/** A name such as `example.com/controller`. */
+export const domainPrefixedPath: Rule<string> = untilError(
+  nonEmpty(),
+  textThat((text) => twoParts.test(text), 'must be a domain-prefixed path (such as "acme.io/foo")'),
+  all(part('domain', format(dns1123SubdomainProblems)), part('path', validPath)),
+);
 
 /** Validates a domain-prefixed path such as `example.com/controller`. */
 export function validateDomainPrefixedPath(at: string, value: string): FieldError[] {
-  if (value === '') return [required(at)];
-  const slash = value.indexOf('/');
-  const domain = value.slice(0, Math.max(slash, 0));
-  const path = value.slice(slash + 1);
-  if (domain === '' || path === '') return [invalid(at, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
-  const errors = problemsOf(at, domain, dns1123SubdomainProblems(domain));
-  if (/^[A-Za-z0-9/\-._~%!$&'()*+,;=:]+$/.test(path)) return errors;
-  const pattern = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
-  return [...errors, invalid(at, path, `Invalid path (regex used for validation is '${pattern}')`)];
+  return [...domainPrefixedPath(value, at)];
 }

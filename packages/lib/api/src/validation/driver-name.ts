@@ -1,14 +1,9 @@
-import { type FieldError, required, tooLong } from '../errors/field-error.js';
-import { problemsOf } from './check.js';
 import { dns1123SubdomainProblems } from './names.js';
+import { all, type Rule, unlessEmpty } from './rules.js';
+import { format, maxLength, nonEmpty } from './value-rules.js';
 
-const bytesMax = 63;
+const lengthMax = 63;
+const subdomainInAnyCase = format((name) => dns1123SubdomainProblems(name.toLowerCase()));
 
-/** Validates a CSI driver name. */
-export function validateDriverName(name = '', field: string): FieldError[] {
-  if (name === '') return [required(field)];
-  return [
-    ...(name.length > bytesMax ? [tooLong(field, bytesMax)] : []),
-    ...problemsOf(field, name, dns1123SubdomainProblems(name.toLowerCase())),
-  ];
-}
+/** The name of a CSI or device driver. */
+export const validateDriverName: Rule<string> = all(nonEmpty(), unlessEmpty(maxLength(lengthMax), subdomainInAnyCase));

@@ -1,51 +1,62 @@
-import { type FieldError, forbidden, invalid, required } from '../errors/field-error.js';
+import type { FieldError } from '../errors/field-error.js';
 import type { LabelSelector, LabelSelectorRequirement } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { problemsOf } from './check.js';
 import { labelValueProblems, qualifiedNameProblems } from './names.js';
 import { validateLabels } from './object-meta.js';
+import { all, cases, each, fields, optional, type Rule, unlessEmpty } from './rules.js';
+import { forbid, format, nonEmpty, reject } from './value-rules.js';
 
-export function validateLabelSelector(selector: Draft<LabelSelector> | undefined, field: string): FieldError[] {
-  if (selector === undefined) return [];
-  return [
-    ...validateLabels(selector.matchLabels, `${field}.matchLabels`),
-    ...(selector.matchExpressions ?? []).flatMap((requirement, index) => {
-      return validateLabelRequirement(requirement, `${field}.matchExpressions[${index}]`);
-    }),
-  ];
+/** An entry of `matchExpressions`, in a selector of any kind. */
+export interface Expression {
+  readonly key?: string | undefined;
+  readonly operator?: string | undefined;
+  readonly values?: readonly string[] | undefined;
 }
+
+const withValues: Rule<Expression> = fields({ values: nonEmpty("must be specified when `operator` is 'In' or 'NotIn'") });
+const withoutValues: Rule<Expression> = fields({
+  values: unlessEmpty(forbid("may not be specified when `operator` is 'Exists' or 'DoesNotExist'")),
+});
+
+/** The operators of a label selector, each with what it requires of `values`. Node selectors have more. */
+export const setOperators = { In: withValues, NotIn: withValues, Exists: withoutValues, DoesNotExist: withoutValues };
+
+export function operatorAmong(operators: Readonly<Record<string, Rule<Expression>>>): Rule<Expression> {
+  return cases('operator', operators, fields({ operator: reject('not a valid selector operator') }));
+}
+
+export const labelOperands: Rule<Expression> = fields({
+  key: format(qualifiedNameProblems),
+  values: each(format(labelValueProblems)),
+});
+
+const knownOperator = operatorAmong(setOperators);
+const anyOperator: Rule<Expression> = cases('operator', setOperators, all());
+
+export const validateLabelSelector: Rule<Draft<LabelSelector>> = optional(
+  fields({ matchLabels: optional(validateLabels), matchExpressions: each(knownOperator, labelOperands) }),
+);
 
 /**
  * Validates one entry of a label selector's `matchExpressions`.
  * @param newOperators whether to accept unknown operators, for forward compatibility
  */
 export function validateLabelRequirement(
-  { key = '', operator = '', values = [] }: Draft<LabelSelectorRequirement>,
+  requirement: Draft<LabelSelectorRequirement>,
   field: string,
   newOperators = false,
 ): FieldError[] {
-  return [
-    ...validateOperator(operator, values, field, newOperators),
-    ...problemsOf(`${field}.key`, key, qualifiedNameProblems(key)),
-    ...values.flatMap((value, index) => problemsOf(`${field}.values[${index}]`, value, labelValueProblems(value))),
-  ];
+  const { operator = '', values = [] } = requirement;
+  return [...validateOperator(operator, values, field, newOperators), ...labelOperands(requirement, field)];
 }
 
+/** Like `validateLabelRequirement`, for an entry whose key and values are not those of a label. */
 export function validateOperator(
   operator: string,
   values: readonly string[],
   field: string,
   newOperators: boolean,
 ): FieldError[] {
-  switch (operator) {
-    case 'In':
-    case 'NotIn':
-      return values.length > 0 ? [] : [required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'")];
-    case 'Exists':
-    case 'DoesNotExist':
-      if (values.length === 0) return [];
-      return [forbidden(`${field}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")];
-    default:
-      return newOperators ? [] : [invalid(`${field}.operator`, operator, 'not a valid selector operator')];
-  }
+  const rule = newOperators ? anyOperator : knownOperator;
+  return [...rule({ operator, values }, field)];
 }

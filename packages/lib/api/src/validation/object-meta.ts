@@ -4,7 +4,7 @@ import type { ObjectMeta, OwnerReference } from '../generated/types.js';
 import { equalIgnoringEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
 import { utf8Length } from '../values/utf8.js';
-import { validateManagedFields } from './field-manager.js';
+import { managedFields } from './field-manager.js';
 import { dns1123LabelProblems, labelValueProblems, pathSegmentProblems, qualifiedNameProblems } from './names.js';
 import {
   all,
@@ -97,7 +97,7 @@ const contents: Rule<Meta> = fields({
       `finalizer ${exclusiveFinalizers.join(' and ')} cannot be both set`,
     ),
   ),
-  managedFields: optional((entries = [], path) => validateManagedFields(entries, path)),
+  managedFields,
 });
 
 const standardOrPrefixed = textThat(

@@ -78,6 +78,13 @@ export function fields<T>(rules: NoInfer<FieldRules<T>>): Rule<T> {
   };
 }
 
+/** Applies the same rules to several fields of an object. */
+export function eachField<T, K extends keyof T & string>(names: readonly K[], ...rules: Rules<NonNullable<T[K]>>): Rule<T> {
+  const table: FieldRules<T> = {};
+  for (const name of names) Object.assign(table, { [name]: rules });
+  return fields<T>(table);
+}
+
 /**
  * Among the rules of a field in `fields`: applies rules if the object that has the field meets a condition.
  * @example rollingUpdate: where({ type: 'RollingUpdate' }, present()).otherwise(absent('only for rolling updates'))

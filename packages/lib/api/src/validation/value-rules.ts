@@ -1,4 +1,5 @@
 import { forbidden, invalid, notSupported, required, tooLong, tooMany } from '../errors/field-error.js';
+import { type GoShape, goForm } from '../errors/go-form.js';
 import { utf8Length } from '../values/utf8.js';
 import { portNumber, problemsOf } from './check.js';
 import { isSet, noErrors, optional, type Rule, untilError } from './rules.js';
@@ -25,6 +26,14 @@ export function reject(detail: string, shown?: unknown): Rule<unknown> {
 /** Like `reject`, but shows what `show` makes of the value. */
 export function rejectAs<T>(show: (value: NoInfer<T> | undefined) => unknown, detail: string): Rule<T> {
   return (value, path) => [invalid(path, show(value), detail)];
+}
+
+/**
+ * Like `reject`, for an object or a list. An absent one is shown as `null`.
+ * @param shape how the error prints the value, if that differs from its JSON
+ */
+export function rejectStruct(detail: string, shape?: GoShape): Rule<unknown> {
+  return (value, path) => [invalid(path, shape === undefined ? value : goForm(value, shape), detail)];
 }
 
 /** The field must be present, but may be empty. */

@@ -1,15 +1,23 @@
-import { addressText, bitsOf, cidrText, isStandardAddress, networkOf, parseAddress, parseCidr } from '@flotilla/base';
+import { type Spelling, spellingOfCidr, spellingOfIp } from '../validation/ip-spelling.js';
 
-/** Warns of a non-canonical IP address. Validation has already rejected invalid ones. */
+/** Older fields accept any spelling of an address, and only warn. Validation has already rejected invalid ones. */
+
+/** The names that the messages use for what is misspelled. */
+const ipNouns = { nonStandard: 'IP address', notCanonical: 'IPv6 address' };
+const cidrNouns = { nonStandard: 'CIDR value', notCanonical: 'IPv6 CIDR value' };
+
+/** Returns the advice to write `wanted` instead of `text`. It has none for host bits. */
+function respelling(text: string, wanted: string, { quirks }: Spelling, nouns: typeof ipNouns): string[] {
+  const [shown, better] = [JSON.stringify(text), JSON.stringify(wanted)];
+  if (quirks.includes('nonStandard')) return [`non-standard ${nouns.nonStandard} ${shown} is invalid: use ${better}`];
+  if (quirks.length > 0 || text === wanted) return [];
+  return [`${nouns.notCanonical} ${shown} should be in RFC 5952 canonical format (${better})`];
+}
+
 export function warnOfAddress(text: string, at: string): string[] {
-  const address = parseAddress(text);
-  if (address === undefined) return [];
-  const shown = JSON.stringify(text);
-  const canonical = addressText(address);
-  if (canonical === text) return [];
-  const wanted = JSON.stringify(canonical);
-  if (!isStandardAddress(text)) return [`${at}: non-standard IP address ${shown} is invalid: use ${wanted}`];
-  return [`${at}: IPv6 address ${shown} should be in RFC 5952 canonical format (${wanted})`];
+  const spelling = spellingOfIp(text);
+  if (spelling === undefined) return [];
+  return respelling(text, spelling.canonical, spelling, ipNouns).map((advice) => `${at}: ${advice}`);
 }
 
 /** Warns of the non-canonical `ip` fields of a list in a status. */
@@ -17,22 +25,15 @@ export function warnOfIps(list: readonly { readonly ip?: string | undefined }[] 
   return (list ?? []).flatMap(({ ip = '' }, index) => warnOfAddress(ip, `${at}[${index}].ip`));
 }
 
-/** Warns of a CIDR that is not canonical, or is ambiguous because it has host bits set. */
 export function warnOfCidr(text: string, at: string): string[] {
-  const range = parseCidr(text);
-  if (range === undefined) return [];
-  const first = networkOf(range);
-  const shown = JSON.stringify(text);
-  const net = JSON.stringify(cidrText(first));
-  const [address = '', length = ''] = text.split('/');
-  const warnings: string[] = [];
-  if (first.value !== range.value) {
-    const single = JSON.stringify(`${addressText(range)}/${bitsOf(range)}`);
-    warnings.push(`${at}: CIDR value ${shown} is ambiguous in this context (should be ${net} or ${single}?)`);
+  const spelling = spellingOfCidr(text);
+  if (spelling === undefined) return [];
+
+  const { canonical, network, quirks } = spelling;
+  const notes = respelling(text, network, spelling, cidrNouns);
+  if (quirks.includes('hostBits')) {
+    const singleAddress = canonical.replace(/\d+$/, canonical.includes(':') ? '128' : '32');
+    notes.unshift(`CIDR value "${text}" is ambiguous in this context (should be "${network}" or "${singleAddress}"?)`);
   }
-  if (!isStandardAddress(address) || length !== String(Number(length))) {
-    warnings.push(`${at}: non-standard CIDR value ${shown} is invalid: use ${net}`);
-  }
-  if (warnings.length > 0 || net === shown) return warnings;
-  return [`${at}: IPv6 CIDR value ${shown} should be in RFC 5952 canonical format (${net})`];
+  return notes.map((note) => `${at}: ${note}`);
 }
