@@ -45,11 +45,11 @@ export function defaultPod(spec: Draft<PodSpec>): void {
 }
 
 /** Returns a copy of a stored pod's spec with the current defaults applied. */
-export function withPodDefaults(stored: PodSpec): PodSpec {
-  const spec: Draft<PodSpec> = cloneJson(stored);
+export function withPodDefaults(stored: Draft<PodSpec>): Draft<PodSpec> {
+  const spec = cloneJson(stored);
   defaultPodSpec(spec);
   defaultPod(spec);
-  return spec as PodSpec; // The cast is safe, because defaulting removes no required field.
+  return spec;
 }
 
 /** Keeps `podIP` and `podIPs[0]` in sync. If they differ, the older field `podIP` wins. */

@@ -12,7 +12,7 @@ const requirementShape: GoShape = { Key: '', Operator: '', Values: null };
 const termShape: GoShape = { MatchExpressions: requirementShape, MatchFields: requirementShape };
 
 /** Reports the changes that could let a gated pod run on more nodes than before. */
-export function validateGatedUpdate(spec: Draft<PodSpec>, old: PodSpec): FieldError[] {
+export function validateGatedUpdate(spec: Draft<PodSpec>, old: Draft<PodSpec>): FieldError[] {
   const errors: FieldError[] = [];
   if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => spec.nodeSelector?.[key] !== value)) {
     const detail = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
@@ -33,19 +33,19 @@ export function validateGatedUpdate(spec: Draft<PodSpec>, old: PodSpec): FieldEr
   return errors;
 }
 
-function isAtLeastAsNarrow(term: Draft<NodeSelectorTerm>, old: NodeSelectorTerm): boolean {
+function isAtLeastAsNarrow(term: Draft<NodeSelectorTerm>, old: Draft<NodeSelectorTerm>): boolean {
   if (matchesNoNode(old)) return matchesNoNode(term);
   return requirementLists.every((list) =>
     (old[list] ?? []).every((requirement, index) => equalIgnoringEmptyLists(requirement, term[list]?.[index])),
   );
 }
 
-function matchesNoNode(term: Draft<NodeSelectorTerm> | NodeSelectorTerm): boolean {
+function matchesNoNode(term: Draft<NodeSelectorTerm>): boolean {
   return requirementLists.every((list) => (term[list] ?? []).length === 0);
 }
 
 /** Returns `spec` with the old node selector and node affinity, so that the rest can be compared with `old`. */
-export function withoutGatedChanges(spec: Draft<PodSpec>, old: PodSpec): Draft<PodSpec> {
+export function withoutGatedChanges(spec: Draft<PodSpec>, old: Draft<PodSpec>): Draft<PodSpec> {
   const { nodeSelector: _selector, affinity, ...otherFields } = spec;
   const { nodeAffinity: _nodeAffinity, ...otherAffinities } = affinity ?? {};
   const nodeAffinity = old.affinity?.nodeAffinity;

@@ -1,8 +1,8 @@
-import { type FieldError, forbidden, invalid } from '../errors/field-error.js';
-import type { AppArmorProfile, ObjectMeta, Pod, PodSpec, SeccompProfile } from '../generated/types.js';
+import { type FieldError, forbidden } from '../errors/field-error.js';
+import type { AppArmorProfile, Pod, PodSpec, PodTemplateSpec, SeccompProfile } from '../generated/types.js';
 import { equalJson } from '../json.js';
 import type { Draft } from '../objects.js';
-import { pathErrors } from './paths.js';
+import { noErrors, pathOf, type Rule } from '../validation/rules.js';
 import { validateAppArmor } from './validate-security-context.js';
 import { containersWithPaths } from './visit-containers.js';
 
@@ -14,92 +14,72 @@ export const seccompContainer = 'container.seccomp.security.alpha.kubernetes.io/
 export const appArmorContainer = 'container.apparmor.security.beta.kubernetes.io/';
 const localhost = 'localhost/';
 
-/**
- * Validates the legacy seccomp and AppArmor annotations.
- * @param field the field path of the annotations
- */
-export function validateProfileAnnotations(
-  { annotations = {} }: Draft<ObjectMeta>,
-  spec: Draft<PodSpec>,
-  field: string,
-): FieldError[] {
-  const names = new Set(containersWithPaths(spec, '').map(([{ name = '' }]) => name));
-  const entries = Object.entries(annotations).map(([key, value = '']) => [key, value] as const);
-  return [
-    ...entries.flatMap(([key, value]) =>
-      key === seccompPod || key.startsWith(seccompContainer) ? validateSeccompText(value, `${field}.${key}`) : [],
-    ),
-    ...entries.flatMap(([key, value]) => {
-      if (!key.startsWith(appArmorContainer)) return [];
-      const container = key.slice(appArmorContainer.length);
-      const known = ['', 'runtime/default', 'unconfined'].includes(value) || value.startsWith(localhost);
-      return [
-        ...(names.has(container) ? [] : [invalid(`${field}[${key}]`, container, 'container not found')]),
-        ...(known ? [] : [invalid(`${field}[${key}]`, value, `invalid AppArmor profile name: ${JSON.stringify(value)}`)]),
-      ];
-    }),
-  ];
+type SecurityModule = 'seccomp' | 'apparmor';
+type Profile = Draft<SeccompProfile> & Draft<AppArmorProfile>;
+
+const profileTypes = ['Localhost', 'RuntimeDefault', 'Unconfined'];
+
+/** Returns the profile field that says the same as an annotation, or undefined if the annotation is malformed. */
+export function profileNamedBy(module: SecurityModule, text: string): Profile | undefined {
+  if (text.startsWith(localhost)) return { type: 'Localhost', localhostProfile: text.slice(localhost.length) };
+  if (text === 'unconfined') return { type: 'Unconfined' };
+  const isDefault = text === 'runtime/default' || (module === 'seccomp' && text === 'docker/default');
+  return isDefault ? { type: 'RuntimeDefault' } : undefined;
 }
 
-function validateSeccompText(text: string, field: string): FieldError[] {
-  if (['runtime/default', 'docker/default', 'unconfined'].includes(text)) return [];
-  if (text.startsWith(localhost)) return pathErrors('inside', text.slice(localhost.length), field);
-  return [invalid(field, text, 'must be a valid seccomp profile')];
+/** A profile that a pod can give twice: in the annotation `key`, and in the field at `path`. */
+interface Setting {
+  readonly module: SecurityModule;
+  readonly key: string;
+  readonly path: string;
+  readonly profile: Profile | undefined;
 }
 
-/**
- * Checks that profile annotations agree with the securityContext fields. Applies to new pods and to
- * templates.
- * @param field the path of the spec
- */
-export function validateProfilesMatch(
-  { annotations = {} }: Draft<ObjectMeta>,
-  spec: Draft<PodSpec>,
-  field: string,
-): FieldError[] {
-  const all = containersWithPaths(spec, field);
+function settingsOf(spec: Draft<PodSpec>, specPath: string): Setting[] {
   const ofPod = spec.securityContext;
-  return [
-    ...validateMatch('seccomp', annotations[seccompPod], ofPod?.seccompProfile, `${field}.securityContext.seccompProfile`),
-    ...all.flatMap(([{ name = '', securityContext }, at]) =>
-      validateMatch(
-        'seccomp',
-        annotations[`${seccompContainer}${name}`],
-        securityContext?.seccompProfile,
-        `${at}.securityContext.seccompProfile`,
-      ),
-    ),
-    ...(spec.os?.name === 'windows' ? [] : all).flatMap(([{ name = '', securityContext }, at]) =>
-      validateMatch(
-        'apparmor',
-        annotations[`${appArmorContainer}${name}`],
-        securityContext?.appArmorProfile ?? ofPod?.appArmorProfile,
-        `${at}.securityContext.appArmorProfile`,
-      ),
-    ),
+  const seccomp: Setting[] = [
+    { module: 'seccomp', key: seccompPod, path: `${specPath}.securityContext.seccompProfile`, profile: ofPod?.seccompProfile },
   ];
+  const appArmor: Setting[] = [];
+
+  for (const [{ name = '', securityContext: own }, path] of containersWithPaths(spec, specPath)) {
+    seccomp.push({
+      module: 'seccomp',
+      key: seccompContainer + name,
+      path: `${path}.securityContext.seccompProfile`,
+      profile: own?.seccompProfile,
+    });
+    // AppArmor has no annotation for the whole pod, so a container's annotation must also agree with an inherited profile.
+    appArmor.push({
+      module: 'apparmor',
+      key: appArmorContainer + name,
+      path: `${path}.securityContext.appArmorProfile`,
+      profile: own?.appArmorProfile ?? ofPod?.appArmorProfile,
+    });
+  }
+  return spec.os?.name === 'windows' ? seccomp : [...seccomp, ...appArmor];
 }
 
-type Profile = Draft<SeccompProfile> | Draft<AppArmorProfile>;
+/** In a new pod or a template, an annotation and a field for the same profile must agree. */
+export const consistentProfiles: Rule<Draft<PodTemplateSpec>> = ({ metadata, spec = {} } = {}, podPath) => {
+  const annotations = metadata?.annotations;
+  if (annotations === undefined) return noErrors;
 
-function validateMatch(
-  what: 'seccomp' | 'apparmor',
-  annotation: string | undefined,
-  profile: Profile | undefined,
-  at: string,
-): FieldError[] {
-  if (annotation === undefined || profile === undefined) return [];
-  const texts: Readonly<Record<string, readonly string[]>> = {
-    Unconfined: ['unconfined'],
-    RuntimeDefault: what === 'seccomp' ? ['runtime/default', 'docker/default'] : ['runtime/default'],
-  };
-  const { type = '', localhostProfile } = profile;
-  const local = type === 'Localhost';
-  const agrees = local ? annotation.startsWith(localhost) : !Object.hasOwn(texts, type) || texts[type]?.includes(annotation);
-  if (!agrees) return [forbidden(`${at}.type`, `${what} type in annotation and field must match`)];
-  if (!local || annotation.slice(localhost.length) === localhostProfile) return [];
-  return [forbidden(`${at}.localhostProfile`, `${what} profile in annotation and field must match`)];
-}
+  const errors: FieldError[] = [];
+  for (const { module, key, path, profile } of settingsOf(spec, pathOf(podPath, '.spec'))) {
+    const text = annotations[key];
+    // An unknown type has an error of its own.
+    if (text === undefined || profile === undefined || !profileTypes.includes(profile.type ?? '')) continue;
+
+    const named = profileNamedBy(module, text);
+    if (named === undefined || named.type !== profile.type) {
+      errors.push(forbidden(`${path}.type`, `${module} type in annotation and field must match`));
+    } else if (named.type === 'Localhost' && named.localhostProfile !== profile.localhostProfile) {
+      errors.push(forbidden(`${path}.localhostProfile`, `${module} profile in annotation and field must match`));
+    }
+  }
+  return errors;
+};
 
 /** The profiles of drafts that came from annotations, so that the deprecation warning still applies. */
 export const adoptedProfiles = new WeakSet<object>();
@@ -119,9 +99,7 @@ export function adoptAppArmorAnnotations({ metadata, spec = {} }: Draft<Pod>): v
   }
 }
 
-export function appArmorOf(annotation: string | undefined): Draft<AppArmorProfile> | undefined {
-  if (annotation === 'unconfined') return { type: 'Unconfined' };
-  if (annotation === 'runtime/default') return { type: 'RuntimeDefault' };
-  if (annotation === undefined || !annotation.startsWith(localhost) || annotation === localhost) return undefined;
-  return { type: 'Localhost', localhostProfile: annotation.slice(localhost.length) };
+/** Like `profileNamedBy`, but a local profile must have a name. */
+export function appArmorOf(annotation = ''): Draft<AppArmorProfile> | undefined {
+  return annotation === localhost ? undefined : profileNamedBy('apparmor', annotation);
 }

@@ -1,107 +1,122 @@
-import { type FieldError, forbidden, invalid, notSupported, required } from '../errors/field-error.js';
-import type { PersistentVolumeClaimSpec, PersistentVolumeClaimTemplate, TypedObjectReference } from '../generated/types.js';
+import type {
+  ObjectMeta,
+  PersistentVolumeClaimSpec,
+  PersistentVolumeClaimTemplate,
+  TypedObjectReference,
+  VolumeResourceRequirements,
+} from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { isEmpty, problemsOf } from '../validation/check.js';
 import { validateLabelSelector } from '../validation/label-selector.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../validation/names.js';
 import { validateAnnotations, validateLabels } from '../validation/object-meta.js';
+import {
+  all,
+  eachUnindexed,
+  fields,
+  isSet,
+  optional,
+  type Rule,
+  reportedAt,
+  unlessEmpty,
+  untilError,
+  when,
+  where,
+} from '../validation/rules.js';
+import { absent, among, forbid, format, nonEmpty, present, reject, textThat } from '../validation/value-rules.js';
 import { compareQuantities } from '../values/quantity.js';
 
-const accessModes = ['ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOnce', 'ReadWriteOncePod'];
+type Spec = Draft<PersistentVolumeClaimSpec>;
+
 export const volumeModes = ['Block', 'Filesystem'];
+const combinableModes = ['ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOnce'];
+const exclusiveMode = 'ReadWriteOncePod';
 
-export function validateAccessModes(modes: readonly string[], field: string): FieldError[] {
-  const errors = modes.flatMap((mode) => (accessModes.includes(mode) ? [] : [notSupported(field, mode, accessModes)]));
-  const known = modes.filter((mode) => accessModes.includes(mode));
-  const alone = !known.includes('ReadWriteOncePod') || known.every((mode) => mode === 'ReadWriteOncePod');
-  return alone ? errors : [...errors, forbidden(field, 'may not use ReadWriteOncePod with other access modes')];
-}
+export const validateAccessModes: Rule<readonly string[]> = optional(
+  eachUnindexed(among(...combinableModes, exclusiveMode)),
+  when(
+    (modes) => modes.includes(exclusiveMode) && combinableModes.some((mode) => modes.includes(mode)),
+    forbid(`may not use ${exclusiveMode} with other access modes`),
+  ),
+);
 
-/** Validates a class name, such as storageClassName. An empty name means no class. */
-export function validateClassName(name: string | undefined, field: string): FieldError[] {
-  return name === undefined || name === '' ? [] : problemsOf(field, name, dns1123SubdomainProblems(name));
-}
+/** A class name, such as `storageClassName`. An empty name means no class. */
+export const validateClassName: Rule<string> = unlessEmpty(format(dns1123SubdomainProblems));
 
-export function validateClaimSpec(spec: Draft<PersistentVolumeClaimSpec>, field: string): FieldError[] {
-  const { accessModes: modes = [], volumeMode, dataSource, dataSourceRef } = spec;
-  const size = spec.resources?.requests?.['storage'];
-  const sizeField = `${field}.resources[storage]`;
-  const errors = [
-    ...(modes.length === 0 ? [required(`${field}.accessModes`, 'at least 1 access mode is required')] : []),
-    ...validateLabelSelector(spec.selector, `${field}.selector`),
-    ...validateAccessModes(modes, `${field}.accessModes`),
-    ...(size === undefined ? [required(sizeField)] : []),
-    ...(size !== undefined && compareQuantities(size, 0) <= 0 ? [invalid(sizeField, size, 'must be greater than zero')] : []),
-    ...validateClassName(spec.storageClassName, `${field}.storageClassName`),
-    ...(volumeMode === undefined || volumeModes.includes(volumeMode)
-      ? []
-      : [notSupported(`${field}.volumeMode`, volumeMode, volumeModes)]),
-    ...(dataSource === undefined ? [] : validateDataSource(dataSource, `${field}.dataSource`)),
-    ...(dataSourceRef === undefined ? [] : validateDataSource(dataSourceRef, `${field}.dataSourceRef`)),
-  ];
-  if (dataSource !== undefined && !isEmpty(dataSourceRef?.namespace)) {
-    errors.push(invalid(field, {}, 'may not be specified when dataSourceRef.namespace is specified'));
-  } else if (dataSource !== undefined && dataSourceRef !== undefined && !sameSource(dataSource, dataSourceRef)) {
-    errors.push(invalid(field, {}, 'must match dataSourceRef'));
-  }
-  return [...errors, ...validateClassName(spec.volumeAttributesClassName, `${field}.volumeAttributesClassName`)];
-}
+const size: Rule<string> = untilError(
+  present(),
+  textThat((amount) => compareQuantities(amount, 0) > 0, 'must be greater than zero'),
+);
+const requestedSize: Rule<Draft<VolumeResourceRequirements>> = (resources, path) =>
+  size(resources?.requests?.['storage'], `${path}[storage]`);
 
-type Source = Draft<TypedObjectReference>;
+const onlyCoreKind = textThat(
+  (kind) => kind === 'PersistentVolumeClaim',
+  "must be 'PersistentVolumeClaim' when referencing the default apiGroup",
+);
 
-function validateDataSource({ apiGroup = '', kind = '', name = '', namespace = '' }: Source, at: string): FieldError[] {
-  return [
-    ...(name === '' ? [required(`${at}.name`)] : []),
-    ...(kind === '' ? [required(`${at}.kind`)] : []),
-    ...(apiGroup === '' && kind !== 'PersistentVolumeClaim'
-      ? [invalid(at, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup")]
-      : []),
-    ...(apiGroup === '' ? [] : problemsOf(`${at}.apiGroup`, apiGroup, dns1123SubdomainProblems(apiGroup))),
-    ...(namespace === '' ? [] : problemsOf(`${at}.namespace`, namespace, dns1123LabelProblems(namespace))),
-  ];
-}
+/** What a new volume is filled from. `dataSource` is the older form, which has no namespace. */
+const origin: Rule<Draft<TypedObjectReference>> = optional(
+  fields({
+    name: nonEmpty(),
+    kind: [nonEmpty(), where(({ apiGroup }) => !isSet(apiGroup), reportedAt('', onlyCoreKind))],
+    apiGroup: unlessEmpty(format(dns1123SubdomainProblems)),
+    namespace: unlessEmpty(format(dns1123LabelProblems)),
+  }),
+);
 
-function sameSource(a: Source, b: Source): boolean {
-  return a.apiGroup === b.apiGroup && a.kind === b.kind && a.name === b.name;
-}
+/** A claim that has both forms must say the same in each. The errors show no value. */
+const oneOrigin: Rule<Spec> = when(
+  ({ dataSource, dataSourceRef }) => isSet(dataSource) && isSet(dataSourceRef),
+  untilError(
+    when(
+      ({ dataSourceRef }) => isSet(dataSourceRef?.namespace),
+      reject('may not be specified when dataSourceRef.namespace is specified', {}),
+    ),
+    when(
+      ({ dataSource, dataSourceRef }) =>
+        (['apiGroup', 'kind', 'name'] as const).some((name) => dataSource?.[name] !== dataSourceRef?.[name]),
+      reject('must match dataSourceRef', {}),
+    ),
+  ),
+);
 
-/**
- * Maps each metadata field that a volume claim template may not set to its spelling in Kubernetes' errors
- * (`uID`). The order is that of the Go struct.
- */
-const foreignMembers = {
-  name: 'name',
-  generateName: 'generateName',
-  namespace: 'namespace',
-  selfLink: 'selfLink',
-  uid: 'uID',
-  resourceVersion: 'resourceVersion',
-  generation: 'generation',
-  creationTimestamp: 'creationTimestamp',
-  deletionTimestamp: 'deletionTimestamp',
-  deletionGracePeriodSeconds: 'deletionGracePeriodSeconds',
-  ownerReferences: 'ownerReferences',
-  finalizers: 'finalizers',
-  managedFields: 'managedFields',
-} as const;
+export const validateClaimSpec: Rule<Spec> = all(
+  fields({ accessModes: nonEmpty('at least 1 access mode is required'), selector: validateLabelSelector }),
+  fields({
+    accessModes: validateAccessModes,
+    resources: requestedSize,
+    storageClassName: validateClassName,
+    volumeMode: optional(among(...volumeModes)),
+    dataSource: origin,
+    dataSourceRef: origin,
+  }),
+  oneOrigin,
+  fields({ volumeAttributesClassName: validateClassName }),
+);
 
-/**
- * Validates a generic ephemeral volume's claim template. Its metadata may have only labels and
- * annotations.
- */
-export function validateClaimTemplate(
-  { metadata = {}, spec = {} }: Draft<PersistentVolumeClaimTemplate>,
-  field: string,
-): FieldError[] {
-  const at = `${field}.metadata`;
-  const given = (Object.keys(foreignMembers) as (keyof typeof foreignMembers)[]).filter((name) => {
-    const value = metadata[name];
-    return value !== undefined && value !== '' && !(name === 'generation' && value === 0);
-  });
-  return [
-    ...validateAnnotations(metadata.annotations, `${at}.annotations`),
-    ...validateLabels(metadata.labels, `${at}.labels`),
-    ...given.map((name) => forbidden(`${at}.${foreignMembers[name]}`, 'cannot be set')),
-    ...validateClaimSpec(spec, `${field}.spec`),
-  ];
-}
+const notSettable = 'cannot be set';
+const noText: Rule<string> = unlessEmpty(forbid(notSettable));
+
+const onlyLabelsAndAnnotations: Rule<Draft<ObjectMeta>> = fields({
+  annotations: optional(validateAnnotations),
+  labels: optional(validateLabels),
+  name: noText,
+  generateName: noText,
+  namespace: noText,
+  selfLink: noText,
+  uid: reportedAt('.uID', noText),
+  resourceVersion: noText,
+  generation: where(({ generation }) => generation !== 0, absent(notSettable)),
+  creationTimestamp: noText,
+  deletionTimestamp: noText,
+  deletionGracePeriodSeconds: absent(notSettable),
+  ownerReferences: absent(notSettable),
+  finalizers: absent(notSettable),
+  managedFields: absent(notSettable),
+});
+
+/** The claim of a generic ephemeral volume. */
+export const claimTemplate: Rule<Draft<PersistentVolumeClaimTemplate>> = fields({
+  metadata: onlyLabelsAndAnnotations,
+  spec: validateClaimSpec,
+});

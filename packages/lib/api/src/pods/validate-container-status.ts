@@ -1,35 +1,31 @@
 import { type FieldError, forbidden } from '../errors/field-error.js';
-import type { Container, ContainerStatus, PodSpec, PodStatus } from '../generated/types.js';
+import type { Container, ContainerStatus, LinuxContainerUser, PodSpec, PodStatus } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { between } from '../validation/check.js';
+import { all, each, eachField, fields, optional, type Rule } from '../validation/rules.js';
+import { inRange } from '../validation/value-rules.js';
 import { mayRestart } from './restart-rules.js';
+import { linuxOnly } from './validate-os.js';
 import { statusLists } from './visit-containers.js';
 
 const idMax = 2_147_483_647;
 
-/** Validates the `user` of each container status against the pod's operating system. */
-function validateContainerUsers(statuses: readonly Draft<ContainerStatus>[], field: string, system: string): FieldError[] {
-  return statuses.flatMap(({ user }, index) => {
-    const at = `${field}[${index}].user.linux`;
-    const { linux } = user ?? {};
-    if (linux === undefined) return [];
-    if (system === 'windows') return [forbidden(at, 'cannot be set for a windows pod')];
-    if (system !== 'linux') return [];
-    return [
-      ...between(`${at}.uid`, linux.uid, 0, idMax),
-      ...between(`${at}.gid`, linux.gid, 0, idMax),
-      ...(linux.supplementalGroups ?? []).flatMap((group, place) =>
-        between(`${at}.supplementalGroups[${place}]`, group, 0, idMax),
-      ),
-    ];
-  });
+const id: Rule<number | bigint> = optional(inRange(0, idMax));
+
+function linuxUsers(linux: Rule<Draft<LinuxContainerUser>>): Rule<Draft<PodStatus>> {
+  return eachField(statusLists, each(fields({ user: optional(fields({ linux })) })));
+}
+
+const usersBySystem: ReadonlyMap<string, Rule<Draft<PodStatus>>> = new Map([
+  ['linux', linuxUsers(optional(fields({ uid: id, gid: id, supplementalGroups: each(id) })))],
+  ['windows', linuxUsers(linuxOnly)],
+]);
+
+/** The `user` of each container status must fit the pod's operating system. */
+export function containerUsers({ os }: PodSpec): Rule<Draft<PodStatus>> {
+  return usersBySystem.get(os?.name ?? 'linux') ?? all();
 }
 
 type StatusList = (typeof statusLists)[number];
-
-export function validateAllUsers(status: Draft<PodStatus>, spec: PodSpec): FieldError[] {
-  return statusLists.flatMap((name) => validateContainerUsers(status[name] ?? [], `status.${name}`, spec.os?.name ?? 'linux'));
-}
 
 /** Rejects a transition out of `terminated` for a container that will not be restarted. */
 export function validateTerminatedStates(now: Draft<PodStatus>, before: PodStatus, spec: PodSpec): FieldError[] {

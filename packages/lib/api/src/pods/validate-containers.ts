@@ -1,39 +1,41 @@
-import { duplicate, type FieldError, invalid, required } from '../errors/field-error.js';
-import type { Container, PodSpec } from '../generated/types.js';
+import { duplicate } from '../errors/field-error.js';
+import type { Container, ContainerResizePolicy, LifecycleHandler, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { dns1123LabelProblems } from '../validation/names.js';
-import { eachKeyed, fields, noErrors, type Rule, reportedAt, untilError } from '../validation/rules.js';
+import {
+  all,
+  cases,
+  context,
+  each,
+  eachKeyed,
+  either,
+  fields,
+  noErrors,
+  optional,
+  type Rule,
+  reportedAt,
+  untilError,
+} from '../validation/rules.js';
 import { absent, among, nonEmpty, requiredFormat, textThat } from '../validation/value-rules.js';
 import { validateEnv, validateEnvFrom } from './validate-env.js';
 import { type Volumes, validateDevices, validateMounts } from './validate-mounts.js';
 import { hostPortConflicts, validateContainerPorts } from './validate-ports.js';
 import { validateHook, validateProbes } from './validate-probe.js';
 import { validateResources } from './validate-resources.js';
-import { validateRestartRules } from './validate-restart-rules.js';
+import { restartRules } from './validate-restart-rules.js';
 import { validateSecurityContext } from './validate-security-context.js';
 
-/** The pod-level information that container validation needs. */
-export interface ContainerContext {
+/** What the rules of a container know about its pod. */
+interface Surroundings {
+  /** The valid volumes. */
   readonly volumes: Volumes;
   readonly claims: ReadonlySet<string>;
-  readonly restartPolicy: string;
-  readonly graceSeconds: number | bigint | undefined;
-  readonly hostUsers: boolean;
+  readonly spec: Draft<PodSpec>;
+  /** The names of the containers that were validated so far. */
+  readonly takenNames: Set<string>;
 }
 
-/** What a container's checks know about its place in the pod. */
-interface Place {
-  readonly pod: ContainerContext;
-  readonly listPath: string;
-  readonly isNameTaken: boolean;
-}
-
-type Check<Context> = (container: Draft<Container>, path: string, context: Context) => readonly FieldError[];
-
-/** A rule's third argument is the old value, so it must not get a check's context. */
-function asCheck(rule: Rule<Draft<Container>>): Check<unknown> {
-  return (container, path) => rule(container, path);
-}
+export const surroundings = context<Surroundings>({ volumes: new Map(), claims: new Set(), spec: {}, takenNames: new Set() });
 
 const basics: Rule<Draft<Container>> = fields({
   name: requiredFormat(dns1123LabelProblems),
@@ -44,21 +46,15 @@ const basics: Rule<Draft<Container>> = fields({
   envFrom: validateEnvFrom,
 });
 
-const pullPolicy: Rule<Draft<Container>> = fields({
-  imagePullPolicy: untilError(nonEmpty(), among('Always', 'IfNotPresent', 'Never')),
-});
-
 /** Most errors in `resizePolicy` have the path of the list, as in Kubernetes. */
-function resizePolicies(...onRestartPolicy: readonly Rule<string>[]): Rule<Draft<Container>> {
+function resizePolicies(...onRestartPolicy: readonly Rule<string>[]): Rule<readonly Draft<ContainerResizePolicy>[]> {
   const atList = (...rules: readonly Rule<string>[]): Rule<string> => reportedAt('', reportedAt('', ...rules));
-  return fields({
-    resizePolicy: eachKeyed((unique) =>
-      fields({
-        resourceName: [reportedAt('', unique), atList(untilError(nonEmpty(), among('cpu', 'memory')))],
-        restartPolicy: atList(untilError(nonEmpty(), among('NotRequired', 'RestartContainer')), ...onRestartPolicy),
-      }),
-    ),
-  });
+  return eachKeyed((unique) =>
+    fields({
+      resourceName: [reportedAt('', unique), atList(untilError(nonEmpty(), among('cpu', 'memory')))],
+      restartPolicy: atList(untilError(nonEmpty(), among('NotRequired', 'RestartContainer')), ...onRestartPolicy),
+    }),
+  );
 }
 
 const anyResize = resizePolicies();
@@ -66,24 +62,41 @@ const resizeInPlace = resizePolicies(
   textThat((policy) => policy === 'NotRequired', "must be 'NotRequired' when pod `restartPolicy` is 'Never'"),
 );
 
-/** Validation that regular, init and ephemeral containers share. */
-export const validateCommon: Check<ContainerContext> = inOrder<ContainerContext>(
-  asCheck(basics),
-  (container, path, { volumes }) => validateMounts(container, volumes, `${path}.volumeMounts`),
-  (container, path, { volumes }) => validateDevices(container, volumes, `${path}.volumeDevices`),
-  asCheck(pullPolicy),
-  ({ resources }, path, { claims }) => validateResources(resources, `${path}.resources`, claims),
-  (container, path, { restartPolicy }) => (restartPolicy === 'Never' ? resizeInPlace : anyResize)(container, path),
-  ({ securityContext }, path, { hostUsers }) => validateSecurityContext(securityContext, `${path}.securityContext`, hostUsers),
+/** The rules that regular, init and ephemeral containers share. */
+export const anyContainer: Rule<Draft<Container>> = all(
+  basics,
+  (container = {}, path) => validateMounts(container, surroundings.get().volumes, `${path}.volumeMounts`),
+  (container = {}, path) => validateDevices(container, surroundings.get().volumes, `${path}.volumeDevices`),
+  fields({
+    imagePullPolicy: untilError(nonEmpty(), among('Always', 'IfNotPresent', 'Never')),
+    resources: (resources, path) => validateResources(resources, path, surroundings.get().claims),
+    resizePolicy: either(() => surroundings.get().spec.restartPolicy === 'Never', resizeInPlace, anyResize),
+    securityContext: optional((settings, path) =>
+      validateSecurityContext(settings, path, surroundings.get().spec.hostUsers ?? true),
+    ),
+  }),
 );
 
-const common: Check<Place> = (container, path, { pod }) => validateCommon(container, path, pod);
-const uniqueName: Check<Place> = ({ name = '' }, path, { isNameTaken }) => (isNameTaken ? [duplicate(`${path}.name`, name)] : []);
-const ownHostPorts: Check<Place> = (container, _path, { listPath }) => hostPortConflicts([container], listPath);
-const hooks: Check<Place> = ({ lifecycle }, path, { pod }) => [
-  ...validateHook(lifecycle?.postStart, `${path}.lifecycle.postStart`, pod.graceSeconds),
-  ...validateHook(lifecycle?.preStop, `${path}.lifecycle.preStop`, pod.graceSeconds),
-];
+/** Takes the name, unless an earlier container has it. */
+const freeName: Rule<string> = (name = '', path) => {
+  const { takenNames } = surroundings.get();
+  if (takenNames.has(name)) return [duplicate(path, name)];
+  takenNames.add(name);
+  return noErrors;
+};
+
+/** Nameless init containers are no duplicates of each other, but they are of a nameless regular container. */
+const freeInitName: Rule<string> = (name = '', path) =>
+  name === '' && !surroundings.get().takenNames.has('') ? noErrors : freeName(name, path);
+
+/** Init containers run one at a time, so each may use a host port again. Its errors always have the index 0. */
+const ownHostPorts: Rule<Draft<Container>> = reportedAt('', (container = {}, listPath) =>
+  hostPortConflicts([container], listPath),
+);
+
+const hook: Rule<Draft<LifecycleHandler>> = (handler, path) =>
+  validateHook(handler, path, surroundings.get().spec.terminationGracePeriodSeconds);
+const hooks: Rule<Draft<Container>> = fields({ lifecycle: optional(fields({ postStart: hook, preStop: hook })) });
 
 const sidecarsOnly = absent('may not be set for init containers without restartPolicy=Always');
 const noHooksOrProbes: Rule<Draft<Container>> = fields({
@@ -93,53 +106,29 @@ const noHooksOrProbes: Rule<Draft<Container>> = fields({
   startupProbe: sidecarsOnly,
 });
 
-const probes = asCheck(validateProbes);
-const byRole = {
-  regular: inOrder(common, uniqueName, hooks, probes, validateRestartRules),
-  sidecar: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, hooks, probes),
-  init: inOrder(common, validateRestartRules, uniqueName, ownHostPorts, asCheck(noHooksOrProbes)),
-};
+const regularContainer: Rule<Draft<Container>> = all(
+  anyContainer,
+  fields({ name: freeName }),
+  hooks,
+  validateProbes,
+  restartRules,
+);
 
-/**
- * Validates a pod's regular and init containers.
- * @param field the path of the pod's spec
- */
-export function validateContainers(spec: Draft<PodSpec>, field: string, pod: ContainerContext): FieldError[] {
-  const { containers = [], initContainers = [] } = spec;
-  const names = new Set<string>();
-  const check = (role: keyof typeof byRole, container: Draft<Container>, index: number) => {
-    const { name = '' } = container;
-    const listPath = `${field}.${role === 'regular' ? 'containers' : 'initContainers'}`;
-    const isNameTaken = names.has(name);
-    if (name !== '' || role === 'regular') names.add(name);
-    return byRole[role](container, `${listPath}[${index}]`, { pod, listPath, isNameTaken });
-  };
+const initContainer: Rule<Draft<Container>> = all(
+  anyContainer,
+  restartRules,
+  fields({ name: freeInitName }),
+  ownHostPorts,
+  cases('restartPolicy', { Always: [hooks, validateProbes] }, noHooksOrProbes),
+);
 
-  return [
-    ...(containers.length === 0 ? [required(`${field}.containers`)] : []),
-    ...containers.flatMap((container, index) => check('regular', container, index)),
-    ...hostPortConflicts(containers, `${field}.containers`),
-    ...initContainers.flatMap((container, index) =>
-      check(container.restartPolicy === 'Always' ? 'sidecar' : 'init', container, index),
-    ),
-  ];
-}
+/** A pod's regular and init containers. It must be inside `surroundings.from`. */
+export const containerLists: Rule<Draft<PodSpec>> = fields({
+  containers: [nonEmpty(), each(regularContainer), optional((containers = [], path) => hostPortConflicts(containers, path))],
+  initContainers: each(initContainer),
+});
 
-function inOrder<Context>(...checks: readonly Check<Context>[]): Check<Context> {
-  return (container, path, context) => {
-    let errors = noErrors;
-    for (const check of checks) {
-      const found = check(container, path, context);
-      if (found.length > 0) errors = errors.concat(found);
-    }
-    return errors;
-  };
-}
-
-/**
- * Rejects whitespace around an image name. Only for pods, because a template's image may be a
- * placeholder.
- */
-export function validateImageSpace({ image = '' }: Draft<Container>, at: string): FieldError[] {
-  return image === image.trim() ? [] : [invalid(`${at}.image`, image, 'must not have leading or trailing whitespace')];
-}
+/** Only for pods, because a template's image may be a placeholder. */
+export const trimmedImage: Rule<Draft<Container>> = fields({
+  image: textThat((image) => image === image.trim(), 'must not have leading or trailing whitespace'),
+});

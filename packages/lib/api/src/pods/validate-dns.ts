@@ -1,44 +1,51 @@
-import { type FieldError, invalid, required } from '../errors/field-error.js';
-import type { HostAlias, PodSpec } from '../generated/types.js';
+import type { HostAlias, PodDNSConfig, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { isEmpty, problemsOf } from '../validation/check.js';
 import { validateIp } from '../validation/ip.js';
 import { dns1123SubdomainProblems, searchDomainProblems } from '../validation/names.js';
+import { each, either, fields, noErrors, optional, type Rule, reportedAt, textRule, untilError } from '../validation/rules.js';
+import { format, listThat, nonEmpty, present } from '../validation/value-rules.js';
 
 /** The libc resolver's limits on nameservers and search domains, which `dnsConfig` may not exceed. */
 const nameserversMax = 3;
 const searchesMax = 32;
 const searchCharactersMax = 2048;
 
-export function validateDns({ dnsPolicy, dnsConfig }: Draft<PodSpec>, field: string): FieldError[] {
-  if (dnsPolicy === 'None' && dnsConfig === undefined) {
-    return [required(field, 'must provide `dnsConfig` when `dnsPolicy` is None')];
-  }
-  const { nameservers = [], searches = [], options = [] } = dnsConfig ?? {};
-  const at = `${field}.searches`;
-  if (dnsPolicy === 'None' && nameservers.length === 0) {
-    return [required(`${field}.nameservers`, 'must provide at least one DNS nameserver when `dnsPolicy` is None')];
-  }
-  return [
-    ...(nameservers.length > nameserversMax
-      ? [invalid(`${field}.nameservers`, nameservers, `must not have more than ${nameserversMax} nameservers`)]
-      : []),
-    ...nameservers.flatMap((address, index) => validateIp(`${field}.nameservers[${index}]`, address)),
-    ...(searches.length > searchesMax ? [invalid(at, searches, `must not have more than ${searchesMax} search paths`)] : []),
-    ...(searches.join(' ').length > searchCharactersMax
-      ? [invalid(at, searches, `must not have more than ${searchCharactersMax} characters (including spaces) in the search list`)]
-      : []),
-    ...searches.flatMap((search, index) => {
-      const domain = search.replace(/\.$/, '');
-      return search === '.' ? [] : problemsOf(`${at}[${index}]`, domain, searchDomainProblems(domain));
-    }),
-    ...options.flatMap(({ name }, index) => (isEmpty(name) ? [required(`${field}.options[${index}]`, 'must not be empty')] : [])),
-  ];
-}
+const ip = textRule(validateIp);
+const relativeDomain = format(searchDomainProblems);
 
-export function validateHostAliases(aliases: readonly Draft<HostAlias>[], field: string): FieldError[] {
-  return aliases.flatMap(({ ip = '', hostnames = [] }, index) => [
-    ...validateIp(`${field}[${index}].ip`, ip),
-    ...hostnames.flatMap((name, at) => problemsOf(`${field}[${index}].hostnames[${at}]`, name, dns1123SubdomainProblems(name))),
-  ]);
-}
+/** A search domain may end with a dot, or be the root. */
+const searchDomain: Rule<string> = (domain = '', path) =>
+  domain === '.' ? noErrors : relativeDomain(domain.replace(/\.$/, ''), path);
+
+const resolverFile: Rule<Draft<PodDNSConfig>> = optional(
+  fields({
+    nameservers: [
+      listThat(({ length }) => length <= nameserversMax, `must not have more than ${nameserversMax} nameservers`),
+      each(ip),
+    ],
+    searches: [
+      listThat(({ length }) => length <= searchesMax, `must not have more than ${searchesMax} search paths`),
+      listThat(
+        (domains) => domains.join(' ').length <= searchCharactersMax,
+        `must not have more than ${searchCharactersMax} characters (including spaces) in the search list`,
+      ),
+      each(searchDomain),
+    ],
+    options: each(fields({ name: reportedAt('', nonEmpty('must not be empty')) })),
+  }),
+);
+
+/** With the policy `None`, the kubelet adds nothing, so the pod must name a server itself. */
+const completeResolverFile: Rule<Draft<PodDNSConfig>> = untilError(
+  present('must provide `dnsConfig` when `dnsPolicy` is None'),
+  fields({ nameservers: nonEmpty('must provide at least one DNS nameserver when `dnsPolicy` is None') }),
+  resolverFile,
+);
+
+export const dnsSettings: Rule<Draft<PodSpec>> = fields({
+  dnsConfig: either({ dnsPolicy: 'None' }, completeResolverFile, resolverFile),
+});
+
+export const hostAliases: Rule<readonly Draft<HostAlias>[]> = each(
+  fields({ ip, hostnames: each(format(dns1123SubdomainProblems)) }),
+);

@@ -1,50 +1,77 @@
 import { duplicate, type FieldError, forbidden, notFound } from '../errors/field-error.js';
-import type { Container, PodSpec } from '../generated/types.js';
+import { unifiedDiff } from '../errors/unified-diff.js';
+import type { EphemeralContainer, PodSpec } from '../generated/types.js';
+import { equalIgnoringEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
-import { type ContainerContext, validateCommon, validateImageSpace } from './validate-containers.js';
+import {
+  context,
+  each,
+  eachField,
+  eachKeyed,
+  fields,
+  isSet,
+  noErrors,
+  type Rule,
+  unlessEmpty,
+  untilError,
+  when,
+  where,
+} from '../validation/rules.js';
+import { absent, forbid } from '../validation/value-rules.js';
+import { withPodDefaults } from './default-pod-spec.js';
+import { anyContainer, trimmedImage } from './validate-containers.js';
 
-/**
- * Fields that ephemeral containers may not set, because they are never awaited, restarted or sent
- * traffic.
- */
-const foreign = [
-  'ports',
-  'resources',
-  'resizePolicy',
-  'restartPolicy',
-  'restartPolicyRules',
-  'livenessProbe',
-  'readinessProbe',
-  'startupProbe',
-  'lifecycle',
-] as const;
+/** The names of the pod's regular and init containers. */
+const otherNames = context<ReadonlySet<string>>(new Set());
+
+const notTaken: Rule<string> = (name = '', path) => (otherNames.get().has(name) ? [duplicate(path, name)] : noErrors);
+const knownTarget: Rule<string> = (name = '', path) => (otherNames.get().has(name) ? noErrors : [notFound(path, name)]);
+
 const why = 'cannot be set for an Ephemeral Container';
+const unsupported = absent(why);
 
-/** An empty list counts as absent, even in a forbidden field such as `ports`, where Kubernetes rejects it. */
-export function validateEphemeralContainers(spec: Draft<PodSpec>, field: string, context: ContainerContext): FieldError[] {
-  const others = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name = '' }) => name);
-  const targets = new Set(others);
-  const names = new Set(others);
-  return (spec.ephemeralContainers ?? []).flatMap((container, index) => {
-    const at = `${field}[${index}]`;
-    const { name = '', targetContainerName: target = '' } = container;
-    const errors = [...validateCommon(container, at, context), ...validateImageSpace(container, at)];
-    if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
-    names.add(name);
-    if (target !== '' && !targets.has(target)) errors.push(notFound(`${at}.targetContainerName`, target));
-    errors.push(...foreign.filter((member) => isSet(container, member)).map((member) => forbidden(`${at}.${member}`, why)));
-    for (const [mountIndex, mount] of (container.volumeMounts ?? []).entries()) {
-      for (const member of ['subPath', 'subPathExpr'] as const) {
-        if ((mount[member] ?? '') !== '') errors.push(forbidden(`${at}.volumeMounts[${mountIndex}].${member}`, why));
-      }
-    }
-    return errors;
-  });
+/** An ephemeral container is never awaited, restarted or sent traffic, and gets no resources of its own. */
+const guests: Rule<readonly Draft<EphemeralContainer>[]> = eachKeyed((unique) => [
+  anyContainer,
+  trimmedImage,
+  fields({
+    name: untilError(notTaken, unique),
+    targetContainerName: unlessEmpty(knownTarget),
+    ports: unsupported,
+    // Defaulting sets `resources` to `{}`.
+    resources: where(({ resources = {} }) => Object.values(resources).some((part) => part !== undefined), unsupported),
+    resizePolicy: unsupported,
+    restartPolicy: unsupported,
+    restartPolicyRules: unsupported,
+    livenessProbe: unsupported,
+    readinessProbe: unsupported,
+    startupProbe: unsupported,
+    lifecycle: unsupported,
+    volumeMounts: each(eachField(['subPath', 'subPathExpr'], unlessEmpty(forbid(why)))),
+  }),
+]);
+
+function namesOfOthers({ containers = [], initContainers = [] }: Draft<PodSpec>): ReadonlySet<string> {
+  return new Set([...containers, ...initContainers].map(({ name = '' }) => name));
 }
 
-function isSet(container: Draft<Container>, member: (typeof foreign)[number]): boolean {
-  const value = container[member];
-  if (value === undefined) return false;
-  // Defaulting sets `resources` to `{}`, which counts as unset.
-  return member !== 'resources' || Object.values(value).some((one: unknown) => one !== undefined);
-}
+export const ephemeralContainerList: Rule<Draft<PodSpec>> = when(
+  ({ ephemeralContainers }) => isSet(ephemeralContainers),
+  otherNames.from(namesOfOthers, fields({ ephemeralContainers: guests })),
+);
+
+/** Ephemeral containers can be added, but not changed or removed. */
+export const onlyAddedEphemeralContainers: Rule<Draft<PodSpec>> = (spec, path, update) => {
+  const current = new Map(spec?.ephemeralContainers?.map((container) => [container.name, container]));
+  const errors: FieldError[] = [];
+
+  for (const stored of withPodDefaults(update?.old ?? {}).ephemeralContainers ?? []) {
+    const container = current.get(stored.name);
+    if (equalIgnoringEmptyLists(container, stored)) continue;
+
+    const change = container === undefined ? 'removed\n' : `changed\n${unifiedDiff(stored, container)}`;
+    const detail = `existing ephemeral containers ${JSON.stringify(stored.name)} may not be ${change}`;
+    errors.push(forbidden(`${path}.ephemeralContainers`, detail));
+  }
+  return errors;
+};

@@ -16,18 +16,20 @@ import {
   unlessEmpty,
   untilError,
   when,
+  where,
 } from '../validation/rules.js';
 import { absent, among, format, inRange, maxLength, nonEmpty, reject } from '../validation/value-rules.js';
-import { type ContainerContext, validateContainers } from './validate-containers.js';
-import { validateDns, validateHostAliases } from './validate-dns.js';
+import { containerLists, surroundings } from './validate-containers.js';
+import { dnsSettings, hostAliases } from './validate-dns.js';
 import { validateEnvFileVolumes } from './validate-env.js';
-import { validateEphemeralContainers } from './validate-ephemeral-containers.js';
-import { validateHostNetworkPorts } from './validate-ports.js';
+import { ephemeralContainerList } from './validate-ephemeral-containers.js';
+import { operatingSystem } from './validate-os.js';
+import { hostNetworkPorts } from './validate-ports.js';
 import { validatePodResources, validateResources } from './validate-resources.js';
 import { validateAffinity, validateTolerations, validateTopologySpread } from './validate-scheduling.js';
-import { validateHostUsers, validatePodSecurityContext } from './validate-security-context.js';
+import { ownUserNamespace, validatePodSecurityContext } from './validate-security-context.js';
 import { validateVolumes } from './validate-volumes.js';
-import { validateForOs, validateHostProcess } from './validate-windows.js';
+import { hostProcesses } from './validate-windows.js';
 import { containersOf } from './visit-containers.js';
 
 const hostnameBytesMax = 64;
@@ -66,6 +68,8 @@ function hasWindowsOptions(spec: Draft<PodSpec>): boolean {
   return [spec, ...containersOf(spec)].some(({ securityContext }) => securityContext?.windowsOptions !== undefined);
 }
 
+const allContainers: Rule<Draft<PodSpec>> = all(containerLists, ephemeralContainerList);
+
 /** The rules that depend on nothing but the spec. */
 const settings: Rule<Draft<PodSpec>> = all(
   fields({
@@ -75,43 +79,33 @@ const settings: Rule<Draft<PodSpec>> = all(
   }),
   (spec = {}, path) => validatePodSecurityContext(spec.securityContext, spec, `${path}.securityContext`),
   fields({ affinity: validateAffinity }),
-  (spec = {}, path) => validateDns(spec, `${path}.dnsConfig`),
+  dnsSettings,
   fields({
     readinessGates: each(fields({ conditionType: qualifiedName })),
     schedulingGates: eachKeyed((unique) => fields({ name: reportedAt('', qualifiedName, unique) })),
     topologySpreadConstraints: validateTopologySpread,
   }),
-  when(hasWindowsOptions, (spec = {}, path) => validateHostProcess(spec, path)),
-  (spec = {}, path) => validateHostUsers(spec, path),
-  when(
-    (spec) => spec.setHostnameAsFQDN === true,
-    fields({ hostnameOverride: absent('may not be specified when setHostnameAsFQDN is true') }),
-  ),
-  when(
-    (spec) => spec.hostNetwork === true,
-    fields({ hostnameOverride: absent('may not be specified when hostNetwork is true') }),
-  ),
+  when(hasWindowsOptions, hostProcesses),
+  ownUserNamespace,
   fields({
-    hostnameOverride: optional(maxLength(hostnameBytesMax), objectName),
+    hostnameOverride: [
+      where({ setHostnameAsFQDN: true }, absent('may not be specified when setHostnameAsFQDN is true')),
+      where({ hostNetwork: true }, absent('may not be specified when hostNetwork is true')),
+      optional(maxLength(hostnameBytesMax), objectName),
+    ],
     serviceAccountName: unlessEmpty(objectName),
     nodeName: unlessEmpty(objectName),
     activeDeadlineSeconds: optional(inRange(1, int32Max)),
     hostname: unlessEmpty(dnsLabel),
     subdomain: unlessEmpty(dnsLabel),
     tolerations: validateTolerations,
-    hostAliases: optional((aliases = [], path) => validateHostAliases(aliases, path)),
+    hostAliases,
     priorityClassName: unlessEmpty(objectName),
     runtimeClassName: optional(objectName),
     preemptionPolicy: optional(untilError(nonEmpty(), among('PreemptLowerPriority', 'Never'))),
     overhead: optional((limits, path) => validateResources({ limits }, path, new Set())),
   }),
-  when(
-    ({ os }) => os !== undefined,
-    untilError(
-      fields({ os: fields({ name: untilError(nonEmpty(), reportedAt('', among('linux', 'windows'))) }) }),
-      (spec = {}, path) => validateForOs(spec, path),
-    ),
-  ),
+  operatingSystem,
   (spec = {}, path) => validateEnvFileVolumes(spec, path),
 );
 
@@ -123,13 +117,11 @@ const settings: Rule<Draft<PodSpec>> = all(
 export function validatePodSpec(spec: Draft<PodSpec>, field: string, pod?: PodContext): FieldError[] {
   const { volumes = [], resourceClaims = [], terminationGracePeriodSeconds: graceSeconds } = spec;
   const { errors: volumeErrors, valid } = validateVolumes(volumes, `${field}.volumes`, pod?.name);
-  const context: ContainerContext = {
-    volumes: valid,
-    claims: new Set(resourceClaims.map(({ name = '' }) => name).filter((name) => name !== '')),
-    restartPolicy: spec.restartPolicy ?? '',
-    graceSeconds,
-    hostUsers: spec.hostUsers ?? true,
-  };
+  const claims = new Set(resourceClaims.map(({ name = '' }) => name).filter((name) => name !== ''));
+  const containers = surroundings.from<Draft<PodSpec>>(
+    () => ({ volumes: valid, claims, spec, takenNames: new Set() }),
+    allContainers,
+  );
 
   return [
     ...(graceSeconds === undefined ? [required(`${field}.terminationGracePeriodSeconds`)] : []),
@@ -137,10 +129,9 @@ export function validatePodSpec(spec: Draft<PodSpec>, field: string, pod?: PodCo
     ...(pod?.mirror === true
       ? resourceClaims.map(() => forbidden('', 'static pods do not support resource claims'))
       : claimList(resourceClaims, `${field}.resourceClaims`)),
-    ...validateContainers(spec, field, context),
-    ...validateEphemeralContainers(spec, `${field}.ephemeralContainers`, context),
-    ...validatePodResources(spec, `${field}.resources`, context.claims),
-    ...validateHostNetworkPorts(spec, field, pod !== undefined),
+    ...containers(spec, field),
+    ...validatePodResources(spec, `${field}.resources`, claims),
+    ...hostNetworkPorts[pod === undefined ? 'template' : 'pod'](spec, field),
     ...settings(spec, field),
   ];
 }

@@ -18,13 +18,13 @@ import {
   type Rule,
   reportedAt,
   untilError,
+  validator,
   when,
 } from '../validation/rules.js';
 import { atLeast, format, nonEmpty, reject, textThat } from '../validation/value-rules.js';
-import { validateAllUsers, validateTerminatedStates } from './validate-container-status.js';
-import { validatePodAnnotations } from './validate-pod.js';
-import { validateAnnotationUpdates } from './validate-pod-update.js';
-import { validateResourceHealth } from './validate-resource-health.js';
+import { frozenAnnotations, podAnnotations } from './validate-annotations.js';
+import { containerUsers, validateTerminatedStates } from './validate-container-status.js';
+import { resourceHealth } from './validate-resource-health.js';
 
 const ownConditions = ['PodScheduled', 'Ready', 'Initialized'];
 
@@ -97,6 +97,8 @@ function mappedOnce(): Rule<Draft<ContainerExtendedResourceRequest>> {
   };
 }
 
+const validateAnnotations = validator<Pod>(frozenAnnotations, podAnnotations);
+
 /** Validates an update of a pod's status subresource. */
 export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   const status = pod.status ?? {};
@@ -105,8 +107,7 @@ export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[]
   const hasClaims = isSet(status.resourceClaimStatuses) || isSet(status.extendedResourceClaimStatus);
 
   return [
-    ...validateAnnotationUpdates(pod, old),
-    ...validatePodAnnotations(pod.metadata ?? {}, pod.spec ?? {}, 'metadata.annotations'),
+    ...validateAnnotations(pod, old),
     ...conditions(status.conditions, 'status.conditions'),
     ...(isNewlyNominated ? objectName(status.nominatedNodeName, 'status.nominatedNodeName') : []),
     ...observedGeneration(status.observedGeneration, 'status.observedGeneration'),
@@ -114,7 +115,7 @@ export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[]
     ...validateTerminatedStates(status, before, old.spec),
     ...(hasClaims ? claimsOf(old.spec)(status, 'status') : []),
     ...addresses(status, 'status'),
-    ...validateAllUsers(status, old.spec),
-    ...validateResourceHealth(status, old.spec),
+    ...containerUsers(old.spec)(status, 'status'),
+    ...resourceHealth(old.spec)(status, 'status'),
   ];
 }

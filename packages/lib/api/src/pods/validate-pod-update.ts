@@ -1,139 +1,153 @@
-import { type FieldError, forbidden, invalid, required } from '../errors/field-error.js';
+import { type FieldError, forbidden } from '../errors/field-error.js';
 import { unifiedDiff } from '../errors/unified-diff.js';
-import type { Container, Pod, PodSchedulingGate, PodSpec, Toleration } from '../generated/types.js';
-import { cloneJson, equalJson } from '../json.js';
+import type { Pod, PodSchedulingGate, PodSpec, Toleration } from '../generated/types.js';
+import { equalJson } from '../json.js';
 import type { Draft } from '../objects.js';
 import { equalSpecs } from '../validation/equal-specs.js';
+import { all, each, eachField, fields, given, isSet, noErrors, type Rule, untilError, validator } from '../validation/rules.js';
+import { onTransition } from '../validation/update-rules.js';
+import { forbid, inRange, nonEmpty, reject } from '../validation/value-rules.js';
 import { withPodDefaults } from './default-pod-spec.js';
 import { validateGatedUpdate, withoutGatedChanges } from './gated-pod.js';
-import { mirrorAnnotation } from './mirror.js';
-import { appArmorContainer } from './profile-annotations.js';
-import { validateImageSpace } from './validate-containers.js';
-import { validatePod, validatePodAnnotations } from './validate-pod.js';
-
-const int32Max = 2_147_483_647;
-const mutable =
-  'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
+import { frozenAnnotations, podAnnotations } from './validate-annotations.js';
+import { trimmedImage } from './validate-containers.js';
+import { anyPod } from './validate-pod.js';
 
 /**
- * Validates a pod update. Most of the spec is immutable, because the containers were started from
- * it. An unchanged spec is not validated again.
+ * Most of a pod's spec is immutable, because the containers were started from it. `edits` lists the exceptions.
  * Unlike in Kubernetes, an empty `affinity` of a gated pod, or empty pod-level `resources` in a resize, is no change.
  */
-export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
-  const { metadata = {}, spec = {} } = pod;
-  const ofAnnotations = validateAnnotationUpdates(pod, old);
-  if (equalJson(spec, old.spec)) return [...validatePodAnnotations(metadata, spec, 'metadata.annotations'), ...ofAnnotations];
 
-  const errors = [...validatePod(pod), ...ofAnnotations];
-  for (const name of ['containers', 'initContainers'] as const) {
-    const now = spec[name] ?? [];
-    if (now.length !== (old.spec[name] ?? []).length) {
-      return [...errors, forbidden(`spec.${name}`, 'pod updates may not add or remove containers')];
-    }
-    for (const [index, container] of now.entries()) {
-      const at = `spec.${name}[${index}]`;
-      if ((container.image ?? '') === '') errors.push(required(`${at}.image`));
-      errors.push(...validateImageSpace(container, at));
-    }
-  }
+type Spec = Draft<PodSpec>;
 
-  const { stop, found } = validateDeadline(spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds);
-  errors.push(...found);
-  if (stop) return errors;
-
-  if (!keepsTolerations(spec.tolerations ?? [], old.spec.tolerations ?? [])) {
-    errors.push(forbidden('spec.tolerations', 'existing toleration can not be modified except its tolerationSeconds'));
-  }
-  errors.push(...validateSchedulingGates(spec.schedulingGates ?? [], old.spec.schedulingGates ?? []));
-  if ((old.spec.schedulingGates ?? []).length > 0) errors.push(...validateGatedUpdate(spec, old.spec));
-
-  // The stored pod may lack defaults that were introduced after it was written. If the specs differ, apply
-  // the defaults to the stored spec and compare again.
-  if (immutableChanges(spec, old.spec) !== undefined) {
-    const changes = immutableChanges(spec, withPodDefaults(old.spec));
-    if (changes !== undefined) errors.push(forbidden('spec', `${mutable}\n${changes}`));
-  }
-  return errors;
+/** One way in which a pod's spec may change. */
+interface Edit {
+  /** If this fails, nothing after it is reported. */
+  readonly precondition?: Rule<Spec>;
+  readonly rule?: Rule<Spec>;
+  /** Returns the spec as it would be without this edit. */
+  undo(spec: Spec, old: Spec): Spec;
 }
 
-/** Returns a diff of the changes to immutable fields, or undefined if there are none. */
-function immutableChanges(spec: Draft<PodSpec>, old: PodSpec): string | undefined {
-  const gated = (old.schedulingGates ?? []).length > 0;
-  const rest = withoutMutable(spec, old);
-  const now = gated ? withoutGatedChanges(rest, old) : rest;
-  return equalSpecs(now, old) ? undefined : unifiedDiff(old, now);
-}
+const int32Max = 2_147_483_647;
 
-/**
- * The mirror pod and AppArmor annotations are immutable. A mirror pod must stay one, and AppArmor
- * profiles are applied when containers start.
- */
-export function validateAnnotationUpdates(pod: Draft<Pod>, old: Pod): FieldError[] {
-  const now = pod.metadata?.annotations ?? {};
-  const before = old.metadata.annotations ?? {};
-  const nameOf = (key: string) => (key === mirrorAnnotation ? 'mirror pod annotation' : 'AppArmor annotations');
-  const kept = [...Object.keys(before), ...Object.keys(now).filter((key) => !Object.hasOwn(before, key))].filter(
-    (key) => (key === mirrorAnnotation || key.startsWith(appArmorContainer)) && now[key] !== before[key],
-  );
-  return kept.map((key) => {
-    const what = Object.hasOwn(before, key) ? 'remove or update' : 'add';
-    return forbidden(`metadata.annotations[${key}]`, `may not ${what} ${nameOf(key)}`);
-  });
-}
-
-type Seconds = number | bigint | undefined;
-
-function validateDeadline(now: Seconds, before: Seconds): { stop: boolean; found: FieldError[] } {
-  const field = 'spec.activeDeadlineSeconds';
-  if (now === undefined) {
-    const found = before === undefined ? [] : [invalid(field, now, 'must not update from a positive integer to nil value')];
-    return { stop: false, found };
-  }
-  if (now < 0 || now > int32Max) {
-    return { stop: true, found: [invalid(field, now, `must be between 0 and ${int32Max}, inclusive`)] };
-  }
-  if (before === undefined || now <= before) return { stop: false, found: [] };
-  return { stop: true, found: [invalid(field, now, 'must be less than or equal to previous value')] };
-}
-
-/** Whether all old tolerations are still present. Only their tolerationSeconds may change. */
-function keepsTolerations(now: readonly Draft<Toleration>[], before: readonly Toleration[]): boolean {
-  const lasting = ({ key = '', operator = '', value = '', effect = '' }: Draft<Toleration>) =>
-    JSON.stringify([key, operator, value, effect]);
-  const kept = new Set(now.map(lasting));
-  return before.every((old) => kept.has(lasting(old)));
-}
-
-function validateSchedulingGates(now: readonly Draft<PodSchedulingGate>[], before: readonly PodSchedulingGate[]): FieldError[] {
-  const present = new Set(before.map(({ name }) => name));
-  return now.flatMap(({ name = '' }, index) =>
-    present.has(name)
-      ? []
-      : [forbidden(`spec.schedulingGates[${index}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`)],
-  );
-}
-
-/**
- * Returns the new spec with its mutable fields reset to the old values, so that any remaining
- * difference is forbidden.
- */
-function withoutMutable(spec: Draft<PodSpec>, old: PodSpec): Draft<PodSpec> {
-  const result = cloneJson(spec);
-  const restore = (now: Draft<Container>[] | undefined, before: readonly Container[] | undefined) => {
-    for (const [index, container] of (now ?? []).entries()) {
-      const image = before?.[index]?.image;
-      if (image !== undefined) container.image = image;
-    }
+function restoring(name: keyof Spec): Edit['undo'] {
+  return (spec, old) => {
+    const { [name]: _edited, ...others } = spec;
+    return old[name] === undefined ? others : { ...others, [name]: old[name] };
   };
-  restore(result.containers, old.containers);
-  restore(result.initContainers, old.initContainers);
-  for (const name of ['activeDeadlineSeconds', 'tolerations', 'schedulingGates'] as const) {
-    if (old[name] === undefined) delete result[name];
-    else Object.assign(result, { [name]: cloneJson(old[name]) });
-  }
-  if ((old.terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1) {
-    Object.assign(result, { terminationGracePeriodSeconds: old.terminationGracePeriodSeconds });
-  }
-  return result;
+}
+
+function newImages(list: 'containers' | 'initContainers'): Edit {
+  return {
+    precondition: eachField(
+      [list],
+      onTransition((now = [], old = []) => now.length !== old.length, forbid('pod updates may not add or remove containers')),
+    ),
+    rule: eachField([list], each(fields({ image: nonEmpty() }), trimmedImage)),
+    undo(spec, old) {
+      const containers = spec[list]?.map((container, index) => {
+        const image = old[list]?.[index]?.image;
+        return image === undefined ? container : { ...container, image };
+      });
+      return containers === undefined ? spec : { ...spec, [list]: containers };
+    },
+  };
+}
+
+const earlierDeadline: Edit = {
+  precondition: fields({
+    activeDeadlineSeconds: untilError(
+      inRange(0, int32Max),
+      onTransition((seconds = 0, old = int32Max) => seconds > old, reject('must be less than or equal to previous value')),
+    ),
+  }),
+  rule: fields({
+    activeDeadlineSeconds: onTransition(
+      (seconds, old) => seconds === undefined && old !== undefined,
+      reject('must not update from a positive integer to nil value', null),
+    ),
+  }),
+  undo: restoring('activeDeadlineSeconds'),
+};
+
+function losesToleration(tolerations: readonly Draft<Toleration>[] = [], old: readonly Draft<Toleration>[] = []): boolean {
+  const identityOf = ({ key = '', operator = '', value = '', effect = '' }: Draft<Toleration>) =>
+    JSON.stringify([key, operator, value, effect]);
+  const kept = new Set(tolerations.map(identityOf));
+  return !old.every((toleration) => kept.has(identityOf(toleration)));
+}
+
+const moreTolerations: Edit = {
+  rule: fields({
+    tolerations: onTransition(losesToleration, forbid('existing toleration can not be modified except its tolerationSeconds')),
+  }),
+  undo: restoring('tolerations'),
+};
+
+function gatesAmong(old: readonly Draft<PodSchedulingGate>[] = []): Rule<readonly Draft<PodSchedulingGate>[]> {
+  const names = new Set(old.map(({ name }) => name));
+  const knownName: Rule<string> = (name = '', path) =>
+    names.has(name) ? noErrors : [forbidden(path, `only deletion is allowed, but found new scheduling gate '${name}'`)];
+  return each(fields({ name: knownName }));
+}
+
+const fewerGates: Edit = {
+  rule: fields({ schedulingGates: given((_spec, old) => gatesAmong(old?.schedulingGates)) }),
+  undo: restoring('schedulingGates'),
+};
+
+const fewerNodesWhileGated: Edit = {
+  rule: (spec = {}, _path, { old = {} } = { old: {} }) =>
+    isSet(old.schedulingGates) ? validateGatedUpdate(spec, old) : noErrors,
+  undo: (spec, old) => (isSet(old.schedulingGates) ? withoutGatedChanges(spec, old) : spec),
+};
+
+const repairedGracePeriod: Edit = {
+  undo(spec, { terminationGracePeriodSeconds = 0 }) {
+    const isRepair = terminationGracePeriodSeconds < 0 && spec.terminationGracePeriodSeconds === 1;
+    return isRepair ? { ...spec, terminationGracePeriodSeconds } : spec;
+  },
+};
+
+const edits: readonly Edit[] = [
+  newImages('containers'),
+  newImages('initContainers'),
+  earlierDeadline,
+  moreTolerations,
+  fewerGates,
+  fewerNodesWhileGated,
+  repairedGracePeriod,
+];
+
+const onlyEditable =
+  'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
+
+function withoutEdits(spec: Spec, old: Spec): Spec {
+  return edits.reduce((result, edit) => edit.undo(result, old), spec);
+}
+
+const nothingButEdits: Rule<Spec> = (spec = {}, path, update) => {
+  const stored = update?.old ?? {};
+  if (equalSpecs(withoutEdits(spec, stored), stored)) return noErrors;
+
+  // The stored pod may lack defaults that were introduced after it was written.
+  const defaulted = withPodDefaults(stored);
+  const rest = withoutEdits(spec, defaulted);
+  return equalSpecs(rest, defaulted) ? noErrors : [forbidden(path, `${onlyEditable}\n${unifiedDiff(defaulted, rest)}`)];
+};
+
+/** Chains the edits' rules, so that a failed precondition skips all that follow it. */
+function inTurn([edit, ...later]: readonly Edit[]): Rule<Spec> {
+  if (edit === undefined) return nothingButEdits;
+  const { precondition = all(), rule = all() } = edit;
+  return untilError(precondition, all(rule, inTurn(later)));
+}
+
+const withSameSpec = validator<Pod>(podAnnotations, frozenAnnotations);
+const withEditedSpec = validator<Pod>(anyPod, frozenAnnotations, fields({ spec: inTurn(edits) }));
+
+/** An unchanged spec is not validated again. */
+export function validatePodUpdate(pod: Draft<Pod>, old: Pod): readonly FieldError[] {
+  return equalJson(pod.spec ?? {}, old.spec) ? withSameSpec(pod, old) : withEditedSpec(pod, old);
 }

@@ -1,10 +1,11 @@
-import { duplicate, type FieldError, invalid, required } from '../errors/field-error.js';
+import { duplicate, type FieldError, required } from '../errors/field-error.js';
 import type { Container, ContainerPort, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { portNumber, problemsOf } from '../validation/check.js';
+import { byForm } from '../validation/int-or-percent.js';
 import { portNameProblems } from '../validation/names.js';
-import { eachKeyed, fields, noErrors, type Rule, unlessEmpty, untilError } from '../validation/rules.js';
-import { among, format, nonEmpty, validPort } from '../validation/value-rules.js';
+import { derived, each, eachKeyed, fields, noErrors, type Rule, unlessEmpty, untilError, when } from '../validation/rules.js';
+import { among, format, nonEmpty, reject, validPort } from '../validation/value-rules.js';
+import type { IntOrString } from '../values/int-or-string.js';
 
 export const protocols = ['SCTP', 'TCP', 'UDP'];
 
@@ -17,24 +18,20 @@ export const validateContainerPorts: Rule<readonly Draft<ContainerPort>[]> = eac
   }),
 );
 
-/**
- * With hostNetwork, hostPort must equal containerPort.
- * @param real true for a pod; false for a template, which may omit hostPort
- */
-export function validateHostNetworkPorts(
-  { hostNetwork, containers = [] }: Draft<PodSpec>,
-  field: string,
-  real: boolean,
-): FieldError[] {
-  if (hostNetwork !== true) return [];
-  return containers.flatMap(({ ports = [] }, index) =>
-    ports.flatMap(({ hostPort = 0, containerPort = 0 }, portIndex) => {
-      if (hostPort === containerPort || (!real && hostPort === 0)) return [];
-      const at = `${field}.containers[${index}].ports[${portIndex}].hostPort`;
-      return [invalid(at, hostPort, 'must match `containerPort` when `hostNetwork` is true')];
-    }),
+function onHostNetwork(isAllowed: (hostPort: number, containerPort: number) => boolean): Rule<Draft<PodSpec>> {
+  const port: Rule<Draft<ContainerPort>> = derived(({ hostPort = 0, containerPort = 0 }) =>
+    isAllowed(hostPort, containerPort)
+      ? []
+      : fields({ hostPort: reject('must match `containerPort` when `hostNetwork` is true', hostPort) }),
   );
+  return when({ hostNetwork: true }, fields({ containers: each(fields({ ports: each(port) })) }));
 }
+
+/** On the host's network, a container's port is the host's. A template may leave `hostPort` to its pods' defaults. */
+export const hostNetworkPorts = {
+  pod: onHostNetwork((hostPort, containerPort) => hostPort === containerPort),
+  template: onHostNetwork((hostPort, containerPort) => hostPort === containerPort || hostPort === 0),
+};
 
 /** Rejects a host port that is used twice with the same protocol and hostIP. */
 export function hostPortConflicts(containers: readonly Draft<Container>[], field: string): FieldError[] {
@@ -51,8 +48,5 @@ export function hostPortConflicts(containers: readonly Draft<Container>[], field
   return errors;
 }
 
-/** Validates a port that is given by number or by name. */
-export function validatePortReference(port: string | number | undefined, field: string): FieldError[] {
-  if (typeof port === 'string') return problemsOf(field, port, portNameProblems(port));
-  return portNumber(field, port ?? 0);
-}
+/** A port that is given by number or by name. */
+export const validatePortReference: Rule<IntOrString> = byForm({ number: validPort, text: format(portNameProblems) });

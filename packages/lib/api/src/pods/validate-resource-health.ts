@@ -1,43 +1,56 @@
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required, tooLong } from '../errors/field-error.js';
-import type { Container, PodSpec, PodStatus, ResourceHealth } from '../generated/types.js';
+import type { Container, ContainerStatus, PodSpec, PodStatus, ResourceHealth } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { repeated } from '../validation/repeated.js';
-import { utf8Length } from '../values/utf8.js';
-import { statusLists } from './visit-containers.js';
+import { all, derived, each, eachKeyed, fields, isSet, optional, type Rule, unlessEmpty, when } from '../validation/rules.js';
+import { among, forbid, maxBytes, nonEmpty, textThat } from '../validation/value-rules.js';
 
-const healths = ['Healthy', 'Unhealthy', 'Unknown'];
 const messageBytesMax = 1_024;
+const claimPrefix = 'claim:';
 
-/** Validates the `allocatedResourcesStatus` of each container. */
-export function validateResourceHealth(status: Draft<PodStatus>, spec: PodSpec): FieldError[] {
-  return statusLists.flatMap((list) =>
-    (status[list] ?? []).flatMap(({ name, allocatedResourcesStatus: entries = [] }, index) => {
-      if (entries.length === 0) return [];
-      const field = `status.${list}[${index}].allocatedResourcesStatus`;
-      if (list === 'ephemeralContainerStatuses') return [forbidden(field, 'must not be specified in container status')];
-      const container = (list === 'containerStatuses' ? spec.containers : spec.initContainers)?.find((one) => one.name === name);
-      return entries.flatMap((entry, place) => [
-        ...(container === undefined ? [] : validateName(entry.name ?? '', container, `${field}[${place}].name`)),
-        ...validateDevices(entry.resources ?? [], `${field}[${place}].resources`),
-      ]);
-    }),
+const devices: Rule<readonly Draft<ResourceHealth>[]> = eachKeyed((unique) =>
+  fields({
+    health: among('Healthy', 'Unhealthy', 'Unknown'),
+    message: optional(nonEmpty('must be non-empty if specified'), maxBytes(messageBytesMax)),
+    resourceID: unique,
+  }),
+);
+
+/** The name of something that the container asked for: a resource or a claim. */
+function askedForBy({ resources: { requests = {}, claims = [] } = {} }: Container): Rule<string> {
+  const claimNames = new Set(claims.map(({ name, request }) => claimPrefix + (request ? `${name}/${request}` : name)));
+  return all(
+    textThat(
+      (name) => name.startsWith(claimPrefix) || Object.hasOwn(requests, name),
+      "must match one of the container's resource requests",
+    ),
+    textThat(
+      (name) => !name.startsWith(claimPrefix) || claimNames.has(name),
+      "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty",
+    ),
   );
 }
 
-function validateName(name: string, { resources: { requests = {}, claims = [] } = {} }: Container, field: string): FieldError[] {
-  if (!name.startsWith('claim:'))
-    return Object.hasOwn(requests, name) ? [] : [invalid(field, name, "must match one of the container's resource requests")];
-  if (claims.some((claim) => name === `claim:${claim.name}${claim.request ? `/${claim.request}` : ''}`)) return [];
-  const format = "'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
-  return [invalid(field, name, `must match one of the container's resource claims in a format ${format}`)];
+function statusesOf(containers: readonly Container[] = []): Rule<readonly Draft<ContainerStatus>[]> {
+  return each(
+    when(
+      ({ allocatedResourcesStatus }) => isSet(allocatedResourcesStatus),
+      derived((status) => {
+        const container = containers.find(({ name }) => name === status.name);
+        const name = container === undefined ? [] : askedForBy(container);
+        return fields({ allocatedResourcesStatus: each(fields({ name, resources: devices })) });
+      }),
+    ),
+  );
 }
 
-function validateDevices(devices: readonly Draft<ResourceHealth>[], field: string): FieldError[] {
-  const repeats = repeated(devices.map(({ resourceID = '' }) => resourceID));
-  return devices.flatMap(({ resourceID = '', health = '', message }, index) => [
-    ...(healths.includes(health) ? [] : [notSupported(`${field}[${index}].health`, health, healths)]),
-    ...(message === '' ? [required(`${field}[${index}].message`, 'must be non-empty if specified')] : []),
-    ...(utf8Length(message ?? '') > messageBytesMax ? [tooLong(`${field}[${index}].message`, messageBytesMax)] : []),
-    ...(repeats.has(index) ? [duplicate(`${field}[${index}].resourceID`, resourceID)] : []),
-  ]);
+const ephemeralContainerStatuses: Rule<readonly Draft<ContainerStatus>[]> = each(
+  fields({ allocatedResourcesStatus: unlessEmpty(forbid('must not be specified in container status')) }),
+);
+
+/** The `allocatedResourcesStatus` of each container, which reports the health of its devices. */
+export function resourceHealth({ containers, initContainers }: PodSpec): Rule<Draft<PodStatus>> {
+  return fields({
+    containerStatuses: statusesOf(containers),
+    initContainerStatuses: statusesOf(initContainers),
+    ephemeralContainerStatuses,
+  });
 }

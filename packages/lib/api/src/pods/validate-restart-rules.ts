@@ -1,32 +1,24 @@
-import { type FieldError, required, tooMany } from '../errors/field-error.js';
 import type { Container, ContainerRestartRule } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { pointsToOneOf } from '../validation/check.js';
+import { each, fields, isSet, optional, type Rule, untilError, where } from '../validation/rules.js';
+import { among, maxItems, present } from '../validation/value-rules.js';
 
 const rulesMax = 20;
 const exitCodesMax = 255;
 
-/** Validates the `restartPolicy` and `restartPolicyRules` of an init or app container. */
-export function validateRestartRules(
-  { restartPolicy, restartPolicyRules: rules = [] }: Draft<Container>,
-  at: string,
-): FieldError[] {
-  const isMissing = restartPolicy === undefined && rules.length > 0;
-  return [
-    ...(isMissing ? [required(`${at}.restartPolicy`, 'must specify restartPolicy when restart rules are used')] : []),
-    ...(restartPolicy === undefined ? [] : pointsToOneOf(`${at}.restartPolicy`, restartPolicy, ['Always', 'Never', 'OnFailure'])),
-    ...(rules.length > rulesMax ? [tooMany(`${at}.restartPolicyRules`, rules.length, rulesMax)] : []),
-    ...rules.flatMap((rule, index) => validateRule(rule, `${at}.restartPolicyRules[${index}]`)),
-  ];
-}
+const reaction: Rule<Draft<ContainerRestartRule>> = fields({
+  action: among('Restart', 'RestartAllContainers'),
+  exitCodes: untilError(present('must be specified'), fields({ operator: among('In', 'NotIn'), values: maxItems(exitCodesMax) })),
+});
 
-function validateRule({ action = '', exitCodes }: Draft<ContainerRestartRule>, at: string): FieldError[] {
-  const errors = pointsToOneOf(`${at}.action`, action, ['Restart', 'RestartAllContainers']);
-  if (exitCodes === undefined) return [...errors, required(`${at}.exitCodes`, 'must be specified')];
-  const { operator = '', values = [] } = exitCodes;
-  return [
-    ...errors,
-    ...pointsToOneOf(`${at}.exitCodes.operator`, operator, ['In', 'NotIn']),
-    ...(values.length > exitCodesMax ? [tooMany(`${at}.exitCodes.values`, values.length, exitCodesMax)] : []),
-  ];
-}
+/** How an init or app container reacts to its exit. */
+export const restartRules: Rule<Draft<Container>> = fields({
+  restartPolicy: [
+    where(
+      ({ restartPolicyRules }) => isSet(restartPolicyRules),
+      present('must specify restartPolicy when restart rules are used'),
+    ),
+    optional(among('Always', 'Never', 'OnFailure')),
+  ],
+  restartPolicyRules: optional(maxItems(rulesMax), each(reaction)),
+});

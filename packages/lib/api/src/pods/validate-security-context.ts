@@ -1,4 +1,4 @@
-import { type FieldError, forbidden } from '../errors/field-error.js';
+import type { FieldError } from '../errors/field-error.js';
 import { type GoShape, goForm } from '../errors/go-form.js';
 import type {
   AppArmorProfile,
@@ -9,11 +9,23 @@ import type {
   Sysctl,
 } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { derived, each, eachKeyed, fields, optional, type Rule, untilError, when } from '../validation/rules.js';
-import { among, inRange, maxLength, nonEmpty, present, reject, textThat } from '../validation/value-rules.js';
+import {
+  derived,
+  each,
+  eachKeyed,
+  fields,
+  optional,
+  type Rule,
+  reportedAt,
+  unlessEmpty,
+  untilError,
+  when,
+  where,
+} from '../validation/rules.js';
+import { among, forbid, inRange, maxLength, nonEmpty, present, reject, textThat } from '../validation/value-rules.js';
 import { filePath } from './paths.js';
-import { validateWindowsOptions } from './validate-windows.js';
-import { containersWithPaths } from './visit-containers.js';
+import { windowsOptions } from './validate-windows.js';
+import { eachContainer } from './visit-containers.js';
 
 const idMax = 2_147_483_647;
 const profileTypes = ['Localhost', 'RuntimeDefault', 'Unconfined'];
@@ -99,7 +111,7 @@ function containerContext(...onProcMount: readonly Rule<string>[]): Rule<Draft<S
         escalatesBy('`capabilities.Add` CAP_SYS_ADMIN'),
       ),
     ),
-    fields({ windowsOptions: optional(validateWindowsOptions), appArmorProfile: validateAppArmor }),
+    fields({ windowsOptions, appArmorProfile: validateAppArmor }),
   );
 }
 
@@ -152,7 +164,7 @@ const oneProcessNamespace: Rule<Draft<PodSpec>> = when(
 const podPolicies: Rule<Draft<PodSecurityContext>> = fields({
   fsGroupChangePolicy: optional(among('Always', 'OnRootMismatch')),
   seccompProfile,
-  windowsOptions: optional(validateWindowsOptions),
+  windowsOptions,
   appArmorProfile: validateAppArmor,
   supplementalGroupsPolicy: optional(among('Merge', 'Strict')),
   seLinuxChangePolicy: optional(among(...seLinuxPolicies)),
@@ -171,18 +183,15 @@ export function validatePodSecurityContext(
   ];
 }
 
-/**
- * With `hostUsers: false`, rejects hostNetwork, hostPID and hostIPC. Also rejects volumeDevices, because
- * devices are owned by the host's user IDs.
- */
-export function validateHostUsers(spec: Draft<PodSpec>, field: string): FieldError[] {
-  if (spec.hostUsers !== false) return [];
-  const why = 'when `hostUsers` is false';
-  const names = { hostNetwork: 'hostNetwork', hostPID: 'HostPID', hostIPC: 'HostIPC' } as const;
-  const shared = (Object.keys(names) as (keyof typeof names)[]).filter((name) => spec[name] === true);
-  const devices = containersWithPaths(spec, field).filter(([{ volumeDevices = [] }]) => volumeDevices.length > 0);
-  return [
-    ...shared.map((name) => forbidden(`${field}.${names[name]}`, why)),
-    ...devices.map(([, at]) => forbidden(`${at}.volumeDevices`, why)),
-  ];
-}
+const needsHostUsers = forbid('when `hostUsers` is false');
+
+/** A pod with its own user namespace shares no namespace with the host. Nor can it use devices, which the host's users own. */
+export const ownUserNamespace: Rule<Draft<PodSpec>> = when(
+  { hostUsers: false },
+  fields({
+    hostNetwork: where({ hostNetwork: true }, needsHostUsers),
+    hostPID: where({ hostPID: true }, reportedAt('.HostPID', needsHostUsers)),
+    hostIPC: where({ hostIPC: true }, reportedAt('.HostIPC', needsHostUsers)),
+  }),
+  eachContainer(fields({ volumeDevices: unlessEmpty(needsHostUsers) })),
+);

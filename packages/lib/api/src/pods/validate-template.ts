@@ -1,88 +1,101 @@
-import { type FieldError, forbidden, invalid, notSupported, required } from '../errors/field-error.js';
 import type { LabelSelector, PodTemplateSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { labelSelectorRequirements } from '../selectors/label-selector.js';
 import { matchesRequirements } from '../selectors/requirement.js';
 import { validateLabelSelector } from '../validation/label-selector.js';
 import { validateAnnotations, validateLabels } from '../validation/object-meta.js';
-import { validateProfilesMatch } from './profile-annotations.js';
-import { validatePodAnnotations } from './validate-pod.js';
+import {
+  all,
+  fields,
+  isSet,
+  optional,
+  type Rule,
+  reportedAt,
+  type StringMap,
+  unlessEmpty,
+  untilError,
+  when,
+} from '../validation/rules.js';
+import { absent, among, forbid, present, rejectStruct } from '../validation/value-rules.js';
+import { consistentProfiles } from './profile-annotations.js';
+import { templateAnnotations } from './validate-annotations.js';
 import { validatePodSpec } from './validate-pod-spec.js';
 
-export function validatePodTemplate(template: Draft<PodTemplateSpec> | undefined, field: string): FieldError[] {
-  if (template === undefined) return [required(field)];
-  const { metadata = {}, spec = {} } = template;
-  return [
-    ...validateLabels(metadata.labels, `${field}.labels`),
-    ...validateAnnotations(metadata.annotations, `${field}.annotations`),
-    ...validatePodAnnotations(metadata, spec, `${field}.annotations`),
-    ...validatePodSpec(spec, `${field}.spec`),
-    ...validateProfilesMatch(metadata, spec, `${field}.spec`),
-    ...((spec.ephemeralContainers ?? []).length > 0
-      ? [forbidden(`${field}.spec.ephemeralContainers`, 'ephemeral containers not allowed in pod template')]
-      : []),
-  ];
+/** The rules that workloads share. A workload makes pods from a template, and finds them again with a selector. */
+
+type Selector = Draft<LabelSelector>;
+type Template = Draft<PodTemplateSpec>;
+
+/** The spec of a workload. */
+export interface Workload {
+  readonly selector?: Selector | undefined;
+  readonly template?: Template | undefined;
+}
+
+export const validatePodTemplate: Rule<Template> = untilError(
+  present(),
+  all(
+    // The paths of a template's errors omit `metadata`.
+    fields({
+      metadata: reportedAt('', fields({ labels: optional(validateLabels), annotations: optional(validateAnnotations) })),
+    }),
+    templateAnnotations,
+    fields({ spec: (spec = {}, path) => validatePodSpec(spec, path) }),
+    consistentProfiles,
+    fields({ spec: fields({ ephemeralContainers: unlessEmpty(forbid('ephemeral containers not allowed in pod template')) }) }),
+  ),
+);
+
+/**
+ * The template of a workload that keeps its pods running.
+ * @param kind the workload's kind, as the error names it
+ */
+export function neverFinishing(kind: string): Rule<Template> {
+  return fields({
+    spec: fields({
+      restartPolicy: optional(among('Always')),
+      activeDeadlineSeconds: absent(`activeDeadlineSeconds in ${kind} is not Supported`),
+    }),
+  });
 }
 
 /**
- * Validates the template of a workload that keeps pods running. Its labels must match the selector,
- * and its pods must not run to completion.
+ * An empty selector would select every pod.
+ * @param kind the workload's kind, as the error names it
  */
-export function validateReplicaTemplate(
-  selector: Draft<LabelSelector> | undefined,
-  template: Draft<PodTemplateSpec> | undefined,
-  owner: string,
-): FieldError[] {
-  const broken = selector !== undefined && validateLabelSelector(selector, '').length > 0;
-  if (broken) return [invalid('spec.selector', selector, 'invalid label selector')];
-  return [
-    ...validateMatch(selector, template, 'spec.template'),
-    ...validatePodTemplate(template, 'spec.template'),
-    ...validateLongRunning(template, owner, 'spec.template.spec'),
-  ];
+export function selective(kind: string): Rule<Selector> {
+  return optional(
+    when(
+      ({ matchLabels = {}, matchExpressions }) => Object.keys(matchLabels).length === 0 && !isSet(matchExpressions),
+      rejectStruct(`empty selector is invalid for ${kind}`),
+    ),
+  );
 }
 
-/** Checks that the selector matches the template's labels. An absent selector matches nothing. */
-export function validateMatch(
-  selector: Draft<LabelSelector> | undefined,
-  template: Draft<PodTemplateSpec> | undefined,
-  field: string,
-): FieldError[] {
-  const labels = template?.metadata?.labels;
-  if (selector !== undefined && validateLabelSelector(selector, '').length > 0) return [];
-  if (template === undefined || (selector !== undefined && selects(selector, labels ?? {}))) return [];
-  return [invalid(`${field}.metadata.labels`, labels, '`selector` does not match template `labels`')];
+export function hasMalformedSelector({ selector }: Workload): boolean {
+  return validateLabelSelector(selector, 'spec.selector').length > 0;
 }
 
-/** Long-running workloads require restartPolicy Always and forbid activeDeadlineSeconds. */
-export function validateLongRunning(template: Draft<PodTemplateSpec> | undefined, owner: string, field: string): FieldError[] {
-  const { restartPolicy, activeDeadlineSeconds } = template?.spec ?? {};
-  return [
-    ...(restartPolicy !== undefined && restartPolicy !== 'Always'
-      ? [notSupported(`${field}.restartPolicy`, restartPolicy, ['Always'])]
-      : []),
-    ...(activeDeadlineSeconds === undefined
-      ? []
-      : [forbidden(`${field}.activeDeadlineSeconds`, `activeDeadlineSeconds in ${owner} is not Supported`)]),
-  ];
-}
+/** Whether a workload would not find a pod with these labels. False for a malformed selector, which has errors of its own. */
+export function missesLabels({ selector }: Workload, labels: StringMap = {}): boolean {
+  if (selector === undefined) return true;
+  if (hasMalformedSelector({ selector })) return false;
 
-/** @param owner the workload's kind, as spelled in the error message */
-export function validateSelector(selector: Draft<LabelSelector> | undefined, owner: string): FieldError[] {
-  if (selector === undefined) return [required('spec.selector')];
-  const empty = Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions ?? []).length === 0;
-  return [
-    ...validateLabelSelector(selector, 'spec.selector'),
-    ...(empty ? [invalid('spec.selector', selector, `empty selector is invalid for ${owner}`)] : []),
-  ];
-}
-
-/**
- * Whether the selector matches the labels. The caller must validate the selector first, because an unknown
- * operator throws.
- */
-function selects(selector: Draft<LabelSelector>, labels: Readonly<Record<string, string | undefined>>): boolean {
-  // The cast is safe, because validation checked the keys and operators.
+  // The cast is safe, because the selector's keys and operators are valid.
   const requirements = labelSelectorRequirements(selector as LabelSelector);
-  return matchesRequirements(requirements, labels as Readonly<Record<string, string>>); // safe cast: JSON has no undefined
+  return !matchesRequirements(requirements, labels as Readonly<Record<string, string>>); // safe cast: JSON has no undefined
 }
+
+export const findsOwnPods: Rule<Workload> = when(
+  (workload) => workload.template !== undefined && missesLabels(workload, workload.template.metadata?.labels),
+  fields({ template: fields({ metadata: fields({ labels: rejectStruct('`selector` does not match template `labels`') }) }) }),
+);
+
+/** The pods of a ReplicaSet, and so of a Deployment. The errors name either kind, whichever is validated. */
+export const replicatedPods: Rule<Workload> = all(
+  fields({ selector: [present(), validateLabelSelector, selective('deployment')] }),
+  untilError(
+    when(hasMalformedSelector, fields({ selector: rejectStruct('invalid label selector') })),
+    all(findsOwnPods, fields({ template: [validatePodTemplate, neverFinishing('ReplicaSet')] })),
+  ),
+);

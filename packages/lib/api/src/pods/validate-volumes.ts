@@ -1,88 +1,69 @@
 import { duplicate, type FieldError, forbidden, invalid, required } from '../errors/field-error.js';
-import type { Volume } from '../generated/types.js';
+import type { KeyToPath, LocalObjectReference, Volume } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { oneOf, problemsOf } from '../validation/check.js';
+import { problemsOf } from '../validation/check.js';
 import { validateDriverName } from '../validation/driver-name.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../validation/names.js';
+import { all, each, eachUnindexed, fields, optional, type Rule, reportedAt, untilError, when } from '../validation/rules.js';
+import { forbid, format, nonEmpty, present, requiredAmong } from '../validation/value-rules.js';
 import { compareQuantities } from '../values/quantity.js';
-import { pathErrors } from './paths.js';
-import { validateClaimTemplate } from './validate-claim.js';
+import { filePath } from './paths.js';
+import { claimTemplate } from './validate-claim.js';
 import { validateDownwardFile, validateKeyToPath, validateMode, validateProjected } from './validate-projected.js';
-import { requireFields, sharedSources } from './volume-sources.js';
+import { sharedSources } from './volume-sources.js';
 
 const iscsiNameMax = 64;
 
 type SourceName = Exclude<keyof Volume, 'name'>;
-type Validate<K extends SourceName> = (source: Draft<NonNullable<Volume[K]>>, at: string) => readonly FieldError[];
+
+const filled = nonEmpty();
+const namedSecret: Rule<Draft<LocalObjectReference>> = optional(fields({ name: filled }));
+const keyFiles = each<readonly Draft<KeyToPath>[]>(validateKeyToPath);
+
+/** Kubernetes reports a malformed name at the path of the volume source. */
+const csiSecret: Rule<Draft<LocalObjectReference>> = optional(
+  untilError(namedSecret, reportedAt('', fields({ name: format(dns1123SubdomainProblems) }))),
+);
 
 /**
- * The validator of each volume source type, in the order in which Kubernetes checks them. The first source
+ * The rules of each volume source type, in the order in which Kubernetes checks them. The first source
  * that a volume sets is validated, and any others are errors.
  */
-const validators: { readonly [K in SourceName]: Validate<K> } = {
-  emptyDir: ({ sizeLimit }, at) =>
-    sizeLimit !== undefined && compareQuantities(sizeLimit, 0) < 0
-      ? [forbidden(`${at}.sizeLimit`, 'SizeLimit field must be a valid resource quantity')]
-      : [],
+const validators: { readonly [K in SourceName]: Rule<Draft<NonNullable<Volume[K]>>> } = {
+  emptyDir: fields({
+    sizeLimit: optional(
+      when((size) => compareQuantities(size, 0) < 0, forbid('SizeLimit field must be a valid resource quantity')),
+    ),
+  }),
   hostPath: sharedSources.hostPath,
-  gitRepo: (source, at) => [
-    ...requireFields(source, at, 'repository'),
-    ...pathErrors('inside', source.directory ?? '', `${at}.directory`),
-  ],
+  gitRepo: fields({ repository: filled, directory: filePath('inside') }),
   gcePersistentDisk: sharedSources.gcePersistentDisk,
   awsElasticBlockStore: sharedSources.awsElasticBlockStore,
-  secret: (source, at) => [
-    ...requireFields(source, at, 'secretName'),
-    ...validateMode(source.defaultMode, `${at}.defaultMode`),
-    ...(source.items ?? []).flatMap((item, index) => validateKeyToPath(item, `${at}.items[${index}]`)),
-  ],
+  secret: fields({ secretName: filled, defaultMode: validateMode, items: keyFiles }),
   nfs: sharedSources.nfs,
   iscsi: sharedSources.iscsi,
-  glusterfs: (source, at) => requireFields(source, at, 'endpoints', 'path'),
+  glusterfs: fields({ endpoints: filled, path: filled }),
   flocker: sharedSources.flocker,
-  persistentVolumeClaim: (source, at) => requireFields(source, at, 'claimName'),
-  rbd: (source, at) => requireFields(source, at, 'monitors', 'image'),
-  cinder: (source, at) => [
-    ...requireFields(source, at, 'volumeID'),
-    ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name')),
-  ],
-  cephfs: (source, at) => requireFields(source, at, 'monitors'),
+  persistentVolumeClaim: fields({ claimName: filled }),
+  rbd: fields({ monitors: filled, image: filled }),
+  cinder: fields({ volumeID: filled, secretRef: namedSecret }),
+  cephfs: fields({ monitors: filled }),
   quobyte: sharedSources.quobyte,
-  downwardAPI: (source, at) => [
-    ...validateMode(source.defaultMode, `${at}.defaultMode`),
-    ...(source.items ?? []).flatMap((file) => validateDownwardFile(file, at)),
-  ],
+  downwardAPI: fields({ defaultMode: validateMode, items: reportedAt('', eachUnindexed(validateDownwardFile)) }),
   fc: sharedSources.fc,
   flexVolume: sharedSources.flexVolume,
-  configMap: (source, at) => [
-    ...requireFields(source, at, 'name'),
-    ...validateMode(source.defaultMode, `${at}.defaultMode`),
-    ...(source.items ?? []).flatMap((item, index) => validateKeyToPath(item, `${at}.items[${index}]`)),
-  ],
-  azureFile: (source, at) => requireFields(source, at, 'secretName', 'shareName'),
-  vsphereVolume: (source, at) => requireFields(source, at, 'volumePath'),
-  photonPersistentDisk: (source, at) => requireFields(source, at, 'pdID'),
-  portworxVolume: (source, at) => requireFields(source, at, 'volumeID'),
+  configMap: fields({ name: filled, defaultMode: validateMode, items: keyFiles }),
+  azureFile: fields({ secretName: filled, shareName: filled }),
+  vsphereVolume: fields({ volumePath: filled }),
+  photonPersistentDisk: fields({ pdID: filled }),
+  portworxVolume: fields({ volumeID: filled }),
   azureDisk: sharedSources.azureDisk,
-  storageos: (source, at) => [
-    ...sharedSources.storageos(source, at),
-    ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name')),
-  ],
+  storageos: all(sharedSources.storageos, fields({ secretRef: namedSecret })),
   projected: validateProjected,
-  scaleIO: (source, at) => requireFields(source, at, 'gateway', 'system', 'volumeName'),
-  csi: ({ driver, nodePublishSecretRef: secret }, at) => [
-    ...validateDriverName(driver, `${at}.driver`),
-    ...(secret === undefined
-      ? []
-      : secret.name === undefined || secret.name === ''
-        ? [required(`${at}.nodePublishSecretRef.name`)]
-        : problemsOf(`${at}.name`, secret.name, dns1123SubdomainProblems(secret.name))),
-  ],
-  ephemeral: ({ volumeClaimTemplate: template }, at) =>
-    template === undefined
-      ? [required(`${at}.volumeClaimTemplate`)]
-      : validateClaimTemplate(template, `${at}.volumeClaimTemplate`),
-  image: ({ pullPolicy }, at) => oneOf(`${at}.pullPolicy`, pullPolicy, ['Always', 'IfNotPresent', 'Never']),
+  scaleIO: fields({ gateway: filled, system: filled, volumeName: filled }),
+  csi: fields({ driver: validateDriverName, nodePublishSecretRef: csiSecret }),
+  ephemeral: fields({ volumeClaimTemplate: untilError(present(), claimTemplate) }),
+  image: fields({ pullPolicy: requiredAmong('Always', 'IfNotPresent', 'Never') }),
 };
 
 const sourceNames = Object.keys(validators) as SourceName[]; // safe cast: `validators` has no other keys
@@ -130,7 +111,7 @@ function validateSource(volume: Draft<Volume>, at: string, pod: string | undefin
   }
   return [
     // A template may omit the image reference, for an admission webhook to set.
-    ...(first === 'image' && pod !== undefined ? requireFields(volume.image ?? {}, `${at}.image`, 'reference') : []),
+    ...(first === 'image' && pod !== undefined ? filled(volume.image?.reference, `${at}.image.reference`) : []),
     ...errors,
     ...(first === 'ephemeral' && pod && name !== '' ? validateClaimName(name, pod, `${at}.name`) : []),
     ...others.map((other) => forbidden(`${at}.${misspelt[other] ?? other}`, 'may not specify more than 1 volume type')),

@@ -1,5 +1,6 @@
 import type { Container, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
+import { each, fields, type Rule, type Rules } from '../validation/rules.js';
 
 /** Every container of a pod, in the order of `containersWithPaths`. */
 export function containersOf(spec: Draft<PodSpec>): readonly Draft<Container>[] {
@@ -12,6 +13,12 @@ export function containersWithPaths(spec: Draft<PodSpec>, field: string): readon
   for (const name of ['initContainers', 'containers', 'ephemeralContainers'] as const)
     for (const [index, container] of (spec[name] ?? []).entries()) found.push([container, `${field}.${name}[${index}]`]);
   return found;
+}
+
+/** Applies rules to every container, in the same order. */
+export function eachContainer(...rules: Rules<Draft<Container>>): Rule<Draft<PodSpec>> {
+  const list = each<readonly Draft<Container>[]>(...rules);
+  return fields({ initContainers: list, containers: list, ephemeralContainers: list });
 }
 
 /** The PodStatus fields that hold container statuses. */

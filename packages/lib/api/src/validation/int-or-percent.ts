@@ -1,25 +1,26 @@
-import { type FieldError, invalid } from '../errors/field-error.js';
 import { type IntOrString, isPercent } from '../values/int-or-string.js';
-import { nonNegative } from './check.js';
+import { all, optional, type Rule } from './rules.js';
+import { notNegative, textThat } from './value-rules.js';
 
-const percentProblem =
+/** Rules for a number of pods that is written either as a count or as a percentage, such as `maxSurge`. */
+
+/** Chooses a rule by the form of the value. An absent value counts as the number 0. */
+export function byForm({ number = all(), text = all() }: { number?: Rule<number>; text?: Rule<string> }): Rule<IntOrString> {
+  return (value, path) => (typeof value === 'string' ? text(value, path) : number(value, path));
+}
+
+const percentSyntax =
   "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";
 
-/** Requires a non-negative integer or a percentage such as `25%`, if the field is set. */
-export function validateIntOrPercent(value: IntOrString | undefined, field: string): FieldError[] {
-  if (value === undefined) return [];
-  if (typeof value === 'number') return nonNegative(field, value);
-  return isPercent(value) ? [] : [invalid(field, value, percentProblem)];
-}
+export const countOrPercent: Rule<IntOrString> = optional(
+  byForm({ number: notNegative, text: textThat(isPercent, percentSyntax) }),
+);
 
-/** Rejects a percentage above 100%. */
-export function atMost100Percent(value: IntOrString | undefined, field: string): FieldError[] {
-  const above = value !== undefined && isPercent(value) && percentOf(value) > 100;
-  return above ? [invalid(field, value, 'must not be greater than 100%')] : [];
-}
+export const atMost100Percent: Rule<IntOrString> = byForm({
+  text: textThat((text) => !isPercent(text) || Number.parseInt(text, 10) <= 100, 'must not be greater than 100%'),
+});
 
-/** Returns the number in a percentage, an integer as it is, or 0 for any other string. */
-export function percentOf(value: IntOrString): number {
-  if (typeof value === 'number') return value;
-  return isPercent(value) ? Number.parseInt(value, 10) : 0;
+/** Whether the value allows no pod at all. A malformed percentage allows none either. */
+export function allowsNone(value: IntOrString = 0): boolean {
+  return typeof value === 'number' ? value === 0 : !/^0*[1-9]\d*%$/.test(value);
 }

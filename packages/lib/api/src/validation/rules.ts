@@ -19,7 +19,7 @@ export interface Update<T> {
 export type Rules<T> = readonly Rule<NoInfer<T>>[];
 type OneOrMore<T> = Rule<T> | readonly Rule<T>[];
 
-/** Rules for a field of type `V` that depend on the object `T` that has the field. See `where` and `given`. */
+/** Rules for a field of type `V` that depend on the object `T` that has the field. See `where`, `either` and `given`. */
 interface SiblingRule<T, V> {
   readonly choose: (object: Partial<T>, old: Partial<T> | undefined) => Rule<V> | undefined;
 }
@@ -87,21 +87,23 @@ export function eachField<T, K extends keyof T & string>(names: readonly K[], ..
 
 /**
  * Among the rules of a field in `fields`: applies rules if the object that has the field meets a condition.
- * @example rollingUpdate: where({ type: 'RollingUpdate' }, present()).otherwise(absent('only for rolling updates'))
+ * @example rollingUpdate: where({ type: 'Recreate' }, absent('only for rolling updates'))
  */
-export function where<T, V>(
-  condition: Condition<NoInfer<T>>,
-  ...rules: Rules<V>
-): SiblingRule<T, V> & { readonly otherwise: (...rules: Rules<V>) => SiblingRule<T, V> } {
+export function where<T, V>(condition: Condition<NoInfer<T>>, ...rules: Rules<V>): SiblingRule<T, V> {
   const applies = testOf<T>(condition);
   const rule = combine(rules);
-  return {
-    choose: (object, old) => (applies(object, old) ? rule : undefined),
-    otherwise(...otherRules) {
-      const other = combine(otherRules);
-      return { choose: (object, old) => (applies(object, old) ? rule : other) };
-    },
-  };
+  return { choose: (object, old) => (applies(object, old) ? rule : undefined) };
+}
+
+/** Like `where`, with other rules for an object that does not meet the condition. */
+export function either<T, V>(
+  condition: Condition<NoInfer<T>>,
+  ifMet: OneOrMore<NoInfer<V>>,
+  otherwise: OneOrMore<NoInfer<V>>,
+): SiblingRule<T, V> {
+  const applies = testOf<T>(condition);
+  const [rule, other] = [combine(ifMet), combine(otherwise)];
+  return { choose: (object, old) => (applies(object, old) ? rule : other) };
 }
 
 /**
@@ -318,7 +320,7 @@ export function textRule(validate: (path: string, text: string) => readonly Fiel
 }
 
 /** Appends a suffix such as `.name`. The fields at the root of an object have no leading dot. */
-function pathOf(parent: string, suffix: string): string {
+export function pathOf(parent: string, suffix: string): string {
   return parent === '' ? suffix.slice(1) : parent + suffix;
 }
 

@@ -11,6 +11,7 @@ import {
   each,
   eachKeyed,
   eachUnindexed,
+  either,
   fields,
   given,
   optional,
@@ -89,7 +90,7 @@ test('every combinator passes the old value on', () => {
 });
 
 test('a sibling decides whether a field is required or forbidden', () => {
-  const rule: ThingRule = fields({ name: where({ type: 'Named' }, nonEmpty()).otherwise(absent('only if named')) });
+  const rule: ThingRule = fields({ name: either({ type: 'Named' }, nonEmpty(), absent('only if named')) });
   assert.deepEqual(errorsOf(rule, { type: 'Named' }), ['name: Required value']);
   assert.deepEqual(errorsOf(rule, { name: 'a' }), ['name: Forbidden: only if named']);
   assert.deepEqual(errorsOf(rule, { type: 'Named', name: 'a' }), []);

@@ -1,21 +1,15 @@
 import { ageColumn, countColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { mapText, selectorColumn, templateColumns } from '../../columns/pod-template.js';
-import { type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
-import { goForm } from '../../errors/go-form.js';
-import type { DaemonSet, DaemonSetUpdateStrategy } from '../../generated/types.js';
+import type { DaemonSet } from '../../generated/types.js';
 import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
-import { validateLongRunning, validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
-import { nonNegative } from '../../validation/check.js';
-import { atMost100Percent, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
-import { validateLabelSelector } from '../../validation/label-selector.js';
 import { immutable } from '../../validation/object-meta.js';
 import { warningsOfTemplate } from '../../warnings/pod-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
+import { validateDaemonSet } from './daemon-set-validation.js';
 import { validateCollisions, validateCounts } from './replica-status.js';
-import { surgeStrategyShape } from './strategy-shapes.js';
 
 const counts = [
   'currentNumberScheduled',
@@ -73,21 +67,7 @@ export const daemonSets = define<DaemonSet>({
   },
   prepareForStatusUpdate: (draft, old) => setTemplateGeneration(draft, templateGeneration(old)),
 
-  validate({ spec = {} }) {
-    const { selector, template } = spec;
-    const empty = selector !== undefined && Object.values(selector).every((part) => Object.keys(part ?? {}).length === 0);
-    return [
-      ...validateLabelSelector(selector, 'spec.selector'),
-      ...validateMatch(selector, template, 'spec.template'),
-      ...(empty ? [invalid('spec.selector', selector, 'empty selector is invalid for daemonset')] : []),
-      ...validatePodTemplate(template, 'spec.template'),
-      ...validateLongRunning(template, 'DaemonSet', 'spec.template.spec'),
-      ...nonNegative('spec.minReadySeconds', spec.minReadySeconds),
-      ...validateStrategy(spec.updateStrategy ?? {}, 'spec.updateStrategy'),
-      ...nonNegative('spec.revisionHistoryLimit', spec.revisionHistoryLimit),
-    ];
-  },
-
+  validate: validateDaemonSet,
   warnings: (draft, old) =>
     old !== undefined && templateGeneration(draft) === templateGeneration(old)
       ? []
@@ -108,28 +88,4 @@ function templateGeneration({ metadata }: Draft<DaemonSet> | DaemonSet): bigint 
 function setTemplateGeneration(draft: Draft<DaemonSet>, generation: bigint): void {
   draft.metadata ??= {};
   draft.metadata.annotations = { ...draft.metadata.annotations, [templateGenerationAnnotation]: String(generation) };
-}
-
-function validateStrategy(strategy: Draft<DaemonSetUpdateStrategy>, field: string): FieldError[] {
-  const { type = '', rollingUpdate } = strategy;
-  if (type === 'OnDelete') return [];
-  if (type !== 'RollingUpdate') {
-    return [notSupported(field, goForm(strategy, surgeStrategyShape), ['RollingUpdate', 'OnDelete'])];
-  }
-  const at = `${field}.rollingUpdate`;
-  if (rollingUpdate === undefined) return [required(at)];
-  const { maxUnavailable = 0, maxSurge = 0 } = rollingUpdate;
-  const errors = [
-    ...validateIntOrPercent(maxUnavailable, `${at}.maxUnavailable`),
-    ...validateIntOrPercent(maxSurge, `${at}.maxSurge`),
-    ...atMost100Percent(maxUnavailable, `${at}.maxUnavailable`),
-    ...atMost100Percent(maxSurge, `${at}.maxSurge`),
-  ];
-  const unavailable = percentOf(maxUnavailable) !== 0;
-  const surge = percentOf(maxSurge) !== 0;
-  if (unavailable && surge) {
-    errors.push(invalid(`${at}.maxSurge`, maxSurge, 'may not be set when maxUnavailable is non-zero'));
-  }
-  if (!unavailable && !surge) errors.push(required(`${at}.maxUnavailable`, 'cannot be 0 when maxSurge is 0'));
-  return errors;
 }

@@ -2,10 +2,11 @@ import { ageColumn, countColumn, nameColumn } from '../../columns/column.js';
 import { selectorColumn, templateColumns } from '../../columns/pod-template.js';
 import type { ReplicaSet } from '../../generated/types.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
-import { validateReplicaTemplate, validateSelector } from '../../pods/validate-template.js';
+import { replicatedPods } from '../../pods/validate-template.js';
 import { labelSelectorText } from '../../selectors/label-selector.js';
-import { nonNegative } from '../../validation/check.js';
 import { immutable } from '../../validation/object-meta.js';
+import { fields, validator } from '../../validation/rules.js';
+import { notNegative } from '../../validation/value-rules.js';
 import { warningsOfNamedPods } from '../../warnings/workload-warnings.js';
 import { define, scaleOf, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -39,15 +40,9 @@ export const replicaSets = define<ReplicaSet>({
     defaultPodTemplate(draft.spec.template);
   },
 
-  validate({ spec = {} }) {
-    return [
-      ...nonNegative('spec.replicas', spec.replicas),
-      ...nonNegative('spec.minReadySeconds', spec.minReadySeconds),
-      ...validateSelector(spec.selector, 'deployment'),
-      ...validateReplicaTemplate(spec.selector, spec.template, 'ReplicaSet'),
-    ];
-  },
-
+  validate: validator<ReplicaSet>(
+    fields({ spec: [fields({ replicas: notNegative, minReadySeconds: notNegative }), replicatedPods] }),
+  ),
   warnings: (replicaSet, old) => warningsOfNamedPods(replicaSet, old, replicaSet.spec?.template),
   validateUpdate: ({ spec }, old) => immutable('spec.selector', spec?.selector, old.spec.selector),
   validateStatusUpdate: ({ status }) => validateReplicaStatus(status),

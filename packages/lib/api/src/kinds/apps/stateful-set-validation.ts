@@ -1,97 +1,135 @@
-import { type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
-import { goForm } from '../../errors/go-form.js';
-import type { PodTemplateSpec, StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy, Volume } from '../../generated/types.js';
+import type {
+  PersistentVolumeClaim,
+  PodTemplateSpec,
+  RollingUpdateStatefulSetStrategy,
+  StatefulSet,
+  StatefulSetSpec,
+  StatefulSetUpdateStrategy,
+  Volume,
+} from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateClaimSpec } from '../../pods/validate-claim.js';
-import { validateLongRunning, validateMatch, validatePodTemplate, validateSelector } from '../../pods/validate-template.js';
-import { nonNegative, problemsOf } from '../../validation/check.js';
-import { atMost100Percent, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
+import {
+  findsOwnPods,
+  hasMalformedSelector,
+  neverFinishing,
+  selective,
+  validatePodTemplate,
+  type Workload,
+} from '../../pods/validate-template.js';
+import { equalSpecs } from '../../validation/equal-specs.js';
+import { allowsNone, atMost100Percent, countOrPercent } from '../../validation/int-or-percent.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
-import { partitionStrategyShape } from './strategy-shapes.js';
+import {
+  all,
+  cases,
+  each,
+  eachField,
+  fields,
+  optional,
+  type Rule,
+  unlessEmpty,
+  untilError,
+  validator,
+  when,
+} from '../../validation/rules.js';
+import { onCreate, onTransition } from '../../validation/update-rules.js';
+import {
+  among,
+  demand,
+  forbid,
+  format,
+  nonEmpty,
+  notNegative,
+  present,
+  reject,
+  rejectStruct,
+  textThat,
+} from '../../validation/value-rules.js';
 
-const retentions = ['Retain', 'Delete'];
+type Spec = Draft<StatefulSetSpec>;
+
+/** The Go structs that error messages print. */
+const paceShape = { Partition: 0, MaxUnavailable: null } as const;
+const strategyShape = { Type: '', RollingUpdate: paceShape } as const;
+
+const pace: Rule<Draft<RollingUpdateStatefulSetStrategy>> = fields({
+  partition: notNegative,
+  maxUnavailable: optional(countOrPercent, when(allowsNone, reject('cannot be 0')), atMost100Percent),
+});
+
+const updateStrategy: Rule<Draft<StatefulSetUpdateStrategy>> = cases(
+  'type',
+  {
+    '': demand(),
+    RollingUpdate: fields({ rollingUpdate: pace }),
+    OnDelete: fields({ rollingUpdate: optional(rejectStruct("only allowed for updateStrategy 'RollingUpdate'", paceShape)) }),
+  },
+  rejectStruct("must be 'RollingUpdate' or 'OnDelete'", strategyShape),
+);
+
+const claim: Rule<Draft<PersistentVolumeClaim>> = fields({ metadata: fields({ name: nonEmpty() }), spec: validateClaimSpec });
 
 /** `volumeClaimTemplates` and `serviceName` are immutable, so they are validated only on create. */
-export function validateStatefulSet({ spec = {} }: Draft<StatefulSet>, old?: StatefulSet): FieldError[] {
-  const { selector, podManagementPolicy: management = '', volumeClaimTemplates: claims = [], serviceName = '' } = spec;
-  const isNew = old === undefined;
-  const template = asPods(spec);
-  return [
-    ...(management === ''
-      ? [required('spec.podManagementPolicy')]
-      : ['OrderedReady', 'Parallel'].includes(management)
-        ? []
-        : [invalid('spec.podManagementPolicy', management, "must be 'OrderedReady' or 'Parallel'")]),
-    ...validateStrategy(spec.updateStrategy ?? {}, 'spec.updateStrategy'),
-    ...validateRetention(spec, 'spec.persistentVolumeClaimRetentionPolicy'),
-    ...(isNew
-      ? claims.flatMap((claim, index) => [
-          ...(claim.metadata?.name ? [] : [required(`spec.volumeClaimTemplates[${index}].metadata.name`)]),
-          ...validateClaimSpec(claim.spec ?? {}, `spec.volumeClaimTemplates[${index}].spec`),
-        ])
-      : []),
-    ...nonNegative('spec.replicas', spec.replicas),
-    ...nonNegative('spec.minReadySeconds', spec.minReadySeconds),
-    ...nonNegative('spec.ordinals.start', spec.ordinals?.start),
-    ...(isNew && serviceName !== '' ? problemsOf('spec.serviceName', serviceName, dns1123LabelProblems(serviceName)) : []),
-    ...validateSelector(selector, 'statefulset'),
-    ...(validateLabelSelector(selector, '').length > 0
-      ? [invalid('spec.selector', selector, '')]
-      : [...validateMatch(selector, template, 'spec.template'), ...validatePodTemplate(template, 'spec.template')]),
-    ...validateLongRunning(template, 'StatefulSet', 'spec.template.spec'),
-  ];
-}
+const settings: Rule<Spec> = fields({
+  podManagementPolicy: untilError(
+    nonEmpty(),
+    textThat((policy) => policy === 'OrderedReady' || policy === 'Parallel', "must be 'OrderedReady' or 'Parallel'"),
+  ),
+  updateStrategy,
+  persistentVolumeClaimRetentionPolicy: optional(eachField(['whenDeleted', 'whenScaled'], among('Retain', 'Delete'))),
+  volumeClaimTemplates: onCreate(each(claim)),
+  replicas: notNegative,
+  minReadySeconds: notNegative,
+  ordinals: fields({ start: notNegative }),
+  serviceName: onCreate(unlessEmpty(format(dns1123LabelProblems))),
+});
+
+const pods: Rule<Workload> = all(
+  fields({ selector: [present(), validateLabelSelector, selective('statefulset')] }),
+  untilError(
+    when(hasMalformedSelector, fields({ selector: rejectStruct('') })),
+    all(findsOwnPods, fields({ template: validatePodTemplate })),
+  ),
+  fields({ template: neverFinishing('StatefulSet') }),
+);
 
 /**
  * Returns the template as the controller applies it. Each claim template becomes a volume and
  * replaces any volume of the same name. `hostname` and `subdomain` are removed, because the
  * controller sets them.
  */
-function asPods({ template = {}, volumeClaimTemplates = [] }: Draft<StatefulSetSpec>): Draft<PodTemplateSpec> {
-  const names = volumeClaimTemplates.flatMap(({ metadata }) => metadata?.name ?? []);
-  const claimed = new Set(names);
-  const own = (template.spec?.volumes ?? []).filter(({ name = '' }) => !claimed.has(name));
-  const claims = [...claimed].map((name): Draft<Volume> => ({ name, persistentVolumeClaim: { claimName: name } }));
-  const { subdomain, hostname, ...rest } = template.spec ?? {};
-  return { ...template, spec: { ...rest, volumes: [...claims, ...own] } };
+function appliedTemplate({ template = {}, volumeClaimTemplates = [] }: Spec): Draft<PodTemplateSpec> {
+  const claimNames = new Set(volumeClaimTemplates.flatMap(({ metadata }) => metadata?.name ?? []));
+  const claimed = [...claimNames].map((name): Draft<Volume> => ({ name, persistentVolumeClaim: { claimName: name } }));
+
+  const { subdomain, hostname, volumes = [], ...rest } = template.spec ?? {};
+  const own = volumes.filter(({ name = '' }) => !claimNames.has(name));
+  return { ...template, spec: { ...rest, volumes: [...claimed, ...own] } };
 }
 
-function validateStrategy(strategy: Draft<StatefulSetUpdateStrategy>, field: string): FieldError[] {
-  const { type = '', rollingUpdate } = strategy;
-  const at = `${field}.rollingUpdate`;
-  if (type === '') return [required(field)];
-  if (type === 'OnDelete') {
-    return rollingUpdate === undefined
-      ? []
-      : [
-          invalid(
-            at,
-            goForm(rollingUpdate, partitionStrategyShape.RollingUpdate),
-            "only allowed for updateStrategy 'RollingUpdate'",
-          ),
-        ];
-  }
-  if (type !== 'RollingUpdate')
-    return [invalid(field, goForm(strategy, partitionStrategyShape), "must be 'RollingUpdate' or 'OnDelete'")];
-  const { partition, maxUnavailable } = rollingUpdate ?? {};
-  return [
-    ...nonNegative(`${at}.partition`, partition),
-    ...validateIntOrPercent(maxUnavailable, `${at}.maxUnavailable`),
-    ...(maxUnavailable !== undefined && percentOf(maxUnavailable) === 0
-      ? [invalid(`${at}.maxUnavailable`, maxUnavailable, 'cannot be 0')]
-      : []),
-    ...atMost100Percent(maxUnavailable, `${at}.maxUnavailable`),
-  ];
+const appliedPods: Rule<Spec> = (spec = {}, path) => pods({ selector: spec.selector, template: appliedTemplate(spec) }, path);
+
+export const validateStatefulSet = validator<StatefulSet>(fields({ spec: [settings, appliedPods] }));
+
+const mutable = [
+  'replicas',
+  'ordinals',
+  'template',
+  'updateStrategy',
+  'revisionHistoryLimit',
+  'persistentVolumeClaimRetentionPolicy',
+  'minReadySeconds',
+];
+
+function immutablePart(spec: Spec = {}): object {
+  return Object.fromEntries(Object.entries(spec).filter(([name]) => !mutable.includes(name)));
 }
 
-function validateRetention(
-  { persistentVolumeClaimRetentionPolicy: policy }: Draft<StatefulSetSpec>,
-  field: string,
-): FieldError[] {
-  if (policy === undefined) return [];
-  return (['whenDeleted', 'whenScaled'] as const).flatMap((name) => {
-    const value = policy[name] ?? '';
-    return retentions.includes(value) ? [] : [notSupported(`${field}.${name}`, value, retentions)];
-  });
-}
+const quoted = mutable.map((name) => `'${name}'`);
+const onlyMutable = `updates to statefulset spec for fields other than ${quoted.slice(0, -1).join(', ')} and ${quoted.at(-1)} are forbidden`;
+
+export const validateStatefulSetUpdate = validator<StatefulSet>(
+  fields({ spec: onTransition((spec, old) => !equalSpecs(immutablePart(spec), immutablePart(old)), forbid(onlyMutable)) }),
+);

@@ -1,33 +1,20 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { templateColumns } from '../../columns/pod-template.js';
-import { type FieldError, forbidden } from '../../errors/field-error.js';
-import type { StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy } from '../../generated/types.js';
-import { cloneJson } from '../../json.js';
+import type { StatefulSet, StatefulSetUpdateStrategy } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
 import { roundAmounts } from '../../pods/round-amounts.js';
 import { labelSelectorText } from '../../selectors/label-selector.js';
-import { equalSpecs } from '../../validation/equal-specs.js';
 import { dns1123LabelProblems, maskTrailingDash } from '../../validation/names.js';
 import { warnOfFractions } from '../../warnings/container-warnings.js';
 import { warningsOfPods } from '../../warnings/workload-warnings.js';
 import { define, scaleOf, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateCollisions, validateCounts, validateParts } from './replica-status.js';
-import { validateStatefulSet } from './stateful-set-validation.js';
+import { validateStatefulSet, validateStatefulSetUpdate } from './stateful-set-validation.js';
 
 const parts = ['readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas'];
 const counts = ['replicas', ...parts, 'observedGeneration', 'collisionCount'];
-
-const mutable = [
-  'replicas',
-  'ordinals',
-  'template',
-  'updateStrategy',
-  'revisionHistoryLimit',
-  'persistentVolumeClaimRetentionPolicy',
-  'minReadySeconds',
-] as const;
 
 export const statefulSets = define<StatefulSet>({
   ...resourceTypes.statefulSets,
@@ -118,16 +105,4 @@ function warningsOfStatefulSet(draft: Draft<StatefulSet>, old: StatefulSet | und
     }),
     ...(revisionHistoryLimit < 0 ? [`spec.revisionHistoryLimit: ${recommended}`] : []),
   ];
-}
-
-function validateStatefulSetUpdate({ spec = {} }: Draft<StatefulSet>, old: StatefulSet): FieldError[] {
-  const fixed = (from: Draft<StatefulSetSpec>) => {
-    const copy = cloneJson(from);
-    for (const name of mutable) delete copy[name];
-    return copy;
-  };
-  if (equalSpecs(fixed(spec), fixed(cloneJson(old.spec)))) return [];
-  const names = mutable.map((name) => `'${name}'`);
-  const why = `updates to statefulset spec for fields other than ${names.slice(0, -1).join(', ')} and ${names.at(-1)} are forbidden`;
-  return [forbidden('spec', why)];
 }

@@ -1,30 +1,34 @@
-import type { FieldError } from '../../errors/field-error.js';
 import type { Container, Job, PodSpec, PodTemplateSpec } from '../../generated/types.js';
 import { cloneJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { equalSpecs } from '../../validation/equal-specs.js';
 import { immutable } from '../../validation/object-meta.js';
+import type { Rule } from '../../validation/rules.js';
+import { onTransition, unchanged } from '../../validation/update-rules.js';
 
-/**
- * A Job's template is immutable, except while the Job is suspended and has no active pods. Its
- * metadata, scheduling directives and container resources may change then.
- */
-export function validateTemplateUpdate(template: Draft<PodTemplateSpec> | undefined, old: Job): FieldError[] {
-  // The old template may be missing despite its type, because stored objects are not revalidated.
-  const before: PodTemplateSpec | undefined = old.spec.template;
-  if (equalSpecs(template, before)) return [];
-  if (!isIdle(old) || before?.spec === undefined || template?.spec === undefined) {
-    return immutable('spec.template', template, before);
-  }
-  return immutable('spec.template.spec', template.spec, withAllowedChanges(before.spec, template.spec));
-}
+type Template = Draft<PodTemplateSpec>;
 
-function isIdle({ spec, status = {} }: Job): boolean {
+/** Whether a Job is suspended and has no active pods. */
+export function isIdle({ spec, status = {} }: Draft<Job>): boolean {
   const hasStopped = status.conditions?.some(({ type, status: value }) => type === 'Suspended' && value === 'True') === true;
-  return spec.suspend === true && (status.startTime === undefined || hasStopped) && (status.active ?? 0) === 0;
+  return spec?.suspend === true && (status.startTime === undefined || hasStopped) && (status.active ?? 0) === 0;
 }
 
-function withAllowedChanges(before: PodSpec, now: Draft<PodSpec>): Draft<PodSpec> {
+function ifEdited(rule: Rule<Template>): Rule<Template> {
+  return onTransition((template, old) => !equalSpecs(template, old), rule);
+}
+
+export const frozenTemplate = ifEdited(unchanged());
+
+/** An idle Job's template may get other metadata, scheduling directives and container resources. */
+export const editableWhileIdle = ifEdited((template, path, update) => {
+  const old = update?.old;
+  // The old template may be incomplete, because stored objects are not revalidated.
+  if (old?.spec === undefined || template?.spec === undefined) return immutable(path, template, old);
+  return immutable(`${path}.spec`, template.spec, withAllowedChanges(old.spec, template.spec));
+});
+
+function withAllowedChanges(before: Draft<PodSpec>, now: Draft<PodSpec>): Draft<PodSpec> {
   const spec: Draft<PodSpec> = cloneJson(before);
   replace(spec, 'nodeSelector', now.nodeSelector);
   replace(spec, 'tolerations', now.tolerations);

@@ -1,15 +1,29 @@
 import { ageColumn, countColumn, nameColumn, textColumn, wide } from '../../columns/column.js';
 import { mapText, templateColumns } from '../../columns/pod-template.js';
-import { type FieldError, required } from '../../errors/field-error.js';
-import type { ReplicationController } from '../../generated/types.js';
+import type { ReplicationController, ReplicationControllerSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
-import { validateLongRunning, validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
-import { nonNegative } from '../../validation/check.js';
+import { findsOwnPods, neverFinishing, validatePodTemplate } from '../../pods/validate-template.js';
+import { all, fields, type Rule, validator, when, where } from '../../validation/rules.js';
+import { demand, notNegative } from '../../validation/value-rules.js';
 import { warningsOfNamedPods } from '../../warnings/workload-warnings.js';
 import { validateReplicaStatus } from '../apps/replica-status.js';
 import { define, scaleOf, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
+
+type Spec = Draft<ReplicationControllerSpec>;
+
+function hasSelector({ selector = {} }: Spec): boolean {
+  return Object.keys(selector).length > 0;
+}
+
+const controllerSpec: Rule<Spec> = all(
+  fields({ minReadySeconds: notNegative, selector: where((spec) => !hasSelector(spec), demand()), replicas: notNegative }),
+  when(hasSelector, ({ selector, template }: Spec = {}, path) =>
+    findsOwnPods({ selector: { matchLabels: selector }, template }, path),
+  ),
+  fields({ template: [validatePodTemplate, neverFinishing('ReplicationController')] }),
+);
 
 /**
  * Kubernetes gives `non-convertible.kubernetes.io` annotations a meaning in an internal conversion, which does not exist
@@ -55,20 +69,7 @@ export const replicationControllers = define<ReplicationController>({
     draft.status = { replicas: 0 };
   },
 
-  validate: validateReplicationController,
+  validate: validator<ReplicationController>(fields({ spec: controllerSpec })),
   warnings: (controller, old) => warningsOfNamedPods(controller, old, controller.spec?.template),
   validateStatusUpdate: ({ status }) => validateReplicaStatus(status),
 });
-
-function validateReplicationController({ spec = {} }: Draft<ReplicationController>): FieldError[] {
-  const { selector, template } = spec;
-  const anything = Object.keys(selector ?? {}).length === 0;
-  return [
-    ...nonNegative('spec.minReadySeconds', spec.minReadySeconds),
-    ...(anything ? [required('spec.selector')] : []),
-    ...nonNegative('spec.replicas', spec.replicas),
-    ...(anything ? [] : validateMatch({ matchLabels: selector }, template, 'spec.template')),
-    ...validatePodTemplate(template, 'spec.template'),
-    ...validateLongRunning(template, 'ReplicationController', 'spec.template.spec'),
-  ];
-}

@@ -1,18 +1,31 @@
 import { ageColumn, countColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { invalid } from '../../errors/field-error.js';
-import { goForm } from '../../errors/go-form.js';
-import type { PodDisruptionBudget } from '../../generated/types.js';
-import { nonNegative, pointsToOneOf } from '../../validation/check.js';
+import type { PodDisruptionBudget, PodDisruptionBudgetSpec } from '../../generated/types.js';
+import type { Draft } from '../../objects.js';
 import { validateConditions } from '../../validation/conditions.js';
-import { atMost100Percent, validateIntOrPercent } from '../../validation/int-or-percent.js';
+import { atMost100Percent, countOrPercent } from '../../validation/int-or-percent.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { pathSegmentProblems } from '../../validation/names.js';
+import { all, eachField, fields, optional, type Rule, validator, when } from '../../validation/rules.js';
+import { among, notNegative, rejectStruct } from '../../validation/value-rules.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
 const counts = ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods'] as const;
 
 const specShape = { MinAvailable: null, Selector: null, MaxUnavailable: null, UnhealthyPodEvictionPolicy: null };
+
+const budget: Rule<Draft<PodDisruptionBudgetSpec>> = all(
+  when(
+    ({ minAvailable, maxUnavailable }) => minAvailable !== undefined && maxUnavailable !== undefined,
+    rejectStruct('minAvailable and maxUnavailable cannot be both set', specShape),
+  ),
+  fields({
+    minAvailable: [countOrPercent, atMost100Percent],
+    maxUnavailable: [countOrPercent, atMost100Percent],
+    selector: validateLabelSelector,
+    unhealthyPodEvictionPolicy: optional(among('AlwaysAllow', 'IfHealthyBudget')),
+  }),
+);
 
 /** Kubernetes' internal selector key for empty `v1beta1` selectors is not special, because that version is not served. */
 export const podDisruptionBudgets = define<PodDisruptionBudget>({
@@ -31,23 +44,8 @@ export const podDisruptionBudgets = define<PodDisruptionBudget>({
     ageColumn,
   ],
 
-  validate({ spec = {} }) {
-    const { minAvailable, maxUnavailable, selector, unhealthyPodEvictionPolicy: policy } = spec;
-    const both = minAvailable !== undefined && maxUnavailable !== undefined;
-    return [
-      ...(both ? [invalid('spec', goForm(spec, specShape), 'minAvailable and maxUnavailable cannot be both set')] : []),
-      ...validateIntOrPercent(minAvailable, 'spec.minAvailable'),
-      ...atMost100Percent(minAvailable, 'spec.minAvailable'),
-      ...validateIntOrPercent(maxUnavailable, 'spec.maxUnavailable'),
-      ...atMost100Percent(maxUnavailable, 'spec.maxUnavailable'),
-      ...validateLabelSelector(selector, 'spec.selector'),
-      ...(policy === undefined
-        ? []
-        : pointsToOneOf('spec.unhealthyPodEvictionPolicy', policy, ['AlwaysAllow', 'IfHealthyBudget'])),
-    ];
-  },
-  validateStatusUpdate: ({ status = {} }) => [
-    ...validateConditions(status.conditions, 'status.conditions'),
-    ...counts.flatMap((name) => nonNegative(`status.${name}`, status[name])),
-  ],
+  validate: validator<PodDisruptionBudget>(fields({ spec: budget })),
+  validateStatusUpdate: validator<PodDisruptionBudget>(
+    fields({ status: [fields({ conditions: validateConditions }), eachField(counts, notNegative)] }),
+  ),
 });
