@@ -1,5 +1,6 @@
 import { isReady, type NetworkPolicy, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, group, refOf } from './finding.js';
+import { isOwnNetworkFault } from './infrastructure/pod-network.js';
 import { probeProblems } from './infrastructure/probes.js';
 import { type Backend, followBackend, servicePortOf } from './kinds/backend.js';
 import { analysePod } from './kinds/pod.js';
@@ -48,8 +49,8 @@ function pathProblems(view: View, pod: Persisted<Pod>, to: Backend): readonly Fi
   const isOnPath = ({ reason, id }: Finding) =>
     reason.startsWith('PodNetwork')
       ? atServers.some((problem) => problem.id === id)
-      : ['ForwardingBlocked', 'ServicesUnreachable'].includes(reason);
-  return [...problemsAt(pod.spec.nodeName).filter(isOnPath), ...atServers.filter(({ reason }) => reason === 'ForwardingBlocked')];
+      : isOwnNetworkFault(reason) || reason === 'ServicesUnreachable';
+  return [...problemsAt(pod.spec.nodeName).filter(isOnPath), ...atServers.filter(({ reason }) => isOwnNetworkFault(reason))];
 }
 
 function dnsProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {

@@ -39,6 +39,25 @@ const faults = {
   },
 } as const;
 
+/** The faults that a node finds on itself, by the condition's reason. They explain its broken links. */
+const ownFaults = {
+  ForwardingBlocked: {
+    cause: (name: string) => `Node ${name} does not forward the traffic of its pods`,
+    fix: 'On that node, set net.ipv4.ip_forward=1, and run this for the rules that the host firewall lacks.',
+    command: 'sudo flotilla doctor',
+  },
+  RoutingRuleConflict: {
+    cause: (name: string) => `A routing rule of another program, such as a VPN, diverts the cluster's traffic on node ${name}`,
+    fix: "On that node, give the rule a priority above 80, such as 5000, so that it follows Flotilla's. This lists the rules:",
+    command: 'ip rule; ip -6 rule',
+  },
+} as const;
+
+/** Whether a node's fault with this reason affects all traffic of its pods. */
+export function isOwnNetworkFault(reason: string | undefined): reason is keyof typeof ownFaults {
+  return Object.hasOwn(ownFaults, reason ?? '');
+}
+
 function failureOf(node: Node): NodeCondition | undefined {
   const result = currentProbeResult(node, probeConditions.podNetwork);
   return result?.status === 'True' ? result : undefined;
@@ -48,16 +67,11 @@ function failureOf(node: Node): NodeCondition | undefined {
 export function podNetworkProblems(view: View, node: Persisted<Node>): readonly Finding[] {
   const { name } = node.metadata;
   const own = failureOf(node);
-  if (own?.reason === 'ForwardingBlocked' && respondsToProbes(node))
-    return [
-      finding(node, {
-        reason: 'ForwardingBlocked',
-        cause: `Node ${name} does not forward the traffic of its pods`,
-        evidence: [own.message],
-        fix: 'On that node, set net.ipv4.ip_forward=1, and run this for the rules that the host firewall lacks.',
-        command: 'sudo flotilla doctor',
-      }),
-    ];
+  if (own !== undefined && isOwnNetworkFault(own.reason) && respondsToProbes(node)) {
+    const { cause, ...advice } = ownFaults[own.reason];
+    return [finding(node, { reason: own.reason, cause: cause(name), evidence: [own.message], ...advice })];
+  }
+
   const links = brokenLinks(view);
   const reported = new Set<string>();
   return Object.entries(faults).flatMap(([kind, fault]) => {
@@ -87,7 +101,7 @@ function brokenLinks(view: View): readonly BrokenLink[] {
   const wireguard = new WireguardTopology(nodes);
   const isExplained = (node: Persisted<Node>) =>
     !respondsToProbes(node) ||
-    failureOf(node)?.reason === 'ForwardingBlocked' ||
+    isOwnNetworkFault(failureOf(node)?.reason) ||
     isSilent(view, node) ||
     kubeletUnreachable(view, node).length > 0 ||
     wireguard.problem(node.metadata.name) !== undefined;

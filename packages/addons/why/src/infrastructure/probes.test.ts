@@ -46,6 +46,10 @@ test("a node's own problem replaces the reports of its peers", () => {
     'The control plane cannot reach the kubelet of node b': problem('KubeletUnreachable', 'NoConnection'),
     'On node b, proxy keeps exiting': problem('ProcessProblem', 'ProcessFails', 'proxy keeps exiting'),
     'Node b does not forward the traffic of its pods': problem('PodNetworkProblem', 'ForwardingBlocked'),
+    "A routing rule of another program, such as a VPN, diverts the cluster's traffic on node b": problem(
+      'PodNetworkProblem',
+      'RoutingRuleConflict',
+    ),
   };
   for (const [cause, condition] of Object.entries(own))
     assert.deepEqual(causes([node('a', lost('b')), node('b', condition), lease('b', 100)]), [cause]);

@@ -5,12 +5,13 @@ import { renderShieldTable, shieldTable } from '../dataplane/userspace/range-shi
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { nftFamilyKeywords } from '../plan/ip-address.js';
 import { RouteTable } from '../routes/route-table.js';
+import { preferMainTable } from '../routes/routing-rules.js';
 import { AcceptRules } from './accept-rules.js';
 
 export const clampTable = 'flotilla-mss';
 
 /**
- * Maintains the host settings that depend on no Service or pod: the Service CIDRs' routes, IPv6 forwarding, MSS clamping, iptables accept
+ * Maintains the host settings that depend on no Service or pod: the Service CIDRs' routes, routing rules, IPv6 forwarding, MSS clamping, iptables accept
  * rules for cluster traffic and, in userspace mode, the Service CIDR's exemption from hostPort rules.
  * @returns a sync function for a `SyncLoop`
  */
@@ -34,6 +35,9 @@ export function hostRules(
   const routeServices = (range: Subnet) => (isUserspace ? routes.makeLocal(range) : routes.makeTranslatable({ text: range }));
 
   return async () => {
+    // Only log a failure: a kernel without routing rules has no VPN's rule either.
+    for (const range of [...podRanges, ...(isUserspace ? [] : serviceCidrs(config))])
+      await preferMainTable(range, deps.run).catch((err: unknown) => deps.log.debug({ err }, 'failed to add a routing rule'));
     // Without clamping, which a user namespace may forbid, pods rely on path MTU discovery.
     for (const clamp of clamps)
       await clamp.apply(new Map()).catch((err: unknown) => deps.log.debug({ err }, 'failed to clamp the MSS'));

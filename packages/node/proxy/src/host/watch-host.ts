@@ -14,6 +14,7 @@ const sysctls = [
 ];
 /** The interfaces of pods and containers, which come and go all the time. */
 const containerLink = / (?:pod[0-9a-f]|veth|cali|lxc)/;
+const ownRule = new RegExp(` proto (?:${routeProtocol}|${routeProtocol + 1})\\b`);
 /** What the proxy adds itself, and what router advertisements refresh. */
 const routine = new RegExp(
   ` proto (?:${routeProtocol}|ra) | expires | inet6 .* dynamic | table local | ${wireguard.device} +inet`,
@@ -23,7 +24,7 @@ const routine = new RegExp(
 export function isHostChange(line: string): boolean {
   const isDeletion = line.includes(']Deleted ');
   if (line.startsWith('[NEIGH]')) return isDeletion && line.includes(` ${vxlan.device} `);
-  if (line.startsWith('[RULE]')) return isDeletion;
+  if (line.startsWith('[RULE]')) return isDeletion || !ownRule.test(line);
   return !containerLink.test(line) && (isDeletion || !routine.test(line));
 }
 

@@ -47,6 +47,7 @@ async function startMesh(t: TestContext) {
   const mesh = {
     drops: (_: Packet) => false,
     isConnected: true,
+    rule: undefined as string | undefined,
     opened: 0,
     sent: [] as Packet[],
     receivers,
@@ -87,6 +88,7 @@ async function startMesh(t: TestContext) {
         const families = new Map([['IPv4', pair(ipv4)] as const, ['IPv6', pair(ipv6)] as const]);
         return { families, clients: [socketAt(ipv4)], hasHairpin: true, isConnected: async () => mesh.isConnected, close() {} };
       },
+      divertingRule: async () => mesh.rule,
       report: (now) => results.set(own.metadata.name, now),
     });
     mesh.probes.push(probes);
@@ -114,6 +116,16 @@ for (const [name, drops, expected] of faults)
     await mesh.pass(5);
     assert.equal(mesh.result('n1'), healthy);
   });
+
+test('a routing rule is blamed in place of the firewall, but only while packets are lost', async (t) => {
+  const mesh = await startMesh(t);
+  mesh.rule = 'The routing rule "79: from all lookup 52" sends packets to tailscale0';
+  await mesh.pass(11);
+  assert.equal(mesh.result('n1'), healthy);
+  mesh.drops = ({ from }) => from === '10.244.1.255';
+  await mesh.pass(26);
+  assert.equal(mesh.result('n1'), `RoutingRuleConflict: ${mesh.rule}.`);
+});
 
 test('an echo reports only the reply of its own target, and none once it is cancelled', async (t) => {
   const mesh = await startMesh(t);

@@ -18,6 +18,8 @@ export interface PodProbesDeps {
   /** The cluster IP of the built-in DNS, if it should respond. */
   service(): Ip | undefined;
   open(addresses: readonly Ip[], mtu: number): Promise<ProbePod>;
+  /** Describes another program's routing rule that diverts the packets for a pod's address, if there is one. */
+  divertingRule?(address: Ip): Promise<string | undefined>;
   report(results: readonly NodeProbeResult[]): void;
 }
 
@@ -93,9 +95,18 @@ export class PodProbes {
       await this.#answered.pause(clock, deadlineMs - clock.monotonicMs(), signal);
     for (const link of this.#links) link.endRound();
     return [
-      podNetworkResult([...this.#paths.values()], nodeName, mtu),
+      (await this.#diversion()) ?? podNetworkResult([...this.#paths.values()], nodeName, mtu),
       ...(this.#service ? serviceResult(this.#service.link, this.#service.address) : []),
     ];
+  }
+
+  /** A rule that diverts one silent address usually diverts all, so only the first is looked up. */
+  async #diversion(): Promise<NodeProbeResult | undefined> {
+    const silent = [...this.#paths.values()].find(({ link }) => link.fault === 'silent');
+    // If the lookup fails, the result still reports the silence.
+    const rule = silent && (await this.#deps.divertingRule?.(silent.address).catch(() => undefined));
+    if (rule === undefined) return undefined;
+    return { type: probeConditions.podNetwork, status: 'True', reason: 'RoutingRuleConflict', message: `${rule}.` };
   }
 
   get #isAnswered(): boolean {

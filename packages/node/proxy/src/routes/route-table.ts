@@ -74,7 +74,8 @@ export class RouteTable {
 
   /**
    * Prepares a CIDR for DNAT. Undoes `makeLocal`, and adds a route if none matches: the host's own
-   * packets need a route, even a default one, to reach the NAT hook. Idempotent.
+   * packets need a route, even a default one, to reach the NAT hook. A VPN's route does not count: it would give
+   * them the VPN's source address, to which wg-quick lets no pod reply. Idempotent.
    */
   async makeTranslatable(range: { readonly text: string }): Promise<void> {
     const subnet = subnetOf(range.text);
@@ -82,14 +83,12 @@ export class RouteTable {
     const local = ['local', subnet, 'dev', 'lo', ...tag] as const;
     const listed = await this.#run('ip', ['-j', version, 'route', 'show', 'table', 'local', ...tag]);
     if (listed.includes(subnet)) await this.#run('ip', [version, 'route', 'del', ...local]);
-    try {
-      await this.#run('ip', [version, 'route', 'get', cidrAddress(cidrOf(subnet), 0)]);
-    } catch (error) {
-      ignoreUnlessInterrupted(error);
-      // Assume that the lookup failed for lack of a route, and add one. Any other problem also fails this command.
-      const device = version === '-4' ? 'lo' : await this.#uplink();
-      await this.#run('ip', [version, 'route', 'replace', subnet, 'dev', device, ...tag]);
-    }
+
+    // Assume that a lookup fails for lack of a route. Any other problem also fails the next command.
+    const route = await this.#run('ip', [version, 'route', 'get', cidrAddress(cidrOf(subnet), 0)]).catch(ignoreUnlessInterrupted);
+    if (route !== undefined && !route.includes(' table ')) return;
+    const device = version === '-4' ? 'lo' : await this.#uplink();
+    await this.#run('ip', [version, 'route', 'replace', subnet, 'dev', device, ...tag]);
   }
 
   /** An interface for an IPv6 route that no packet follows. One through `lo` would reject packets before they are translated. */

@@ -178,6 +178,18 @@ describe('a WireGuard mesh with strict reverse path filters: cp and near share a
     assert.equal(statSync(cp.options.keyFile).mode & 0o777, 0o600);
   });
 
+  test('nodes reach each other through the tunnel after wg-quick has put its rules first', async () => {
+    const rules = (verb: string) =>
+      `ip rule ${verb} not fwmark 51820 table 51820; ip rule ${verb} table main suppress_prefixlength 0`;
+    const before = await near.sh('ip rule');
+    await near.sh(rules('add'));
+    await sync();
+    assert.equal(await clientOf(near, '198.51.100.2'), '198.51.100.3');
+    await near.sh(rules('del'));
+    await sync();
+    assert.equal(await near.sh('ip rule'), before);
+  });
+
   for (const [title, script] of [
     ['routes and rules', 'for v in -4 -6; do ip $v rule flush protocol 70; ip $v route flush table all protocol 70; done'],
     ['interface and nftables rules', 'nft flush ruleset; ip link del flotilla.wg'],

@@ -12,6 +12,10 @@ const protocol = safeInteger(routeProtocol);
 /** The routing table for the other nodes' addresses, whose ordinary routes WireGuard's own packets still need. */
 const table = protocol;
 
+/** The priority of the first routing rule, and how many priorities the rules take. */
+const usualPriority = 70;
+const priorityCount = 5;
+
 /** Routes one IP family's pod and node addresses into the tunnel. */
 export class TunnelRoutes {
   readonly #run: RunCommand;
@@ -40,8 +44,15 @@ export class TunnelRoutes {
       });
       if (stale.length > 0) await run('ip', [family, '-batch', '-'], script(stale));
     });
-    const listRules = () => run('ip', [family, 'rule', 'show', 'protocol', protocol]);
-    await this.#reconcile('rules', ruleCommands(scope, family), listRules, async (commands) => {
+    // `show` cannot select a protocol, and another program's rule is no reason to replace these.
+    const listAllRules = () => run('ip', [family, 'rule', 'show']);
+    const listRules = async () =>
+      (await listAllRules())
+        .split('\n')
+        .filter((line) => line.includes(` proto ${protocol}`))
+        .join();
+    const first = firstPriority(await listAllRules());
+    await this.#reconcile('rules', ruleCommands(scope, family, first), listRules, async (commands) => {
       await removeRules(family, run);
       await run('ip', [family, '-batch', '-'], commands);
     });
@@ -87,8 +98,19 @@ function routeCommands({ clusterCidr, ownCidr, ownIp, nodeIps }: TunnelScope): r
   ];
 }
 
+/**
+ * wg-quick gives its rules no priority, so the kernel puts them before all others. One of them would route the other nodes' addresses past
+ * the tunnel, where the guard drops their packets.
+ * @param listed the output of `ip rule show`
+ */
+function firstPriority(listed: string): number {
+  const ahead = Number(/^(\d+):\s+from all lookup main suppress_prefixlength 0/m.exec(listed)?.[1] ?? Infinity);
+  return Math.max(1, Math.min(usualPriority, ahead - priorityCount));
+}
+
 /** `iif lo` selects the host's own packets. Rules, unlike marks, keep working when nftables is flushed. */
-function ruleCommands({ directPorts }: TunnelScope, family: FamilyFlag): readonly SafeText[] {
+function ruleCommands({ directPorts }: TunnelScope, family: FamilyFlag, first: number): readonly SafeText[] {
+  const at = (offset: number) => safeInteger(first + offset);
   const direct = [
     safe`fwmark ${marks.direct}/${marks.direct}`,
     ...directUdpPorts.map((port) => safe`iif lo ipproto 17 sport ${port}`),
@@ -97,10 +119,10 @@ function ruleCommands({ directPorts }: TunnelScope, family: FamilyFlag): readonl
   // TCP, UDP, SCTP and ICMP. A rule for all protocols would make a strict reverse path filter reject a neighbour's ARP requests.
   const tunnelled = [6, 17, 132, family === '-4' ? 1 : 58].map((number) => safe`iif lo ipproto ${safeInteger(number)}`);
   return [
-    safe`priority 74 nop`,
-    ...direct.map((selector) => safe`priority 71 ${selector} goto 74`),
-    safe`priority 70 fwmark ${marks.tunnel}/${marks.tunnel} lookup ${table}`,
-    ...tunnelled.map((selector) => safe`priority 72 ${selector} lookup ${table}`),
-    safe`priority 73 not iif lo lookup ${table}`,
+    safe`priority ${at(4)} nop`,
+    ...direct.map((selector) => safe`priority ${at(1)} ${selector} goto ${at(4)}`),
+    safe`priority ${at(0)} fwmark ${marks.tunnel}/${marks.tunnel} lookup ${table}`,
+    ...tunnelled.map((selector) => safe`priority ${at(2)} ${selector} lookup ${table}`),
+    safe`priority ${at(3)} not iif lo lookup ${table}`,
   ].map((rule) => safe`rule add ${rule} protocol ${protocol}`);
 }

@@ -10,6 +10,7 @@ import { removeTables } from '../kernel-table/remove-tables.js';
 import { podsTable } from '../policies/pods-table.js';
 import { Overlay } from '../routes/overlay.js';
 import { RouteTable } from '../routes/route-table.js';
+import { removeRoutingRules } from '../routes/routing-rules.js';
 import { tunnelTable } from '../routes/tunnel-guard.js';
 import { leaveMesh } from '../wireguard/node-network.js';
 
@@ -18,6 +19,7 @@ export async function cleanUp(log: Logger): Promise<void> {
   await removeTables([servicesTable, podsTable, shieldTable, clampTable, tunnelTable, responderTable, resetsTable], runCommand);
   await removeAcceptRules(runCommand);
   await leaveMesh(runCommand);
+  await removeRoutingRules(runCommand);
   await new RouteTable(runCommand, log).removeAll();
   await new Overlay(runCommand).remove();
 }
