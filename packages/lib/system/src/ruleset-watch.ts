@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { type Logger, type SafeText, safe, safeName } from '@flotilla/base';
 
-/** Put this chain into an nftables table: its only rule disappears when the table is flushed or deleted, and at no other time. */
+/** Put this chain into an nftables table: its only rule changes when the table is flushed, deleted or loaded, and at no other time. */
 export const canaryChain = 'chain canary { return; }';
 
 /** The time allowed for a monitor to subscribe, which it does not report. */
@@ -24,13 +24,14 @@ export async function hasCanary(table: string, nft: (args: readonly SafeText[]) 
 }
 
 /**
- * Reports deleted nftables rules from the kernel's notifications, without polling. It also calls back whenever notifications may have been
- * missed. It does not keep the process alive.
+ * Reports deleted nftables rules, and the added canary rules that show a loaded copy of a table. It uses the kernel's notifications, and also
+ * calls back whenever some may have been missed. It does not keep the process alive.
  * @param relevant matched against lines such as `delete rule ip filter FORWARD handle 4`
  * @returns a function that stops it
  */
 export function watchRuleDeletions(relevant: RegExp, deleted: () => void, log: Logger): () => void {
-  const isRelevant = (line: string) => (line.startsWith('delete ') && relevant.test(line)) || line.includes('ERROR');
+  const isChange = (line: string) => line.startsWith('delete ') || line.includes(' canary ');
+  const isRelevant = (line: string) => (isChange(line) && relevant.test(line)) || line.includes('ERROR');
   // Not `monitor destroy rules`: nft 1.1 parses `destroy` as a keyword and rejects that.
   return watchMonitor(['nft', 'monitor', 'rules'], isRelevant, deleted, log);
 }

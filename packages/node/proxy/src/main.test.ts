@@ -52,6 +52,7 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
   await run('ip', ['route', 'add', '10.99.0.0/16', 'via', addresses.outside, 'proto', 'static']);
   const state = async () => ({
     rules: await run('nft', ['list', 'ruleset']),
+    routingRules: await run('sh', ['-c', 'ip rule; ip -6 rule']),
     routes:
       (await run('ip', ['-4', 'route', 'show', 'table', 'all'])) + (await run('ip', ['-6', 'route', 'show', 'table', 'main'])),
     links: (await run('ip', ['-brief', 'link'])).replaceAll(/ +/g, ' '),
@@ -94,7 +95,14 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
   const flags = flagsFor(api.kubeconfig);
   const first = startProxy(hostPid, flags);
   t.after(() => first.kill('SIGKILL'));
-  const ours = ['flotilla-services', 'flotilla-pods', '10.244.3.0/24', '10.244.4.0/24', 'flotilla.vxlan'];
+  const ours = [
+    'flotilla-services',
+    'flotilla-pods',
+    '10.244.3.0/24',
+    '10.244.4.0/24',
+    'flotilla.vxlan',
+    'to 10.244.0.0/16 lookup main',
+  ];
   const isThere = async (names: readonly string[]) => {
     const text = Object.values(await state()).join('');
     return names.every((name) => text.includes(name));
@@ -111,7 +119,16 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
       resyncMs / 2,
     );
   }
-  for (const damage of ['route flush proto 70', 'link del flotilla.vxlan']) {
+  const saved = (await listed('flotilla-pods')).replace('chain held {', 'chain saved { }\nchain held {');
+  for (const first of ['delete table ip flotilla-pods', '']) {
+    await run('nft', ['-f', '-'], `${first}\n${saved}`);
+    await eventually(
+      'a saved copy is replaced before the periodic resync',
+      async () => !(await isThere(['saved'])),
+      resyncMs / 2,
+    );
+  }
+  for (const damage of ['route flush proto 70', 'rule del priority 80', 'link del flotilla.vxlan']) {
     await run('ip', damage.split(' '));
     await eventually(`"ip ${damage}" is undone before the periodic resync`, () => isThere(ours), resyncMs / 2);
   }

@@ -11,10 +11,12 @@ type Rules = Readonly<Record<Hook, readonly SafeText[]>>;
 const catchAll = /^-A \w+ (?:-m comment --comment (?:"[^"]*"|\S+) )?-j (?:DROP|REJECT|ufw6?-after-logging-\w+)(?: |$)/;
 
 /** Connections to the gateway's node ports, and to load balancer ports that are redirected to a node port. */
-const gatewayRelay = [safe`-p tcp -m tcp --dport 30081:30082`, safe`-m conntrack --ctstate DNAT --ctreplsrcport 30000:32767`];
+const gatewayRelay = [safe`-p tcp -m tcp --dport 30081:30082`, ...translated(['tcp'], safe`--ctreplsrcport 30000:32767`)];
 
 const chainOf = (hook: Hook) => safe`FLOTILLA-${hook}`;
 const jumpOf = (hook: Hook) => safe`-m comment --comment "flotilla proxy" -j ${chainOf(hook)}`;
+/** A jump that was loaded from `nft list ruleset`, which omits the comment. */
+const loadedJumpOf = (hook: Hook) => safe`-j ${chainOf(hook)}`;
 
 /**
  * Exempts cluster traffic from the default DROP that Docker and ufw set in iptables, as kube-proxy and flannel do. An accept in a table of
@@ -53,12 +55,12 @@ export class AcceptRules {
     for (const [program, fixed] of this.#rules) {
       const rules = hasGatewayIpv6 && program === 'ip6tables' ? { ...fixed, INPUT: [...fixed.INPUT, ...gatewayRelay] } : fixed;
       try {
-        const present = await list(program, this.#run);
-        await restore(
-          program,
-          hooks.flatMap((hook) => repairs(hook, rules[hook], present)),
-          this.#run,
-        );
+        const present = await listAfterReload(program, this.#run);
+        const commands = hooks.flatMap((hook) => [
+          ...repairs(hook, rules[hook], present),
+          ...deleteJumps(hook, loadedJumpOf(hook), present),
+        ]);
+        await restore(program, commands, this.#run);
       } catch (error) {
         if (error instanceof CommandError && error.missing) continue;
         isComplete = false;
@@ -75,10 +77,15 @@ export class AcceptRules {
 export async function removeAcceptRules(run: RunCommand): Promise<void> {
   for (const program of ['iptables', 'ip6tables']) {
     // If iptables cannot list rules, the proxy cannot have added any, so there is nothing to remove.
-    const present = (await list(program, run).catch(ignoreUnlessInterrupted)) ?? [];
+    const present = (await listAfterReload(program, run).catch(ignoreUnlessInterrupted)) ?? [];
     const commands = hooks
       .filter((hook) => present.includes(`-N ${chainOf(hook)}`))
-      .flatMap((hook) => [...deleteJumps(hook, present), safe`-F ${chainOf(hook)}`, safe`-X ${chainOf(hook)}`]);
+      .flatMap((hook) => [
+        ...deleteJumps(hook, jumpOf(hook), present),
+        ...deleteJumps(hook, loadedJumpOf(hook), present),
+        safe`-F ${chainOf(hook)}`,
+        safe`-X ${chainOf(hook)}`,
+      ]);
     await restore(program, commands, run);
   }
 }
@@ -87,17 +94,22 @@ export async function removeAcceptRules(run: RunCommand): Promise<void> {
 function rulesFor(pods: Subnet, services: Subnet | undefined): Rules {
   // The node port and cluster IP matches allow Services whose endpoints are host processes: the API server,
   // cluster DNS and the gateway.
-  const nodePorts = safe`-m conntrack --ctstate DNAT --ctorigdstport 30000:32767`;
+  const nodePorts = translated(['tcp', 'udp', 'sctp'], safe`--ctorigdstport 30000:32767`);
   const clusterIps = services === undefined ? [] : [safe`-s ${pods} -m conntrack --ctorigdst ${services}`];
   // A LoadBalancer Service can have any port, so match connections to Flotilla's gateway by the gateway's own listening ports.
-  const gateways = (['10080', '10443', '13616:16383'] as const).map(
-    (ports) => safe`-m conntrack --ctstate DNAT --ctreplsrcport ${ports}`,
+  const gateways = (['10080', '10443', '13616:16383'] as const).flatMap((ports) =>
+    translated(['tcp', 'udp'], safe`--ctreplsrcport ${ports}`),
   );
   const relayed = safe`-i ${wireguard.device} -o ${wireguard.device}`;
   return {
-    INPUT: [...clusterIps, nodePorts, ...gateways],
-    FORWARD: [safe`-s ${pods}`, safe`-d ${pods}`, nodePorts, ...gateways, relayed],
+    INPUT: [...clusterIps, ...nodePorts, ...gateways],
+    FORWARD: [safe`-s ${pods}`, safe`-d ${pods}`, ...nodePorts, ...gateways, relayed],
   };
+}
+
+/** Matches connections after DNAT. Without a protocol before a port, nft cannot load its own listing of the rule. */
+function translated(protocols: readonly ('tcp' | 'udp' | 'sctp')[], ports: SafeText): readonly SafeText[] {
+  return protocols.map((protocol) => safe`-p ${protocol} -m conntrack --ctstate DNAT ${ports}`);
 }
 
 function repairs(hook: Hook, matches: readonly SafeText[], present: readonly string[]): readonly SafeText[] {
@@ -113,15 +125,34 @@ function repairs(hook: Hook, matches: readonly SafeText[], present: readonly str
   if (end < 0) return rules.includes(jump) ? fill : [...fill, jump];
   return rules[end] === jump
     ? fill
-    : [...fill, ...deleteJumps(hook, present), safe`-I ${hook} ${safeInteger(end + 1)} ${jumpOf(hook)}`];
+    : [...fill, ...deleteJumps(hook, jumpOf(hook), present), safe`-I ${hook} ${safeInteger(end + 1)} ${jumpOf(hook)}`];
 }
 
-function deleteJumps(hook: Hook, present: readonly string[]): readonly SafeText[] {
-  return present.filter((line) => line === `-A ${hook} ${jumpOf(hook)}`).map(() => safe`-D ${hook} ${jumpOf(hook)}`);
+function deleteJumps(hook: Hook, jump: SafeText, present: readonly string[]): readonly SafeText[] {
+  return present.filter((line) => line === `-A ${hook} ${jump}`).map(() => safe`-D ${hook} ${jump}`);
 }
 
 async function list(program: string, run: RunCommand): Promise<readonly string[]> {
   return (await run(program, ['-w', '5', '-S'])).split('\n');
+}
+
+/**
+ * Lists the rules, also after nft has loaded a saved copy of the proxy's chains. iptables cannot read a conntrack match in nft's form, and then
+ * refuses the whole table, so the copies are flushed. They stay in a table that drops packets: it has such matches of its own, as those of
+ * Docker and ufw do, so iptables could not write the chains again.
+ */
+async function listAfterReload(program: string, run: RunCommand): Promise<readonly string[]> {
+  try {
+    return await list(program, run);
+  } catch (error) {
+    if (!errorMessage(error).includes('incompatible')) throw error;
+    const family = program === 'iptables' ? 'ip' : 'ip6';
+    const table = await run('nft', ['--terse', 'list', 'table', family, 'filter']);
+    const copies = hooks.map(chainOf).filter((chain) => new RegExp(`chain ${chain} \\{[^}]* ct `).test(table));
+    if (copies.length === 0 || /\b(?:drop|reject)\b/.test(table)) throw error;
+    await run('nft', ['-f', '-'], script(copies.map((chain) => safe`flush chain ${family} filter ${chain}`)));
+    return list(program, run);
+  }
 }
 
 async function restore(program: string, commands: readonly SafeText[], run: RunCommand): Promise<void> {

@@ -1,8 +1,11 @@
 import { familyOf, parseSubnet, type SafeText, type Subnet, safe, subnetOf } from '@flotilla/base';
 import { canaryChain, enableIpv6Forwarding, ipv6Problem } from '@flotilla/system';
 import { type Config, serviceCidrs } from '../config.js';
+import { servicesTable } from '../dataplane/nftables/services-table.js';
 import { renderShieldTable, shieldTable } from '../dataplane/userspace/range-shield.js';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
+import { removeTables } from '../kernel-table/remove-tables.js';
+import { untilReload } from '../kernel-table/until-reload.js';
 import { nftFamilyKeywords } from '../plan/ip-address.js';
 import { RouteTable } from '../routes/route-table.js';
 import { preferMainTable } from '../routes/routing-rules.js';
@@ -33,8 +36,14 @@ export function hostRules(
     return new KernelTable({ ...deps, name, empty: renderClampTable(range) });
   });
   const routeServices = (range: Subnet) => (isUserspace ? routes.makeLocal(range) : routes.makeTranslatable({ text: range }));
+  const removeOtherMode = untilReload(deps, () =>
+    removeTables([isUserspace ? servicesTable : shieldTable], deps.run).catch((err: unknown) =>
+      deps.log.debug({ err }, 'failed to remove the table of the other proxy mode'),
+    ),
+  );
 
   return async () => {
+    if (!config.loopbackServices) await removeOtherMode();
     // Only log a failure: a kernel without routing rules has no VPN's rule either.
     for (const range of [...podRanges, ...(isUserspace ? [] : serviceCidrs(config))])
       await preferMainTable(range, deps.run).catch((err: unknown) => deps.log.debug({ err }, 'failed to add a routing rule'));

@@ -9,27 +9,27 @@ import { KernelTable } from './kernel-table.js';
 function setUp() {
   const ran: string[] = [];
   const clock = new ManualClock();
-  const kernel = { tables: 'table ip t\n', refuses: false };
+  const kernel = { tables: [{ table: { family: 'ip', name: 't', handle: 1 } }], refuses: false };
   const table = new KernelTable({
     name: safe`ip t`,
     empty: safe`table ip t { map m { type ipv4_addr : verdict; }; }`,
     clock,
     log: silentLogger,
     run: async (_program, args, input: string = '') => {
-      if (args[0] === 'list') return kernel.tables;
+      if (args[0] === '--json') return JSON.stringify({ nftables: kernel.tables });
       if (kernel.refuses) throw new Error('refused');
       ran.push(input);
       return '';
     },
   });
-  /** The commands run since the previous call. */
+  /** The commands run since the previous call, without those of the stamp. */
   const commands = () =>
     ran
       .splice(0)
       .join('')
       .trim()
       .split('\n')
-      .filter((line) => line !== '');
+      .filter((line) => line !== '' && !line.includes(' canary'));
   return { table, clock, kernel, commands };
 }
 
@@ -61,7 +61,7 @@ test('rewrites the full table after a failed transaction or after the table was 
   kernel.refuses = false;
   await table.apply(wanted);
   assert.equal(commands().length, whole.length + 1);
-  kernel.tables = '';
+  kernel.tables = [];
   await table.apply(wanted);
   assert.deepEqual(commands(), [], 'not looked at all the time');
   clock.advance(tableCheckMs);

@@ -1,5 +1,5 @@
 import { type Clock, type Logger, type SafeText, safe } from '@flotilla/base';
-import { hasCanary } from '@flotilla/system';
+import { TableStamp } from '@flotilla/system/internal/table-stamp.js';
 import { type RunCommand, script } from '../command.js';
 import { chainReleaseMs, rejectedRetryMs, tableCheckMs } from '../limits.js';
 import { findRejected } from './check-table.js';
@@ -11,7 +11,7 @@ export interface KernelTableDeps {
   readonly clock: Clock;
   readonly log: Logger;
   /**
-   * Returns the count of suspected nftables ruleset flushes. When it changes, the next `apply` checks that
+   * Returns the count of suspected nftables ruleset flushes and reloads. When it changes, the next `apply` checks that
    * the table is still intact.
    */
   readonly flushes?: () => number;
@@ -44,11 +44,13 @@ export class KernelTable {
   readonly #unused = new Map<SafeText, number>();
   /** The groups of nftables objects that the kernel rejected, with the error and its time. */
   readonly #rejected = new Map<TableContents, { readonly error: Error; readonly atMs: number }>();
+  readonly #stamp: TableStamp;
   #checkedMs = 0;
   #flushes = 0;
 
   constructor(options: KernelTableOptions) {
     this.#options = options;
+    this.#stamp = new TableStamp(options.name, (args) => options.run('nft', args));
   }
 
   /**
@@ -118,7 +120,9 @@ export class KernelTable {
         },
       );
       this.#present = undefined; // Forget the table's known state, so that a failed transaction leads to a full rewrite.
-      await this.#nft([...whole, ...commands, ...remembered]);
+      const stamp = whole.length === 0 ? [] : this.#stamp.renew();
+      await this.#nft([...whole, ...commands, ...remembered, ...stamp]);
+      if (whole.length > 0) await this.#stamp.recordHandle();
     }
 
     for (const { owner, after } of changes) {
@@ -142,16 +146,21 @@ export class KernelTable {
     return (await run('nft', ['list', 'tables'])).split('\n').includes(`table ${name}`);
   }
 
-  /** Schedules a full rewrite if the table was removed, for example by `nft flush ruleset`. */
+  /** Whether the kernel has a table that an earlier process wrote, and not a saved copy that was loaded at boot. */
+  async isInherited(): Promise<boolean> {
+    return (await this.existsInKernel()) && !(await this.#stamp.isFromEarlierBoot());
+  }
+
+  /** Schedules a full rewrite if the table was removed by `nft flush ruleset`, or replaced by a saved copy. */
   async #check(): Promise<void> {
-    const { name, log, clock, run, flushes = () => 0 } = this.#options;
+    const { name, log, clock, flushes = () => 0 } = this.#options;
     const nowMs = clock.monotonicMs();
     const isSuspect = this.#flushes !== flushes();
     this.#flushes = flushes();
     if (this.#present === undefined || (!isSuspect && nowMs - this.#checkedMs < tableCheckMs)) return;
     this.#checkedMs = nowMs;
-    if (await (isSuspect ? hasCanary(name, (args) => run('nft', args)) : this.existsInKernel())) return;
-    log.warn({ table: name }, 'the table was flushed; restoring it');
+    if (await (isSuspect ? this.#stamp.isIntact() : this.#stamp.hasSameHandle())) return;
+    log.warn({ table: name }, 'the table was flushed or replaced; restoring it');
     this.#present = undefined;
   }
 

@@ -1,6 +1,7 @@
 import { type Ip, safe, subnetOf } from '@flotilla/base';
 import type { TableContents } from '../kernel-table/contents.js';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
+import { untilReload } from '../kernel-table/until-reload.js';
 import { type IpFamily, isInCidr, nftFamilyKeywords } from '../plan/ip-address.js';
 import type { Warning } from '../warnings.js';
 import { earlierPods } from './earlier-pods.js';
@@ -18,8 +19,9 @@ export class PolicyTable {
   readonly #podRange: string | undefined;
   readonly #planner: PolicyPlanner;
   readonly #table: KernelTable;
-  /** Whether the table exists or is needed; undefined until the first write. */
-  #isUsed: boolean | undefined;
+  readonly #exists: () => Promise<boolean>;
+  /** Whether the table has existed or been needed. */
+  #isUsed = false;
   readonly #run: KernelTableDeps['run'];
   /** Whether this process wrote the blocking rules, because no earlier one had left a table. */
   #wasClosed = false;
@@ -33,6 +35,7 @@ export class PolicyTable {
     this.#planner = new PolicyPlanner(family);
     const empty = renderPodsTable(family, podRange === undefined ? undefined : subnetOf(podRange), setsTtl);
     this.#table = new KernelTable({ ...deps, name: safe`${nftFamilyKeywords[family].table} ${podsTable}`, empty });
+    this.#exists = untilReload(deps, () => this.#table.existsInKernel());
   }
 
   /** Records changed inputs for the next `apply`. */
@@ -65,12 +68,12 @@ export class PolicyTable {
   }
 
   /**
-   * Blocks all pod traffic, unless the table already exists or the cluster CIDR is unknown.
+   * Blocks all pod traffic, unless an earlier process has left its table or the cluster CIDR is unknown.
    * @returns whether it wrote the blocking rules
    * @throws CommandError
    */
   async close(): Promise<boolean> {
-    if (this.#podRange === undefined || (await this.#table.existsInKernel())) return false;
+    if (this.#podRange === undefined || (await this.#table.isInherited())) return false;
     await this.#write(denyAllContents(this.#family, this.#podRange));
     this.#wasClosed = true;
     return true;
@@ -82,7 +85,7 @@ export class PolicyTable {
    */
   async hold(nodeRanges: readonly string[]): Promise<void> {
     if (nodeRanges.length === 0) return;
-    this.#earlier ??= this.#wasClosed || !(await this.#table.existsInKernel()) ? [] : await earlierPods(this.#family, this.#run);
+    this.#earlier ??= this.#wasClosed || !(await this.#table.isInherited()) ? [] : await earlierPods(this.#family, this.#run);
     const except = this.#earlier.filter((ip) => nodeRanges.some((range) => isInCidr(ip, range)));
     this.#planner.contents.set('held', heldContents(this.#family, nodeRanges, except));
   }
@@ -98,7 +101,7 @@ export class PolicyTable {
   }
 
   async #write(contents: ReadonlyMap<string, TableContents>, changed?: Iterable<string>): Promise<ReadonlyMap<string, Error>> {
-    this.#isUsed ??= this.#podRange !== undefined || (await this.#table.existsInKernel());
+    this.#isUsed ||= this.#podRange !== undefined || (await this.#exists());
     this.#isUsed ||= [...contents.values()].some(({ chains }) => chains.some(({ rules }) => rules.length > 0));
     return this.#isUsed ? this.#table.apply(contents, changed) : new Map();
   }

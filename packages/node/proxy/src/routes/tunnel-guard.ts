@@ -2,6 +2,7 @@ import { errorMessage, type Ip, joinSafe, portOf, type SafeText, safe, safeInteg
 import { canaryChain, vxlan } from '@flotilla/system';
 import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.js';
 import { removeTables } from '../kernel-table/remove-tables.js';
+import { untilReload } from '../kernel-table/until-reload.js';
 import { tunnelId } from './overlay.js';
 
 export const tunnelTable = 'flotilla-vxlan';
@@ -13,7 +14,7 @@ export const tunnelTable = 'flotilla-vxlan';
 export class TunnelGuard {
   readonly #deps: KernelTableDeps;
   #current: { readonly text: string; readonly table: KernelTable } | undefined;
-  #isRemoved = false;
+  #removeOnce: (() => Promise<void>) | undefined;
   #hasWarned = false;
 
   constructor(deps: KernelTableDeps) {
@@ -25,7 +26,7 @@ export class TunnelGuard {
     const text = renderTunnelTable(local, peers);
     if (this.#current?.text !== text)
       this.#current = { text, table: new KernelTable({ ...this.#deps, name: safe`ip ${tunnelTable}`, empty: text }) };
-    this.#isRemoved = false;
+    this.#removeOnce = undefined;
     await this.#current.table.apply(new Map()).catch((error: unknown) => {
       if (!this.#hasWarned)
         this.#deps.log.warn({ reason: errorMessage(error) }, 'failed to restrict the VXLAN port to nodes; run "flotilla doctor"');
@@ -34,13 +35,14 @@ export class TunnelGuard {
   }
 
   async remove(): Promise<void> {
-    if (this.#isRemoved) return;
     this.#current = undefined;
     // Where nft does not work, there is no table.
-    await removeTables([tunnelTable], this.#deps.run).catch((err: unknown) =>
-      this.#deps.log.debug({ err }, 'failed to remove a table'),
+    this.#removeOnce ??= untilReload(this.#deps, () =>
+      removeTables([tunnelTable], this.#deps.run).catch((err: unknown) =>
+        this.#deps.log.debug({ err }, 'failed to remove a table'),
+      ),
     );
-    this.#isRemoved = true;
+    await this.#removeOnce();
   }
 }
 

@@ -14,6 +14,7 @@ import type { ApiClient, Informer } from '@flotilla/client';
 import { hasCanary, hasWireguardDevice, wireguard } from '@flotilla/system';
 import type { RunCommand } from '../command.js';
 import type { KernelTableDeps } from '../kernel-table/kernel-table.js';
+import { untilReload } from '../kernel-table/until-reload.js';
 import { wireguardTimes } from '../limits.js';
 import { isInCidr } from '../plan/ip-address.js';
 import { type RouteSyncDeps, syncRoutes } from '../routes/sync-routes.js';
@@ -40,11 +41,10 @@ interface NodeNetwork {
 /** Uses WireGuard if it is configured, and else plain routes and VXLAN. Each removes what the other has left. */
 export function openNodeNetwork(config: WireguardConfig | undefined, deps: NetworkDeps): NodeNetwork {
   if (config !== undefined) return new MeshMember({ ...config, ...deps });
-  let hasLeftMesh = false;
+  const leaveMeshOnce = untilReload(deps, () => leaveMesh(deps.run));
   return {
     async sync() {
-      if (!hasLeftMesh) await leaveMesh(deps.run);
-      hasLeftMesh = true;
+      await leaveMeshOnce();
       return syncRoutes(deps.nodes.list(), deps);
     },
   };

@@ -27,7 +27,7 @@ interface SyncRequests {
   rules: [];
   /** Sync everything. */
   all: [];
-  /** Something else has flushed the proxy's rules, so write them all again. */
+  /** Something else may have flushed or replaced the proxy's rules, so check them all. */
   flushed: [];
 }
 

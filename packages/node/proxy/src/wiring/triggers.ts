@@ -13,7 +13,7 @@ import { runProbes } from '../probes/run-probes.js';
 import { hostAddresses } from './node.js';
 import type { ProxyParts } from './parts.js';
 
-/** Matches deleted rules that indicate a flush of one of the proxy's tables or iptables chains. */
+/** Matches changed rules that indicate a flush or reload of one of the proxy's tables or iptables chains. */
 const flushedRule = / flotilla-[a-z]+ canary | filter (?:FLOTILLA-)?(?:INPUT|FORWARD) /;
 
 /** Requests a sync whenever the API, the kernel's rules or the host's network change. */

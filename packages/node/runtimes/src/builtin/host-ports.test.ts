@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { silentLogger } from '@flotilla/base';
@@ -91,6 +91,17 @@ async function scenario(): Promise<void> {
   await ports.apply([unrelated]);
   await run('nft', ['flush', 'ruleset']);
   while (!(await run('nft', ['list', 'ruleset'])).stdout.includes('dport 80'));
+  const listing = async () => (await run('nft', ['list', 'ruleset'])).stdout;
+  const saved = await listing();
+  await ports.apply([first]);
+  await run('nft', [`flush ruleset\n${saved}`]);
+  await eventually('a saved copy is replaced', async () => (await listing()).includes('dport 5353'));
+
+  mock.timers.enable({ apis: ['setInterval'] });
+  await ports.apply([]);
+  await run('nft', [saved]);
+  mock.timers.tick(60_000);
+  await eventually('a saved copy is deleted from a node without hostPorts', async () => (await listing()) === '');
   process.stdout.write('restored');
   process.exit();
 }
@@ -140,7 +151,7 @@ for (const missing of ['nothing', 'fib']) {
 }
 
 test(
-  'a UDP client follows its hostPort from pod to pod, an invalid hostIP affects only its pod, and a flushed table is restored',
+  'a UDP client follows its hostPort from pod to pod, an invalid hostIP affects only its pod, and a flushed or reloaded table is restored',
   requires(privileged, program('ip', 'nft', 'conntrack')),
   async () => {
     const { stdout } = await run('unshare', ['--net', process.execPath, fileURLToPath(import.meta.url), '--in-own-network'], {

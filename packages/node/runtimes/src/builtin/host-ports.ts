@@ -7,13 +7,15 @@ import {
   type Ip,
   type IpFamily,
   ipOf,
+  joinSafe,
   type Logger,
   type Port,
   type SafeText,
   safe,
   safeName,
 } from '@flotilla/base';
-import { hasCanary, isNoFlowDeleted, watchRuleDeletions } from '@flotilla/system';
+import { isNoFlowDeleted, watchRuleDeletions } from '@flotilla/system';
+import { TableStamp } from '@flotilla/system/internal/table-stamp.js';
 import type { SandboxRecord } from '../local/sandbox-store.js';
 import { checkPod, families, fibProbe, type PodPorts, renderHostPorts } from './host-port-rules.js';
 import { LoopbackRouting } from './loopback-routing.js';
@@ -30,13 +32,16 @@ const run = promisify(execFile);
 
 /** How often a kernel without `fib` has the host's addresses checked for changes. */
 const addressPollMs = 2_000;
+/** How often a node without hostPorts deletes a table that a saved ruleset may have brought back. Watching would cost every node a process. */
+const strayPollMs = 60_000;
 
-/** The hostPort mappings of one IP family, as the CNI portmap plugin makes them: one nftables table, rewritten whenever they change or it is flushed. */
+/** The hostPort mappings of one IP family, as the CNI portmap plugin makes them: one nftables table, rewritten whenever they change or it is flushed or replaced. */
 export class HostPorts {
   readonly family: IpFamily;
   readonly #log: Logger;
   readonly #loopback: LoopbackRouting;
   readonly #table: SafeText;
+  readonly #stamp: TableStamp;
   /** The nftables script that was last applied; undefined if the kernel's state is unknown. */
   #present: string | undefined;
   #mapped: readonly PodPorts[] = [];
@@ -48,6 +53,7 @@ export class HostPorts {
   #stopWatching: (() => void) | undefined;
   #hasFib = false;
   #addressPoll: NodeJS.Timeout | undefined;
+  #strayPoll: NodeJS.Timeout | undefined;
   #last: Promise<void> = Promise.resolve();
 
   /** @param dir the runtime's directory; it names the table, since kubelets may share a network */
@@ -56,6 +62,7 @@ export class HostPorts {
     this.#log = log;
     this.#loopback = new LoopbackRouting(log);
     this.#table = safeName(`flotilla-ports-${createHash('sha256').update(dir).digest('hex').slice(0, 8)}`);
+    this.#stamp = new TableStamp(safe`${families[family].word} ${this.#table}`, (args) => runProgram(['nft', ...args]));
   }
 
   /**
@@ -82,6 +89,8 @@ export class HostPorts {
     this.#stopWatching = undefined;
     clearInterval(this.#addressPoll);
     this.#addressPoll = undefined;
+    clearInterval(this.#strayPoll);
+    this.#strayPoll = undefined;
   }
 
   async #write(): Promise<void> {
@@ -90,9 +99,7 @@ export class HostPorts {
     const text = this.#render(mapped);
     if (this.#present === text) return;
     try {
-      await runProgram(['nft', '-f', '-'], { input: text });
-      if (mapped.length === 0) this.close();
-      else this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
+      await (mapped.length === 0 ? this.#deleteTable(text) : this.#writeTable(text));
       await this.#deleteStaleFlows(mapped);
       // Enable route_localnet only after the table blocks pod traffic to the host's 127.0.0.0/8.
       if (this.family === 'IPv4') this.#loopback.keep(mapped.map(({ id }) => id));
@@ -105,6 +112,18 @@ export class HostPorts {
       this.#problem = `failed to set up hostPort mappings: ${errorMessage(error)}; run "flotilla doctor" on the node`;
       if (mapped.length > 0) this.#log.warn({ reason: errorMessage(error) }, 'failed to set up hostPort mappings');
     }
+  }
+
+  async #writeTable(text: SafeText): Promise<void> {
+    await runProgram(['nft', '-f', '-'], { input: joinSafe([text, ...this.#stamp.renew()], '\n') });
+    await this.#stamp.recordHandle();
+    this.#stopWatching ??= watchRuleDeletions(new RegExp(`${this.#table} canary`), () => this.#restore(), this.#log);
+  }
+
+  async #deleteTable(text: SafeText): Promise<void> {
+    await runProgram(['nft', '-f', '-'], { input: text });
+    this.close();
+    this.#strayPoll = setInterval(() => this.#restore(), strayPollMs).unref();
   }
 
   #render(pods: readonly PodPorts[]): SafeText {
@@ -146,12 +165,18 @@ export class HostPorts {
 
   #restore(): void {
     this.#last = this.#last.then(async () => {
-      if (await hasCanary(`${families[this.family].word} ${this.#table}`, async (args) => (await run('nft', args)).stdout))
-        return;
+      if (await this.#isAsWritten()) return;
       this.#present = undefined;
       this.#udp = new Map();
       await this.#write();
     });
+  }
+
+  async #isAsWritten(): Promise<boolean> {
+    if (this.#stopWatching !== undefined) return this.#stamp.isIntact();
+    // If nft fails, the next poll looks again.
+    const tables = await runProgram(['nft', 'list', 'tables']).catch(() => '');
+    return !tables.split('\n').includes(`table ${families[this.family].word} ${this.#table}`);
   }
 
   /**

@@ -3,6 +3,7 @@ import { emptyContents, type TableContents } from '../../kernel-table/contents.j
 import type { Expressions } from '../../kernel-table/kernel-options.js';
 import { KernelTable, type KernelTableDeps } from '../../kernel-table/kernel-table.js';
 import { TrackedContents } from '../../kernel-table/tracked-contents.js';
+import { untilReload } from '../../kernel-table/until-reload.js';
 import { familyOf, type IpFamily, isLoopback, nftFamilyKeywords, widestRanges } from '../../plan/ip-address.js';
 import { listChanges } from '../../plan/list-changes.js';
 import { type Rule, ruleKey } from '../../plan/rule.js';
@@ -52,8 +53,8 @@ export class NftablesDataPlane implements DataPlane {
   /** The rules that use each of the `sharedContents`. */
   readonly #sharers = new SetMap<string, Rule>();
   readonly #staleFlows: StaleFlows;
-  /** Whether an earlier process left an IPv6 table, which must be reconciled even without IPv6 Services. */
-  #inheritsIpv6: boolean | undefined;
+  /** Whether an earlier process or a saved ruleset left an IPv6 table, which must be reconciled even without IPv6 Services. */
+  readonly #inheritsIpv6: () => Promise<boolean>;
   #serviceCidrs: readonly string[] = [];
   #hostNetworks: readonly string[] = [];
   #timeoutsSet: Promise<void> | undefined;
@@ -62,6 +63,9 @@ export class NftablesDataPlane implements DataPlane {
     this.#options = options;
     this.#deps = deps;
     this.#staleFlows = new StaleFlows(deps);
+    this.#inheritsIpv6 = untilReload(deps, async () =>
+      (await deps.run('nft', ['list', 'tables'])).split('\n').includes(`table ip6 ${servicesTable}`),
+    );
     this.#table('IPv4');
     if (options.serviceRange6 !== undefined) this.#table('IPv6');
   }
@@ -69,8 +73,7 @@ export class NftablesDataPlane implements DataPlane {
   async apply(rules: readonly Rule[]): Promise<readonly RuleFailure[]> {
     this.#update(rules);
     const served = [...this.#served];
-    this.#inheritsIpv6 ??= (await this.#deps.run('nft', ['list', 'tables'])).split('\n').includes(`table ip6 ${servicesTable}`);
-    if (this.#wanted.IPv6.byOwner.size > 0 || this.#inheritsIpv6) this.#table('IPv6');
+    if (this.#wanted.IPv6.byOwner.size > 0 || (await this.#inheritsIpv6())) this.#table('IPv6');
     const failures: RuleFailure[] = [];
     for (const [family, table] of this.#tables) {
       const wanted = this.#wanted[family];

@@ -40,6 +40,7 @@ export const releases: readonly Release[] = [
       'Restored objects reject their next apply': [],
       'Forged reports of settings': [],
       'Pods evicted for a substitute': [],
+      'The reloaded firewall': [],
     },
     changes: {
       'Lost nodes': [],
