@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 
 for (const format of ['json', 'pretty'])
@@ -21,3 +23,28 @@ for (const format of ['json', 'pretty'])
       format === 'json' ? /^\{.*"i":0,"msg":"a record"\}\n/ : /INFO: a record\n/,
     );
   });
+
+function startLogging(format: string, body: string) {
+  const script = `
+    const { createLogger } = await import(${JSON.stringify(new URL('./logging.js', import.meta.url).href)});
+    const log = await createLogger({ name: 'daemon', level: 'info', format: '${format}' });
+    ${body}`;
+  return spawn(process.execPath, ['--input-type=module', '-e', script], { timeout: 60_000, killSignal: 'SIGKILL' });
+}
+
+for (const format of ['json', 'pretty']) {
+  test(`a daemon keeps running while nothing reads its ${format} log, and then reports what it dropped`, async () => {
+    const daemon = startLogging(
+      format,
+      `for (let i = 0; i < 400; i++) log.info({}, 'x'.repeat(10_000)); console.error('running');`,
+    );
+    await Promise.race([once(daemon.stderr, 'data'), once(daemon, 'exit')]);
+    assert.equal(daemon.signalCode, null);
+    assert.match((await text(daemon.stdout)).slice(-300), /dropped log records/);
+  });
+
+  test(`the last ${format} records reach a pipe although the daemon exits directly after them`, async () => {
+    const daemon = startLogging(format, `for (const word of ['one', 'two', 'last']) log.error({}, word); process.exit(2);`);
+    assert.deepEqual((await text(daemon.stdout)).match(/\b(?:one|two|last)\b/g)?.sort(), ['last', 'one', 'two']);
+  });
+}

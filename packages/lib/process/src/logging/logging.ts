@@ -1,6 +1,7 @@
 import { fstatSync, writeSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import type { Logger } from '@flotilla/base';
-import { type LoggerOptions, pino, stdTimeFunctions } from 'pino';
+import { type DestinationStream, destination, type LoggerOptions, pino, stdTimeFunctions } from 'pino';
 
 export interface LogOptions {
   readonly name: string;
@@ -8,6 +9,9 @@ export interface LogOptions {
   /** `json` for machines, `pretty` for people. */
   readonly format: 'json' | 'pretty';
 }
+
+/** How much is kept for a reader of the log that has stalled. Later records are dropped. */
+const unreadBytesMax = 1_024 * 1_024;
 
 /**
  * Creates a logger that writes one record per line to standard output. The last line before a crash
@@ -21,15 +25,34 @@ export async function createLogger(options: LogOptions): Promise<Logger> {
     timestamp: stdTimeFunctions.isoTime,
     formatters: { level: (label) => ({ level: label }) },
   };
+  const output = openOutput((dropped) => log.warn({ dropped }, 'dropped log records, because the reader of the log had stalled'));
+  const pretty = options.format === 'pretty' ? (await import('pino-pretty')).default : undefined;
+  const format = pretty?.prettyFactory({ colorize: isatty(1), ignore: 'pid,name,hostname' });
+  const log: Logger = pino(settings, format === undefined ? output : { write: (record) => output.write(format(record)) });
+  return log;
+}
+
+/**
+ * A pipe or socket is written in the background, because a blocking write would freeze the whole daemon while its reader, such
+ * as journald or Docker, hangs. The rest is flushed on exit, and may then overtake the write that is in progress.
+ */
+function openOutput(onDropped: (count: number) => void): DestinationStream {
   // `bigint` avoids a Node.js bug: after a plain stat of a pipe or socket, realpath stops resolving symlinks,
   // which breaks later imports.
-  const toFile = fstatSync(1, { bigint: true }).isFile();
-  if (options.format === 'json') return toFile ? pino(settings, { write: writeToFile }) : pino(settings);
-  const { default: pretty } = await import('pino-pretty');
-  const ignore = 'pid,name,hostname';
-  if (!toFile) return pino(settings, pretty({ colorize: process.stdout.isTTY, sync: true, ignore }));
-  const format = pretty.prettyFactory({ colorize: false, ignore });
-  return pino(settings, { write: (record) => writeToFile(format(record)) });
+  const stats = fstatSync(1, { bigint: true });
+  if (stats.isFile()) return { write: writeToFile };
+  if (!stats.isFIFO() && !stats.isSocket()) return destination({ dest: 1, sync: true });
+
+  // Opening `process.stdout` makes the descriptor non-blocking, so that no thread waits for the reader either.
+  const stream = destination({ dest: process.stdout.fd, sync: false, maxLength: unreadBytesMax });
+  let dropped = 0;
+  stream.on('drop', () => dropped++);
+  stream.on('drain', () => {
+    const count = dropped;
+    dropped = 0;
+    if (count > 0) onDropped(count);
+  });
+  return stream;
 }
 
 /** Whether the last record was cut short, so that the next one must start a new line. */
