@@ -69,3 +69,36 @@ test('an AssertionError in a reconcile stops the controller', async () => {
   const run = runController({ name: 'test', queue, workers: 3, log: silentLogger, reconcile }, new AbortController().signal);
   await assert.rejects(run, /broken/);
 });
+
+test('spare workers stand in for those that hang, until these return', async () => {
+  const clock = new ManualClock();
+  const queue = new WorkQueue({ clock });
+  const stop = new AbortController();
+  const running = new Map<string, () => void>();
+  const reconcile = async (key: string) => {
+    await new Promise<void>((resolve) => running.set(key, resolve));
+    running.delete(key);
+    return done;
+  };
+  const options = { name: 'test', queue, workers: 1, spareWorkers: { count: 2, clock }, log: silentLogger, reconcile };
+  const controller = runController(options, stop.signal);
+  const after = async (step: () => void) => {
+    step();
+    await settled();
+    return [...running.keys()].join('');
+  };
+  const finishAll = () => {
+    for (const finish of running.values()) finish();
+  };
+
+  for (const key of 'abcde') queue.add(key);
+  await settled();
+  for (const expected of ['ab', 'abc', 'abc']) assert.equal(await after(() => clock.advance(3_000)), expected);
+  assert.equal(await after(finishAll), 'd');
+  assert.equal(await after(() => clock.advance(3_000)), 'de');
+
+  stop.abort();
+  finishAll();
+  await controller;
+  assert.equal(clock.pending, 0);
+});

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { hasCause, hasReason } from '@flotilla/api';
-import { AssertionError, type Logger } from '@flotilla/base';
+import { AssertionError, type Clock, type Logger } from '@flotilla/base';
+import { Standby } from './standby.js';
 import type { WorkQueue } from './work-queue.js';
 
 /** The result of a successful reconcile. */
@@ -11,12 +12,20 @@ export interface ReconcileResult {
 
 export const done: ReconcileResult = {};
 
+/** Below the default timeout of a webhook, which is 10 s. */
+const stalledAfterMs = 3_000;
+
 export interface ControllerOptions {
   /** The name in logs and in `--controllers`. */
   readonly name: string;
   readonly queue: WorkQueue;
   /** The number of keys that are reconciled concurrently. */
   readonly workers: number;
+  /**
+   * Workers that each stand in for one whose reconcile has taken 3 s, so that objects whose webhook or metrics
+   * server hangs do not hold up all others.
+   */
+  readonly spareWorkers?: { readonly count: number; readonly clock: Clock };
   /**
    * Reconciles the key's object. An error requeues the key with backoff, except an AssertionError,
    * which is a bug and stops the controller.
@@ -37,16 +46,23 @@ export async function runController(options: ControllerOptions, signal: AbortSig
   if (signal.aborted) stop();
   signal.addEventListener('abort', stop, { once: true });
   try {
-    await Promise.all(Array.from({ length: options.workers }, () => work(options, signal)));
+    const standby = new Standby();
+    const start = () => work(options, standby, signal).finally(() => standby.close());
+    const spares = Array.from({ length: options.spareWorkers?.count ?? 0 }, () => standby.wait().then(start));
+    await Promise.all([...Array.from({ length: options.workers }, start), ...spares]);
   } finally {
     signal.removeEventListener('abort', stop);
     queue.shutDown();
   }
 }
 
-async function work(options: ControllerOptions, signal: AbortSignal): Promise<void> {
+async function work(options: ControllerOptions, standby: Standby, signal: AbortSignal): Promise<void> {
   const { queue } = options;
   for (let key = await queue.take(); key !== undefined; key = await queue.take()) {
+    let isReplaced = false;
+    const cancelReplacement = options.spareWorkers?.clock.after(stalledAfterMs, () => {
+      isReplaced = standby.wakeOne();
+    });
     try {
       const result = await options.reconcile(key, signal);
       queue.forget(key);
@@ -59,8 +75,10 @@ async function work(options: ControllerOptions, signal: AbortSignal): Promise<vo
       report(options, key, error);
       queue.addRateLimited(key);
     } finally {
+      cancelReplacement?.();
       queue.done(key);
     }
+    if (isReplaced) await standby.wait();
   }
 }
 

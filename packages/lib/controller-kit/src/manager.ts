@@ -20,9 +20,12 @@ export interface ManagerContext {
   recorder(component: string): EventRecorder;
   /**
    * Starts building a controller, by default with one worker and the work queue's standard backoff. `name`
-   * labels its logs and work queue metrics.
+   * labels its logs and work queue metrics. For `spareWorkers`, see `ControllerOptions`.
    */
-  newController(name: string, options?: { readonly workers?: number; readonly retry?: BackoffLimits }): ControllerBuilder;
+  newController(
+    name: string,
+    options?: { readonly workers?: number; readonly spareWorkers?: number; readonly retry?: BackoffLimits },
+  ): ControllerBuilder;
 }
 
 /**
@@ -41,9 +44,9 @@ export function managerContext(
     log,
     informers: new InformerFactory(client, { initialResourceVersion: '' }),
     recorder: (component) => new EventRecorder({ events: client.resource(resourceTypes.events), component, clock, random, log }),
-    newController(name, { workers = 1, retry } = {}) {
+    newController(name, { workers = 1, spareWorkers: count, retry } = {}) {
       const queue = new WorkQueue({ clock, ...(observe && { observer: observe(name) }), ...(retry && { retry }) });
-      return new ControllerBuilder({ name, queue, workers, log });
+      return new ControllerBuilder({ name, queue, workers, log, ...(count !== undefined && { spareWorkers: { count, clock } }) });
     },
   };
 }

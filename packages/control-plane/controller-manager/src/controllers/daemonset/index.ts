@@ -4,6 +4,7 @@ import { changed } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { byOrphanNamespace, orphanIndex } from '../../shared/orphans.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
+import { spareWorkers } from '../../shared/spare-workers.js';
 import { taintsOf } from '../../shared/taints.js';
 import { FailureBackoff } from './failure-backoff.js';
 import { hashLabel } from './placement.js';
@@ -26,7 +27,7 @@ export const daemonSetController: Controller = {
     revisions.addIndex(orphanIndex, byOrphanNamespace);
     const nodes = informers.informer(resourceTypes.nodes);
 
-    const controller = newController(name, { workers });
+    const controller = newController(name, { workers, spareWorkers });
     const deps = {
       queue: controller.queue,
       pods,

@@ -3,6 +3,7 @@ import { joinKey } from '@flotilla/client';
 import { controllerOf, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { byOrphanNamespace, orphanIndex } from '../../shared/orphans.js';
+import { spareWorkers } from '../../shared/spare-workers.js';
 import { reconcile } from './reconcile.js';
 
 const name = 'deployment-controller';
@@ -33,7 +34,7 @@ export const deploymentController: Controller = {
       recorder: recorder(name),
       clock,
     };
-    return newController(name, { workers })
+    return newController(name, { workers, spareWorkers })
       .for(deployments)
       .owns(replicaSets, ({ spec }) => spec.selector)
       .watches(pods, {

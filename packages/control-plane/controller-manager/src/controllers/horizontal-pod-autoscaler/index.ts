@@ -1,6 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { changed } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { spareWorkers } from '../../shared/spare-workers.js';
 import { MetricsReader } from './metrics.js';
 import { reconcile } from './reconcile.js';
 import { autoscalingDefaults } from './settings.js';
@@ -27,7 +28,7 @@ export const horizontalPodAutoscalerController: Controller = {
       settings: settings.autoscaling ?? autoscalingDefaults,
     };
     // A new or edited autoscaler is synced immediately; in Kubernetes, at some time within the sync period.
-    return newController(name, { workers })
+    return newController(name, { workers, spareWorkers })
       .for(
         autoscalers,
         changed(({ spec }) => spec),

@@ -2,6 +2,7 @@ import { type Job, resourceTypes } from '@flotilla/api';
 import { combineRunnables } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
+import { spareWorkers } from '../../shared/spare-workers.js';
 import { TrackingFinalizers } from './finalizers.js';
 import { trackingFinalizer } from './job-pods.js';
 import { jobMetrics } from './metrics.js';
@@ -33,7 +34,7 @@ export const jobController: Controller = {
     const finalizers = new TrackingFinalizers(podInformer);
     const pods = new OwnedPods(ownership, context, recorder);
     const orphans = orphanedPodsController(context, pods.owners, podInformer, finalizers);
-    const controller = newController(name, { workers, retry });
+    const controller = newController(name, { workers, spareWorkers, retry });
     const requeueAfter = (key: string, delayMs: number) => controller.queue.addAfter(key, delayMs);
     const recordSync = jobMetrics(context.metrics, pods.owners);
     const deps: JobDeps = { pods, finalizers, memories: new Map(), recorder, clock, random, requeueAfter, recordSync };

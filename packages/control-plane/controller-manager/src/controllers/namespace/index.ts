@@ -1,6 +1,7 @@
 import { equalJson, type Namespace, resourceTypes } from '@flotilla/api';
 import { only, type Predicate } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { spareWorkers } from '../../shared/spare-workers.js';
 import { reconcile } from './reconcile.js';
 
 const workers = 10;
@@ -15,7 +16,7 @@ export const namespaceController: Controller = {
     const terminatingSince = new Map<string, number>();
     namespaces.addHandler({ deleted: ({ metadata }) => void terminatingSince.delete(metadata.uid) });
     const deps = { client, namespaces, served, terminatingSince };
-    const controller = newController('namespace-controller', { workers });
+    const controller = newController('namespace-controller', { workers, spareWorkers });
     // A failed reconcile writes its error to the status. That update must not bypass the backoff,
     // or an error whose message varies would be retried in a busy loop.
     const keepsBackoff: Predicate<Namespace> = {

@@ -4,6 +4,7 @@ import { changed, ownerKeyOf } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
 import { ReplacementBackoff } from '../../shared/pods/replacement-backoff.js';
+import { spareWorkers } from '../../shared/spare-workers.js';
 import { LastMemory } from './last-memory.js';
 import type { ReplicaOwner } from './plan.js';
 import { reconcile } from './reconcile.js';
@@ -33,7 +34,7 @@ export function replicaController<O extends KubernetesObject & ReplicaOwner>({
       const pods = new OwnedPods(ownership, context, recorder);
       const { client, clock, log, random, informers, newController } = context;
       const backoff = new ReplacementBackoff(pods, clock, recorder);
-      const controller = newController(name, { workers });
+      const controller = newController(name, { workers, spareWorkers });
       const caches = {
         nodes: informers.informer(resourceTypes.nodes),
         deployments: informers.informer(resourceTypes.deployments),

@@ -3,6 +3,7 @@ import type { Controller } from '../../controller.js';
 import { byOrphanNamespace, orphanIndex } from '../../shared/orphans.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
 import { ReplacementBackoff } from '../../shared/pods/replacement-backoff.js';
+import { spareWorkers } from '../../shared/spare-workers.js';
 import { ordinalOf } from './identity.js';
 import { reconcile } from './reconcile.js';
 
@@ -31,7 +32,7 @@ export const statefulSetController: Controller = {
     revisions.addIndex(orphanIndex, byOrphanNamespace);
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
 
-    const controller = newController(name, { workers });
+    const controller = newController(name, { workers, spareWorkers });
     const deps = {
       pods,
       backoff,
