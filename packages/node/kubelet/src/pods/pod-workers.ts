@@ -3,7 +3,7 @@ import { isSubstitute } from '@flotilla/api/internal/lost-nodes.js';
 import { compareText } from '@flotilla/base';
 import { matchesRequiredNodes, podCondition } from '@flotilla/controller-kit';
 import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';
-import { orphanGraceSeconds, podSyncsMax, preemptionWaitMsMin } from '../limits.js';
+import { orphanGraceSeconds, preemptionWaitMsMin } from '../limits.js';
 import { type AdmissionRejection, admissionRejectionOf, resizeRejectionOf } from '../pod-model/admission.js';
 import { graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { recordedTerminalPhase } from '../pod-model/progress.js';
@@ -12,6 +12,7 @@ import { readCheckpoint } from './pod-checkpoint.js';
 import { PodWorker, type Termination } from './pod-worker.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
 import { preemptionOf, victimsOf } from './preemption.js';
+import { StartSlots } from './start-slots.js';
 import { oomDiscountOf } from './substitute-oom-score.js';
 import type { TerminatingPod } from './termination-progress.js';
 
@@ -46,15 +47,15 @@ export interface PodWorkersDeps extends Omit<PodWorkerDeps, Provided> {
 export class PodWorkers {
   readonly #deps: PodWorkersDeps;
   readonly #workers = new Map<string, PodWorker>();
-  readonly #waiting: (() => void)[] = [];
+  readonly #slots: StartSlots;
   /** Callbacks that wait for a pod's cleanup, by UID. */
   readonly #ends = new Map<string, (() => void)[]>();
   #oomDiscount = 0;
-  #active = 0;
   #halted = false;
 
   constructor(deps: PodWorkersDeps) {
     this.#deps = deps;
+    this.#slots = new StartSlots(deps.clock);
   }
 
   update(pod: Pod): void {
@@ -235,7 +236,7 @@ export class PodWorkers {
       runtimePod: (uid) => runtimePodOf(this.#deps.runtime, uid),
       hasRunningPredecessor: async (pod) => (await this.#predecessorsOf(pod)).some(({ state }) => state === 'SANDBOX_READY'),
       oomDiscount: () => this.#oomDiscount,
-      limit: (work) => this.#limit(work),
+      limit: (work) => this.#slots.run(work),
       finished: (uid) => {
         this.#workers.delete(uid);
         for (const resolve of this.#ends.get(uid) ?? []) resolve();
@@ -243,18 +244,6 @@ export class PodWorkers {
         this.#deps.finished(uid);
       },
     };
-  }
-
-  async #limit<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#active >= podSyncsMax) await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    else this.#active++;
-    try {
-      return await work();
-    } finally {
-      const next = this.#waiting.shift(); // hand the slot to the longest waiter
-      if (next === undefined) this.#active--;
-      else next();
-    }
   }
 }
 
