@@ -39,7 +39,7 @@ export type RunUnchecked = (program: string, args: readonly string[], input?: st
 
 export const runUnchecked: RunUnchecked = (program, args, input = '') =>
   new Promise((resolve, reject) => {
-    const child = spawn(program, args, { timeout: commandTimeoutMs, stdio: 'pipe' });
+    const child = spawn(program, args, { timeout: commandTimeoutMs, killSignal: 'SIGKILL', stdio: 'pipe' });
     child.once('error', (error) => {
       const missing = 'code' in error && error.code === 'ENOENT';
       const isExhausted = hasCode(error, 'EAGAIN', 'EMFILE', 'ENFILE');

@@ -42,7 +42,9 @@ export const claimPort = 10_249;
 assert(syncIntervalMinMs < syncStuckMs, 'a sync may start before it counts as stuck');
 /** While pod traffic is blocked, how often the proxy checks that it may list NetworkPolicies. */
 export const policiesWaitMs = 10_000;
-/** Minimum interval between periodic checks that a table still exists. */
+/** How long a sync waits for `conntrack`, which then continues in the background. */
+export const staleFlowsWaitMs = 2_000;
+/** Minimum interval between periodic checks that a table is still the one that was written. */
 export const tableCheckMs = 50_000;
 /** Delay before deleting a flushed chain, which kernels before 6.2 briefly report as in use. */
 export const chainReleaseMs = 1_000;

@@ -94,7 +94,7 @@ export class NftablesDataPlane implements DataPlane {
     }
     this.#timeoutsSet ??= setFlowTimeouts(this.#deps.run, this.#deps.log);
     await this.#timeoutsSet;
-    await this.#staleFlows.end(served, this.#deps.flushes?.());
+    await this.#staleFlows.endSoon(served, this.#deps.flushes?.(), this.#deps.clock);
     const loopback = Array.from(this.#relayed, (rule) => ({ ...rule, targets: rule.insideTargets }));
     return [...failures, ...(await this.#deps.loopback.apply(loopback))];
   }

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { silentLogger } from '@flotilla/base';
+import { setImmediate } from 'node:timers/promises';
+import { ManualClock, silentLogger } from '@flotilla/base';
 import { CommandError } from '../../command.js';
+import { staleFlowsWaitMs } from '../../limits.js';
 import { testRule } from '../../testing/data-plane-contract.js';
 import { target } from '../../testing/sockets.js';
 import { parseFlows, StaleFlows, staleFlows } from './stale-flows.js';
@@ -68,4 +70,29 @@ test('deletes the flows to all ports of a removed pod at once, unless that would
     '--orig-dst 192.0.2.1 --reply-src 10.244.1.8',
     '--orig-dst 192.0.2.1 --reply-src 10.244.1.9 --orig-port-dst 7001 --reply-port-src 7001',
   ]);
+});
+
+test('a conntrack that hangs delays only one sync, and later catches up with the newest rules', async () => {
+  const clock = new ManualClock();
+  const listings: ((text: string) => void)[] = [];
+  const deleted: unknown[] = [];
+  const flows = new StaleFlows({
+    log: silentLogger,
+    run: async (_program, args) => {
+      if (args[0] === '-L') return new Promise((resolve) => listings.push(resolve));
+      deleted.push(args[6]);
+      return '';
+    },
+  });
+  const sync = (pod: string) => flows.endSoon([testRule('10.96.0.10', 53, [target(pod, 5353)], { protocol: 'UDP' })], 0, clock);
+
+  const first = sync('10.244.1.7');
+  clock.advance(staleFlowsWaitMs);
+  await Promise.all([first, sync('10.244.1.9'), sync('10.244.1.2')]);
+  for (const [index, text] of ['', listed].entries()) {
+    listings[index]?.(text);
+    await setImmediate();
+  }
+  assert.equal(listings.length, 2);
+  assert.deepEqual([deleted.includes('10.244.1.9'), deleted.includes('10.244.1.2')], [true, false]);
 });

@@ -1,6 +1,7 @@
-import { errorMessage, type Ip, type Logger, type Port, parseIp, parsePort, safe } from '@flotilla/base';
+import { type Clock, errorMessage, type Ip, type Logger, type Port, parseIp, parsePort, safe, within } from '@flotilla/base';
 import { isNoFlowDeleted } from '@flotilla/system';
 import { CommandError, InterruptedCommandError, type RunCommand } from '../../command.js';
+import { staleFlowsWaitMs } from '../../limits.js';
 import { familyOf } from '../../plan/ip-address.js';
 import { type Rule, ruleKey, type Target, targetKey } from '../../plan/rule.js';
 
@@ -26,10 +27,31 @@ export class StaleFlows {
   #before: readonly Rule[] = [];
   #flushes = 0;
   #available = true;
+  /** The newest arguments of `endSoon` that no cleanup has used. */
+  #next: readonly [readonly Rule[], number | undefined] | undefined;
+  #isBusy = false;
 
   constructor({ run, log }: { readonly run: RunCommand; readonly log: Logger }) {
     this.#run = run;
     this.#log = log;
+  }
+
+  /** Like `end`, but a slow `conntrack` continues in the background, so that it holds up no change of a Service. */
+  async endSoon(rules: readonly Rule[], flushes: number | undefined, clock: Clock): Promise<void> {
+    this.#next = [rules, flushes];
+    if (this.#isBusy) return;
+    // `end` logs its failures, so only the deadline rejects.
+    await within(clock, staleFlowsWaitMs, () => this.#catchUp()).catch(() => {});
+  }
+
+  async #catchUp(): Promise<void> {
+    this.#isBusy = true;
+    while (this.#next !== undefined) {
+      const [rules, flushes] = this.#next;
+      this.#next = undefined;
+      await this.end(rules, flushes);
+    }
+    this.#isBusy = false;
   }
 
   /**
@@ -51,7 +73,7 @@ export class StaleFlows {
         const listed = await this.#run('conntrack', ['-L', '-f', family, '-p', 'udp']);
         for (const deletion of planDeletions(parseFlows(listed), udp)) {
           await this.#delete(deletion).catch((error: unknown) => {
-            // Stop after a timeout, because more of them would delay the next sync.
+            // Stop after a timeout, because each further deletion would take as long.
             if (error instanceof InterruptedCommandError) throw error;
             errors.push(error);
           });
