@@ -2,6 +2,7 @@ import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import { type Cancel, type Clock, errorMessage, hasCode, type Logger } from '@flotilla/base';
 import { Client, requestWith } from '@flotilla/http';
+import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
 import type { Backend, CheckResult, Transition } from './backend.js';
 import { checkBodyBytesMax, startupChecks, transitionSpeedup } from './limits.js';
 
@@ -75,7 +76,7 @@ export class HealthChecker {
     const { timeoutMs, protocol, port = this.#backend.port } = this.#check;
     const { interMs, downinterMs = interMs } = this.#backend.options;
     return new Client(`${protocol === 'http' ? 'http' : 'https'}://${this.#backend.name.replace(/\d+$/, String(port))}`, {
-      connect: { ...this.#tls, timeout: timeoutMs },
+      connect: { ...this.#tls, timeout: timeoutMs, lookup: socketLookup },
       headersTimeout: timeoutMs,
       bodyTimeout: timeoutMs,
       keepAliveTimeout: Math.max(interMs, downinterMs) * 2 + timeoutMs,
@@ -150,7 +151,7 @@ export class HealthChecker {
    */
   #connect(protocol: 'tcp' | 'tls'): Promise<string> {
     const { timeoutMs, port = this.#backend.port } = this.#check;
-    const target = { host: this.#backend.host, port };
+    const target = { host: this.#backend.host, port, lookup: socketLookup };
     const socket = protocol === 'tcp' ? connectTcp(target) : connectTls({ ...target, ...this.#tls });
     const cancel = this.#clock.after(timeoutMs, () =>
       socket.destroy(new Error(`no ${protocol} connection within ${timeoutMs} ms`)),

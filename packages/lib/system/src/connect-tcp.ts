@@ -1,6 +1,6 @@
-import { lookup } from 'node:dns/promises';
 import { connect, isIP, type Socket } from 'node:net';
 import type { Clock } from '@flotilla/base';
+import { lookupHost } from './lookup-host.js';
 
 /** How long an address is tried alone before the next one joins it. Go's dialer has the same fallback delay. */
 const attemptDelayMs = 300;
@@ -85,7 +85,7 @@ export function connectToHost({ host, port }: Address, signal: AbortSignal): Pro
 /** The resolver's order, which puts reachable addresses first, but with alternating families. */
 async function addressesOf(host: string): Promise<string[]> {
   if (isIP(host) !== 0) return [host];
-  const found = await lookup(host || 'localhost', { all: true });
+  const found = await lookupHost(host || 'localhost');
   const preferred = found.filter(({ family }) => family === found[0]?.family);
   const others = found.filter(({ family }) => family !== found[0]?.family);
   return found.flatMap((_, index) => [preferred[index]?.address ?? [], others[index]?.address ?? []].flat());

@@ -3,8 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
 import { errorMessage, familyOf, hostCidr, isInCidr, isIpv4 } from '@flotilla/base';
+import { hostCommandLimit } from './host-command.js';
 
-const run = promisify(execFile);
+const run = (program: string, args: readonly string[]) => promisify(execFile)(program, args, hostCommandLimit);
 /** The timeout of `arping`, which takes about a second to send two gratuitous ARP packets. */
 const arpingTimeoutMs = 5_000;
 

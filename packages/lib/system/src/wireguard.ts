@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { BlockList } from 'node:net';
 import { promisify } from 'node:util';
+import { hostCommandLimit } from './host-command.js';
 
 /** The WireGuard tunnel between nodes. */
 export const wireguard = {
@@ -21,7 +22,7 @@ export function hasWireguardDevice(): boolean {
 /** @returns undefined if this host has no tunnel */
 export async function readWireguardMtu(): Promise<number | undefined> {
   if (!hasWireguardDevice()) return undefined;
-  const { stdout } = await promisify(execFile)('ip', ['-j', 'link', 'show', 'dev', wireguard.device]);
+  const { stdout } = await promisify(execFile)('ip', ['-j', 'link', 'show', 'dev', wireguard.device], hostCommandLimit);
   return JSON.parse(stdout)[0].mtu;
 }
 

@@ -1,6 +1,7 @@
-import { type LookupAddress, type LookupOptions, promises } from 'node:dns';
+import type { LookupAddress, LookupOptions } from 'node:dns';
 import { isIP, isIPv4, type LookupFunction } from 'node:net';
 import { urlHost } from '@flotilla/base';
+import { lookupHost } from '@flotilla/system/internal/lookup-host.js';
 import { SourceRanges } from '../access/source-ranges.js';
 import { authorityOf, type Endpoint } from '../forward/backend.js';
 import { UnusableName } from '../forward/exchange.js';
@@ -24,7 +25,7 @@ export class BackendAddresses {
   readonly #deps: Required<BackendAddressesDeps>;
 
   constructor(deps: BackendAddressesDeps) {
-    this.#deps = { resolve: promises.lookup, ...deps };
+    this.#deps = { resolve: lookupHost, ...deps };
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { ReloadingTls } from '@flotilla/process';
+import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
 import { WebSocket } from 'ws';
 import { dialTimeoutMs, peerFrameBytesMax } from '../limits.js';
 import type { Hello } from '../membership/hello.js';
@@ -39,6 +40,7 @@ export function dialPeer(
 ): Promise<PeerConnection> {
   const socket = new WebSocket(`${url.replace(/^http/, 'ws').replace(/\/$/, '')}${path}`, {
     headers: identityHeaders(self, to),
+    lookup: socketLookup,
     perMessageDeflate: false,
     handshakeTimeout: dialTimeoutMs,
     // Use an all-zero WebSocket mask, which saves sender and receiver a pass over the data. Masking only

@@ -3,6 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
 import { familyOf, hostCidr, type IpFamily, ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
 import { ignoreWithoutIpv6 } from '@flotilla/system';
+import { hostCommandLimit } from '@flotilla/system/internal/host-command.js';
 import type { Route, Routes } from '../provider.js';
 
 /**
@@ -13,7 +14,7 @@ const protocol = ['proto', '71'] as const;
 const metric = ['metric', '1000'] as const;
 
 async function ipRoute<const Args extends readonly string[]>(family: IpFamily, ...args: TrustedList<Args>): Promise<string> {
-  return (await promisify(execFile)('ip', [family === 'IPv4' ? '-4' : '-6', '-j', 'route', ...args])).stdout;
+  return (await promisify(execFile)('ip', [family === 'IPv4' ? '-4' : '-6', '-j', 'route', ...args], hostCommandLimit)).stdout;
 }
 
 /**

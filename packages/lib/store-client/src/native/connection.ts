@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { type Cancel, type Clock, errorMessage } from '@flotilla/base';
 import { ByteReader, type ByteWriter, readWatchResponse, storeErrors, type WatchRequest, writeWatch } from '@flotilla/mvcc';
+import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
 import { WebSocket } from 'ws';
 import type { MemberConnection, MemberEvents, OutgoingRequest, TlsMaterial } from '../failover/member-connection.js';
 import { dialTimeoutMs, idleConnectionLimits, localMemberCheckMs, responseBytesMax } from '../limits.js';
@@ -42,6 +43,7 @@ export class Connection implements MemberConnection<NativeRequest> {
     this.#events = events;
     this.#socket = new WebSocket(new URL(nativePath, endpoint.replace(/^http/, 'ws')), nativeProtocol, {
       ...tls,
+      lookup: socketLookup,
       perMessageDeflate: false,
       maxPayload: responseBytesMax,
       skipUTF8Validation: true,

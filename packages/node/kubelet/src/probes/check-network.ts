@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import { errorMessage, networkErrorText } from '@flotilla/base';
+import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
 import { type HttpTarget, httpGet } from './http-get.js';
 import { BodyError } from './http-response.js';
 import type { ProbeResult } from './probe-result.js';
@@ -22,7 +23,7 @@ export async function checkHttp(target: HttpTarget, timeoutMs: number): Promise<
 
 export function checkTcp(host: string, port: number, timeoutMs: number): Promise<ProbeResult> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port });
+    const socket = connect({ host, port, lookup: socketLookup });
     const finish = (verdict: ProbeResult) => {
       socket.destroy();
       resolve(verdict);

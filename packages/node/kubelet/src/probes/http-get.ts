@@ -4,6 +4,7 @@ import { connect as connectTls, TLSSocket } from 'node:tls';
 import type { ContainerPort, HTTPGetAction } from '@flotilla/api';
 import { networkErrorText, urlHost } from '@flotilla/base';
 import { kubernetesRelease } from '@flotilla/process';
+import { socketLookup } from '@flotilla/system/internal/lookup-host.js';
 import { BodyError, type HttpResponse, readResponse } from './http-response.js';
 import { http2Get } from './http2-get.js';
 import { portNumber } from './port-number.js';
@@ -61,9 +62,10 @@ async function getOnce(target: HttpTarget, agent: Agent, signal: AbortSignal): P
   const { host, port, https } = target;
   const headers = requestHeaders(target, agent);
   const protocols = agent === 'kube-probe' && { ALPNProtocols: ['h2', 'http/1.1'] };
+  const address = { host, port, lookup: socketLookup };
   const socket = https
-    ? connectTls({ host, port, rejectUnauthorized: false, ...protocols, ...(isIP(host) === 0 && { servername: host }) })
-    : connect({ host, port });
+    ? connectTls({ ...address, rejectUnauthorized: false, ...protocols, ...(isIP(host) === 0 && { servername: host }) })
+    : connect(address);
   const abort = () => socket.destroy(new Error('timeout'));
   signal.addEventListener('abort', abort, { once: true });
   try {

@@ -134,7 +134,7 @@ export class BuiltinRuntime extends LocalRuntime {
     const node = await setUpNode(options.dir, { imageDir, choice: options.ociRuntime }, log);
     await detachUnrecorded(containersDir(options.dir));
     const runtime = new BuiltinRuntime(options, images, node);
-    await runtime.#applyHostPorts();
+    await runtime.#applyHostPortsFor(runtime.sandboxes.list().filter(isRunning));
     return runtime;
   }
 
@@ -166,7 +166,7 @@ export class BuiltinRuntime extends LocalRuntime {
       this.sandboxes.update(record.id, { holder });
       if (config.hostAddress === undefined) await this.#links.connect(record.id, holder.pid, ipsOf(record));
       if (config.shareProcesses && engine !== 'fallback') await this.#startPause({ ...record, holder }, engine);
-      await this.#applyHostPorts();
+      await this.#applyHostPortsFor([record]);
       return toSandbox(record);
     } catch (error) {
       await this.removePodSandbox(record.id);
@@ -197,7 +197,7 @@ export class BuiltinRuntime extends LocalRuntime {
     const isReplaced = this.sandboxes.list().some(({ podUid, state }) => podUid === sandbox.podUid && state === 'SANDBOX_READY');
     if (cgroups !== undefined && !isReplaced)
       await this.containers.timings.measure('destroy', () => removePodCgroup(cgroups, sandbox));
-    await this.#applyHostPorts();
+    await this.#applyHostPortsFor([sandbox]);
   }
 
   override async removePodSandbox(sandboxId: string): Promise<void> {
@@ -413,12 +413,14 @@ export class BuiltinRuntime extends LocalRuntime {
     return groups;
   }
 
-  async #applyHostPorts(): Promise<void> {
+  /** Applies all hostPorts, and waits for that only if one of these sandboxes has any: nft may hang. */
+  async #applyHostPortsFor(changed: readonly SandboxRecord[]): Promise<void> {
     const all = this.sandboxes.list();
     const running = all.filter(isRunning);
     // An IPv4 node never touches IPv6 tables, which its kernel may lack.
     const used = this.#hostPorts.filter(({ family }) => family === 'IPv4' || ofFamily(all.flatMap(ipsOf), family) !== undefined);
-    await Promise.all(used.map((ports) => ports.apply(running)));
+    const applied = Promise.all(used.map((ports) => ports.apply(running)));
+    if (changed.some(({ portMappings = [] }) => portMappings.length > 0)) await applied;
   }
 
   #linkedPods(): readonly LinkedPod[] {

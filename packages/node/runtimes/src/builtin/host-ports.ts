@@ -15,6 +15,7 @@ import {
   safeName,
 } from '@flotilla/base';
 import { isNoFlowDeleted, watchRuleDeletions } from '@flotilla/system';
+import { hostCommandLimit } from '@flotilla/system/internal/host-command.js';
 import { TableStamp } from '@flotilla/system/internal/table-stamp.js';
 import type { SandboxRecord } from '../local/sandbox-store.js';
 import { checkPod, families, fibProbe, type PodPorts, renderHostPorts } from './host-port-rules.js';
@@ -54,6 +55,7 @@ export class HostPorts {
   #hasFib = false;
   #addressPoll: NodeJS.Timeout | undefined;
   #strayPoll: NodeJS.Timeout | undefined;
+  #isWriteQueued = false;
   #last: Promise<void> = Promise.resolve();
 
   /** @param dir the runtime's directory; it names the table, since kubelets may share a network */
@@ -72,7 +74,13 @@ export class HostPorts {
   async apply(pods: readonly MappedPod[]): Promise<void> {
     this.#mapped = pods.flatMap((pod) => checkPod(pod, this.family).ports ?? []);
     for (const id of this.#rejected.keys()) if (!pods.some((pod) => pod.id === id)) this.#rejected.delete(id);
-    this.#last = this.#last.then(() => this.#write());
+    // A write that has yet to begin uses the newest mappings, so none pile up behind an nft that hangs.
+    if (!this.#isWriteQueued)
+      this.#last = this.#last.then(() => {
+        this.#isWriteQueued = false;
+        return this.#write();
+      });
+    this.#isWriteQueued = true;
     await this.#last;
   }
 
@@ -192,16 +200,8 @@ export class HostPorts {
     for (const [key, { port, ip }] of [...before, ...this.#udp]) {
       if (before.has(key) === this.#udp.has(key)) continue;
       const onlyToPod = before.has(key) ? ['--reply-src', ip] : [];
-      await run('conntrack', [
-        '-D',
-        '-f',
-        this.family.toLowerCase(),
-        '-p',
-        'udp',
-        '--orig-port-dst',
-        safe`${port}`,
-        ...onlyToPod,
-      ]).catch((error: unknown) => {
+      const args = ['-D', '-f', this.family.toLowerCase(), '-p', 'udp', '--orig-port-dst', safe`${port}`, ...onlyToPod];
+      await run('conntrack', args, hostCommandLimit).catch((error: unknown) => {
         const reason = errorMessage(error);
         if (!isNoFlowDeleted(error)) this.#log.warn({ port, reason }, 'failed to delete stale UDP conntrack entries');
       });

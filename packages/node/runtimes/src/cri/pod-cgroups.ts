@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
+import { hostCommandLimit } from '@flotilla/system/internal/host-command.js';
 import {
   applyPodCgroup,
   type CgroupOwner,
@@ -149,7 +150,7 @@ async function updateQosSlice(podSlice: string): Promise<void> {
 }
 
 async function systemctl(...args: readonly string[]): Promise<void> {
-  await promisify(execFile)('systemctl', args).catch((error: unknown) => {
+  await promisify(execFile)('systemctl', args, hostCommandLimit).catch((error: unknown) => {
     throw new RuntimeError(`failed to configure the pod's systemd slice: ${errorMessage(error).trim()}`, { cause: error });
   });
 }

@@ -1,5 +1,5 @@
-import { lookup } from 'node:dns/promises';
 import { BlockList, isIP, isIPv6 } from 'node:net';
+import { lookupHost } from '@flotilla/system/internal/lookup-host.js';
 
 const loopback = blockListOf('127.0.0.0/8', '::1/128');
 const unspecified = blockListOf('0.0.0.0/32', '::/128');
@@ -23,7 +23,7 @@ export async function isProxyable(url: string, advertiseAddress = '', resolve = 
 }
 
 async function addressesOf(host: string): Promise<readonly string[]> {
-  return (await lookup(host, { all: true })).map(({ address }) => address);
+  return (await lookupHost(host)).map(({ address }) => address);
 }
 
 function isInAny(lists: readonly BlockList[], address: string): boolean {
