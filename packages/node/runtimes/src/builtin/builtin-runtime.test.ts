@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock } from '@flotilla/process';
 import { feature, program, until } from '@flotilla/testing';
@@ -52,6 +52,33 @@ test('a hostPort forwards to its pod until the sandbox is stopped', async (subje
   await subject.runtime.stopPodSandbox(sandboxes[1] ?? '');
   assert.equal(await ask('127.77.0.1:38080'), 'ECONNREFUSED');
   assert.equal(await ask('127.0.0.1:38080'), 'pod-0');
+});
+
+test('while nft hangs, only pods with hostPorts wait', async ({ dir, runtime }, t) => {
+  const [hang, hung] = [join(dir, 'hang'), join(dir, 'hung')];
+  const path = process.env['PATH'];
+  await mkdir(join(dir, 'bin'));
+  await writeFile(hang, '');
+  const script = `#!/bin/sh\ntouch "${hung}"; while [ -e "${hang}" ]; do sleep 0.1; done; PATH="${path}" exec nft "$@"`;
+  await writeFile(join(dir, 'bin', 'nft'), script, { mode: 0o755 });
+  // The directory's own name has a colon, which PATH cannot hold.
+  const bin = await open(join(dir, 'bin'));
+  process.env['PATH'] = `/proc/${process.pid}/fd/${bin.fd}:${path}`;
+  t.after(() => {
+    process.env['PATH'] = path;
+    return bin.close();
+  });
+
+  const portMappings = [{ protocol: 'TCP', hostIp: '', hostPort: 38_080, containerPort: 80 } as const];
+  let isMapped = false;
+  const mapping = runtime.runPodSandbox({ ...pod('mapped'), portMappings }).then(() => {
+    isMapped = true;
+  });
+  await until(() => existsSync(hung));
+  await runtime.stopPodSandbox((await runtime.runPodSandbox(pod('plain'))).id);
+  assert.equal(isMapped, false);
+  await rm(hang);
+  await mapping;
 });
 
 test("port-forward connects to the pod's localhost", async (subject, t) => {
