@@ -54,3 +54,9 @@ test('a pod stored without newer defaults, and with fields of disabled features,
   const now = updated(kinds.pods, old, { metadata: { ...old.metadata, labels: { a: 'b' } } });
   assert.deepEqual(Reflect.get(now, 'spec').containers[0].lifecycle, { stopSignal: 'SIGUSR1' });
 });
+
+test('removing a deadline counts as a removal, even if the stored one is negative', () => {
+  const pod = created(kinds.pods, { spec });
+  const stored = { ...pod, spec: { ...Reflect.get(pod, 'spec'), activeDeadlineSeconds: -1 } };
+  assert.throws(() => updated(kinds.pods, stored, { spec }), /must not update from a positive integer to nil value/);
+});

@@ -4,7 +4,20 @@ import type { Pod, PodSchedulingGate, PodSpec, Toleration } from '../generated/t
 import { equalJson } from '../json.js';
 import type { Draft } from '../objects.js';
 import { equalSpecs } from '../validation/equal-specs.js';
-import { all, each, eachField, fields, given, isSet, noErrors, type Rule, untilError, validator } from '../validation/rules.js';
+import {
+  all,
+  each,
+  eachField,
+  fields,
+  given,
+  isSet,
+  noErrors,
+  optional,
+  type Rule,
+  untilError,
+  validator,
+  when,
+} from '../validation/rules.js';
 import { onTransition } from '../validation/update-rules.js';
 import { forbid, inRange, nonEmpty, reject } from '../validation/value-rules.js';
 import { withPodDefaults } from './default-pod-spec.js';
@@ -59,7 +72,9 @@ const earlierDeadline: Edit = {
   precondition: fields({
     activeDeadlineSeconds: untilError(
       inRange(0, int32Max),
-      onTransition((seconds = 0, old = int32Max) => seconds > old, reject('must be less than or equal to previous value')),
+      optional(
+        onTransition((seconds = 0, old = int32Max) => seconds > old, reject('must be less than or equal to previous value')),
+      ),
     ),
   }),
   rule: fields({
@@ -98,8 +113,10 @@ const fewerGates: Edit = {
 };
 
 const fewerNodesWhileGated: Edit = {
-  rule: (spec = {}, _path, { old = {} } = { old: {} }) =>
-    isSet(old.schedulingGates) ? validateGatedUpdate(spec, old) : noErrors,
+  rule: when(
+    (_spec, old) => isSet(old?.schedulingGates),
+    (spec = {}, _path, update) => validateGatedUpdate(spec, update?.old ?? {}),
+  ),
   undo: (spec, old) => (isSet(old.schedulingGates) ? withoutGatedChanges(spec, old) : spec),
 };
 

@@ -5,6 +5,7 @@ import {
   alternatives,
   cases,
   each,
+  eachField,
   eachKeyed,
   fields,
   optional,
@@ -79,4 +80,9 @@ test('the paths of fields at the root have no leading dot', () => {
     fields({ name: reportedAt('.kind', demand()) }),
   ];
   for (const rule of rules) assert.equal(rule({ kind: 'a' }, '')[0]?.field, 'kind');
+});
+
+test('eachField reports the fields in the order of their names', () => {
+  const rule: Rule<Item> = eachField(['kind', 'name'], nonEmpty());
+  assert.deepEqual(errorsOf(rule, {}), ['spec.kind: Required value', 'spec.name: Required value']);
 });
