@@ -18,7 +18,10 @@ export interface Revision {
   readonly hasAvailablePods: boolean;
 }
 
-/** Lists what a workload's selector matches. @returns undefined if the user may not */
+/**
+ * Lists what a workload's selector matches.
+ * @returns undefined if the user may not
+ */
 export async function listSelected<T extends KubernetesObject>(
   { client, signal }: Session,
   type: ResourceType<T>,

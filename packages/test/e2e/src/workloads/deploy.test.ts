@@ -60,7 +60,7 @@ after(async () => {
   await cluster.wipe();
 });
 
-/** Writes the files of a release. @returns the command's arguments */
+/** Writes the files of a release, and returns the command's arguments. */
 function prepare(greeting: string, start = 'true', migration = 'true'): readonly string[] {
   writeFileSync(join(directory, 'app.yaml'), manifests(start, migration));
   writeFileSync(join(directory, '.env'), `GREETING="${greeting}"\nPASSWORD=correct-horse\n`);
