@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { relative } from 'node:path';
 import { surveyState } from '@flotilla/cluster/internal/disks.js';
 
-/** What an owner, or a test in that role, puts into a state directory. Volumes are told apart by more than a list. */
+/**
+ * What an owner, or a test in that role, puts into a state directory. `kubelet` is the default directory of a kubelet that is
+ * started by hand. Volumes are told apart by more than a list.
+ */
 const ownersNames =
-  /^(manifests|filler|kubectl-cache|data\/kubelet[^/]*\/(config\.json|seccomp|volumes\/.*))$|(^|\/)(lost\+found|notes)$/;
+  /^(manifests|kubelet|filler|kubectl-cache|data\/kubelet[^/]*\/(config\.json|seccomp|volumes\/.*))$|(^|\/)(lost\+found|notes)$/;
 
 /** The entries of a state directory that `flotilla reset` would leave on a disk of the owner's. */
 export function unknownNames(root: string): readonly string[] {
