@@ -1,8 +1,10 @@
 import { hasAdminKubeconfig, isMachine, openCluster, StateDir } from '@flotilla/cluster';
 import { machineProblem, replacedProblem } from '@flotilla/machine';
 import { lostTrustText } from '@flotilla/machine/internal/lost-trust.js';
+import { rebootReason } from '@flotilla/machine/internal/reboot-due.js';
 import { flotillaVersion, systemClock, unnumberedVersion } from '@flotilla/process';
 import { ControlClient, lastProblem, type ProcessStatus, warningText, wasPlaced } from '@flotilla/supervisor';
+import type { Warning } from '@flotilla/why';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SelectionFlags } from '../command.js';
@@ -66,7 +68,15 @@ export const status = defineCommand<Flags>({
 
 async function printHostWarnings(state: StateDir, hint: (text: string) => string): Promise<void> {
   const [{ hostWarnings }, { renderWarnings }] = await Promise.all([import('../host-warnings.js'), import('@flotilla/why')]);
-  for (const line of renderWarnings(hostWarnings(state, systemClock.wallMs()))) console.error(hint(line));
+  const warnings = [...hostWarnings(state, systemClock.wallMs()), ...rebootWarnings(state)];
+  for (const line of renderWarnings(warnings)) console.error(hint(line));
+}
+
+function rebootWarnings(state: StateDir): readonly Warning[] {
+  const reason = isMachine(state.load()) ? rebootReason() : undefined;
+  if (reason === undefined) return [];
+  const fix = 'Drain and reboot this machine when it suits you, but only one machine at a time.';
+  return [{ reason: 'RebootDue', cause: `This machine is due for a reboot: ${reason}`, fix }];
 }
 
 /** Prints the latest error of each process of this host that should be healthy and is not. */

@@ -5,6 +5,7 @@ import type { MachineHooks } from '@flotilla/supervisor';
 import { hasGatewayCredentials } from '../credentials/certificates/gateway-credentials.js';
 import { proxyHasOwnIdentity } from '../credentials/certificates/proxy-credentials.js';
 import { servesForOldAddress } from '../local/address-change.js';
+import { exemptFromNeedrestart } from '../local/needrestart.js';
 import { blockPodsUntilEncrypted } from '../local/wireguard-start.js';
 import { allowForwarding } from '../preflight/preflight.js';
 import { keepHostsEntry } from './keep-hosts-entry.js';
@@ -13,6 +14,7 @@ export function supervisorHooks(state: StateDir, machine: Machine): MachineHooks
   return {
     async start(log, signal) {
       completeKeyPairs(state.pki);
+      exemptFromNeedrestart(log);
       await blockPodsUntilEncrypted(machine, log);
       allowForwarding();
       void keepHostsEntry(state, machine, log, signal);
@@ -35,6 +37,7 @@ export function storeHostHooks(state: StateDir, { move }: StoreHost): MachineHoo
   return {
     async start(log, signal) {
       completeKeyPairs(state.pki);
+      exemptFromNeedrestart(log);
       await receiveKeys(state, log, signal);
       if (move !== undefined) await startFollowing(state, log, signal);
     },

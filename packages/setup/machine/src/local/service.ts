@@ -6,6 +6,7 @@ import { proxyVariables } from '@flotilla/http/dial';
 import { ConfigError } from '@flotilla/process';
 import { ControlClient, ensureOciRuntime, spawnSupervisor } from '@flotilla/supervisor';
 import { hasSystemd, pathExists, unitPodsCgroup, writeFileAtomic } from '@flotilla/system';
+import { removeNeedrestartExemption } from './needrestart.js';
 
 const unitFile = '/etc/systemd/system/flotilla.service';
 const unit = 'flotilla.service';
@@ -106,12 +107,14 @@ export async function stopService(): Promise<void> {
   await systemctl('stop', unit);
 }
 
-/** Stops, disables and deletes the systemd unit, if there is one. */
+/** Stops, disables and deletes the systemd unit, if there is one, and deletes its exemption from needrestart. */
 export async function removeService(): Promise<void> {
-  if (!hasSystemd() || !pathExists(unitFile)) return;
-  await systemctl('disable', '--now', unit);
-  rmSync(unitFile, { force: true });
-  await systemctl('daemon-reload');
+  if (hasSystemd() && pathExists(unitFile)) {
+    await systemctl('disable', '--now', unit);
+    rmSync(unitFile, { force: true });
+    await systemctl('daemon-reload');
+  }
+  if (!pathExists(unitFile)) removeNeedrestartExemption();
 }
 
 /** Does not block: a command can take a minute, during which an upgrade must keep sending heartbeats. */
