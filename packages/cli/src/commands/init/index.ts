@@ -56,6 +56,7 @@ import {
   valueAt,
   wireguardAdvice,
 } from '@flotilla/machine';
+import { withEarlierCredentials } from '@flotilla/machine/internal/earlier-credentials.js';
 import {
   assignmentsOf,
   canRollOut,
@@ -163,9 +164,8 @@ export const init = defineCommand<Flags>({
     if (kept.length > 0) print(keptText(kept));
     const machine = await withAddOnRuntime(merged, before, print);
 
-    const tokens = bootstrapTokens(flags, config);
+    const { tokens, certificateKey } = await joinCredentials(state, flags, config);
     const uploadsCerts = flags.uploadCerts && !skipped.includes('upload-certs');
-    const certificateKey = flags.certificateKey ?? textAt(config.init, 'certificateKey') ?? randomBytes(32).toString('hex');
     const key = parseCertificateKey(certificateKey);
     const { pki, data } = state;
     const specs = machineProcesses(machine, { pki, data });
@@ -214,13 +214,19 @@ export const init = defineCommand<Flags>({
   },
 });
 
-/** The configured tokens, each with a new value unless the user has given one. */
-function bootstrapTokens(flags: Flags, config: KubeadmConfig) {
+/** The tokens and the certificate key: those that the user has given, else those of an earlier run, else new ones. */
+async function joinCredentials(state: StateDir, flags: Flags, config: KubeadmConfig) {
+  const nowMs = systemClock.wallMs();
   const defaultToken = nodeToken('Created by "flotilla init" for joining machines.', tokenTtlMs);
-  return readTokens(flags, config.init, defaultToken, systemClock.wallMs()).map((entry) => ({
-    ...entry,
-    token: entry.token ?? generateToken(randomBytes(64)),
-  }));
+  const given = {
+    tokens: readTokens(flags, config.init, defaultToken, nowMs),
+    certificateKey: flags.certificateKey ?? textAt(config.init, 'certificateKey'),
+  };
+  const { tokens, certificateKey } = await withEarlierCredentials(state, given, nowMs);
+  return {
+    tokens: tokens.map((entry) => ({ ...entry, token: entry.token ?? generateToken(randomBytes(64)) })),
+    certificateKey: certificateKey ?? randomBytes(32).toString('hex'),
+  };
 }
 
 async function preflightChecks(
@@ -332,7 +338,7 @@ function nextStepsText(kubeconfig: string, forNodes: string, forControlPlanes: s
       ? ''
       : `
 To join additional control planes, run this on each as root. The key gives access to the cluster's CA keys, so keep it secret.
-It expires in two hours; "flotilla certs upload" prints a new one.
+It expires within two hours; "flotilla certs upload" prints a new one.
 
   ${forControlPlanes}
 `;

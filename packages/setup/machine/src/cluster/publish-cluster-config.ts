@@ -1,7 +1,8 @@
-import { randomBytes } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ConfigMap, hasReason, type Node, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
+import { isDeepStrictEqual } from 'node:util';
+import { type ConfigMap, hasReason, ignoreNotFound, type Node, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
 import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
@@ -25,6 +26,7 @@ import { stringifyYaml } from '@flotilla/yaml';
 import { parseSettings, writeSettings } from '../config/cluster-settings.js';
 import { kubeletSettings } from '../config/kubelet-settings.js';
 import {
+  describeToken,
   generateToken,
   nodeTokenGroup,
   parseToken,
@@ -38,7 +40,7 @@ import { decrypt, encrypt } from '../config/tokens/certificate-key.js';
 import { type ClusterInfo, parseClusterInfo, signatureBy } from '../config/tokens/cluster-info.js';
 import { parseWireguardSettings, wireguardKeys, wireguardSettingsText } from '../config/wireguard-settings.js';
 import { rotatedFiles } from '../local/key-files.js';
-import { certificateKeyTtlMs, signerFailoverMs } from '../waiting/limits.js';
+import { certificateKeyLeftMsMin, certificateKeyTtlMs, signerFailoverMs } from '../waiting/limits.js';
 import { waitFor } from '../waiting/wait-for.js';
 import { downloadKubeconfig, readSignedConfig, updateSignedConfig } from './signed-config.js';
 
@@ -46,6 +48,8 @@ export const settingsMap = { name: 'kubeadm-config', namespace: 'kube-system' } 
 export const infoMap = { name: 'cluster-info', namespace: 'kube-public' } as const;
 const kubeletMap = { name: 'kubelet-config', namespace: 'kube-system' } as const;
 export const certsSecret = { name: 'kubeadm-certs', namespace: 'kube-system' } as const;
+/** The certificate key, encrypted so that only a machine that already has the CA's key can read it. */
+const sealedKeyAnnotation = 'flotilla.local/sealed-key';
 const manifests = join(checkoutRoot, 'packages/setup/machine/manifests');
 
 /** The files that all control planes share. */
@@ -239,15 +243,57 @@ export async function uploadCertificates(
   });
   const secrets = client.resource<Secret>(resourceTypes.secrets);
   const owner = await secrets.get(tokenSecretName(parseToken(ending).id), { namespace: tokenNamespace });
-  const data = [...sharedFiles.map((file) => [file, join(pki, file)] as const), ...externalFiles(store)]
-    .filter(([, path]) => pathExists(path))
-    .map(([file, path]) => [file, encrypt(readFileSync(path, 'utf8'), key, randomBytes(12)).toString('base64')]);
+  const sealed = (text: string, by: Buffer) => encrypt(text, by, randomBytes(12)).toString('base64');
+  const data = readSharedFiles(pki, store).map(([file, text]) => [file, sealed(text, key)]);
+  const sealing = sealingKey(pki);
+  const annotations = sealing && { [sealedKeyAnnotation]: sealed(key.toString('hex'), sealing) };
   await createOrReplace(client, {
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: { ...certsSecret, ownerReferences: [ownerReference(owner)] },
+    metadata: { ...certsSecret, annotations, ownerReferences: [ownerReference(owner)] },
     data: Object.fromEntries(data),
   } as Secret);
+}
+
+/** The key of the uploaded certificates; undefined if there are none, if they are outdated, or if they expire soon. */
+export async function currentCertificateKey(
+  client: ApiClient,
+  pki: string,
+  store: ExternalStore | undefined,
+  nowMs: number,
+): Promise<Buffer | undefined> {
+  const find = (name: string) =>
+    client.resource<Secret>(resourceTypes.secrets).get(name, { namespace: certsSecret.namespace }).catch(ignoreNotFound);
+  const uploaded = await find(certsSecret.name);
+  const sealedKey = uploaded?.metadata.annotations?.[sealedKeyAnnotation];
+  const ownerName = uploaded?.metadata.ownerReferences?.[0]?.name;
+  const sealing = sealingKey(pki);
+  if (sealedKey === undefined || ownerName === undefined || sealing === undefined) return undefined;
+
+  const owner = await find(ownerName);
+  if (owner === undefined || (describeToken(owner).expiresMs ?? 0) - nowMs < certificateKeyLeftMsMin) return undefined;
+
+  const opened = (data: string, by: Buffer) => decrypt(Buffer.from(data, 'base64'), by);
+  try {
+    const key = Buffer.from(opened(sealedKey, sealing), 'hex');
+    const files = Object.entries(uploaded?.data ?? {}).map(([file, data]) => [file, opened(data, key)] as const);
+    return isDeepStrictEqual(new Map(files), new Map(readSharedFiles(pki, store))) ? key : undefined;
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    return undefined; // The CA has been rotated since.
+  }
+}
+
+function readSharedFiles(pki: string, store: ExternalStore | undefined): readonly (readonly [name: string, text: string])[] {
+  return [...sharedFiles.map((file) => [file, join(pki, file)] as const), ...externalFiles(store)]
+    .filter(([, path]) => pathExists(path))
+    .map(([file, path]) => [file, readFileSync(path, 'utf8')]);
+}
+
+/** Undefined if the CA's key is kept elsewhere. */
+function sealingKey(pki: string): Buffer | undefined {
+  const path = join(pki, `${certificateNames.ca}.key`);
+  return pathExists(path) ? createHmac('sha256', readFileSync(path)).update(sealedKeyAnnotation).digest() : undefined;
 }
 
 function ownerReference({ metadata: { name, uid } }: Persisted<Secret>) {

@@ -26,6 +26,8 @@ export const clockDifferenceMsMax = 60_000;
 /** kubeadm's defaults: 24 h for a bootstrap token, 2 h for the uploaded certificates. */
 export const tokenTtlMs = 24 * 3_600_000;
 export const certificateKeyTtlMs = 2 * 3_600_000;
+/** A repeated `init` keeps the uploaded certificates if they last long enough for a join. */
+export const certificateKeyLeftMsMin = 15 * 60_000;
 
 /** How often a machine checks for a new endpoint, or its retirement. */
 export const followMs = 10_000;

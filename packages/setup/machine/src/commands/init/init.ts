@@ -2,7 +2,12 @@ import { applyAddons, clusterOf, type Machine, type StateDir } from '@flotilla/c
 import type { Assignment } from '@flotilla/cluster/internal/settings.js';
 import { systemClock } from '@flotilla/process';
 import { asAdmin, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
-import { allowNodesToJoin, createToken, uploadCertificates } from '../../cluster/publish-cluster-config.js';
+import {
+  allowNodesToJoin,
+  createToken,
+  currentCertificateKey,
+  uploadCertificates,
+} from '../../cluster/publish-cluster-config.js';
 import { waitForControlPlane, waitForNode } from '../../cluster/readiness.js';
 import type { TokenOptions } from '../../config/tokens/bootstrap-token.js';
 import { announceNetwork } from '../../local/announce-network.js';
@@ -57,7 +62,10 @@ export function initSteps(
         await asAdmin(pki, 'store the configuration', (client) => publishInitSettings(state, client, machine, shared, print));
         print('[upload-config] Saving the cluster settings to ConfigMap kube-system/kubeadm-config');
         if (key === undefined) return;
-        await asAdmin(pki, 'store the certificates', (client) => uploadCertificates(client, pki, key, settings.externalStore));
+        await asAdmin(pki, 'store the certificates', async (client) => {
+          const current = await currentCertificateKey(client, pki, settings.externalStore, systemClock.wallMs());
+          if (current?.equals(key) !== true) await uploadCertificates(client, pki, key, settings.externalStore);
+        });
         print('[upload-certs] Saving the encrypted certificates to Secret kube-system/kubeadm-certs');
       },
     },
