@@ -4,6 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { withSelectedCluster } from '../cluster-name.js';
 import { daemonNames } from '../daemons.js';
 import type { Subcommand } from './command.js';
+import { lockCommand } from './command-lock.js';
 import { errorLine } from './error-line.js';
 import { helpGroups } from './help-groups.js';
 import { subcommands } from './index.js';
@@ -95,6 +96,7 @@ function addSubcommand(
   command.action(async () => {
     const selected = await selectCluster(command);
     const options = { ...command.opts(), ...selected };
+    await lockCommand(pathOf(command), options, command.args);
     await run(command.args, options as never).catch((error: unknown) => {
       if (error instanceof ConfigError) error.message = withSelectedCluster(error.message, selected.selection ?? '');
       throw error;

@@ -108,6 +108,12 @@ export function refuseDowngrade(where: string, saved: SavedCluster | undefined, 
   );
 }
 
+/** Where this user's sockets and locks are. */
+export function runtimeDirectory(): string {
+  if (process.platform !== 'linux') return tmpdir();
+  return process.getuid?.() === 0 && existsSync('/run') ? '/run' : '/tmp';
+}
+
 /** The directory that holds all state of one cluster; see `defaultStateDir`. */
 export class StateDir {
   readonly root: string;
@@ -136,8 +142,7 @@ export class StateDir {
    * services have none and a session's runtime directory is deleted at logout.
    */
   get sockets(): string {
-    if (process.platform !== 'linux') return join(tmpdir(), this.#socketsName);
-    return join(process.getuid?.() === 0 && existsSync('/run') ? '/run' : '/tmp', this.#socketsName);
+    return join(runtimeDirectory(), this.#socketsName);
   }
 
   /** Where the supervisor listens. */

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { shellQuote, writePrivate } from '@flotilla/cluster';
+import { lockWaitMs, takeLock } from '@flotilla/cluster/internal/process-lock.js';
 import {
   addIgnorePreflightFlag,
   createCluster,
@@ -49,6 +50,9 @@ const cluster = defineCommand<CreateClusterFlags>({
     const width = Math.max(...[...file.stores, ...file.controlPlanes, ...file.nodes].map(({ name }) => name.length));
     const ignored = options.ignorePreflightErrors;
     exitOnSignals();
+    // Each machine has its own lock too, but two runs would replace each other's certificate key.
+    const subject = `cluster ${file.name} ${file.controlPlanes[0]?.address}`;
+    await takeLock(subject, { holder: '"flotilla create cluster"', waitMs: lockWaitMs, print: console.error });
     const kubeconfig = await createCluster(
       file,
       (host, line) => console.log(`${host.padEnd(width)}  ${line}`),

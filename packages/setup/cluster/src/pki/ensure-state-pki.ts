@@ -2,6 +2,7 @@ import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
 import { pathExists } from '@flotilla/system';
+import { withKeysLock } from '../process-lock.js';
 import type { StateDir } from '../state-dir.js';
 import type { Cluster } from '../topology/cluster.js';
 import { adminKubeconfigName } from '../topology/credential-names.js';
@@ -17,6 +18,10 @@ import { completeKeyPairs } from './write-private.js';
  * they were merged into.
  */
 export async function ensureStatePki(state: StateDir, cluster: Cluster, nowMs: number, all = false): Promise<number> {
+  return withKeysLock(state, () => writeStatePki(state, cluster, nowMs, all));
+}
+
+async function writeStatePki(state: StateDir, cluster: Cluster, nowMs: number, all: boolean): Promise<number> {
   ensureStateSecrets(state);
   completeKeyPairs(state.pki);
   const source = join(state.pki, adminKubeconfigName(cluster));

@@ -148,6 +148,16 @@ test('upgrades keep two versions, and a repeated one restarts nothing', async (t
   assert.equal(readdirSync(join(root, 'usr/lib/flotilla')).filter((name) => name !== '.lock').length, 2);
 });
 
+test('install.sh is refused while another one runs, and changes nothing', async (t) => {
+  const { release, install, installed, write, sh } = setUp(t);
+  write('cluster.json', machineState);
+  release('v1');
+  release('v2', '[ "$*" != "upgrade apply" ] || v1/install.sh --prefix usr --skip-packages 2>refusal || true');
+  await install('v2');
+  assert.match(await sh('cat refusal'), /another installation is running/);
+  assert.equal(await installed(), 'v2');
+});
+
 test('install.sh upgrade plan runs the new release, and keeps the installed one', async (t) => {
   const { release, install, installed, write, read } = setUp(t);
   write('cluster.json', machineState);

@@ -12,6 +12,7 @@ import {
   writePrivate,
 } from '@flotilla/cluster';
 import { completeKeyPairs } from '@flotilla/cluster/internal/key-pairs.js';
+import { withKeysLock } from '@flotilla/cluster/internal/process-lock.js';
 import { ConfigError } from '@flotilla/process';
 import { parseCertificate } from '@flotilla/system';
 import { connect, connectAsAdmin, withClient } from '../../cluster/api-clients.js';
@@ -33,10 +34,14 @@ export async function renewCertificates(state: StateDir, nowMs: number, all: boo
   const saved = state.load();
   if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; check --state-dir`);
   const { cluster, machine, storeHost } = saved;
-  completeKeyPairs(state.pki);
-  if (storeHost !== undefined)
-    return (await import('@flotilla/cluster/generate-pki')).ensureStoreHostPki(state.pki, storeHost.host, nowMs, all);
-  if (machine?.controlPlane === false) return convertKubeconfigKeys(state.pki) + (await renewNode(state, machine, nowMs, all));
+  await withKeysLock(state, async () => completeKeyPairs(state.pki));
+  if (storeHost !== undefined) {
+    const { ensureStoreHostPki } = await import('@flotilla/cluster/generate-pki');
+    return withKeysLock(state, () => ensureStoreHostPki(state.pki, storeHost.host, nowMs, all));
+  }
+  if (machine?.controlPlane === false)
+    return withKeysLock(state, async () => convertKubeconfigKeys(state.pki) + (await renewNode(state, machine, nowMs, all)));
+
   const caFile = join(state.pki, `${certificateNames.ca}.crt`);
   const before = readFileSync(caFile, 'utf8');
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
