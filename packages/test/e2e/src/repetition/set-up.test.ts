@@ -1,0 +1,6 @@
+// @test tier=all cluster=small
+
+import { testRepetitions } from './repeat.js';
+import { setUp } from './scenarios.js';
+
+testRepetitions(setUp);
