@@ -6,7 +6,7 @@ import { checkoutRoot, createOrReplace, readManifests, writePrivate } from '@flo
 import { retryLostRaces } from '@flotilla/cluster/internal/addons.js';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { pathExists } from '@flotilla/system';
-import { isSignedByCa, readCaKey, signWithCa } from '../local/ca-signature.js';
+import { isSignedByCa, isSignedByKey, readCaKey, signWithCa } from '../local/ca-signature.js';
 import { readCaBundle } from '../local/key-files.js';
 
 /**
@@ -17,7 +17,7 @@ import { readCaBundle } from '../local/key-files.js';
  * So it is stored in a ClusterRole, which permissions on ConfigMaps, Secrets, Nodes or a whole namespace do not reach.
  */
 export interface SignedConfig {
-  /** Increases with each write. */
+  /** Increases with each change. */
   readonly sequence: number;
   /** The data of `kubeadm-config`. */
   readonly data: Readonly<Record<string, string>>;
@@ -152,11 +152,19 @@ export async function restoreSignedConfig(client: ApiClient, pki: string): Promi
   if (!isPublished || binding === undefined) await write(client, pki, config, stored);
 }
 
-async function write(client: ApiClient, pki: string, config: SignedConfig, replaced: Stored | undefined): Promise<void> {
+/** An unchanged configuration keeps its sequence and its signature, so that a repeated command changes nothing. */
+function sign(config: SignedConfig, caKey: string, replaced: Stored | undefined) {
+  if (replaced?.text === JSON.stringify(config) && isSignedByKey(withPurpose(replaced.text), replaced.signature, caKey))
+    return { next: config, signature: replaced.signature };
+
   // The time keeps the sequence above those that a restore has lost.
   const next = { ...config, sequence: Math.max(config.sequence + 1, Math.floor(systemClock.wallMs())) };
-  const text = JSON.stringify(next);
-  const signed = { [annotations.text]: text, [annotations.signature]: signWithCa(withPurpose(text), readCaKey(pki)) };
+  return { next, signature: signWithCa(withPurpose(JSON.stringify(next)), caKey) };
+}
+
+async function write(client: ApiClient, pki: string, config: SignedConfig, replaced: Stored | undefined): Promise<void> {
+  const { next, signature } = sign(config, readCaKey(pki), replaced);
+  const signed = { [annotations.text]: JSON.stringify(next), [annotations.signature]: signature };
 
   const [role, binding] = readManifests(join(checkoutRoot, 'packages/setup/machine/manifests/signed-config.yaml'));
   if (binding !== undefined) await createOrReplace(client, binding);

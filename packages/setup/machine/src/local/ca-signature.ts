@@ -19,6 +19,11 @@ export function signWithCa(text: string, caKey: string): string {
   return sign(digestFor(key.asymmetricKeyType), Buffer.from(text), key).toString('base64');
 }
 
+export function isSignedByKey(text: string, signature: string, caKey: string): boolean {
+  const key = createPrivateKey(caKey);
+  return verify(digestFor(key.asymmetricKeyType), Buffer.from(text), key, Buffer.from(signature, 'base64'));
+}
+
 export function isSignedByCa(text: string, signature: string, caBundle: string): boolean {
   return certificatesIn(caBundle).some(({ publicKey }) =>
     verify(digestFor(publicKey.asymmetricKeyType), Buffer.from(text), publicKey, Buffer.from(signature, 'base64')),
