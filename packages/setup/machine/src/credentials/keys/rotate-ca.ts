@@ -14,6 +14,8 @@ const command = 'flotilla certs rotate-ca';
 
 /** Replaces the CAs and the service account key. The previous ones stay trusted until `finishCaRotation`. */
 export function rotateCa(state: StateDir): Operation {
+  // A repetition after a complete run checks the keys again, but restarts nothing.
+  let isRepeated = false;
   return {
     name,
     command,
@@ -28,6 +30,7 @@ export function rotateCa(state: StateDir): Operation {
         );
       await checkKeyHolders(state);
       await checkMembership(state);
+      isRepeated = unfinished === undefined && (await usesNextKeys(state));
     },
     steps: () => [
       {
@@ -39,11 +42,12 @@ export function rotateCa(state: StateDir): Operation {
       {
         id: 'sign',
         title: 'Sign with the new keys, and renew the certificates of the control planes',
-        run: () => enter(state, signWithNextKeys, 'controller-manager'),
+        run: () => enter(state, signWithNextKeys, isRepeated ? undefined : 'controller-manager'),
       },
       {
         id: 'restart-kubelets',
         title: 'Restart kubelets, so that pods get new tokens',
+        isDone: () => isRepeated,
         run: () => shareKeys(state, () => ({ restart: 'kubelet' })),
       },
       ...nodeSteps(state),
@@ -58,7 +62,7 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
     command: `${command} --finish`,
     isClusterWide: true,
     async prepare(unfinished) {
-      const { machine } = loadKeyHolder(state);
+      loadKeyHolder(state);
       const files = readKeyFiles(state.pki);
       const isResumed = hasBegunToFinish(files, unfinished?.command);
       if (!isResumed && !files[keyFileNames.rotation])
@@ -68,10 +72,7 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
       if (!force) await checkMembership(state);
       if (isResumed) return;
 
-      // The CAs are published only once every control plane signs with the new keys.
-      const isPublished =
-        machine === undefined || bundleId((await withApi(state, readClusterInfo)).ca) === bundleId(readCaBundle(state.pki));
-      if (!signsWithNextKeys(files) || !isPublished || unfinished?.command === command)
+      if (!(await usesNextKeys(state)) || unfinished?.command === command)
         throw new ConfigError(`the new keys are not in use everywhere yet; run "${command}" again first`);
 
       // A node that has just joined or returned confirms the CAs within seconds.
@@ -96,6 +97,13 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
       ...nodeSteps(state),
     ],
   };
+}
+
+/** The CAs are published only once every control plane signs with the new keys. */
+async function usesNextKeys(state: StateDir): Promise<boolean> {
+  if (!signsWithNextKeys(readKeyFiles(state.pki))) return false;
+  if (loadKeyHolder(state).machine === undefined) return true;
+  return bundleId((await withApi(state, readClusterInfo)).ca) === bundleId(readCaBundle(state.pki));
 }
 
 function nodeSteps(state: StateDir): readonly NamedStep[] {
