@@ -1,4 +1,12 @@
-import { alertAnnotations, alertNames, ignoreNotFound, type Persisted, resourceTypes, type Secret } from '@flotilla/api';
+import {
+  alertAnnotations,
+  alertNames,
+  hasReason,
+  ignoreNotFound,
+  type Persisted,
+  resourceTypes,
+  type Secret,
+} from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { Ledger } from './alert.js';
 import { emptyLedger } from './ledger.js';
@@ -117,7 +125,19 @@ export async function writeStatus(
   const metadata = { name: alertNames.status, namespace, ownerReferences: ownedBy(settingsUid), annotations };
   const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata } as const;
   const configMaps = client.resource(resourceTypes.configMaps);
-  if (!(await configMaps.update(configMap, { signal }).catch(ignoreNotFound))) await configMaps.create(configMap, { signal });
+  await updateOrCreate(
+    () => configMaps.update(configMap, { signal }),
+    () => configMaps.create(configMap, { signal }),
+  );
+}
+
+async function updateOrCreate<T>(update: () => Promise<T>, create: () => Promise<T>): Promise<T> {
+  try {
+    return (await update().catch(ignoreNotFound)) ?? (await create());
+  } catch (error) {
+    if (!hasReason(error, 'AlreadyExists')) throw error;
+    return update(); // Another writer has created it in the meantime.
+  }
 }
 
 /** Replaces the settings. Every control plane follows within a round. */
@@ -129,7 +149,10 @@ export async function saveSettings(client: ApiClient, data: SettingsData): Promi
     metadata: { name: alertNames.settings, namespace },
     data: encode(data),
   } as const;
-  const saved = (await secrets.update(secret).catch(ignoreNotFound)) ?? (await secrets.create(secret));
+  const saved = await updateOrCreate(
+    () => secrets.update(secret),
+    () => secrets.create(secret),
+  );
   // `flotilla why` warns if no control plane confirms this.
   await writeStatus({ client, settingsUid: saved.metadata.uid }, { confirmed: new Date(client.clock.wallMs()).toISOString() });
 }

@@ -38,8 +38,13 @@ export async function applyObject(client: ApiClient, object: KubernetesObject): 
     throw error;
   });
   if (existing === undefined) {
-    await resource.create(object);
-    return 'created';
+    try {
+      await resource.create(object);
+      return 'created';
+    } catch (error) {
+      if (!hasReason(error, 'AlreadyExists')) throw error;
+      // Another command has created it in the meantime.
+    }
   }
   await resource.patch(name, object, { type: 'strategic', namespace });
   return 'configured';

@@ -30,6 +30,16 @@ export interface AppliedObject {
  * @throws ConfigError, StatusError, ConnectionError
  */
 export async function applyTarget(client: ApiClient, target: Target, options: ApplyOptions = {}): Promise<AppliedObject> {
+  try {
+    return await applyOnce(client, target, options);
+  } catch (error) {
+    if (!hasReason(error, 'AlreadyExists')) throw error;
+    // Another command has created it in the meantime.
+    return applyOnce(client, target, options);
+  }
+}
+
+async function applyOnce(client: ApiClient, target: Target, options: ApplyOptions): Promise<AppliedObject> {
   const { type, name, namespace, object } = target;
   const { dryRun = false, signal } = options;
   const mistake = mistypedValues(object);
