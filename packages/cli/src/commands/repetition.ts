@@ -27,6 +27,7 @@ export interface LockFlags {
   readonly filename?: string;
   readonly archive?: unknown;
   readonly force?: boolean;
+  readonly namespace?: unknown;
   readonly wipe?: boolean;
 }
 
@@ -68,7 +69,7 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   apply: converges('requests'),
   delete: converges('requests'),
   'image list': reads,
-  'image load': converges('own lock'),
+  'image load': acts('own lock'),
   'image pull': converges('own lock'),
   'image remove': converges('own lock'),
   'image prune': converges('own lock'),
@@ -77,7 +78,7 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   why: reads,
   logs: reads,
   doctor: reads,
-  'alerts set': converges('requests'),
+  'alerts set': acts('requests'),
   'alerts unset': converges('requests'),
   'alerts run': serves,
 
@@ -126,7 +127,8 @@ export const commandClasses: Readonly<Record<string, CommandClass>> = {
   'backup create': acts('own lock'),
   'backup list': reads,
   'backup verify': reads,
-  'backup restore': converges('waits'),
+  // The restore of a namespace can take hours, and locks only that namespace.
+  'backup restore': { ...converges('waits'), isUnlocked: ({ namespace }) => namespace !== undefined },
   'backup schedule': converges('own lock'),
   'backup now': acts('own lock'),
   'backup unschedule': converges('requests'),

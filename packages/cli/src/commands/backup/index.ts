@@ -21,6 +21,7 @@ import {
 import { openForBackups } from '@flotilla/backup/internal/used-repositories.js';
 import { StateDir } from '@flotilla/cluster';
 import { volumesDisk } from '@flotilla/cluster/internal/disks.js';
+import { lockWaitMs, takeLock } from '@flotilla/cluster/internal/process-lock.js';
 import { ConfigError, listFlag, withProgress } from '@flotilla/process';
 import { renderColumns } from '../columns.js';
 import { defineCommand, type SubcommandGroup } from '../command.js';
@@ -159,6 +160,8 @@ const restore = defineCommand<RestoreFlags>({
     if (namespace !== undefined) {
       if (otherStateDirs.length > 0)
         throw new ConfigError('--namespace restores into a running cluster; run it on a control plane');
+      const holder = `"flotilla backup restore --namespace ${namespace}"`;
+      await takeLock(`${state.root} namespace ${namespace}`, { holder, waitMs: lockWaitMs, print: console.error });
       await withControlPlane(state, (plane) =>
         restoreNamespace(plane, source, { namespace, nodePairs, restoresAccess, reporter }),
       );

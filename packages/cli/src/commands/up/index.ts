@@ -25,7 +25,7 @@ import { withRememberedFlags } from './remembered-flags.js';
 import { drain, NodesInUseError, nodesToRemove, removeNodes } from './resize.js';
 import { checkRunningFlags, restartWarning, unappliedFlagsWarning } from './running.js';
 import { signInLink } from './sign-in-link.js';
-import { chooseInstance } from './slots.js';
+import { chooseInstance, lockSlots } from './slots.js';
 import { summary } from './summary.js';
 import { retryTransientErrors, startupDeadline, until, type WaitContext } from './wait.js';
 
@@ -40,6 +40,7 @@ export const up = defineCommand<SelectionFlags & UpFlags>({
     const state = new StateDir(given.stateDir);
     const before = state.loadToChange();
     const local = isMachine(before) ? undefined : before;
+    const unlockSlots = await lockSlots(given.name, before?.cluster.instance);
     const instance = await chooseInstance(given.name, before?.cluster.instance);
     const options = {
       ...readUpOptions(local === undefined ? given : withRememberedFlags(given, local, state), instance),
@@ -53,7 +54,7 @@ export const up = defineCommand<SelectionFlags & UpFlags>({
     const isResized = local !== undefined && options.loopbackCluster.nodes.length !== local.cluster.nodes.length;
     const saved =
       running === undefined || isResized
-        ? await startCluster(options, state, progress, running)
+        ? await startCluster(options, state, progress, running, unlockSlots)
         : await confirmRunning(options, state, running, progress, given.selection);
     if (saved === undefined) return interruptedExitCode;
     await printSummary(state, saved);
@@ -113,6 +114,7 @@ async function startCluster(
   state: StateDir,
   progress: Progress,
   running: SavedCluster | undefined,
+  onSaved: () => void,
 ): Promise<SavedCluster | undefined> {
   const interrupted = new AbortController();
   const interrupt = () => interrupted.abort(new Error('interrupted'));
@@ -133,6 +135,7 @@ async function startCluster(
   try {
     checkWritable(state.root);
     const saved = await prepare(options, state, progress);
+    onSaved();
     await checkAddressesFree(saved.specs);
     await ensureOciRuntime(saved, (line) => progress.step(line));
     interrupted.signal.throwIfAborted();

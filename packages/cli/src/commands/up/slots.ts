@@ -1,5 +1,6 @@
 import { errorMessage } from '@flotilla/base';
 import { type Instance, StateDir, tryListen } from '@flotilla/cluster';
+import { lockWaitMs, takeLock } from '@flotilla/cluster/internal/process-lock.js';
 import { ConfigError } from '@flotilla/process';
 import { namedStateDirs } from '../../known-clusters.js';
 
@@ -49,6 +50,15 @@ export async function chooseInstance(name: string | undefined, saved: Instance |
   throw new ConfigError(
     `the ports of all ${slotsMax} named clusters are taken; delete one with "flotilla down --wipe --name NAME"`,
   );
+}
+
+/**
+ * Keeps other new named clusters from choosing a slot, because this one's is reserved only once it is saved.
+ * @returns a function that lets them continue
+ */
+export async function lockSlots(name: string | undefined, saved: Instance | undefined): Promise<() => void> {
+  if (name === undefined || name === saved?.name) return () => {};
+  return takeLock('the slots of named clusters', { holder: '"flotilla up"', waitMs: lockWaitMs, print: console.error });
 }
 
 function reservedSlots(): readonly number[] {
