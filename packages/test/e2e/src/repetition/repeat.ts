@@ -37,6 +37,7 @@ export interface Scenario {
 
 const isRunning = /is running on this machine as process \d+; wait until it ends|another release is running/;
 const commandMs = 600_000;
+const lateEffectsMax = 2;
 const settleMs = 120_000;
 const inShell = (script: string) => ['sh', '-ec', `cd /run; export KUBECONFIG=/var/lib/flotilla/kubeconfig; ${script}`];
 
@@ -77,17 +78,29 @@ export function testRepetitions({ machines: names, steps }: Scenario, ...require
       const failed = pair.filter(({ code }) => code !== 0);
       assert.ok(failed.length < 2 && failed.every(({ stderr }) => isRunning.test(stderr) || refusal?.test(stderr)), printed);
 
-      const earlier = await settledSnapshot(!hasNoApi);
-      const { code, stdout, stderr } = await run();
-      if (refusal === undefined) assert.equal(code, 0, stdout + stderr);
-      else assert.match(stderr, refusal, stdout + stderr);
+      const repeat = async () => {
+        const earlier = await settledSnapshot(!hasNoApi);
+        const { code, stdout, stderr } = await run();
+        if (refusal === undefined) assert.equal(code, 0, stdout + stderr);
+        else assert.match(stderr, refusal, stdout + stderr);
 
-      const later = await settledSnapshot(!hasNoApi);
-      const changed = differences(earlier, later);
-      const unexpected = changed.filter((name) => !changes?.test(name));
-      const details = unexpected.map((name) => `${name}\n- ${earlier.get(name)}\n+ ${later.get(name)}`);
-      assert.deepEqual(unexpected, [], `${stdout}${stderr}${details.join('\n')}`);
-      if (changes !== undefined) assert.notDeepEqual(changed, []);
+        const later = await settledSnapshot(!hasNoApi);
+        const changed = differences(earlier, later);
+        if (changes !== undefined)
+          assert.ok(
+            changed.some((name) => changes.test(name)),
+            'the repetition has not acted',
+          );
+        return changed
+          .filter((name) => !changes?.test(name))
+          .map((name) => `${name}\n- ${earlier.get(name)}\n+ ${later.get(name)}`);
+      };
+
+      // Supervisors follow a change within ten seconds, so a late effect of the first runs may coincide with a repetition.
+      // Such an effect comes once, whereas a repetition that changes something does so each time.
+      let unexpected = await repeat();
+      for (let i = 0; i < lateEffectsMax && unexpected.length > 0; i++) unexpected = await repeat();
+      assert.ok(unexpected.length === 0, `each repetition changes something:\n${unexpected.join('\n')}`);
     });
   }
 }
