@@ -47,6 +47,7 @@ export const releases: readonly Release[] = [
       Deploying: [],
       'Gateway and dashboard': [],
       'Values of settings': [],
+      'Automation and updates of the host': [],
       Backups: [],
     },
     nodeSwitches: [],
