@@ -1,4 +1,4 @@
-// @test reads=packages/docs/operate/automation.md
+// @test bundle reads=packages/docs/operate/automation.md
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
