@@ -1,11 +1,25 @@
-import { duplicate, type FieldError, forbidden, invalid, required } from '../errors/field-error.js';
+import { duplicate, type FieldError, forbidden, required } from '../errors/field-error.js';
 import type { KeyToPath, LocalObjectReference, Volume } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { problemsOf } from '../validation/check.js';
 import { validateDriverName } from '../validation/driver-name.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../validation/names.js';
-import { all, each, eachUnindexed, fields, optional, type Rule, reportedAt, untilError, when } from '../validation/rules.js';
-import { forbid, format, nonEmpty, present, requiredAmong } from '../validation/value-rules.js';
+import {
+  all,
+  context,
+  each,
+  eachUnindexed,
+  fields,
+  isSet,
+  noErrors,
+  optional,
+  type Rule,
+  reportedAt,
+  unlessEmpty,
+  untilError,
+  when,
+  where,
+} from '../validation/rules.js';
+import { forbid, format, nonEmpty, present, reject, requiredAmong, requiredFormat, textThat } from '../validation/value-rules.js';
 import { compareQuantities } from '../values/quantity.js';
 import { filePath } from './paths.js';
 import { claimTemplate } from './validate-claim.js';
@@ -15,6 +29,18 @@ import { sharedSources } from './volume-sources.js';
 const iscsiNameMax = 64;
 
 type SourceName = Exclude<keyof Volume, 'name'>;
+
+/** The pod or template whose volumes are validated. */
+interface Owner {
+  /** Undefined for a template. */
+  readonly name: string | undefined;
+  /** The PVCs that will be created for the pod's ephemeral volumes. */
+  readonly generatedClaims: ReadonlySet<string>;
+  /** The volumes so far that have no errors, by name. */
+  readonly mountable: Map<string, Draft<Volume>>;
+}
+
+const owner = context<Owner>({ name: undefined, generatedClaims: new Set(), mountable: new Map() });
 
 const filled = nonEmpty();
 const namedSecret: Rule<Draft<LocalObjectReference>> = optional(fields({ name: filled }));
@@ -63,7 +89,11 @@ const validators: { readonly [K in SourceName]: Rule<Draft<NonNullable<Volume[K]
   scaleIO: fields({ gateway: filled, system: filled, volumeName: filled }),
   csi: fields({ driver: validateDriverName, nodePublishSecretRef: csiSecret }),
   ephemeral: fields({ volumeClaimTemplate: untilError(present(), claimTemplate) }),
-  image: fields({ pullPolicy: requiredAmong('Always', 'IfNotPresent', 'Never') }),
+  image: fields({
+    // A template may omit the reference, for an admission webhook to set.
+    reference: where(() => owner.get().name !== undefined, filled),
+    pullPolicy: requiredAmong('Always', 'IfNotPresent', 'Never'),
+  }),
 };
 
 const sourceNames = Object.keys(validators) as SourceName[]; // safe cast: `validators` has no other keys
@@ -71,59 +101,87 @@ const sourceNames = Object.keys(validators) as SourceName[]; // safe cast: `vali
 /** Kubernetes' spelling of these sources in the path of the "more than 1 volume type" error. */
 const misspelt: Partial<Record<SourceName, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
 
+/** The sources that the current volume sets. */
+const sources = context<readonly SourceName[]>([]);
+
+function sourcesOf(volume: Draft<Volume>): SourceName[] {
+  const keys = Object.keys(volume); // Searching a volume's few keys is faster than reading each absent source.
+  return sourceNames.filter((name) => keys.includes(name) && volume[name] !== undefined);
+}
+
+function validateSource<K extends SourceName>(name: K, volume: Draft<Volume>, path: string): readonly FieldError[] {
+  const source = volume[name] as Draft<NonNullable<Volume[K]>>; // safe cast: the caller checked that this source is set
+  return validators[name](source, `${path}.${name}`);
+}
+
+const firstSource: Rule<Draft<Volume>> = (volume = {}, path) => {
+  const [first] = sources.get();
+  return first === undefined ? [required(path, 'must specify a volume type')] : validateSource(first, volume, path);
+};
+
+const noFurtherSource: Rule<Draft<Volume>> = (_volume, path) => {
+  const further = sources.get().slice(1);
+  return further.map((name) => forbidden(`${path}.${misspelt[name] ?? name}`, 'may not specify more than 1 volume type'));
+};
+
+function claimNameProblems(volumeName: string): string[] {
+  const claim = `${owner.get().name}-${volumeName}`;
+  return dns1123SubdomainProblems(claim).map((problem) => `PVC name ${JSON.stringify(claim)}: ${problem}`);
+}
+
+/** Some sources make another name from the volume's. */
+const derivedNames: Rule<Draft<Volume>> = fields({
+  name: [
+    where(
+      ({ name = '', iscsi }) => iscsi?.initiatorName !== undefined && `${name}:${iscsi.targetPortal ?? ''}`.length > iscsiNameMax,
+      reject(
+        `Total length of <volume name>:<iscsi.targetPortal> must be under ${iscsiNameMax} characters if iscsi.initiatorName is specified.`,
+      ),
+    ),
+    where(() => sources.get()[0] === 'ephemeral' && isSet(owner.get().name), unlessEmpty(format(claimNameProblems))),
+  ],
+});
+
+const unusedName: Rule<string> = (name = '', path) => (owner.get().mountable.has(name) ? [duplicate(path, name)] : noErrors);
+
+const soundVolume: Rule<Draft<Volume>> = sources.from(
+  sourcesOf,
+  firstSource,
+  derivedNames,
+  noFurtherSource,
+  fields({ name: [requiredFormat(dns1123LabelProblems), unusedName] }),
+);
+
+const makeMountable: Rule<Draft<Volume>> = (volume = {}) => {
+  owner.get().mountable.set(volume.name ?? '', volume);
+  return noErrors;
+};
+
+const notGenerated = textThat(
+  (claim) => !owner.get().generatedClaims.has(claim),
+  'must not reference a PVC that gets created for an ephemeral volume',
+);
+
+const volumeList: Rule<readonly Draft<Volume>[]> = each(
+  untilError(soundVolume, makeMountable),
+  fields({ persistentVolumeClaim: optional(fields({ claimName: notGenerated })) }),
+);
+
 interface ValidatedVolumes {
   readonly errors: readonly FieldError[];
   /** The valid volumes by name. Containers can mount only these. */
   readonly valid: ReadonlyMap<string, Draft<Volume>>;
 }
 
-/** @param pod the pod's name, which prefixes the PVCs of ephemeral volumes; undefined for templates */
-export function validateVolumes(volumes: readonly Draft<Volume>[], field: string, pod?: string): ValidatedVolumes {
-  const valid = new Map<string, Draft<Volume>>();
-  const claims = new Set(volumes.flatMap(({ name, ephemeral }) => (pod && ephemeral !== undefined ? [`${pod}-${name}`] : [])));
-  const errors = volumes.flatMap((volume, index) => {
-    const at = `${field}[${index}]`;
-    const { name = '', persistentVolumeClaim } = volume;
-    const own = [
-      ...validateSource(volume, at, pod),
-      ...(name === '' ? [required(`${at}.name`)] : problemsOf(`${at}.name`, name, dns1123LabelProblems(name))),
-      ...(valid.has(name) ? [duplicate(`${at}.name`, name)] : []),
-    ];
-    if (own.length === 0) valid.set(name, volume);
-    const { claimName = '' } = persistentVolumeClaim ?? {};
-    if (!claims.has(claimName)) return own;
-    const why = 'must not reference a PVC that gets created for an ephemeral volume';
-    return [...own, invalid(`${at}.persistentVolumeClaim.claimName`, claimName, why)];
-  });
-  return { errors, valid };
-}
+/** @param name the pod's name, which prefixes the PVCs of ephemeral volumes; undefined for templates */
+export function validateVolumes(volumes: readonly Draft<Volume>[], field: string, name?: string): ValidatedVolumes {
+  const generating = isSet(name) ? volumes.filter(({ ephemeral }) => ephemeral !== undefined) : [];
+  const pod: Owner = {
+    name,
+    generatedClaims: new Set(generating.map((volume) => `${name}-${volume.name}`)),
+    mountable: new Map(),
+  };
 
-function validateSource(volume: Draft<Volume>, at: string, pod: string | undefined): FieldError[] {
-  const keys = Object.keys(volume); // Searching a volume's few keys is faster than reading each absent source.
-  const given = sourceNames.filter((name) => keys.includes(name) && volume[name] !== undefined);
-  const [first, ...others] = given;
-  if (first === undefined) return [required(at, 'must specify a volume type')];
-  const errors = [...validateOne(first, volume, at)];
-  const { iscsi, name = '' } = volume;
-  if (iscsi?.initiatorName !== undefined && `${name}:${iscsi.targetPortal ?? ''}`.length > iscsiNameMax) {
-    const why = `Total length of <volume name>:<iscsi.targetPortal> must be under ${iscsiNameMax} characters if iscsi.initiatorName is specified.`;
-    errors.push(invalid(`${at}.name`, name, why));
-  }
-  return [
-    // A template may omit the image reference, for an admission webhook to set.
-    ...(first === 'image' && pod !== undefined ? filled(volume.image?.reference, `${at}.image.reference`) : []),
-    ...errors,
-    ...(first === 'ephemeral' && pod && name !== '' ? validateClaimName(name, pod, `${at}.name`) : []),
-    ...others.map((other) => forbidden(`${at}.${misspelt[other] ?? other}`, 'may not specify more than 1 volume type')),
-  ];
-}
-
-function validateClaimName(name: string, pod: string, field: string): FieldError[] {
-  const claim = `${pod}-${name}`;
-  return dns1123SubdomainProblems(claim).map((problem) => invalid(field, name, `PVC name ${JSON.stringify(claim)}: ${problem}`));
-}
-
-function validateOne<K extends SourceName>(name: K, volume: Draft<Volume>, at: string): readonly FieldError[] {
-  const source = volume[name] as Draft<NonNullable<Volume[K]>>; // safe cast: the caller checked that this source is set
-  return validators[name](source, `${at}.${name}`);
+  const errors = owner.from<readonly Draft<Volume>[]>(() => pod, volumeList)(volumes, field);
+  return { errors, valid: pod.mountable };
 }

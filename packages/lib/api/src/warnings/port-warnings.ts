@@ -8,9 +8,47 @@ import type { Draft } from '../objects.js';
  */
 const portsMax = 64;
 
-interface Placed {
-  readonly at: string;
-  readonly port: Draft<ContainerPort>;
+/** A container port with its field path, and with zero values for its absent fields. */
+interface Port extends Required<Omit<ContainerPort, 'protocol'>> {
+  readonly protocol: string;
+  readonly path: string;
+}
+
+/** How two definitions of the same container port can clash. The first that applies names the clash. */
+const clashes: readonly { readonly kind: string; readonly applies: (a: Port, b: Port) => boolean }[] = [
+  { kind: 'duplicate', applies: (a, b) => a.hostIP === b.hostIP && a.hostPort === b.hostPort },
+  { kind: 'overlapping', applies: (a, b) => a.hostPort === 0 || b.hostPort === 0 },
+  // One listens on all of the host's addresses, including the other's.
+  { kind: 'dangerously ambiguous', applies: (a, b) => a.hostPort === b.hostPort && (a.hostIP === '' || b.hostIP === '') },
+];
+
+function clashesOf(port: Port, earlier: readonly Port[]): string[] {
+  const rivals = earlier.filter(
+    ({ containerPort, protocol }) => containerPort === port.containerPort && protocol === port.protocol,
+  );
+  return rivals.flatMap((rival) => {
+    const clash = clashes.find(({ applies }) => applies(port, rival));
+    return clash === undefined ? [] : [`${clash.kind} port definition with ${rival.path}`];
+  });
+}
+
+function unusedHostIp(port: Port): string[] {
+  return port.hostIP !== '' && port.hostPort === 0 ? [`hostIP set without hostPort: ${portText(port)}`] : [];
+}
+
+function shadowedName({ name }: Port, earlier: readonly Port[]): string[] {
+  const first = earlier.find((other) => other.name === name)?.path;
+  if (name === '' || first === undefined) return [];
+  return [
+    `duplicate port name ${JSON.stringify(name)} with ${first}, services and probes that select ports by name will use ${first}`,
+  ];
+}
+
+function portAt(
+  path: string,
+  { name = '', hostIP = '', hostPort = 0, containerPort = 0, protocol = '' }: Draft<ContainerPort>,
+): Port {
+  return { path, name, hostIP, hostPort, containerPort, protocol };
 }
 
 /**
@@ -19,40 +57,20 @@ interface Placed {
  */
 export function warnOfPorts(containers: readonly (readonly [Draft<Container>, string])[]): string[] {
   const all = containers
-    .flatMap(([{ ports = [] }, at]) => ports.map((port, index) => ({ at: `${at}.ports[${index}]`, port })))
+    .flatMap(([{ ports = [] }, path]) => ports.map((port, index) => portAt(`${path}.ports[${index}]`, port)))
     .slice(0, portsMax);
-  const byNumber = new Map<string, Placed[]>();
-  const named = new Map<string, string>();
-  const definitions = all.flatMap((placed) => {
-    const { at, port } = placed;
-    const { hostIP = '', hostPort = 0, containerPort = 0, protocol = '' } = port;
-    const key = `${containerPort}/${protocol}`;
-    const others = byNumber.get(key) ?? [];
-    byNumber.set(key, [...others, placed]);
-    const lost = hostIP !== '' && hostPort === 0 ? [`${at}: hostIP set without hostPort: ${portText(port)}`] : [];
-    return [...lost, ...others.flatMap((other) => warnOfPair(placed, other))];
-  });
-  const names = all.flatMap(({ at, port: { name = '' } }) => {
-    const other = name === '' ? undefined : named.get(name);
-    if (other === undefined) {
-      named.set(name, at);
-      return [];
-    }
-    const use = `services and probes that select ports by name will use ${other}`;
-    return [`${at}: duplicate port name ${JSON.stringify(name)} with ${other}, ${use}`];
-  });
-  return [...definitions, ...names];
-}
 
-function warnOfPair({ at, port: { hostIP = '', hostPort = 0 } }: Placed, other: Placed): string[] {
-  const { hostIP: otherIp = '', hostPort: otherPort = 0 } = other.port;
-  const what = (kind: string) => [`${at}: ${kind} port definition with ${other.at}`];
-  if (hostIP === otherIp && hostPort === otherPort) return what('duplicate');
-  if (hostPort === 0 || otherPort === 0) return what('overlapping');
-  return hostPort === otherPort && (hostIP === '') !== (otherIp === '') ? what('dangerously ambiguous') : [];
+  const ofDefinitions: string[] = [];
+  const ofNames: string[] = [];
+  for (const [index, port] of all.entries()) {
+    const earlier = all.slice(0, index);
+    for (const text of [...unusedHostIp(port), ...clashesOf(port, earlier)]) ofDefinitions.push(`${port.path}: ${text}`);
+    for (const text of shadowedName(port, earlier)) ofNames.push(`${port.path}: ${text}`);
+  }
+  return [...ofDefinitions, ...ofNames];
 }
 
 /** Formats a ContainerPort as Go prints the struct, to match Kubernetes' warning text. */
-function portText({ name = '', hostPort = 0, containerPort = 0, protocol = '', hostIP = '' }: Draft<ContainerPort>): string {
+function portText({ name, hostPort, containerPort, protocol, hostIP }: Port): string {
   return `{Name:${name} HostPort:${hostPort} ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
 }
