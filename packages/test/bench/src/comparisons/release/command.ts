@@ -32,7 +32,6 @@ export const compareRelease = comparisonCommand('release', compare)
 
 async function compare({ checkout, only, seed, cases, messages }: Flags): Promise<Outcome> {
   const released: Api = await import(pathToFileURL(join(checkout, 'index.js')).href);
-  const dictionary = new Dictionary(checkout);
   const releasedKinds = new Set(released.definitions.map(nameOf));
 
   let differences = 0;
@@ -43,6 +42,7 @@ async function compare({ checkout, only, seed, cases, messages }: Flags): Promis
       continue;
     }
 
+    const dictionary = await Dictionary.read(checkout, kind);
     const report = await compareKind(kind, { current, released, dictionary, seed, cases });
     console.log(`${name}: ${cases} writes, ${report.accepted} accepted, ${report.messages.length} different messages`);
     if (messages) for (const message of report.messages) console.log(`  ${message}`);

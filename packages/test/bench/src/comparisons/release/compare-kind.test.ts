@@ -5,8 +5,8 @@ import * as api from '@flotilla/api';
 import { compareKind } from './compare-kind.js';
 import { Dictionary } from './dictionary.js';
 
-const dictionary = new Dictionary(fileURLToPath(new URL('.', import.meta.resolve('@flotilla/api'))));
 const service: api.Definition = api.kinds.services;
+const dictionary = await Dictionary.read(fileURLToPath(new URL('.', import.meta.resolve('@flotilla/api'))), service);
 
 function compareWith(mistake: Partial<api.Definition>) {
   const current = { ...api, definitions: [{ ...service, ...mistake }] };

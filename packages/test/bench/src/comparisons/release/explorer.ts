@@ -87,7 +87,7 @@ export class Explorer {
   #choose(places: readonly Place[]): Place {
     const random = this.#random;
     // All kinds share the validation of metadata, so it needs few of each kind's writes.
-    const own = random.next() < 0.9 ? places.filter(({ path }) => !path.includes('metadata.')) : places;
+    const own = random.next() < 0.9 ? places.filter(({ path }) => !/metadata\.(?!annotations|name$)/.test(path)) : places;
     const candidates = random.next() < 0.5 ? own.filter(({ value }) => value !== undefined) : own;
     return pick(random, candidates.length > 0 ? candidates : places);
   }
@@ -130,16 +130,23 @@ function placesNear(places: readonly Place[], path = ''): readonly Place[] {
   return near.length > 0 ? near : placesNear(places, path.replace(/[.[]?[^.[]*$/, ''));
 }
 
-/** What makes an accepted object new: a field, a second item, a boolean's value or a likely value of an enum. */
-function featureOf({ slot, value }: Place): string {
-  if (Array.isArray(value)) return `${slot.id} ${Math.min(value.length, 2)}`;
-  const isEnum = /(type|policy|mode|operator|effect|phase|status|scope|kind|protocol|families\[\])$/i.test(slot.id);
-  const isChoice = typeof value === 'boolean' || (isEnum && typeof value === 'string' && /^[A-Z]\w+$/.test(value));
-  return isChoice ? `${slot.id} ${value}` : slot.id;
+/**
+ * What makes an accepted object new: a field, a second item, or a boolean's or an enum's value.
+ * Each counts anew beside another `type`, which often decides what the other fields mean.
+ */
+function featureOf({ slot, value, parent }: Place): string {
+  const isWord = (text: unknown) => typeof text === 'string' && /^([A-Z][a-z]\w+|IPv\d)$/.test(text);
+  const type = Reflect.get(parent, 'type');
+  const field = isWord(type) ? `${slot.id} ${type}` : slot.id;
+  if (Array.isArray(value)) return `${field} ${Math.min(value.length, 2)}`;
+
+  const isEnum = /(type|policy|mode|operator|effect|phase|status|scope|kind|families\[\])$/i.test(slot.id) && isWord(value);
+  return isEnum || typeof value === 'boolean' || value === 'None' ? `${field} ${value}` : field;
 }
 
 export function withoutValues(message: string): string {
   return message
+    .replace(/(Invalid|Unsupported|Duplicate) value: "(\\.|[^"\\])*"|has invalid value.*/, '$1')
     .replace(/\n.*/s, '')
     .replace(/(value|found): [[{].*[\]}](?=: |$)/, '$1: _')
     .replace(/"(\\.|[^"\\])*"|'[^']*'|\[[^\]]*\]|-?\d+|x{9,}/g, '_')

@@ -51,8 +51,8 @@ const texts = [
 const textLengths = [16, 33, 53, 63, 64, 65, 129, 193, 253, 254, 257, 317, 1_025, 4_097, 10_241, 32_769];
 const integers = [-1, 0, 0, 1, 1, 2, 3, 10, 80, 100, 101, 30_001, 65_535, 65_536, 100_001, 2_147_483_647];
 const times = ['2024-01-01T00:00:00', '2024-01-02T00:00:00', '2030-01-01T00:00:00'];
-const pem = (type: string) => `-----BEGIN ${type}-----\nYQ==\n-----END ${type}-----\n`;
-const bytes = ['', 'a', '{}', pem('CERTIFICATE'), pem('CERTIFICATE REQUEST'), pem('KEY')];
+const pem = (type: string, content = 'YQ==') => `-----BEGIN ${type}-----\n${content}\n-----END ${type}-----\n`;
+const bytes = ['', 'a', '{}', pem('CERTIFICATE'), pem('CERTIFICATE REQUEST'), pem('KEY'), pem('CERTIFICATE', 'a: b')];
 
 const scalars: Readonly<Record<string, readonly unknown[]>> = {
   boolean: [true, false],
@@ -72,11 +72,13 @@ const learnedMax = 40;
 export class Values {
   readonly #random: Random;
   readonly #dictionary: Dictionary;
+  readonly #prefixedKeys: readonly string[];
   readonly #learned = new Map<string, unknown[]>();
 
   constructor(random: Random, dictionary: Dictionary) {
     this.#random = random;
     this.#dictionary = dictionary;
+    this.#prefixedKeys = dictionary.prefixedKeys();
   }
 
   learn({ id }: Slot, value: unknown): void {
@@ -106,7 +108,7 @@ export class Values {
         return this.#text(slot);
       case 'int32':
       case 'int64':
-        return this.#integer(slot);
+        return schema.type === 'int64' && random.next() < 0.05 ? 2 ** 32 + randomInt(random, 0, 2) : this.#integer(slot);
       default:
         return cloneJson(pick(random, scalars[schema.type] ?? [null]));
     }
@@ -125,9 +127,14 @@ export class Values {
     return object;
   }
 
-  #text({ field }: Slot): string {
+  #text({ id, field }: Slot): string {
     const random = this.#random;
+    const isMetadataKey = /^ObjectMeta.*\{\}$/.test(id);
+    const expected = isMetadataKey ? this.#prefixedKeys : this.#dictionary.enumOf(id);
+    if (expected.length > 0 && random.next() < 0.7) return pick(random, expected);
+
     const chance = random.next();
+    if (chance > 0.93) return '';
     if (chance < 0.06) return pick(random, ['', '', 'a.b/', 'A']) + 'x'.repeat(pick(random, textLengths));
     if (chance < 0.08) return `${'x'.repeat(pick(random, textLengths))}.com/a`;
     if (chance < 0.1) return `${pick(random, texts)}/${pick(random, texts)}`;
