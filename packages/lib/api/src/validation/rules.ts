@@ -309,7 +309,10 @@ export function atPath<T>(path: string, ...rules: Rules<T>): Rule<T> {
 }
 
 /** Applies rules to something that is computed from the value, such as the domain in a name. The path stays the same. */
-export function transformed<T, U>(transform: (value: NoInfer<T> | undefined) => U | undefined, ...rules: Rules<U>): Rule<T> {
+export function transformed<T, U>(
+  transform: (value: NoInfer<T> | undefined) => U | undefined,
+  ...rules: readonly Rule<U>[]
+): Rule<T> {
   const rule = combine(rules);
   return (value, path, update) => rule(transform(value), path, update && { old: transform(update.old) });
 }
