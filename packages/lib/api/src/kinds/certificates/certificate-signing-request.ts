@@ -6,7 +6,13 @@ import type { Draft } from '../../objects.js';
 import { pathSegmentProblems } from '../../validation/names.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { validateProgress, validateSigningRequest } from './csr-validation.js';
+import {
+  decisions,
+  validateApproval,
+  validateRequestStatus,
+  validateRequestUpdate,
+  validateSigningRequest,
+} from './csr-validation.js';
 
 const { group, version, kind } = resourceTypes.certificateSigningRequests;
 
@@ -16,7 +22,7 @@ const approval: PartUpdate<CertificateSigningRequest> = {
     setTimes(status, old.status, now);
     return { ...old, metadata, status: { ...status, certificate: old.status?.certificate } };
   },
-  validate: (draft, old) => [...validateSigningRequest(draft), ...validateProgress(draft, old, 'approval')],
+  validate: validateApproval,
 };
 
 export const certificateSigningRequests = define<CertificateSigningRequest>({
@@ -51,7 +57,7 @@ export const certificateSigningRequests = define<CertificateSigningRequest>({
    * left for validation to reject.
    */
   prepareForStatusUpdate(draft, old, now) {
-    for (const type of ['Approved', 'Denied']) {
+    for (const type of decisions) {
       const before = (old.status?.conditions ?? []).filter((condition) => condition.type === type);
       const conditions = draft.status?.conditions ?? [];
       const places = [...conditions.keys()].filter((index) => conditions[index]?.type === type);
@@ -62,8 +68,8 @@ export const certificateSigningRequests = define<CertificateSigningRequest>({
   },
 
   validate: validateSigningRequest,
-  validateUpdate: (draft, old) => validateProgress(draft, old, 'main'),
-  validateStatusUpdate: (draft, old) => [...validateSigningRequest(draft), ...validateProgress(draft, old, 'status')],
+  validateUpdate: validateRequestUpdate,
+  validateStatusUpdate: validateRequestStatus,
 });
 
 /** Defaults the timestamps of conditions. An unchanged condition keeps `lastTransitionTime`. */
@@ -84,7 +90,8 @@ function setTimes(
 
 function conditionText({ status }: CertificateSigningRequest): string {
   const has = (wanted: string) => status?.conditions?.some(({ type }) => type === wanted) === true;
-  const decided = has('Denied') ? 'Denied' : has('Approved') ? 'Approved' : 'Pending';
-  const issued = (status?.certificate ?? '') !== '';
-  return `${decided}${has('Failed') ? ',Failed' : ''}${issued ? ',Issued' : ''}`;
+  const words = [['Denied', 'Approved'].find(has) ?? 'Pending'];
+  if (has('Failed')) words.push('Failed');
+  if (status?.certificate) words.push('Issued');
+  return words.join(',');
 }

@@ -1,10 +1,30 @@
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from '../../errors/field-error.js';
-import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../generated/types.js';
+import { forbidden, invalid } from '../../errors/field-error.js';
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestCondition,
+  CertificateSigningRequestSpec,
+} from '../../generated/types.js';
 import { equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
-import { repeated } from '../../validation/repeated.js';
+import { distinct } from '../../validation/collection-rules.js';
+import {
+  atPath,
+  each,
+  eachKeyed,
+  fields,
+  given,
+  noErrors,
+  optional,
+  type Rule,
+  unlessEmpty,
+  untilError,
+  validator,
+  where,
+} from '../../validation/rules.js';
+import { onTransition } from '../../validation/update-rules.js';
+import { among, atLeast, forbid, nonEmpty, reject, requiredAmong, textThat } from '../../validation/value-rules.js';
 import { binaryTextOfBase64 } from '../../values/base64.js';
-import { validateSignerName } from './signer-name.js';
+import { signerName } from './signer-name.js';
 
 const expirationSecondsMin = 600;
 const usages = [
@@ -33,110 +53,106 @@ const usages = [
   'timestamping',
 ];
 
-type Request = Draft<CertificateSigningRequest>;
-type Condition = Draft<CertificateSigningRequestCondition>;
-
-/** The conditions that an approver sets. Their status must be True. */
-const decisions = ['Approved', 'Denied'];
-const onlyTrue = [...decisions, 'Failed'];
-
-export function validateSigningRequest({ spec = {}, status = {} }: Request): FieldError[] {
-  const { request = '', signerName = '', expirationSeconds: seconds } = spec;
-  const wanted = spec.usages ?? [];
-  const repeats = repeated(wanted);
-  return [
-    ...(isPem(request) ? [] : [invalid('spec.request', request, 'PEM block type must be CERTIFICATE REQUEST')]),
-    ...(wanted.length === 0 ? [required('spec.usages')] : []),
-    ...wanted.flatMap((usage, index) => (usages.includes(usage) ? [] : [notSupported(`spec.usages[${index}]`, usage, usages)])),
-    ...wanted.flatMap((usage, index) => (repeats.has(index) ? [duplicate(`spec.usages[${index}]`, usage)] : [])),
-    ...(signerName === 'kubernetes.io/legacy-unknown'
-      ? [invalid('spec.signerName', signerName, 'the legacy signerName is not allowed via this API version')]
-      : validateSignerName(signerName, 'spec.signerName')),
-    ...(seconds !== undefined && seconds < expirationSecondsMin
-      ? [invalid('spec.expirationSeconds', seconds, 'may not specify a duration less than 600 seconds (10 minutes)')]
-      : []),
-    ...validateConditions(status.conditions ?? [], 'status.conditions'),
-    ...validateCertificate(status.certificate ?? '', 'status.certificate'),
-  ];
-}
-
-/** Requires PEM CERTIFICATE blocks, with any text between them. The DER content is not parsed. */
-function validateCertificate(base64: string, field: string): FieldError[] {
-  if (base64 === '') return [];
-  const blocks = [...binaryTextOfBase64(base64).matchAll(/-----BEGIN ([^-]+)-----\r?\n([^-]*)-----END \1-----/g)];
-  const other = blocks.find(([, type]) => type !== 'CERTIFICATE')?.[1];
-  const problem =
-    blocks.length === 0
-      ? 'must contain at least one CERTIFICATE PEM block'
-      : other !== undefined
-        ? `only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(other)}`
-        : blocks.some(([, , content = '']) => content.includes(':'))
-          ? 'no PEM block headers are permitted'
-          : undefined;
-  return problem === undefined ? [] : [invalid(field, '<certificate data>', problem)];
-}
-
 /** Checks the PEM header only. Admission parses the request and verifies its signature. */
-function isPem(base64: string): boolean {
+function hasRequestHeader(base64: string): boolean {
   return binaryTextOfBase64(base64).includes('-----BEGIN CERTIFICATE REQUEST-----');
 }
 
-function validateConditions(conditions: readonly Condition[], field: string): FieldError[] {
-  const repeats = repeated(conditions.map(({ type = '' }) => type));
-  const seen = new Set<string>();
-  return conditions.flatMap(({ type = '', status = '' }, index) => {
-    const at = `${field}[${index}]`;
-    const allowed = onlyTrue.includes(type) ? ['True'] : ['False', 'True', 'Unknown'];
-    const errors: FieldError[] = type === '' ? [required(`${at}.type`)] : [];
-    if (status === '') errors.push(required(`${at}.status`));
-    else if (!allowed.includes(status)) errors.push(notSupported(`${at}.status`, status, allowed));
-    const other = decisions.find((decision) => decision !== type) ?? '';
-    if (decisions.includes(type) && seen.has(other)) {
-      errors.push(invalid(field, type, 'Approved and Denied conditions are mutually exclusive'));
-    }
-    if (repeats.has(index)) errors.push(duplicate(`${at}.type`, type));
-    seen.add(type);
-    return errors;
-  });
+const requestSpec: Rule<Draft<CertificateSigningRequestSpec>> = fields({
+  request: textThat(hasRequestHeader, 'PEM block type must be CERTIFICATE REQUEST'),
+  usages: [nonEmpty(), each(among(...usages)), distinct(String)],
+  signerName: untilError(
+    textThat((name) => name !== 'kubernetes.io/legacy-unknown', 'the legacy signerName is not allowed via this API version'),
+    signerName,
+  ),
+  expirationSeconds: optional(atLeast(expirationSecondsMin, 'may not specify a duration less than 600 seconds (10 minutes)')),
+});
+
+type Conditions = readonly Draft<CertificateSigningRequestCondition>[];
+
+/** The conditions that an approver sets. */
+export const decisions = ['Approved', 'Denied'];
+/** These conditions are always true, and stay once they are set. */
+const finalTypes = [...decisions, 'Failed'];
+
+const alwaysTrue = requiredAmong('True');
+const anyStatus = requiredAmong('False', 'True', 'Unknown');
+const contradiction = atPath<string>('status.conditions', reject('Approved and Denied conditions are mutually exclusive'));
+
+const conditionList: Rule<Conditions> = eachKeyed((unique, seen) => [
+  fields({
+    type: nonEmpty(),
+    status: given(({ type = '' }) => (finalTypes.includes(type) ? alwaysTrue : anyStatus)),
+  }),
+  fields({
+    type: [
+      where(({ type }) => type === 'Approved' && seen.has('Denied'), contradiction),
+      where(({ type }) => type === 'Denied' && seen.has('Approved'), contradiction),
+      unique,
+    ],
+  }),
+]);
+
+/** A certificate consists of PEM blocks, with any text between them. Their DER content is not parsed. */
+const certificateChain: Rule<string> = (base64 = '', path) => {
+  const refuse = (detail: string) => [invalid(path, '<certificate data>', detail)];
+  const blocks = [...binaryTextOfBase64(base64).matchAll(/-----BEGIN ([^-]+)-----\r?\n([^-]*)-----END \1-----/g)];
+  if (blocks.length === 0) return refuse('must contain at least one CERTIFICATE PEM block');
+
+  const otherType = blocks.map(([, type]) => type).find((type) => type !== 'CERTIFICATE');
+  if (otherType !== undefined) return refuse(`only CERTIFICATE PEM blocks are allowed, found ${JSON.stringify(otherType)}`);
+
+  const hasHeaders = blocks.some(([, , content]) => content?.includes(':'));
+  return hasHeaders ? refuse('no PEM block headers are permitted') : noErrors;
+};
+
+const signingRequest: Rule<Draft<CertificateSigningRequest>> = fields({
+  spec: requestSpec,
+  status: fields({ conditions: conditionList, certificate: unlessEmpty(certificateChain) }),
+});
+
+/** How an update changes the conditions of one type. */
+function editOf(type: string, conditions: Conditions = [], old: Conditions = []): 'add' | 'remove' | 'modify' | undefined {
+  const now = conditions.filter((condition) => condition.type === type);
+  const before = old.filter((condition) => condition.type === type);
+  if (now.length > before.length) return 'add';
+  if (now.length < before.length) return 'remove';
+  return equalJson(now, before) ? undefined : 'modify';
 }
 
-/**
- * Validates a CSR update. Only `/approval` may approve or deny, and a decision cannot be removed.
- * Only `/status` may set the certificate, and only once.
- * @param path the resource or subresource that received the update
- */
-export function validateProgress(
-  draft: Request,
-  old: CertificateSigningRequest,
-  path: 'main' | 'status' | 'approval',
-): FieldError[] {
-  const field = 'status.conditions';
-  const of = (request: Request, type: string) => (request.status?.conditions ?? []).filter((one) => one.type === type);
-  const before = old as Request; // The cast is safe, because a stored object is a valid draft.
-
-  const errors = onlyTrue.flatMap((type) =>
-    of(draft, type).length < of(before, type).length
-      ? [forbidden(field, `updates may not remove a condition of type ${JSON.stringify(type)}`)]
-      : [],
-  );
-
-  if (path !== 'approval') {
-    for (const type of decisions) {
-      const now = of(draft, type);
-      const then = of(before, type);
-      if (now.length > then.length) {
-        errors.push(forbidden(field, `updates may not add a condition of type ${JSON.stringify(type)}`));
-      } else if (now.length === then.length && !equalJson(now, then)) {
-        errors.push(forbidden(field, `updates may not modify a condition of type ${JSON.stringify(type)}`));
-      }
-    }
-  }
-
-  const certificate = draft.status?.certificate ?? '';
-  const issued = old.status?.certificate ?? '';
-  if (certificate === issued) return errors;
-  if (path !== 'status') return [...errors, forbidden('status.certificate', 'updates may not set certificate content')];
-  return issued === ''
-    ? errors
-    : [...errors, forbidden('status.certificate', 'updates may not modify existing certificate content')];
+function mayNot(edits: readonly ReturnType<typeof editOf>[], types: readonly string[]): Rule<Conditions> {
+  return (conditions, path, update) =>
+    types.flatMap((type) => {
+      const edit = editOf(type, conditions, update?.old);
+      return edits.includes(edit) ? [forbidden(path, `updates may not ${edit} a condition of type "${type}"`)] : [];
+    });
 }
+
+const keepsFinalConditions = mayNot(['remove'], finalTypes);
+const decidesNothing = mayNot(['add', 'modify'], decisions);
+const issuesNothing: Rule<string> = onTransition(
+  (certificate = '', old = '') => certificate !== old,
+  forbid('updates may not set certificate content'),
+);
+const issuesOnce: Rule<string> = onTransition(
+  (certificate, old = '') => old !== '' && certificate !== old,
+  forbid('updates may not modify existing certificate content'),
+);
+
+export const validateSigningRequest = validator<CertificateSigningRequest>(signingRequest);
+
+export const validateRequestUpdate = validator<CertificateSigningRequest>(
+  fields({ status: fields({ conditions: [keepsFinalConditions, decidesNothing], certificate: issuesNothing }) }),
+);
+
+/** Only `/approval` may approve or deny. */
+export const validateApproval = validator<CertificateSigningRequest>(
+  signingRequest,
+  fields({ status: fields({ conditions: keepsFinalConditions, certificate: issuesNothing }) }),
+);
+
+/** Only `/status` may set the certificate. */
+export const validateRequestStatus = validator<CertificateSigningRequest>(
+  signingRequest,
+  fields({ status: fields({ conditions: [keepsFinalConditions, decidesNothing], certificate: issuesOnce }) }),
+);

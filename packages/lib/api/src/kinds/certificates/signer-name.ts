@@ -1,30 +1,38 @@
-import { type FieldError, invalid, required, tooLong } from '../../errors/field-error.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
+import { all, type Rule, transformed, untilError } from '../../validation/rules.js';
+import { format, maxLength, nonEmpty, textThat } from '../../validation/value-rules.js';
 
 const domainMax = 253;
 /** The maximum length of the path in a signer name, which leaves room for `<namespace>.<object name>`. */
 const pathMax = 63 + 1 + 253;
 
-/** Validates a signer name such as `example.com/client`. */
-export function validateSignerName(name: string, field: string): FieldError[] {
-  if (name === '') return [required(field)];
-  const [domain = '', path, ...more] = name.split('/');
-  if (path === undefined || more.length > 0) {
-    return [invalid(field, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
-  }
-  const errors = domain.length > domainMax ? [tooLong(field, domainMax)] : [];
-  errors.push(...firstBadLabel(domain, dns1123LabelProblems, field));
-  if (!domain.includes('.')) {
-    errors.push(invalid(field, domain, 'should be a domain with at least two segments separated by dots'));
-  }
-  errors.push(...firstBadLabel(path, dns1123SubdomainProblems, field));
-  const lengthMax = domainMax + 1 + pathMax;
-  return name.length > lengthMax ? [...errors, tooLong(field, lengthMax)] : errors;
+/** Checks the dot-separated labels of a text, and reports the first invalid one. */
+function labelsIn(problemsOfLabel: (label: string) => readonly string[]): Rule<string> {
+  return format((text) => {
+    for (const label of text.split('.')) {
+      const problems = problemsOfLabel(label);
+      if (problems.length > 0) return problems.map((problem) => `validating label ${JSON.stringify(label)}: ${problem}`);
+    }
+    return [];
+  });
 }
 
-/** Reports only the first invalid DNS label, because further errors would be redundant. */
-function firstBadLabel(text: string, problemsOf: (label: string) => string[], field: string): FieldError[] {
-  const bad = text.split('.').find((label) => problemsOf(label).length > 0);
-  if (bad === undefined) return [];
-  return problemsOf(bad).map((problem) => invalid(field, text, `validating label ${JSON.stringify(bad)}: ${problem}`));
-}
+const domain: Rule<string> = all(
+  maxLength(domainMax),
+  labelsIn(dns1123LabelProblems),
+  textThat((text) => text.includes('.'), 'should be a domain with at least two segments separated by dots'),
+);
+
+/** A signer's name is a domain and a path, such as `example.com/client`. */
+export const signerName: Rule<string> = untilError(
+  nonEmpty(),
+  textThat(
+    (name) => name.split('/').length === 2,
+    "must be a fully qualified domain and path of the form 'example.com/signer-name'",
+  ),
+  all(
+    transformed((name) => name?.split('/')[0], domain),
+    transformed((name) => name?.split('/')[1], labelsIn(dns1123SubdomainProblems)),
+    maxLength(domainMax + 1 + pathMax),
+  ),
+);

@@ -1,18 +1,32 @@
 import { ageColumn, textColumn } from '../../columns/column.js';
 import { markedNameColumn } from '../../columns/default-mark.js';
-import { type FieldError, forbidden, notSupported, required, tooLong } from '../../errors/field-error.js';
-import type { IngressClass, IngressClassParametersReference } from '../../generated/types.js';
+import type { IngressClass, IngressClassParametersReference, IngressClassSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateDomainPrefixedPath } from '../../validation/domain-prefixed-path.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
-import { immutable } from '../../validation/object-meta.js';
+import { all, cases, fields, optional, type Rule, textRule, untilError, validator } from '../../validation/rules.js';
+import { unchanged } from '../../validation/update-rules.js';
+import { absent, format, maxLength, present } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { validateLocalReference } from './local-reference.js';
+import { localReference } from './local-reference.js';
 
 const controllerMax = 250;
-const scopes = ['Cluster', 'Namespace'];
+
+const parametersReference: Rule<Draft<IngressClassParametersReference>> = all(
+  localReference,
+  cases('scope', {
+    Cluster: fields({ namespace: absent("`parameters.scope` is set to 'Cluster'") }),
+    Namespace: fields({
+      namespace: untilError(present("`parameters.scope` is set to 'Namespace'"), format(dns1123LabelProblems)),
+    }),
+  }),
+);
+
+const classSpec: Rule<Draft<IngressClassSpec>> = fields({
+  controller: [maxLength(controllerMax), textRule(validateDomainPrefixedPath)],
+  parameters: optional(parametersReference),
+});
 
 export const ingressClasses = define<IngressClass>({
   ...resourceTypes.ingressClasses,
@@ -20,11 +34,7 @@ export const ingressClasses = define<IngressClass>({
   columns: [
     markedNameColumn(['ingressclass.kubernetes.io/is-default-class']),
     textColumn('Controller', 'The controller of this class.', ({ spec }) => spec.controller ?? ''),
-    textColumn('Parameters', "A reference to the controller's parameters.", ({ spec: { parameters } }) =>
-      parameters === undefined
-        ? '<none>'
-        : `${parameters.kind}${parameters.apiGroup === undefined ? '' : `.${parameters.apiGroup}`}/${parameters.name}`,
-    ),
+    textColumn('Parameters', "A reference to the controller's parameters.", parametersText),
     ageColumn,
   ],
 
@@ -33,27 +43,12 @@ export const ingressClasses = define<IngressClass>({
     if (parameters !== undefined) parameters.scope ??= 'Cluster';
   },
 
-  validate: ({ spec = {} }) => [...validateController(spec.controller), ...validateParameters(spec.parameters)],
-  validateUpdate: ({ spec }, old) => immutable('spec.controller', spec?.controller, old.spec.controller),
+  validate: validator(fields({ spec: classSpec })),
+  validateUpdate: validator(fields({ spec: fields({ controller: unchanged() }) })),
 });
 
-function validateController(controller = ''): FieldError[] {
-  const at = 'spec.controller';
-  const long = controller.length > controllerMax ? [tooLong(at, controllerMax)] : [];
-  return [...long, ...validateDomainPrefixedPath(at, controller)];
-}
-
-function validateParameters(parameters: Draft<IngressClassParametersReference> | undefined): FieldError[] {
-  if (parameters === undefined) return [];
-  const at = 'spec.parameters';
-  const { scope = '', namespace } = parameters;
-  const errors = validateLocalReference(parameters, at);
-  if (!scopes.includes(scope)) return [...errors, notSupported(`${at}.scope`, scope, scopes)];
-  if (scope === 'Namespace') {
-    if (namespace === undefined) errors.push(required(`${at}.namespace`, "`parameters.scope` is set to 'Namespace'"));
-    else errors.push(...problemsOf(`${at}.namespace`, namespace, dns1123LabelProblems(namespace)));
-  } else if (namespace !== undefined) {
-    errors.push(forbidden(`${at}.namespace`, "`parameters.scope` is set to 'Cluster'"));
-  }
-  return errors;
+function parametersText({ spec: { parameters } }: IngressClass): string {
+  if (parameters === undefined) return '<none>';
+  const { apiGroup, kind, name } = parameters;
+  return apiGroup === undefined ? `${kind}/${name}` : `${kind}.${apiGroup}/${name}`;
 }

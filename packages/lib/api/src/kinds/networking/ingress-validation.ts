@@ -33,7 +33,7 @@ import {
 } from '../../validation/rules.js';
 import { demand, format, nonEmpty, present, reject, requiredFormat, textThat, validPort } from '../../validation/value-rules.js';
 import { classAnnotation } from './gateway-selection.js';
-import { validateLocalReference } from './local-reference.js';
+import { localReference } from './local-reference.js';
 
 const subdomain = format(dns1123SubdomainProblems);
 const hostPattern = format((host) => (host.includes('*') ? wildcardSubdomainProblems(host) : dns1123SubdomainProblems(host)));
@@ -57,7 +57,7 @@ const serviceBackend: Rule<Draft<IngressServiceBackend>> = all(
 const backend: Rule<Draft<IngressBackend>> = untilError(
   when(({ service, resource }) => isSet(service) && isSet(resource), reject('cannot set both resource and service backends', '')),
   alternatives(
-    { service: serviceBackend, resource: (reference = {}, path) => validateLocalReference(reference, path) },
+    { service: serviceBackend, resource: localReference },
     { none: reject('resource or service backend is required', '') },
   ),
 );

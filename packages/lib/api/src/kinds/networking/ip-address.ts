@@ -1,14 +1,22 @@
 import { nameColumn, textColumn } from '../../columns/column.js';
-import { type FieldError, required } from '../../errors/field-error.js';
-import type { IPAddress } from '../../generated/types.js';
-import { problemsOf } from '../../validation/check.js';
+import type { IPAddress, ParentReference } from '../../generated/types.js';
+import type { Draft } from '../../objects.js';
 import { dns1123SubdomainProblems, pathSegmentProblems } from '../../validation/names.js';
-import { immutable } from '../../validation/object-meta.js';
+import { fields, type Rule, unlessEmpty, untilError, validator } from '../../validation/rules.js';
 import { strictIpProblems } from '../../validation/strict-ip.js';
+import { unchanged } from '../../validation/update-rules.js';
+import { format, present, requiredFormat } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
 const parentShape = { Group: '', Resource: '', Namespace: '', Name: '' } as const;
+
+const parentReference: Rule<Draft<ParentReference>> = fields({
+  group: unlessEmpty(format(dns1123SubdomainProblems)),
+  resource: requiredFormat(pathSegmentProblems),
+  name: requiredFormat(pathSegmentProblems),
+  namespace: format(pathSegmentProblems),
+});
 
 export const ipAddresses = define<IPAddress>({
   ...resourceTypes.ipAddresses,
@@ -17,19 +25,8 @@ export const ipAddresses = define<IPAddress>({
   nameProblems: strictIpProblems,
   columns: [nameColumn, textColumn('ParentRef', 'The object that the address is allocated to.', parentText)],
 
-  validate({ spec }) {
-    if (spec?.parentRef === undefined) return [required('spec.parentRef')];
-    const { group = '', resource = '', name = '', namespace = '' } = spec.parentRef;
-    const at = 'spec.parentRef';
-    return [
-      ...(group === '' ? [] : problemsOf(`${at}.group`, group, dns1123SubdomainProblems(group))),
-      ...(resource === '' ? [required(`${at}.resource`)] : segment(`${at}.resource`, resource)),
-      ...(name === '' ? [required(`${at}.name`)] : segment(`${at}.name`, name)),
-      ...segment(`${at}.namespace`, namespace),
-    ];
-  },
-
-  validateUpdate: ({ spec }, old) => immutable('spec.parentRef', spec?.parentRef, old.spec.parentRef, parentShape),
+  validate: validator(fields({ spec: fields({ parentRef: untilError(present(), parentReference) }) })),
+  validateUpdate: validator(fields({ spec: fields({ parentRef: unchanged(parentShape) }) })),
 });
 
 function parentText({ spec: { parentRef } }: IPAddress): string {
@@ -37,8 +34,4 @@ function parentText({ spec: { parentRef } }: IPAddress): string {
   const { group = '', resource = '', namespace = '', name = '' } = parentRef;
   const kind = (group === '' ? resource : `${resource}.${group}`).toLowerCase();
   return [kind, ...(namespace === '' ? [] : [namespace]), name].join('/');
-}
-
-function segment(field: string, value: string): FieldError[] {
-  return problemsOf(field, value, pathSegmentProblems(value));
 }
