@@ -1,7 +1,7 @@
-import { type FieldError, invalid } from '../../errors/field-error.js';
-import { problemsOf } from '../../validation/check.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
-import { listErrors } from './collections.js';
+import { all, context, fields, isSet, type Rule, where } from '../../validation/rules.js';
+import { format, reject, textThat } from '../../validation/value-rules.js';
+import { boundedList } from './collections.js';
 import { bindingConditionsMax } from './limits.js';
 
 interface Bindable {
@@ -9,33 +9,28 @@ interface Bindable {
   readonly bindingFailureConditions?: readonly string[] | undefined;
 }
 
-/**
- * Validates a device's `bindingConditions`, which delay a pod's binding, and `bindingFailureConditions`,
- * which fail it. If one list is set, both must be.
- */
-export function validateBindingConditions(device: Bindable, at: string): FieldError[] {
-  const { bindingConditions: awaited = [], bindingFailureConditions: fatal = [] } = device;
-  const awaitedAt = `${at}.bindingConditions`;
-  const fatalAt = `${at}.bindingFailureConditions`;
-  const validateType = (type: string, field: string) => problemsOf(field, type, qualifiedNameProblems(type));
-  const errors = [
-    ...listErrors(awaited, awaitedAt, { max: bindingConditionsMax, uniqueBy: String, each: validateType }),
-    ...listErrors(fatal, fatalAt, {
-      max: bindingConditionsMax,
-      uniqueBy: String,
-      each: (type, field) => [
-        ...validateType(type, field),
-        ...(awaited.includes(type)
-          ? [invalid(field, type, 'bindingFailureConditions must not overlap with bindingConditions')]
-          : []),
-      ],
-    }),
-  ];
-  if (awaited.length === 0 && fatal.length > 0) {
-    errors.push(invalid(awaitedAt, null, 'bindingConditions are required to use bindingFailureConditions'));
-  }
-  if (fatal.length === 0 && awaited.length > 0) {
-    errors.push(invalid(fatalAt, null, 'bindingFailureConditions are required to use bindingConditions'));
-  }
-  return errors;
-}
+const conditionType = format(qualifiedNameProblems);
+const awaited = context<readonly string[]>([]);
+const notAwaited = textThat(
+  (type) => !awaited.get().includes(type),
+  'bindingFailureConditions must not overlap with bindingConditions',
+);
+
+/** A device's `bindingConditions` delay a pod's binding, and its `bindingFailureConditions` fail it. Each list needs the other. */
+export const bindingConditions: Rule<Bindable> = awaited.from(
+  (device) => device.bindingConditions ?? [],
+  fields({
+    bindingConditions: boundedList(bindingConditionsMax, conditionType, String),
+    bindingFailureConditions: boundedList(bindingConditionsMax, all(conditionType, notAwaited), String),
+  }),
+  fields({
+    bindingConditions: where(
+      (device) => !isSet(device.bindingConditions) && isSet(device.bindingFailureConditions),
+      reject('bindingConditions are required to use bindingFailureConditions', null),
+    ),
+    bindingFailureConditions: where(
+      (device) => isSet(device.bindingConditions) && !isSet(device.bindingFailureConditions),
+      reject('bindingFailureConditions are required to use bindingConditions', null),
+    ),
+  }),
+);

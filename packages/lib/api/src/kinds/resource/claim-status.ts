@@ -1,24 +1,37 @@
-import { type FieldError, forbidden, invalid, required, tooLong, tooMany } from '../../errors/field-error.js';
 import type {
   AllocatedDeviceStatus,
   AllocationResult,
-  NetworkDeviceData,
   ResourceClaim,
   ResourceClaimConsumerReference,
   ResourceClaimStatus,
 } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateNodeSelector } from '../../pods/validate-scheduling.js';
-import { isEmpty, oneOf } from '../../validation/check.js';
+import { distinct } from '../../validation/collection-rules.js';
 import { validateConditions } from '../../validation/conditions.js';
 import { validateDriverName } from '../../validation/driver-name.js';
-import { immutable } from '../../validation/object-meta.js';
+import {
+  all,
+  context,
+  each,
+  fields,
+  given,
+  optional,
+  type Rule,
+  transformed,
+  unlessEmpty,
+  untilError,
+  validator,
+  when,
+  where,
+} from '../../validation/rules.js';
 import { validateInterfaceAddress } from '../../validation/strict-ip.js';
-import { validateBindingConditions } from './binding-conditions.js';
-import { listErrors } from './collections.js';
-import { validateReferences } from './device-claim.js';
-import { validateConfiguration, validateData } from './device-configuration.js';
-import { nameErrors } from './device-names.js';
+import { onTransition, unchanged } from '../../validation/update-rules.js';
+import { forbid, maxItems, maxLength, nonEmpty, requiredAmong, textThat } from '../../validation/value-rules.js';
+import { bindingConditions } from './binding-conditions.js';
+import { boundedList } from './collections.js';
+import { driverObject, opaqueConfiguration } from './device-configuration.js';
+import { label, poolName } from './device-names.js';
 import {
   configurationsMax,
   consumersMax,
@@ -28,7 +41,7 @@ import {
   interfaceNameBytesMax,
   requestsMax,
 } from './limits.js';
-import { type RequestNames, requestNamesOf, validateRequestReference } from './request-names.js';
+import { referringTo, requestReference, requestReferences } from './request-names.js';
 
 /** Identifies a device uniquely within the cluster. */
 interface DeviceId {
@@ -63,102 +76,95 @@ export function dropDeallocatedDevices(
   if (status.devices.length === 0) delete status.devices;
 }
 
-export function validateClaimStatus({ metadata, spec, status = {} }: Draft<ResourceClaim>, old: ResourceClaim): FieldError[] {
-  const { allocation, reservedFor = [], devices = [] } = status;
-  const before = old.status?.allocation;
-  const allocated = allocatedKeys(allocation);
-  const errors = [
-    ...listErrors(reservedFor, 'status.reservedFor', { max: consumersMax, uniqueBy: byUid, each: validateConsumer }),
-    ...listErrors(devices, 'status.devices', {
-      max: Number.POSITIVE_INFINITY,
-      uniqueBy: deviceKey,
-      each: (device, at) => validateDeviceStatus(device, at, allocated),
+const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
+
+const deviceId: Rule<DeviceId> = fields({
+  driver: validateDriverName,
+  pool: poolName,
+  device: label,
+  shareID: optional(
+    textThat(
+      (id) => uuid.test(id),
+      'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters',
+    ),
+  ),
+});
+
+const allocated = context<ReadonlySet<string>>(new Set());
+
+/** What a driver reports about a device. */
+const deviceReport: Rule<Draft<AllocatedDeviceStatus>> = all(
+  deviceId,
+  transformed(
+    (device = {}) => deviceKey(device),
+    textThat((key) => allocated.get().has(key), 'must be an allocated device in the claim'),
+  ),
+  fields({
+    conditions: [maxItems(deviceConditionsMax), validateConditions],
+    data: optional(driverObject),
+    networkData: fields({
+      interfaceName: maxLength(interfaceNameBytesMax),
+      hardwareAddress: maxLength(hardwareAddressBytesMax),
+      ips: boundedList(deviceAddressesMax, (address = '', path) => validateInterfaceAddress(address, path), String),
     }),
-  ];
-  if (reservedFor.length > 0 && allocation === undefined) {
-    errors.push(forbidden('status.reservedFor', 'may not be specified when `allocated` is not set'));
-  } else if (metadata?.deletionTimestamp !== undefined && hasNewConsumer(reservedFor, old.status?.reservedFor)) {
-    const rule = 'new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set';
-    errors.push(forbidden('status.reservedFor', rule));
-  }
-  if (allocation === undefined) return errors;
-  if (before !== undefined) return [...errors, ...immutable('status.allocation', allocation, before)];
-  return [...errors, ...validateAllocation(allocation, 'status.allocation', requestNamesOf(spec?.devices ?? {}))];
-}
+  }),
+);
 
-const byUid = ({ uid = '' }: Consumer) => uid;
-
-type Consumer = Draft<ResourceClaimConsumerReference>;
-
-function hasNewConsumer(now: readonly Consumer[], before: readonly Consumer[] = []): boolean {
-  const known = new Set(before.map(({ uid }) => uid));
-  return now.some(({ uid }) => !known.has(uid));
-}
-
-function validateConsumer(consumer: Consumer, at: string): FieldError[] {
-  return (['resource', 'name', 'uid'] as const).flatMap((name) => (isEmpty(consumer[name]) ? [required(`${at}.${name}`)] : []));
-}
-
-function validateAllocation(
-  { devices = {}, nodeSelector }: Draft<AllocationResult>,
-  at: string,
-  names: RequestNames,
-): FieldError[] {
-  const { results = [], config = [] } = devices;
-  return [
-    ...listErrors(results, `${at}.devices.results`, {
-      max: requestsMax,
-      each: ({ request = '', ...device }, field) => [
-        ...validateRequestReference(request, `${field}.request`, names),
-        ...validateDeviceId(device, field),
-        ...validateBindingConditions(device, field),
-      ],
-    }),
+const newAllocation: Rule<Draft<AllocationResult>> = fields({
+  devices: fields({
+    results: boundedList(requestsMax, all(fields({ request: requestReference }), deviceId, bindingConditions)),
     // The limit is doubled, because the list combines the configuration of the DeviceClass and of the ResourceClaim.
-    ...listErrors(config, `${at}.devices.config`, {
-      max: 2 * configurationsMax,
-      each: (configuration, field) => [
-        ...oneOf(`${field}.source`, configuration.source, ['FromClaim', 'FromClass']),
-        ...validateReferences(configuration.requests, `${field}.requests`, names),
-        ...validateConfiguration(configuration, field),
-      ],
+    config: boundedList(
+      2 * configurationsMax,
+      fields({ source: requiredAmong('FromClaim', 'FromClass'), requests: requestReferences, opaque: opaqueConfiguration }),
+    ),
+  }),
+  nodeSelector: optional(validateNodeSelector),
+});
+
+type Consumers = readonly Draft<ResourceClaimConsumerReference>[];
+
+const consumerList: Rule<Consumers> = boundedList(
+  consumersMax,
+  fields({ resource: nonEmpty(), name: nonEmpty(), uid: nonEmpty() }),
+  ({ uid = '' }) => uid,
+);
+
+function gainsConsumer(consumers: Consumers = [], old: Consumers = []): boolean {
+  const known = new Set(old.map(({ uid }) => uid));
+  return consumers.some(({ uid }) => !known.has(uid));
+}
+
+const noConsumers: Rule<Consumers> = unlessEmpty(forbid('may not be specified when `allocated` is not set'));
+const noNewConsumers: Rule<Consumers> = onTransition(
+  gainsConsumer,
+  forbid('new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set'),
+);
+
+const statusLists: Rule<Draft<ResourceClaimStatus>> = allocated.from(
+  ({ allocation }) => allocatedKeys(allocation),
+  fields({ reservedFor: consumerList, devices: [each(deviceReport), distinct(deviceKey)] }),
+);
+
+export const validateClaimStatus = validator<ResourceClaim>(
+  fields({ status: statusLists }),
+
+  // Only an allocated claim can be reserved, and only until it is deleted.
+  untilError(
+    fields({ status: fields({ reservedFor: where({ allocation: undefined }, noConsumers) }) }),
+    when(
+      ({ metadata }) => metadata?.deletionTimestamp !== undefined,
+      fields({ status: fields({ reservedFor: noNewConsumers }) }),
+    ),
+  ),
+
+  // An allocation can be removed, but not changed.
+  referringTo(
+    ({ spec }) => spec?.devices,
+    fields({
+      status: fields({
+        allocation: given((_status, old) => optional(old?.allocation === undefined ? newAllocation : unchanged())),
+      }),
     }),
-    ...(nodeSelector === undefined ? [] : validateNodeSelector(nodeSelector, `${at}.nodeSelector`)),
-  ];
-}
-
-function validateDeviceId({ driver, pool, device, shareID }: DeviceId, at: string): FieldError[] {
-  const isUuid = shareID === undefined || /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(shareID);
-  const uuidRule =
-    'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters';
-  return [
-    ...validateDriverName(driver, `${at}.driver`),
-    ...nameErrors('pool', pool, `${at}.pool`),
-    ...nameErrors('label', device, `${at}.device`),
-    ...(isUuid ? [] : [invalid(`${at}.shareID`, shareID, uuidRule)]),
-  ];
-}
-
-function validateDeviceStatus(device: Draft<AllocatedDeviceStatus>, at: string, allocated: ReadonlySet<string>): FieldError[] {
-  const { conditions = [], data, networkData } = device;
-  const known = allocated.has(deviceKey(device));
-  return [
-    ...validateDeviceId(device, at),
-    ...(known ? [] : [invalid(at, deviceKey(device), 'must be an allocated device in the claim')]),
-    ...(conditions.length > deviceConditionsMax ? [tooMany(`${at}.conditions`, conditions.length, deviceConditionsMax)] : []),
-    ...validateConditions(conditions, `${at}.conditions`),
-    ...(data === undefined ? [] : validateData(data, `${at}.data`)),
-    ...(networkData === undefined ? [] : validateNetworkData(networkData, `${at}.networkData`)),
-  ];
-}
-
-function validateNetworkData(
-  { interfaceName = '', hardwareAddress = '', ips = [] }: Draft<NetworkDeviceData>,
-  at: string,
-): FieldError[] {
-  return [
-    ...(interfaceName.length > interfaceNameBytesMax ? [tooLong(`${at}.interfaceName`, interfaceNameBytesMax)] : []),
-    ...(hardwareAddress.length > hardwareAddressBytesMax ? [tooLong(`${at}.hardwareAddress`, hardwareAddressBytesMax)] : []),
-    ...listErrors(ips, `${at}.ips`, { max: deviceAddressesMax, uniqueBy: String, each: validateInterfaceAddress }),
-  ];
-}
+  ),
+);

@@ -1,18 +1,20 @@
-import { duplicate, type FieldError, tooMany } from '../../errors/field-error.js';
-import { repeated } from '../../validation/repeated.js';
+import { distinct } from '../../validation/collection-rules.js';
+import { all, each, optional, type Rule, untilError } from '../../validation/rules.js';
+import { maxItems } from '../../validation/value-rules.js';
 
-interface ListRules<T> {
-  readonly max: number;
-  /** Gives the key that no two items may share. Without it, items may repeat. */
-  readonly uniqueBy?: (item: T) => string;
-  readonly each: (item: T, field: string) => readonly FieldError[];
+/**
+ * A list of at most `max` items. The items of a longer list are not checked, which bounds the work.
+ * @param keyOf gives the key that no two items may share; without it, items may repeat
+ */
+export function boundedList<L extends readonly unknown[]>(
+  max: number,
+  item: Rule<NoInfer<L>[number]>,
+  keyOf?: (item: NoInfer<L>[number]) => string,
+): Rule<L> {
+  const items = keyOf === undefined ? each<L>(item) : all<L>(each(item), distinct(keyOf));
+  return optional(untilError(maxItems(max), items));
 }
 
-/** Checks a list against its rules. The items of an overlong list are not checked, which bounds the work. */
-export function listErrors<T>(items: readonly T[], field: string, { max, uniqueBy, each }: ListRules<T>): FieldError[] {
-  if (items.length > max) return [tooMany(field, items.length, max)];
-  const errors = items.flatMap((item, index) => each(item, `${field}[${index}]`));
-  const keys = uniqueBy === undefined ? [] : items.map(uniqueBy);
-  for (const index of repeated(keys)) errors.push(duplicate(`${field}[${index}]`, keys[index]));
-  return errors;
+export function byName({ name = '' }: { readonly name?: string | undefined }): string {
+  return name;
 }

@@ -1,59 +1,38 @@
-import { type FieldError, required } from '../../errors/field-error.js';
 import { type GoShape, goForm } from '../../errors/go-form.js';
 import type { DeviceClaim, DeviceConstraint, ResourceClaimSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { listErrors } from './collections.js';
-import { validateConfiguration } from './device-configuration.js';
-import { nameErrors } from './device-names.js';
-import { defaultRequest, validateRequest } from './device-requests.js';
+import { all, alternatives, fields, type Rule } from '../../validation/rules.js';
+import { demand } from '../../validation/value-rules.js';
+import { boundedList, byName } from './collections.js';
+import { opaqueConfiguration } from './device-configuration.js';
+import { qualifiedPropertyName } from './device-names.js';
+import { defaultRequest, deviceRequest } from './device-requests.js';
 import { configurationsMax, constraintsMax, requestsMax } from './limits.js';
-import { type RequestNames, requestNamesOf, validateRequestReference } from './request-names.js';
+import { referringTo, requestReferences } from './request-names.js';
 
 export function defaultDeviceClaim({ requests = [] }: Draft<DeviceClaim>): void {
   for (const request of requests) defaultRequest(request);
 }
 
-/** Validates `spec.devices` of a ResourceClaim, or its counterpart in a ResourceClaimTemplate. */
-export function validateDeviceClaim(claim: Draft<DeviceClaim>, at: string): FieldError[] {
-  const { requests = [], constraints = [], config = [] } = claim;
-  const names = requestNamesOf(claim);
-  return [
-    ...listErrors(requests, `${at}.requests`, { max: requestsMax, uniqueBy: ({ name = '' }) => name, each: validateRequest }),
-    ...listErrors(constraints, `${at}.constraints`, {
-      max: constraintsMax,
-      each: (constraint, field) => validateConstraint(constraint, field, names),
-    }),
-    ...listErrors(config, `${at}.config`, {
-      max: configurationsMax,
-      each: (configuration, field) => [
-        ...validateReferences(configuration.requests, `${field}.requests`, names),
-        ...validateConfiguration(configuration, field),
-      ],
-    }),
-  ];
-}
+const constraint: Rule<Draft<DeviceConstraint>> = all(
+  fields({ requests: requestReferences }),
+  alternatives(
+    { matchAttribute: qualifiedPropertyName, distinctAttribute: qualifiedPropertyName },
+    { none: demand('exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set') },
+  ),
+);
 
-/** Validates a list of request names. An empty list refers to all requests. */
-export function validateReferences(references: readonly string[] = [], field: string, names: RequestNames): FieldError[] {
-  return listErrors(references, field, {
-    max: requestsMax,
-    uniqueBy: String,
-    each: (name, at) => validateRequestReference(name, at, names),
-  });
-}
-
-function validateConstraint(constraint: Draft<DeviceConstraint>, at: string, names: RequestNames): FieldError[] {
-  const { requests, matchAttribute, distinctAttribute } = constraint;
-  const errors = validateReferences(requests, `${at}.requests`, names);
-  if (matchAttribute !== undefined) {
-    errors.push(...nameErrors('property-with-domain', matchAttribute, `${at}.matchAttribute`));
-  } else if (distinctAttribute !== undefined) {
-    errors.push(...nameErrors('property-with-domain', distinctAttribute, `${at}.distinctAttribute`));
-  } else {
-    errors.push(required(at, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'));
-  }
-  return errors;
-}
+/** The spec of a ResourceClaim, which a ResourceClaimTemplate has too. */
+export const claimSpec: Rule<Draft<ResourceClaimSpec>> = referringTo(
+  ({ devices }) => devices,
+  fields({
+    devices: fields({
+      requests: boundedList(requestsMax, deviceRequest, byName),
+      constraints: boundedList(constraintsMax, constraint),
+      config: boundedList(configurationsMax, fields({ requests: requestReferences, opaque: opaqueConfiguration })),
+    }),
+  }),
+);
 
 const wantedShape: GoShape = {
   DeviceClassName: '',
@@ -72,6 +51,6 @@ const claimShape: GoShape = {
 };
 
 /** Returns the spec as the Go struct that Kubernetes prints in its immutability error. */
-export function claimAsGoStruct({ devices = {} }: Draft<ResourceClaimSpec>): object {
+export function claimAsGoStruct({ devices = {} }: Draft<ResourceClaimSpec> = {}): object {
   return { Devices: goForm(devices, claimShape) };
 }

@@ -1,13 +1,23 @@
 import { ageColumn, nameColumn } from '../../columns/column.js';
-import { type FieldError, invalid } from '../../errors/field-error.js';
-import type { DeviceClass } from '../../generated/types.js';
+import type { DeviceClass, DeviceClassSpec } from '../../generated/types.js';
+import type { Draft } from '../../objects.js';
 import { resourceOrigin } from '../../validation/resource-names.js';
+import { fields, optional, type Rule, validator } from '../../validation/rules.js';
+import { textThat } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { listErrors } from './collections.js';
-import { validateConfiguration } from './device-configuration.js';
-import { validateSelectors } from './device-selectors.js';
+import { boundedList } from './collections.js';
+import { opaqueConfiguration } from './device-configuration.js';
+import { deviceSelectors } from './device-selectors.js';
 import { configurationsMax } from './limits.js';
+
+const classSpec: Rule<Draft<DeviceClassSpec>> = fields({
+  selectors: deviceSelectors,
+  config: boundedList(configurationsMax, fields({ opaque: opaqueConfiguration })),
+  extendedResourceName: optional(
+    textThat((name) => resourceOrigin(name) === 'extended', 'must be a valid extended resource name'),
+  ),
+});
 
 export const deviceClasses = define<DeviceClass>({
   ...resourceTypes.deviceClasses,
@@ -15,14 +25,5 @@ export const deviceClasses = define<DeviceClass>({
   generation: true,
   columns: [nameColumn, ageColumn],
 
-  validate: ({ spec = {} }) => [
-    ...validateSelectors(spec.selectors, 'spec.selectors'),
-    ...listErrors(spec.config ?? [], 'spec.config', { max: configurationsMax, each: validateConfiguration }),
-    ...validateResourceName(spec.extendedResourceName),
-  ],
+  validate: validator(fields({ spec: classSpec })),
 });
-
-function validateResourceName(name: string | undefined): FieldError[] {
-  if (name === undefined || resourceOrigin(name) === 'extended') return [];
-  return [invalid('spec.extendedResourceName', name, 'must be a valid extended resource name')];
-}

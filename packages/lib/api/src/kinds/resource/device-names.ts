@@ -1,46 +1,40 @@
-import { type FieldError, invalid, required, tooLong } from '../../errors/field-error.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateDriverName } from '../../validation/driver-name.js';
 import { cIdentifierProblems, dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
+import { all, eachUnindexed, isSet, noErrors, type Rule, transformed, untilError } from '../../validation/rules.js';
+import { format, maxLength, nonEmpty, reject, textThat } from '../../validation/value-rules.js';
 import { identifierBytesMax, poolNameBytesMax } from './limits.js';
 
-type NameFormat =
-  /** A DNS label, which names a device, a request or a counter. */
-  | 'label'
-  /** DNS subdomains, separated by slashes. */
-  | 'pool'
-  /** An attribute or capacity: `model` or `example.com/model`. */
-  | 'property'
-  | 'property-with-domain';
+/** The name of a device, a request or a counter. */
+export const label: Rule<string> = format(dns1123LabelProblems);
 
-export function nameErrors(format: NameFormat, given: string | undefined, field: string): FieldError[] {
-  const name = given ?? '';
-  if (format === 'label') return problemsOf(field, name, dns1123LabelProblems(name));
-  const parts = name.split('/');
-  const lengthErrors = (text: string, max: number) => (text.length > max ? [tooLong(field, max)] : []);
-  if (format === 'pool') {
-    if (name === '') return [required(field)];
-    return [
-      ...lengthErrors(name, poolNameBytesMax),
-      ...parts.flatMap((part) => problemsOf(field, part, dns1123SubdomainProblems(part))),
-    ];
-  }
+/** DNS subdomains, separated by slashes. */
+export const poolName: Rule<string> = untilError(
+  nonEmpty(),
+  all(
+    maxLength(poolNameBytesMax),
+    transformed((name) => name?.split('/'), eachUnindexed(format(dns1123SubdomainProblems))),
+  ),
+);
 
-  // Kubernetes accepts any property name with several slashes.
-  if (parts.length > 2) return [];
-  const identifier = parts.at(-1) ?? '';
-  const domain = parts.at(-2);
-  const errors: FieldError[] = [];
-  if (domain === '') errors.push(invalid(field, '', 'the domain must not be empty'));
-  else if (domain !== undefined) errors.push(...validateDriverName(domain, field));
-  if (name.endsWith('/')) errors.push(invalid(field, '', 'the name must not be empty'));
-  else
-    errors.push(
-      ...lengthErrors(identifier, identifierBytesMax),
-      ...problemsOf(field, identifier, cIdentifierProblems(identifier)),
-    );
-  if (format === 'property-with-domain' && domain === undefined) {
-    errors.push(invalid(field, name, 'a fully qualified name must be a domain and a name separated by a slash'));
-  }
-  return errors;
+const identifier: Rule<string> = all(maxLength(identifierBytesMax), format(cIdentifierProblems));
+
+const withDomain: Rule<string> = all(
+  transformed((name) => name?.split('/')[0], untilError(textThat(isSet, 'the domain must not be empty'), validateDriverName)),
+  transformed((name) => name?.split('/')[1], untilError(textThat(isSet, 'the name must not be empty'), identifier)),
+);
+
+function propertyNameRule(withoutDomain: Rule<string>): Rule<string> {
+  return (name = '', path) => {
+    const slashes = name.split('/').length - 1;
+    // Kubernetes accepts any name with several slashes.
+    if (slashes > 1) return noErrors;
+    return slashes === 1 ? withDomain(name, path) : withoutDomain(name, path);
+  };
 }
+
+/** The name of an attribute or capacity: `model` or `example.com/model`. */
+export const propertyName = propertyNameRule(identifier);
+
+export const qualifiedPropertyName = propertyNameRule(
+  all(identifier, reject('a fully qualified name must be a domain and a name separated by a slash')),
+);

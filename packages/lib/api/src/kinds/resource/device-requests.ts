@@ -14,9 +14,9 @@ import {
   when,
 } from '../../validation/rules.js';
 import { among, demand, format, positive, reject, requiredFormat } from '../../validation/value-rules.js';
-import { listErrors } from './collections.js';
-import { nameErrors } from './device-names.js';
-import { validateSelectors } from './device-selectors.js';
+import { boundedList, byName } from './collections.js';
+import { label } from './device-names.js';
+import { deviceSelectors } from './device-selectors.js';
 import { alternativesMax } from './limits.js';
 
 type WantedDevices = Draft<ExactDeviceRequest> | Draft<DeviceSubRequest>;
@@ -32,7 +32,7 @@ export function defaultRequest({ exactly, firstAvailable = [] }: Draft<DeviceReq
 export const effects = ['NoExecute', 'NoSchedule', 'None'];
 
 const wantedDevices: Rule<WantedDevices> = all(
-  fields({ deviceClassName: requiredFormat(dns1123SubdomainProblems), selectors: validateSelectors }),
+  fields({ deviceClassName: requiredFormat(dns1123SubdomainProblems), selectors: deviceSelectors }),
   cases('allocationMode', {
     All: when(({ count = 0 }) => count !== 0, fields({ count: reject("must not be specified when allocationMode is 'All'") })),
     ExactCount: fields({ count: positive }),
@@ -49,12 +49,11 @@ const wantedDevices: Rule<WantedDevices> = all(
   }),
 );
 
-const requestName: Rule<string> = (name, path) => nameErrors('label', name, path);
-const subrequest: Rule<Draft<DeviceSubRequest>> = all(fields({ name: requestName }), wantedDevices);
+const subrequest: Rule<Draft<DeviceSubRequest>> = all(fields({ name: label }), wantedDevices);
 const exactlyOne = 'exactly one of `exactly` or `firstAvailable` is required';
 
-export const validateRequest: Rule<Draft<DeviceRequest>> = all(
-  fields({ name: requestName }),
+export const deviceRequest: Rule<Draft<DeviceRequest>> = all(
+  fields({ name: label }),
   untilError(
     when(({ exactly, firstAvailable }) => !isSet(exactly) && !isSet(firstAvailable), demand(exactlyOne)),
     when(
@@ -63,8 +62,7 @@ export const validateRequest: Rule<Draft<DeviceRequest>> = all(
     ),
     alternatives({
       exactly: wantedDevices,
-      firstAvailable: (items = [], path) =>
-        listErrors(items, path, { max: alternativesMax, uniqueBy: ({ name = '' }) => name, each: subrequest }),
+      firstAvailable: boundedList(alternativesMax, subrequest, byName),
     }),
   ),
 );

@@ -1,53 +1,59 @@
-import { type FieldError, invalid, required } from '../../errors/field-error.js';
-import type { Device, ResourceSliceSpec } from '../../generated/types.js';
+import { invalid } from '../../errors/field-error.js';
+import type { ResourceSliceSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateNodeSelector } from '../../pods/validate-scheduling.js';
-import { problemsOf } from '../../validation/check.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
+import { all, fields, isSet, noErrors, optional, type Rule, transformed, untilError, when } from '../../validation/rules.js';
+import { format, listThat, nonEmpty, reject, rejectAs, textThat } from '../../validation/value-rules.js';
 
 /** The fields that select the nodes with access to the devices of a ResourceSlice, or to a single device. */
 type Selection = Pick<Draft<ResourceSliceSpec>, 'nodeName' | 'nodeSelector' | 'allNodes' | 'perDeviceNodeSelection'>;
 
-const alternatives = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
+const ways = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
 
-export function validateSliceNodes(spec: Selection, at: string): FieldError[] {
-  const errors = validateEach(spec, at, 'must be either unset or set to a non-empty string');
-  const terms = spec.nodeSelector?.nodeSelectorTerms ?? [];
-  if (spec.nodeSelector !== undefined && terms.length !== 1) {
-    errors.push(invalid(`${at}.nodeSelector.nodeSelectorTerms`, terms, 'must have exactly one node selector term'));
-  }
-  const rule = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required';
-  return [...errors, ...requireOne(spec, at, rule, `${rule}, but multiple fields are set`)];
+const trueIfSet: Rule<boolean> = (value, path) =>
+  value === false ? [invalid(path, false, 'must be either unset or set to true')] : noErrors;
+
+function wellFormed(ifEmptyName: string): Rule<Selection> {
+  return fields({
+    nodeName: optional(untilError(textThat(isSet, ifEmptyName), format(dns1123SubdomainProblems))),
+    nodeSelector: optional(validateNodeSelector),
+    allNodes: trueIfSet,
+    perDeviceNodeSelection: trueIfSet,
+  });
 }
 
-/**
- * Validates a device's `nodeName`, `nodeSelector` and `allNodes`.
- * @param perDevice the ResourceSlice's `perDeviceNodeSelection`
- */
-export function validateDeviceNodes(device: Draft<Device>, perDevice: boolean, at: string): FieldError[] {
-  const condition = '`perDeviceNodeSelection` is set to true in the ResourceSlice spec';
-  if (perDevice) {
-    const rule = `exactly one of \`nodeName\`, \`nodeSelector\`, or \`allNodes\` is required when ${condition}`;
-    return [...validateEach(device, at, 'must not be empty'), ...requireOne(device, at, rule, rule)];
-  }
-  if ((device.nodeName ?? device.nodeSelector ?? device.allNodes) === undefined) return [];
-  return [invalid(at, null, `\`nodeName\`, \`nodeSelector\` and \`allNodes\` can only be set if ${condition}`)];
+function exactlyOneWay(ifNone: string, ifSeveral: string): Rule<Selection> {
+  return transformed(
+    (selection) => ways.filter((way) => selection?.[way]).map((way) => `\`${way}\``),
+    nonEmpty(ifNone),
+    when(
+      ({ length = 0 }) => length > 1,
+      rejectAs((chosen) => `{${chosen?.join(', ')}}`, ifSeveral),
+    ),
+  );
 }
 
-function validateEach(selection: Selection, at: string, emptyName: string): FieldError[] {
-  const { nodeName, nodeSelector } = selection;
-  const nameProblems = nodeName === '' ? [emptyName] : dns1123SubdomainProblems(nodeName ?? '');
-  return [
-    ...(nodeName === undefined ? [] : problemsOf(`${at}.nodeName`, nodeName, nameProblems)),
-    ...(nodeSelector === undefined ? [] : validateNodeSelector(nodeSelector, `${at}.nodeSelector`)),
-    ...alternatives
-      .filter((name) => selection[name] === false)
-      .map((name) => invalid(`${at}.${name}`, false, 'must be either unset or set to true')),
-  ];
-}
+const oneForSlice = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required';
 
-function requireOne(selection: Selection, at: string, ifNone: string, ifSeveral: string): FieldError[] {
-  const chosen = alternatives.filter((name) => selection[name]).map((name) => `\`${name}\``);
-  if (chosen.length === 0) return [required(at, ifNone)];
-  return chosen.length === 1 ? [] : [invalid(at, `{${chosen.join(', ')}}`, ifSeveral)];
-}
+export const sliceNodes: Rule<Selection> = all(
+  wellFormed('must be either unset or set to a non-empty string'),
+  fields({
+    nodeSelector: optional(
+      fields({ nodeSelectorTerms: listThat(({ length }) => length === 1, 'must have exactly one node selector term') }),
+    ),
+  }),
+  exactlyOneWay(oneForSlice, `${oneForSlice}, but multiple fields are set`),
+);
+
+const perDevice = '`perDeviceNodeSelection` is set to true in the ResourceSlice spec';
+const oneForDevice = `exactly one of \`nodeName\`, \`nodeSelector\`, or \`allNodes\` is required when ${perDevice}`;
+
+/** For a device in a ResourceSlice that has `perDeviceNodeSelection`. */
+export const ownNodes: Rule<Selection> = all(wellFormed('must not be empty'), exactlyOneWay(oneForDevice, oneForDevice));
+
+/** For a device in any other ResourceSlice. */
+export const noOwnNodes: Rule<Selection> = when(
+  (device) => ways.some((way) => device[way] !== undefined),
+  reject(`\`nodeName\`, \`nodeSelector\` and \`allNodes\` can only be set if ${perDevice}`, null),
+);

@@ -1,24 +1,41 @@
-import { type FieldError, invalid } from '../../errors/field-error.js';
 import type { DeviceClaim } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { nameErrors } from './device-names.js';
+import { all, context, eachUnindexed, type Rule, type Rules, transformed, untilError } from '../../validation/rules.js';
+import { textThat } from '../../validation/value-rules.js';
+import { boundedList } from './collections.js';
+import { label } from './device-names.js';
+import { requestsMax } from './limits.js';
 
-/** The valid references to a claim's requests: `gpu`, or `gpu/large` for a subrequest. */
-export type RequestNames = ReadonlySet<string>;
+const requestNames = context<ReadonlySet<string>>(new Set());
 
-export function requestNamesOf({ requests = [] }: Draft<DeviceClaim>): RequestNames {
-  return new Set(
-    requests.flatMap(({ name = '', firstAvailable = [] }) => [
-      name,
-      ...firstAvailable.map((alternative) => `${name}/${alternative.name ?? ''}`),
-    ]),
+/** Applies rules that refer to the requests of the claim that `claimOf` finds. */
+export function referringTo<T>(
+  claimOf: (object: Partial<NoInfer<T>>) => Draft<DeviceClaim> | undefined,
+  ...rules: Rules<T>
+): Rule<T> {
+  return requestNames.from<T>(
+    (object) => {
+      const names = new Set<string>();
+      for (const { name = '', firstAvailable = [] } of claimOf(object)?.requests ?? []) {
+        names.add(name);
+        for (const subrequest of firstAvailable) names.add(`${name}/${subrequest.name ?? ''}`);
+      }
+      return names;
+    },
+    ...rules,
   );
 }
 
-const rule = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
+const unknownRequest = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-export function validateRequestReference(name: string, field: string, known: RequestNames): FieldError[] {
-  const parts = name.split('/');
-  if (parts.length > 2) return [invalid(field, name, rule)];
-  return [...parts.flatMap((part) => nameErrors('label', part, field)), ...(known.has(name) ? [] : [invalid(field, name, rule)])];
-}
+/** `gpu` for a request, or `gpu/large` for a subrequest. It belongs inside `referringTo`. */
+export const requestReference: Rule<string> = untilError(
+  textThat((name) => name.split('/').length <= 2, unknownRequest),
+  all(
+    transformed((name = '') => name.split('/'), eachUnindexed(label)),
+    textThat((name) => requestNames.get().has(name), unknownRequest),
+  ),
+);
+
+/** An empty list refers to all requests. */
+export const requestReferences: Rule<readonly string[]> = boundedList(requestsMax, requestReference, String);

@@ -1,10 +1,10 @@
-import { type FieldError, invalid } from '../../errors/field-error.js';
+import { invalid } from '../../errors/field-error.js';
 import type { CapacityRequestPolicy, DeviceCapacity } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { fields, isSet, noErrors, optional, type Rule, unlessEmpty, untilError, when } from '../../validation/rules.js';
+import { fields, given, isSet, optional, type Rule, unlessEmpty, untilError, when } from '../../validation/rules.js';
 import { forbid, present, textThat } from '../../validation/value-rules.js';
 import { addQuantities, compareQuantities, parseQuantity, quantityValue } from '../../values/quantity.js';
-import { listErrors } from './collections.js';
+import { boundedList } from './collections.js';
 import { validValuesMax } from './limits.js';
 
 type Policy = Draft<CapacityRequestPolicy>;
@@ -53,8 +53,7 @@ function amountsWithin(capacity: string, { default: preset = '0', validValues = 
   return fields({
     validValues: unlessEmpty(
       ascending,
-      (amounts = [], path) =>
-        listErrors(amounts, path, { max: validValuesMax, uniqueBy: (amount) => String(quantityValue(amount)), each: option }),
+      boundedList(validValuesMax, option, (amount) => String(quantityValue(amount))),
       satisfying([listsDefault, '', preset, 'default value is not valid according to the requestPolicy']),
     ),
     validRange: optional(
@@ -73,19 +72,9 @@ function amountsWithin(capacity: string, { default: preset = '0', validValues = 
   });
 }
 
-/**
- * Validates which amounts of a device's capacity a claim may consume.
- * Steps are exact here, while Kubernetes rounds them up to integers.
- * @param isShared whether the device allows multiple allocations
- */
-export function validateRequestPolicy(
-  { value = '0', requestPolicy }: Draft<DeviceCapacity>,
-  isShared: boolean,
-  field: string,
-): readonly FieldError[] {
-  if (requestPolicy === undefined) return noErrors;
-  const rule: Rule<Policy> = isShared
-    ? untilError(shape, amountsWithin(value, requestPolicy))
-    : forbid('allowMultipleAllocations must be true');
-  return rule(requestPolicy, `${field}.requestPolicy`);
-}
+/** Which amounts of a shared device's capacity a claim may consume. Steps are exact here; Kubernetes rounds them up to integers. */
+export const sharedCapacity: Rule<Draft<DeviceCapacity>> = fields({
+  requestPolicy: given(({ value = '0', requestPolicy }) =>
+    requestPolicy === undefined ? [] : untilError(shape, amountsWithin(value, requestPolicy)),
+  ),
+});

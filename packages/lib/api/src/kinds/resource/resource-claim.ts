@@ -1,13 +1,14 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { metadataParts } from '../../definition.js';
-import { invalid } from '../../errors/field-error.js';
 import type { ResourceClaim } from '../../generated/types.js';
-import { equalIgnoringEmptyLists } from '../../json.js';
 import { immutableMessage } from '../../validation/object-meta.js';
+import { fields, validator } from '../../validation/rules.js';
+import { onChange } from '../../validation/update-rules.js';
+import { rejectAs } from '../../validation/value-rules.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { dropDeallocatedDevices, validateClaimStatus } from './claim-status.js';
-import { claimAsGoStruct, defaultDeviceClaim, validateDeviceClaim } from './device-claim.js';
+import { claimAsGoStruct, claimSpec, defaultDeviceClaim } from './device-claim.js';
 
 /** Consumers of a terminating claim are compared by UID; Kubernetes compares all their fields. */
 export const resourceClaims = define<ResourceClaim>({
@@ -20,9 +21,8 @@ export const resourceClaims = define<ResourceClaim>({
   defaults: (draft) => defaultDeviceClaim(draft.spec?.devices ?? {}),
   prepareForStatusUpdate: (draft, old) => dropDeallocatedDevices(draft.status, old.status),
 
-  validate: ({ spec = {} }) => validateDeviceClaim(spec.devices ?? {}, 'spec.devices'),
-  validateUpdate: ({ spec = {} }, old) =>
-    equalIgnoringEmptyLists(spec, old.spec) ? [] : [invalid('spec', claimAsGoStruct(spec), immutableMessage)],
+  validate: validator(fields({ spec: claimSpec })),
+  validateUpdate: validator(fields({ spec: onChange(rejectAs(claimAsGoStruct, immutableMessage)) })),
   validateStatusUpdate: validateClaimStatus,
 });
 
