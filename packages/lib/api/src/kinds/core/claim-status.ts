@@ -1,10 +1,11 @@
-import { type FieldError, invalid, notSupported } from '../../errors/field-error.js';
+import { notSupported } from '../../errors/field-error.js';
 import type { PersistentVolumeClaim } from '../../generated/types.js';
-import type { Draft } from '../../objects.js';
-import { problemsOf } from '../../validation/check.js';
+import { type Entry, eachEntry, entryValue, keyAtMap } from '../../validation/collection-rules.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 import { resourceOrigin } from '../../validation/resource-names.js';
-import { compareQuantities, quantityValue } from '../../values/quantity.js';
+import { fields, noErrors, type Rule, untilError, validator, when } from '../../validation/rules.js';
+import { format } from '../../validation/value-rules.js';
+import { storageAmount } from './storage-rules.js';
 
 /** The states of a volume expansion. */
 const resizeStatuses = [
@@ -15,31 +16,23 @@ const resizeStatuses = [
   'NodeResizePending',
 ];
 
-/** Validates a PVC's capacity, allocated resources and resize statuses. */
-export function validateClaimStatus({ status = {} }: Draft<PersistentVolumeClaim>): FieldError[] {
-  const { capacity = {}, allocatedResourceStatuses = {}, allocatedResources = {} } = status;
-  const statuses = 'status.allocatedResourceStatuses';
-  const allocated = 'status.allocatedResources';
-  return [
-    ...Object.entries(capacity).flatMap(([name, amount = '0']) => validateAmount(amount, `status.capacity[${name}]`)),
-    ...Object.entries(allocatedResourceStatuses).flatMap(([name, state = '']) => [
-      ...validateResource(name, statuses),
-      ...(resizeStatuses.includes(state) ? [] : [notSupported(statuses, name, resizeStatuses)]),
-    ]),
-    ...Object.entries(allocatedResources).flatMap(([name, amount = '0']) => {
-      const errors = validateResource(name, allocated);
-      return errors.length > 0 ? errors : validateAmount(amount, `${allocated}[${name}]`);
-    }),
-  ];
-}
-
 /** The only native resource that a PVC supports is `storage`. */
-function validateResource(name: string, field: string): FieldError[] {
-  const problems = qualifiedNameProblems(name);
-  if (problems.length > 0) return problemsOf(field, name, problems);
-  return resourceOrigin(name) === 'native' && name !== 'storage' ? [notSupported(field, name, ['storage'])] : [];
-}
+const resourceName: Rule<string> = untilError(format(qualifiedNameProblems), (name = '', path) =>
+  resourceOrigin(name) === 'native' && name !== 'storage' ? [notSupported(path, name, ['storage'])] : noErrors,
+);
 
-function validateAmount(amount: string, field: string): FieldError[] {
-  return compareQuantities(amount, 0) < 0 ? [invalid(field, quantityValue(amount), 'must be a valid resource quantity')] : [];
-}
+/** Kubernetes shows the resource's name in place of an unsupported state. */
+const knownState: Rule<Entry<string>> = when(
+  ({ value = '' }) => !resizeStatuses.includes(value),
+  keyAtMap((name, path) => [notSupported(path, name, resizeStatuses)]),
+);
+
+export const validateClaimStatus = validator<PersistentVolumeClaim>(
+  fields({
+    status: fields({
+      capacity: eachEntry(entryValue(storageAmount)),
+      allocatedResourceStatuses: eachEntry(keyAtMap(resourceName), knownState),
+      allocatedResources: eachEntry(untilError(keyAtMap(resourceName), entryValue(storageAmount))),
+    }),
+  }),
+);

@@ -1,80 +1,75 @@
-import { type FieldError, forbidden, invalid } from '../../errors/field-error.js';
-import { unifiedDiff } from '../../errors/unified-diff.js';
+import { forbidden } from '../../errors/field-error.js';
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../generated/types.js';
 import { cloneJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { equalSpecs } from '../../validation/equal-specs.js';
-import { immutable, immutableMessage } from '../../validation/object-meta.js';
+import { atPath, fields, given, type Rule, transformed, validator, when } from '../../validation/rules.js';
+import { onTransition, unchanged } from '../../validation/update-rules.js';
+import { forbid } from '../../validation/value-rules.js';
 import { compareQuantities } from '../../values/quantity.js';
 import { classAnnotation } from '../storage/class-name.js';
 import { alignDataSources } from './claim-data-source.js';
+import { unchangedWithDiff } from './storage-rules.js';
 
-/**
- * A PVC's spec is immutable, except that `volumeName` and `storageClassName` may be set once and a
- * bound PVC may change its storage request and `volumeAttributesClassName`.
- */
-export function validateClaimUpdate(draft: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): FieldError[] {
-  const { spec = {}, status } = draft;
-  const bound = status?.phase === 'Bound';
-  const mayGetClass = setsInitialStorageClass(draft, old);
-  const fixed = (from: Draft<PersistentVolumeClaimSpec>) => {
-    const copy = cloneJson(from);
-    alignDataSources(copy);
-    if (bound) {
-      delete copy.resources?.requests?.['storage'];
-      delete copy.volumeAttributesClassName;
-    }
-    if ((old.spec.volumeName ?? '') === '') delete copy.volumeName;
-    if (mayGetClass) delete copy.storageClassName;
-    return copy;
-  };
-  const before = fixed(cloneJson(old.spec));
-  const now = fixed(spec);
-  const why = 'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims';
-  return [
-    ...validateClassAnnotation(draft, old),
-    ...(equalSpecs(now, before) ? [] : [forbidden('spec', `${why}\n${unifiedDiff(before, now)}`)]),
-    ...validateShrinking(spec, old),
-    ...immutable('volumeMode', spec.volumeMode, old.spec.volumeMode),
-    ...validateAttributes(spec.volumeAttributesClassName, old),
-  ];
+type Claim = Draft<PersistentVolumeClaim>;
+type Spec = Draft<PersistentVolumeClaimSpec>;
+
+function annotatedClass(claim: Claim | undefined): string | undefined {
+  return claim?.metadata?.annotations?.[classAnnotation];
 }
 
-/**
- * Whether the update sets `storageClassName` for the first time, to the value of the beta storage class
- * annotation if the PVC has one.
- */
-function setsInitialStorageClass({ spec }: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): boolean {
+/** Whether the update sets `storageClassName` for the first time, and agrees with the beta annotation if the PVC had one. */
+function getsFirstClass({ spec }: Claim, old: Claim | undefined): boolean {
   const name = spec?.storageClassName;
-  return old.spec.storageClassName === undefined && name !== undefined && name === (annotatedClass(old) ?? name);
+  return old?.spec?.storageClassName === undefined && name !== undefined && name === (annotatedClass(old) ?? name);
 }
 
-/** The beta storage class annotation is immutable, but may be removed when `storageClassName` replaces it. */
-function validateClassAnnotation(draft: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): FieldError[] {
-  const now = annotatedClass(draft);
-  const before = annotatedClass(old);
-  if ((now ?? '') === (before ?? '') || (now === undefined && setsInitialStorageClass(draft, old))) return [];
-  return [invalid(`metadata.annotations.${classAnnotation}`, now ?? '', immutableMessage)];
+/** The beta annotation is immutable, but may be removed when `storageClassName` replaces it. */
+const keepsAnnotatedClass: Rule<Claim> = when(
+  (claim, old) => annotatedClass(claim) !== undefined || !getsFirstClass(claim, old),
+  transformed((claim) => annotatedClass(claim) ?? '', atPath(`metadata.annotations.${classAnnotation}`, unchanged())),
+);
+
+/** Returns the part of a spec that this update may not change. */
+function fixedPart(spec: Spec, claim: Claim, old: Claim | undefined): Spec {
+  const fixed = cloneJson(spec);
+  alignDataSources(fixed);
+  if (!old?.spec?.volumeName) delete fixed.volumeName;
+  if (getsFirstClass(claim, old)) delete fixed.storageClassName;
+  if (claim.status?.phase === 'Bound') {
+    delete fixed.resources?.requests?.['storage'];
+    delete fixed.volumeAttributesClassName;
+  }
+  return fixed;
 }
 
-function annotatedClass({ metadata }: Draft<PersistentVolumeClaim> | PersistentVolumeClaim): string | undefined {
-  return metadata?.annotations?.[classAnnotation];
+const immutableSpec: Rule<Spec> = unchangedWithDiff(
+  equalSpecs,
+  'spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims',
+);
+
+/** A request may shrink, to recover from a failed expansion, but must stay above what the volume already has. */
+function shrinksToCapacity(claim: Claim, old: Claim | undefined): boolean {
+  const [size = '0', oldSize = '0'] = [claim, old].map((version) => version?.spec?.resources?.requests?.['storage']);
+  const capacity = old?.status?.capacity?.['storage'] ?? '0';
+  return compareQuantities(size, oldSize) < 0 && compareQuantities(size, capacity) <= 0;
 }
 
-/** A PVC's storage request may shrink, to recover from a failed expansion, but must stay above `status.capacity`. */
-function validateShrinking(spec: Draft<PersistentVolumeClaimSpec>, old: PersistentVolumeClaim): FieldError[] {
-  const size = spec.resources?.requests?.['storage'] ?? '0';
-  const before = old.spec.resources?.requests?.['storage'] ?? '0';
-  const has = old.status?.capacity?.['storage'] ?? '0';
-  if (compareQuantities(size, before) >= 0 || compareQuantities(size, has) > 0) return [];
-  return [forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity')];
-}
+const staysSet: Rule<string> = onTransition(
+  (name, old) => !name && name !== old,
+  (name, path) => {
+    const cleared = name === undefined ? 'nil' : 'empty string';
+    return [forbidden(path, `update to ${cleared} is forbidden when status.currentVolumeAttributesClassName is not nil`)];
+  },
+);
 
-/** `volumeAttributesClassName` cannot be cleared once a class has been applied to the volume. */
-function validateAttributes(now: string | undefined, { spec, status }: PersistentVolumeClaim): FieldError[] {
-  const changed = now !== spec.volumeAttributesClassName && status?.currentVolumeAttributesClassName !== undefined;
-  if (!changed || (now !== undefined && now !== '')) return [];
-  const what = now === undefined ? 'nil' : 'empty string';
-  const why = `update to ${what} is forbidden when status.currentVolumeAttributesClassName is not nil`;
-  return [forbidden('spec.volumeAttributesClassName', why)];
-}
+export const validateClaimUpdate = validator<PersistentVolumeClaim>(
+  keepsAnnotatedClass,
+  fields({ spec: given((claim, old) => transformed((spec = {}) => fixedPart(spec, claim, old), immutableSpec)) }),
+  when(shrinksToCapacity, atPath('spec.resources.requests.storage', forbid('field can not be less than status.capacity'))),
+  fields({ spec: fields({ volumeMode: atPath('volumeMode', unchanged()) }) }),
+  when(
+    (_claim, old) => old?.status?.currentVolumeAttributesClassName !== undefined,
+    fields({ spec: fields({ volumeAttributesClassName: staysSet }) }),
+  ),
+);

@@ -1,9 +1,11 @@
 // A kubelet lists optional features in its Node's `status.declaredFeatures` (KEP-5328), so that a
 // pod that needs one never depends on an older kubelet that would ignore it.
-import { duplicate, type FieldError, invalid } from '../../errors/field-error.js';
-import type { Node, NodeStatus, PodSpec } from '../../generated/types.js';
+
+import { duplicate, invalid } from '../../errors/field-error.js';
+import type { Node, PodSpec } from '../../generated/types.js';
 import { equalIgnoringEmptyLists } from '../../json.js';
-import type { Draft } from '../../objects.js';
+import { all, noErrors, type Rule } from '../../validation/rules.js';
+import { format } from '../../validation/value-rules.js';
 
 const podLevelResize = 'InPlacePodLevelResourcesVerticalScaling';
 const initContainerResize = 'InPlacePodVerticalScalingInitContainers';
@@ -37,21 +39,26 @@ export function undeclaredFeatures({ status }: Node, features: readonly string[]
 
 const nameLengthMax = 253;
 
-export function validateDeclaredFeatures({ declaredFeatures = [] }: Draft<NodeStatus>): FieldError[] {
-  return declaredFeatures.flatMap((name, index) => {
-    const at = `status.declaredFeatures[${index}]`;
-    const previous = declaredFeatures[index - 1];
-    const problem = nameProblem(name);
-    return [
-      ...(name === previous ? [duplicate(at, name)] : []),
-      ...(previous !== undefined && previous > name ? [invalid(at, name, 'list must be sorted alphabetically')] : []),
-      ...(problem === undefined ? [] : [invalid(at, name, `invalid feature name ${JSON.stringify(name)}: ${problem}`)]),
-    ];
-  });
+const featureName = format((name) => {
+  const invalidName = `invalid feature name ${JSON.stringify(name)}`;
+  if (name.length > nameLengthMax) return [`${invalidName}: must be no more than ${nameLengthMax} characters`];
+  if (/^[A-Z][a-zA-Z\d]*(\/[a-zA-Z][a-zA-Z\d]*)*$/.test(name)) return [];
+  return [
+    `${invalidName}: must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes`,
+  ];
+});
+
+function comesAfter(previous: string): Rule<string> {
+  return (name = '', path) => {
+    if (name === previous) return [duplicate(path, name)];
+    return name < previous ? [invalid(path, name, 'list must be sorted alphabetically')] : noErrors;
+  };
 }
 
-function nameProblem(name: string): string | undefined {
-  if (name.length > nameLengthMax) return `must be no more than ${nameLengthMax} characters`;
-  if (/^[A-Z][a-zA-Z\d]*(\/[a-zA-Z][a-zA-Z\d]*)*$/.test(name)) return undefined;
-  return "must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes";
-}
+/** A sorted set of feature names. */
+export const featureList: Rule<readonly string[]> = (names = [], path) =>
+  names.flatMap((name, index) => {
+    const previous = names[index - 1];
+    const rule = previous === undefined ? featureName : all<string>(comesAfter(previous), featureName);
+    return rule(name, `${path}[${index}]`);
+  });

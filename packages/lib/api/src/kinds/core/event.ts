@@ -1,9 +1,10 @@
 import { type Column, nameColumn, sinceText, textColumn, wide } from '../../columns/column.js';
 import type { Event } from '../../generated/types.js';
 import { pathSegmentProblems } from '../../validation/names.js';
+import { validator } from '../../validation/rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { validateEvent } from './event-validation.js';
+import { eventRules } from './event-validation.js';
 
 const nameHidden: Column = { ...nameColumn, priority: 1, cell: (object, nowMs) => nameColumn.cell(object, nowMs) };
 
@@ -49,7 +50,7 @@ export const events = define<Event>({
     draft.involvedObject ??= {};
   },
 
-  validate: (event) => validateEvent(event, 'reportingComponent'),
+  validate: validator(eventRules('reportingComponent')),
 });
 
 function firstSeen(event: Event): string | undefined {

@@ -1,100 +1,156 @@
-import { duplicate, type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
+import { invalid, required } from '../../errors/field-error.js';
 import type { LimitRange, LimitRangeItem } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { problemsOf } from '../../validation/check.js';
+import { eachEntry, entryKey, mapKeys } from '../../validation/collection-rules.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
-import { repeated } from '../../validation/repeated.js';
 import { allowsOvercommit, resourceNameProblems } from '../../validation/resource-names.js';
+import {
+  all,
+  cases,
+  eachKeyed,
+  fields,
+  type Rule,
+  type Rules,
+  type StringMap,
+  unlessEmpty,
+  untilError,
+  validator,
+  when,
+} from '../../validation/rules.js';
+import { forbid, format, textThat } from '../../validation/value-rules.js';
 import { compareQuantities, quantityMilliValue } from '../../values/quantity.js';
 
-const types = ['Container', 'PersistentVolumeClaim', 'Pod'];
 type Item = Draft<LimitRangeItem>;
-type Bound = 'max' | 'min' | 'default' | 'defaultRequest' | 'maxLimitRequestRatio';
 
-export function validateLimitRange({ spec = {} }: Draft<LimitRange>): FieldError[] {
-  const limits = spec.limits ?? [];
-  const repeats = repeated(limits.map(({ type = '' }) => type));
-  return limits.flatMap((item, index) => {
-    const at = `spec.limits[${index}]`;
-    const { type = '' } = item;
-    return [
-      ...problemsOf(`${at}.type`, type, typeProblems(type)),
-      ...(repeats.has(index) ? [duplicate(`${at}.type`, type)] : []),
-      ...validateItem(item, at),
-    ];
-  });
+const boundNames = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
+type Bound = (typeof boundNames)[number];
+/** All that an item says about one resource. */
+type Bounds = { readonly [B in Bound]?: string };
+
+/** A relation between the bounds of a resource. If `problem` finds one, the bound `blamed` is invalid. */
+interface Relation {
+  readonly blamed: Bound;
+  /** The bound whose value the error shows, where Kubernetes does not show the blamed one. */
+  readonly shown?: Bound;
+  readonly problem: (bounds: Bounds, resource: string) => string | undefined;
 }
 
-function typeProblems(type: string): string[] {
-  const problems = qualifiedNameProblems(type);
-  if (problems.length > 0 || type.includes('/') || types.includes(type)) return problems;
-  return ['must be a standard limit type or fully qualified'];
+const boundTexts = { min: 'min', max: 'max', default: 'default', defaultRequest: 'default request' };
+
+function ordered(
+  low: keyof typeof boundTexts,
+  high: keyof typeof boundTexts,
+  blamed: Bound,
+  highText = boundTexts[high],
+): Relation {
+  return {
+    blamed,
+    problem({ [low]: lower, [high]: higher }) {
+      if (lower === undefined || higher === undefined || compareQuantities(lower, higher) <= 0) return undefined;
+      return `${boundTexts[low]} value ${lower} is greater than ${highText} value ${higher}`;
+    },
+  };
 }
 
-function validateItem(item: Item, at: string): FieldError[] {
-  const { type = '' } = item;
-  const use = type === 'Pod' || type === 'Container' ? 'container' : 'general';
-  const names = (bound: Bound): FieldError[] =>
-    Object.keys(item[bound] ?? {}).flatMap((name) =>
-      problemsOf(`${at}.${bound}[${name}]`, name, resourceNameProblems(name, use)),
+const relations: readonly Relation[] = [
+  ordered('min', 'max', 'min'),
+  ordered('min', 'defaultRequest', 'defaultRequest'),
+  ordered('defaultRequest', 'max', 'defaultRequest'),
+  ordered('defaultRequest', 'default', 'defaultRequest', 'default limit'),
+  { ...ordered('min', 'default', 'default'), shown: 'min' },
+  { ...ordered('default', 'max', 'default'), shown: 'max' },
+  {
+    blamed: 'maxLimitRequestRatio',
+    problem: ({ maxLimitRequestRatio: ratio = '1' }) =>
+      compareQuantities(ratio, 1) < 0 ? `ratio ${ratio} is less than 1` : undefined,
+  },
+  {
+    blamed: 'maxLimitRequestRatio',
+    problem({ min, max, maxLimitRequestRatio: ratio }) {
+      if (ratio === undefined || min === undefined || max === undefined) return undefined;
+      const widest = quantityMilliValue(max) / quantityMilliValue(min);
+      return quantityMilliValue(ratio) / 1000 > widest
+        ? `ratio ${ratio} is greater than max/min = ${widest.toFixed(6)}`
+        : undefined;
+    },
+  },
+  {
+    blamed: 'defaultRequest',
+    problem({ default: limit, defaultRequest: request }, resource) {
+      if (allowsOvercommit(resource) || limit === undefined || request === undefined) return undefined;
+      if (compareQuantities(limit, request) === 0) return undefined;
+      return `default value ${limit} must equal to defaultRequest value ${request} in ${resource}`;
+    },
+  },
+];
+
+/** Checks the relations between the given bounds, resource by resource. */
+function consistent(...compared: readonly Bound[]): Rule<Item> {
+  return (item = {}, path) => {
+    const byResource = new Map<string, Bounds>();
+    for (const bound of compared) {
+      for (const [resource, amount] of Object.entries(item[bound] ?? {})) {
+        byResource.set(resource, { ...byResource.get(resource), [bound]: amount });
+      }
+    }
+
+    return [...byResource].flatMap(([resource, bounds]) =>
+      relations.flatMap(({ blamed, shown = blamed, problem }) => {
+        const detail = problem(bounds, resource);
+        return detail === undefined ? [] : [invalid(`${path}.${blamed}[${resource}]`, bounds[shown], detail)];
+      }),
     );
-  const errors = [...names('max'), ...names('min')];
-  for (const bound of ['default', 'defaultRequest'] as const) {
-    if (type !== 'Pod') errors.push(...names(bound));
-    else if (Object.keys(item[bound] ?? {}).length > 0) {
-      errors.push(forbidden(`${at}.${bound}`, "may not be specified when `type` is 'Pod'"));
-    }
-  }
-  const sized = amountOf(item, 'min', 'storage') !== undefined || amountOf(item, 'max', 'storage') !== undefined;
-  if (type === 'PersistentVolumeClaim' && !sized) {
-    const why = 'either minimum or maximum storage value is required, but neither was provided';
-    errors.push(required(`${at}.limits`, why));
-  }
-  errors.push(...names('maxLimitRequestRatio'));
-  const bounds: readonly Bound[] =
-    type === 'Pod' ? ['max', 'min', 'maxLimitRequestRatio'] : ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'];
-  const all = new Set(bounds.flatMap((bound) => Object.keys(item[bound] ?? {})));
-  return [...errors, ...[...all].flatMap((name) => validateOrder(item, name, at, type === 'Pod'))];
+  };
 }
 
-function amountOf(item: Item, bound: Bound, name: string): string | undefined {
-  const amounts = item[bound];
-  return amounts !== undefined && Object.hasOwn(amounts, name) ? amounts[name] : undefined;
+function resourceNames(use: 'container' | 'general'): Rule<StringMap> {
+  return eachEntry(entryKey(format((name) => resourceNameProblems(name, use))));
 }
 
-/** Checks that min <= defaultRequest <= default <= max. */
-function validateOrder(item: Item, name: string, at: string, ofPod: boolean): FieldError[] {
-  const min = amountOf(item, 'min', name);
-  const max = amountOf(item, 'max', name);
-  const ratio = amountOf(item, 'maxLimitRequestRatio', name);
-  const limit = ofPod ? undefined : amountOf(item, 'default', name);
-  const request = ofPod ? undefined : amountOf(item, 'defaultRequest', name);
+const limitsStorage: Rule<Item> = when(
+  ({ min, max }) => (min?.['storage'] ?? max?.['storage']) === undefined,
+  (_item, path) => [required(`${path}.limits`, 'either minimum or maximum storage value is required, but neither was provided')],
+);
 
-  const above = (a: string | undefined, b: string | undefined): boolean =>
-    a !== undefined && b !== undefined && compareQuantities(a, b) > 0;
-  const errors: FieldError[] = [];
-  const refuse = (bound: Bound, value: string | undefined, why: string) =>
-    errors.push(invalid(`${at}.${bound}[${name}]`, value, why));
-
-  if (above(min, max)) refuse('min', min, `min value ${min} is greater than max value ${max}`);
-  if (above(min, request)) refuse('defaultRequest', request, `min value ${min} is greater than default request value ${request}`);
-  if (above(request, max)) refuse('defaultRequest', request, `default request value ${request} is greater than max value ${max}`);
-  if (above(request, limit)) {
-    refuse('defaultRequest', request, `default request value ${request} is greater than default limit value ${limit}`);
-  }
-  if (above(min, limit)) refuse('default', min, `min value ${min} is greater than default value ${limit}`);
-  if (above(limit, max)) refuse('default', max, `default value ${limit} is greater than max value ${max}`);
-
-  if (above('1', ratio)) refuse('maxLimitRequestRatio', ratio, `ratio ${ratio} is less than 1`);
-  if (ratio !== undefined && min !== undefined && max !== undefined) {
-    const most = quantityMilliValue(max) / quantityMilliValue(min);
-    if (quantityMilliValue(ratio) / 1000 > most) {
-      refuse('maxLimitRequestRatio', ratio, `ratio ${ratio} is greater than max/min = ${most.toFixed(6)}`);
-    }
-  }
-
-  if (!allowsOvercommit(name) && limit !== undefined && request !== undefined && compareQuantities(limit, request) !== 0) {
-    refuse('defaultRequest', request, `default value ${limit} must equal to defaultRequest value ${request} in ${name}`);
-  }
-  return errors;
+function withDefaults(names: Rule<StringMap>, ...more: Rules<Item>): Rule<Item> {
+  return all(
+    fields({ max: names, min: names, default: names, defaultRequest: names }),
+    ...more,
+    fields({ maxLimitRequestRatio: names }),
+    consistent(...boundNames),
+  );
 }
+
+const ofContainers = resourceNames('container');
+const ofAnything = resourceNames('general');
+const noDefaults = mapKeys(unlessEmpty(forbid("may not be specified when `type` is 'Pod'")));
+
+const standardTypes: Readonly<Record<string, Rule<Item>>> = {
+  Container: withDefaults(ofContainers),
+  PersistentVolumeClaim: withDefaults(ofAnything, limitsStorage),
+  Pod: all(
+    fields({
+      max: ofContainers,
+      min: ofContainers,
+      default: noDefaults,
+      defaultRequest: noDefaults,
+      maxLimitRequestRatio: ofContainers,
+    }),
+    consistent('max', 'min', 'maxLimitRequestRatio'),
+  ),
+};
+
+const typeName: Rule<string> = untilError(
+  format(qualifiedNameProblems),
+  textThat(
+    (type) => type.includes('/') || Object.hasOwn(standardTypes, type),
+    'must be a standard limit type or fully qualified',
+  ),
+);
+
+const itemList: Rule<readonly Item[]> = eachKeyed((unique) => [
+  fields({ type: [typeName, unique] }),
+  cases('type', standardTypes, withDefaults(ofAnything)),
+]);
+
+export const validateLimitRange = validator<LimitRange>(fields({ spec: fields({ limits: itemList }) }));

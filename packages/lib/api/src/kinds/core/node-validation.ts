@@ -24,7 +24,7 @@ import {
   when,
 } from '../../validation/rules.js';
 import { among, format, joinedFormat, listThat, nonEmpty, positive, present, reject } from '../../validation/value-rules.js';
-import { validateDeclaredFeatures } from './declared-features.js';
+import { featureList } from './declared-features.js';
 
 const avoidance = 'scheduler.alpha.kubernetes.io/preferAvoidPods';
 
@@ -95,7 +95,7 @@ const legacyAnnotations: Rule<StringMap> = optional(
 );
 
 const amounts = mapEntries((name, amount, path) => validateResourceAmount(name, amount ?? '0', `${path}.${name}`));
-const features: Rule<Draft<NodeStatus>> = (status = {}) => validateDeclaredFeatures(status);
+const features: Rule<Draft<NodeStatus>> = fields({ declaredFeatures: featureList });
 
 function hasDistinctFamilies(cidrs: readonly string[]): boolean {
   return cidrs.length < 2 || repeated(cidrs.map((cidr) => parseCidr(cidr)?.family)).size === 0;

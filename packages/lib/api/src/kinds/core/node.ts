@@ -77,7 +77,8 @@ function alignPodCidrs(spec: Draft<NodeSpec>): void {
 
 function statusText(node: Node): string {
   const ready = node.status?.conditions?.find((condition) => condition.type === 'Ready');
-  const word = ready === undefined ? 'Unknown' : ready.status === 'True' ? 'Ready' : 'NotReady';
+  let word = 'Unknown';
+  if (ready !== undefined) word = ready.status === 'True' ? 'Ready' : 'NotReady';
   return node.spec.unschedulable === true ? `${word},SchedulingDisabled` : word;
 }
 

@@ -4,7 +4,7 @@ import type { Draft } from '../../objects.js';
 import { renamedNodeLabels } from '../../values/node-labels.js';
 
 /** Whether the node affinity is unchanged, apart from beta label keys replaced by GA ones. */
-export function isSameAffinity(now: Draft<VolumeNodeAffinity> | undefined, before: VolumeNodeAffinity): boolean {
+export function isSameAffinity(now: Draft<VolumeNodeAffinity> | undefined, before: Draft<VolumeNodeAffinity>): boolean {
   const terms = now?.required?.nodeSelectorTerms ?? [];
   const old = before.required?.nodeSelectorTerms ?? [];
   const renamed = old.map((term, index) => {
@@ -17,6 +17,6 @@ export function isSameAffinity(now: Draft<VolumeNodeAffinity> | undefined, befor
   );
 }
 
-function follow(requirement: NodeSelectorRequirement, key: string | undefined): NodeSelectorRequirement {
-  return key !== undefined && renamedNodeLabels.get(requirement.key)?.name === key ? { ...requirement, key } : requirement;
+function follow(requirement: Draft<NodeSelectorRequirement>, key: string | undefined): Draft<NodeSelectorRequirement> {
+  return key !== undefined && renamedNodeLabels.get(requirement.key ?? '')?.name === key ? { ...requirement, key } : requirement;
 }

@@ -1,36 +1,114 @@
-import { type FieldError, invalid } from '../../errors/field-error.js';
-import type { GlusterfsPersistentVolumeSource, ISCSIPersistentVolumeSource } from '../../generated/types.js';
+import { forbidden } from '../../errors/field-error.js';
+import type { ISCSIPersistentVolumeSource, PersistentVolumeSpec, SecretReference } from '../../generated/types.js';
+import { cloneJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
-import { requireFields, sharedSources } from '../../pods/volume-sources.js';
-import { problemsOf } from '../../validation/check.js';
-import { dns1123LabelProblems } from '../../validation/names.js';
+import { filePath } from '../../pods/paths.js';
+import { sharedSources } from '../../pods/volume-sources.js';
+import { validateDriverName } from '../../validation/driver-name.js';
+import { dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
+import {
+  all,
+  alternatives,
+  context,
+  fields,
+  isSet,
+  optional,
+  type Rule,
+  reportedAt,
+  untilError,
+  when,
+  where,
+} from '../../validation/rules.js';
+import { demand, format, nonEmpty, requiredFormat, textThat } from '../../validation/value-rules.js';
 
-/** Validates the PV sources whose fields or error messages differ from those of pod volumes. */
+type Spec = Draft<PersistentVolumeSpec>;
 
-export function validateGlusterfsVolume(source: Draft<GlusterfsPersistentVolumeSource>, at: string): FieldError[] {
-  const { endpointsNamespace: namespace } = source;
-  const errors = requireFields(source, at, 'endpoints', 'path');
-  if (namespace === undefined) return errors;
-  const problem = 'if the endpointnamespace is set, it must be a valid namespace name';
-  const problems = namespace === '' ? [problem] : dns1123LabelProblems(namespace);
-  return [...errors, ...problemsOf(`${at}.endpointsNamespace`, namespace, problems)];
-}
+/** What the rules of a source need to know about its volume. An inline volume has no name. */
+export const volumeName = context('');
+const hasNodeAffinity = context(false);
 
-const portalCharactersMax = 64;
-const portalTooLong =
-  'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
+const sessionNameMax = 64;
 
-/** @param name the PV's name, which is part of the iSCSI session name */
-export function validateIscsiVolume(source: Draft<ISCSIPersistentVolumeSource>, at: string, name: string): FieldError[] {
-  const { initiatorName, targetPortal = '', secretRef } = source;
-  const isLong = initiatorName !== undefined && `${name}:${targetPortal}`.length > portalCharactersMax;
-  return [
-    ...(isLong ? [invalid(`${at}.targetportal`, targetPortal, portalTooLong)] : []),
-    // Shorten the error for a malformed iSCSI name, because Kubernetes omits the list of prefixes for a PV.
-    ...sharedSources.iscsi(source, at).map(({ message, ...error }) => ({
-      ...error,
-      message: message.replace(/ starting with iqn, eui, or naa$/, ''),
-    })),
-    ...(secretRef === undefined ? [] : requireFields(secretRef, `${at}.secretRef`, 'name')),
-  ];
+const iscsi: Rule<Draft<ISCSIPersistentVolumeSource>> = all(
+  fields({
+    targetPortal: where(
+      ({ initiatorName }) => initiatorName !== undefined,
+      reportedAt(
+        '.targetportal',
+        textThat(
+          (portal) => `${volumeName.get()}:${portal}`.length <= sessionNameMax,
+          'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.',
+        ),
+      ),
+    ),
+  }),
+  // For a PV, Kubernetes omits the list of prefixes from the error about a malformed name.
+  (source, path) =>
+    sharedSources
+      .iscsi(source, path)
+      .map((error) => ({ ...error, message: error.message.replace(/ starting with iqn, eui, or naa$/, '') })),
+  fields({ secretRef: optional(fields({ name: nonEmpty() })) }),
+);
+
+const endpointsNamespace: Rule<string> = untilError(
+  textThat(isSet, 'if the endpointnamespace is set, it must be a valid namespace name'),
+  format(dns1123LabelProblems),
+);
+
+const anySecret: Rule<Draft<SecretReference>> = optional(fields({ name: nonEmpty(), namespace: nonEmpty() }));
+const validSecret: Rule<Draft<SecretReference>> = optional(
+  fields({ name: requiredFormat(dns1123SubdomainProblems), namespace: requiredFormat(dns1123LabelProblems) }),
+);
+
+/** The order matters: the first source that a PV has is validated, and later ones are forbidden. */
+const sources: { readonly [K in keyof Spec]?: Rule<NonNullable<Spec[K]>> } = {
+  hostPath: sharedSources.hostPath,
+  gcePersistentDisk: sharedSources.gcePersistentDisk,
+  awsElasticBlockStore: sharedSources.awsElasticBlockStore,
+  glusterfs: fields({ endpoints: nonEmpty(), path: nonEmpty(), endpointsNamespace: optional(endpointsNamespace) }),
+  flocker: sharedSources.flocker,
+  nfs: sharedSources.nfs,
+  rbd: fields({ monitors: nonEmpty(), image: nonEmpty() }),
+  quobyte: sharedSources.quobyte,
+  cephfs: fields({ monitors: nonEmpty() }),
+  iscsi,
+  cinder: fields({ volumeID: nonEmpty(), secretRef: anySecret }),
+  fc: sharedSources.fc,
+  flexVolume: sharedSources.flexVolume,
+  azureFile: fields({ secretName: nonEmpty(), shareName: nonEmpty(), secretNamespace: optional(nonEmpty()) }),
+  vsphereVolume: fields({ volumePath: nonEmpty() }),
+  photonPersistentDisk: fields({ pdID: nonEmpty() }),
+  portworxVolume: fields({ volumeID: nonEmpty() }),
+  azureDisk: sharedSources.azureDisk,
+  scaleIO: fields({ gateway: nonEmpty(), system: nonEmpty(), volumeName: nonEmpty() }),
+  local: all(
+    fields({ path: [nonEmpty(), filePath('anywhere')] }),
+    when(() => !hasNodeAffinity.get(), reportedAt('.nodeAffinity', demand('Local volume requires node affinity'))),
+  ),
+  storageos: all(sharedSources.storageos, fields({ secretRef: anySecret })),
+  csi: fields({
+    driver: validateDriverName,
+    volumeHandle: nonEmpty(),
+    controllerPublishSecretRef: validSecret,
+    controllerExpandSecretRef: validSecret,
+    nodePublishSecretRef: validSecret,
+    nodeExpandSecretRef: validSecret,
+  }),
+};
+
+const secondSource: Rule<unknown> = (source, path) => {
+  // Kubernetes allows `flexVolume` beside another source. The cast is safe, because the path says what the value is.
+  if (path.endsWith('.flexVolume')) return sharedSources.flexVolume(source as Spec['flexVolume'], path);
+  return [forbidden(path.replace(/cephfs$/, 'cephFS'), 'may not specify more than 1 volume type')];
+};
+
+/** A PersistentVolume has exactly one source. */
+export const volumeSource: Rule<Spec> = hasNodeAffinity.from(
+  ({ nodeAffinity }) => nodeAffinity !== undefined,
+  alternatives(sources, { none: demand('must specify a volume type'), extra: secondSource }),
+);
+
+/** Returns a copy of a spec with only its source. */
+export function sourceOf(spec: Spec = {}): Spec {
+  return cloneJson(Object.fromEntries(Object.entries(spec).filter(([name]) => Object.hasOwn(sources, name))));
 }

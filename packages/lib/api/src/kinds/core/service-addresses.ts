@@ -9,6 +9,7 @@ import {
   eachKeyed,
   fields,
   isSet,
+  noErrors,
   optional,
   type Rule,
   unlessEmpty,
@@ -73,17 +74,13 @@ function addressesOf(declared: readonly string[]): Rule<readonly string[]> {
   };
 }
 
-const addressing: Rule<Spec> = when(
+/** Cluster IPs and IP families. An ExternalName Service has neither. */
+export const addressing: Rule<Spec> = when(
   ({ type }) => type !== 'ExternalName',
   mirrorsClusterIp,
   fields({ ipFamilies: eachKeyed((unique) => [among(...families), unique]), ipFamilyPolicy: optional(among(...familyPolicies)) }),
   derived(({ ipFamilies = [] }) => fields({ clusterIPs: addressesOf(ipFamilies) })),
 );
-
-/** Validates cluster IPs and IP families. An ExternalName Service has neither. */
-export function validateAddresses(spec: Spec): readonly FieldError[] {
-  return addressing(spec, 'spec');
-}
 
 /** For a headless Service without a selector. The allocation of cluster IPs rejects any other. */
 export function validateFamilyCount({ spec: { ipFamilies = [], ipFamilyPolicy } = {} }: Draft<Service>): FieldError[] {
@@ -131,7 +128,7 @@ function forbiddenEdits(list: StackList, spec: Spec, before: readonly string[]):
  * Cluster IPs and IP families are immutable unless the type changes to or from ExternalName. A
  * secondary one may be added or removed.
  */
-export function validateAddressesUpdate(spec: Spec, { spec: old }: Service): FieldError[] {
-  // The cast is safe, because a stored object is a valid draft.
-  return pinnedLists(spec, old as Spec).flatMap((list) => forbiddenEdits(list, spec, old[list] ?? []));
-}
+export const keepsAddresses: Rule<Spec> = (spec = {}, _path, update) => {
+  const old = update?.old;
+  return old === undefined ? noErrors : pinnedLists(spec, old).flatMap((list) => forbiddenEdits(list, spec, old[list] ?? []));
+};

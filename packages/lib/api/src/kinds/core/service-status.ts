@@ -1,32 +1,30 @@
 import { parseAddress } from '@flotilla/base';
-import { type FieldError, forbidden, invalid, notSupported, required } from '../../errors/field-error.js';
-import type { LoadBalancerIngress } from '../../generated/types.js';
+import type { LoadBalancerIngress, Service } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateIp } from '../../validation/ip.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
+import { each, fields, given, type Rule, textRule, unlessEmpty, untilError, validator, when } from '../../validation/rules.js';
+import { absent, among, forbid, format, present, textThat } from '../../validation/value-rules.js';
 
-const modes = ['Proxy', 'VIP'];
+const ipMode: Rule<string> = untilError(present('must be specified when `ip` is set'), among('Proxy', 'VIP'));
+const noIpMode = absent('may not be specified when `ip` is not set');
 
-/** Validates `status.loadBalancer.ingress`. */
-export function validateBalancers(points: readonly Draft<LoadBalancerIngress>[], type: string | undefined): FieldError[] {
-  const at = 'status.loadBalancer.ingress';
-  if (points.length > 0 && type !== 'LoadBalancer') return [forbidden(at, "may only be used when `spec.type` is 'LoadBalancer'")];
-  return points.flatMap(({ ip = '', ipMode, hostname = '' }, index) => [
-    ...(ip === '' ? [] : validateIp(`${at}[${index}].ip`, ip)),
-    ...validateMode(ip, ipMode, `${at}[${index}].ipMode`),
-    ...(hostname === '' ? [] : validateHost(hostname, `${at}[${index}].hostname`)),
-  ]);
+const ingressPoint: Rule<Draft<LoadBalancerIngress>> = fields({
+  ip: unlessEmpty(textRule(validateIp)),
+  ipMode: given(({ ip }) => (ip ? ipMode : noIpMode)),
+  hostname: unlessEmpty(
+    format(dns1123SubdomainProblems),
+    textThat((name) => parseAddress(name) === undefined, 'must be a DNS name, not an IP address'),
+  ),
+});
+
+function withIngress(rule: Rule<readonly Draft<LoadBalancerIngress>[]>): Rule<Draft<Service>> {
+  return fields({ status: fields({ loadBalancer: fields({ ingress: unlessEmpty(rule) }) }) });
 }
 
-function validateMode(ip: string, mode: string | undefined, at: string): FieldError[] {
-  if (mode === undefined) return ip === '' ? [] : [required(at, 'must be specified when `ip` is set')];
-  if (ip === '') return [forbidden(at, 'may not be specified when `ip` is not set')];
-  return modes.includes(mode) ? [] : [notSupported(at, mode, modes)];
-}
-
-function validateHost(hostname: string, at: string): FieldError[] {
-  const errors = problemsOf(at, hostname, dns1123SubdomainProblems(hostname));
-  if (parseAddress(hostname) === undefined) return errors;
-  return [...errors, invalid(at, hostname, 'must be a DNS name, not an IP address')];
-}
+export const validateServiceStatus = validator<Service>(
+  untilError(
+    when(({ spec }) => spec?.type !== 'LoadBalancer', withIngress(forbid("may only be used when `spec.type` is 'LoadBalancer'"))),
+    withIngress(each(ingressPoint)),
+  ),
+);

@@ -1,21 +1,44 @@
-import { type FieldError, forbidden, invalid, notSupported, required } from '../../errors/field-error.js';
+import { required } from '../../errors/field-error.js';
 import type { Service, ServiceSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { isEmpty, oneOf, portNumber, problemsOf } from '../../validation/check.js';
+import { valueAt } from '../../validation/collection-rules.js';
 import { validateCidr } from '../../validation/ip.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
+import { immutableMessage } from '../../validation/object-meta.js';
+import {
+  context,
+  each,
+  eachUnindexed,
+  fields,
+  given,
+  isSet,
+  optional,
+  type Rule,
+  reportedAt,
+  textRule,
+  transformed,
+  unlessEmpty,
+  untilError,
+  when,
+  where,
+} from '../../validation/rules.js';
+import { ifChanged, onChange } from '../../validation/update-rules.js';
+import {
+  among,
+  forbid,
+  format,
+  inRange,
+  present,
+  reject,
+  rejectAs,
+  requiredAmong,
+  validPort,
+} from '../../validation/value-rules.js';
 
 /** The Service spec fields for external traffic, typed to accept both an incoming and a stored Service. */
 type Spec = Pick<Draft<ServiceSpec>, 'type' | 'externalTrafficPolicy' | 'allocateLoadBalancerNodePorts'> & {
   readonly externalIPs?: readonly string[] | undefined;
 };
-
-const policies = ['Cluster', 'Local'];
-const reachedInside = ['ClusterIP', 'LoadBalancer', 'NodePort'];
-const distributions = ['PreferClose', 'PreferSameZone', 'PreferSameNode'];
-const onlyOfBalancers = "may only be used when `type` is 'LoadBalancer'";
-/** The predecessor of `spec.loadBalancerSourceRanges`. */
-const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 
 export function isExternallyAccessible({ type, externalIPs = [] }: Spec): boolean {
   return type === 'LoadBalancer' || type === 'NodePort' || (type === 'ClusterIP' && externalIPs.length > 0);
@@ -30,71 +53,60 @@ export function needsNodePorts({ type, allocateLoadBalancerNodePorts }: Spec): b
   return type === 'NodePort' || (type === 'LoadBalancer' && allocateLoadBalancerNodePorts !== false);
 }
 
-/** Validates the LoadBalancer-only fields: source ranges, class and node port allocation. */
-export function validateLoadBalancer({ metadata, spec = {} }: Draft<Service>, old?: Service): FieldError[] {
-  const { loadBalancerSourceRanges: ranges = [], loadBalancerClass, allocateLoadBalancerNodePorts: allocate } = spec;
-  const balancer = spec.type === 'LoadBalancer';
-  const annotation = metadata?.annotations?.[rangesAnnotation];
-  const errors: FieldError[] = [];
-  if (ranges.length > 0) {
-    const at = 'spec.LoadBalancerSourceRanges'; // The capital L matches the field path in Kubernetes' errors.
-    if (!balancer) errors.push(forbidden(at, onlyOfBalancers));
-    errors.push(...ranges.flatMap((range, index) => validateCidr(`${at}[${index}]`, range.trim())));
-  } else if (annotation !== undefined) {
-    const at = `metadata.annotations[${rangesAnnotation}]`;
-    if (!balancer) errors.push(forbidden(at, onlyOfBalancers));
-    const isKnown = annotation === old?.metadata.annotations?.[rangesAnnotation];
-    if (!isKnown && annotation.trim() !== '')
-      errors.push(...annotation.split(',').flatMap((range) => validateCidr(at, range.trim())));
-  }
-  if (allocate !== undefined && !balancer) errors.push(forbidden('spec.allocateLoadBalancerNodePorts', onlyOfBalancers));
-  if (loadBalancerClass === undefined) return errors;
-  const at = 'spec.loadBalancerClass';
-  if (!balancer) return [...errors, forbidden(at, onlyOfBalancers)];
-  return [...errors, ...problemsOf(at, loadBalancerClass, qualifiedNameProblems(loadBalancerClass))];
-}
+const policies = ['Cluster', 'Local'];
+const typesWithClusterIp = ['ClusterIP', 'LoadBalancer', 'NodePort'];
 
-export function validateTraffic(spec: Draft<ServiceSpec>): FieldError[] {
-  const { trafficDistribution } = spec;
-  return [
-    ...validateExternal(spec),
-    ...validateHealthCheck(spec),
-    ...validateInternal(spec),
-    ...(trafficDistribution === undefined || distributions.includes(trafficDistribution)
-      ? []
-      : [notSupported('spec.trafficDistribution', trafficDistribution, distributions)]),
-  ];
-}
+const externalPolicy = requiredAmong(...policies);
+const noExternalPolicy: Rule<string> = unlessEmpty(reject('may only be set for externally-accessible services'));
 
-function validateExternal(spec: Draft<ServiceSpec>): FieldError[] {
-  const { externalTrafficPolicy: policy } = spec;
-  const at = 'spec.externalTrafficPolicy';
-  if (isExternallyAccessible(spec)) return oneOf(at, policy, policies);
-  return isEmpty(policy) ? [] : [invalid(at, policy, 'may only be set for externally-accessible services')];
-}
+const healthCheckPort: Rule<number> = (port, path) => (port ? validPort(port, path) : [required(path)]);
+const noHealthCheckPort = inRange(0, 0, "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'");
 
-function validateInternal({ type = '', internalTrafficPolicy: policy }: Draft<ServiceSpec>): FieldError[] {
-  const at = 'spec.internalTrafficPolicy';
-  if (policy === undefined) return reachedInside.includes(type) ? [required(at)] : [];
-  return policies.includes(policy) ? [] : [notSupported(at, policy, policies)];
-}
+/** Which endpoints get a Service's traffic. */
+export const trafficPolicies: Rule<Draft<ServiceSpec>> = fields({
+  externalTrafficPolicy: given((spec) => (isExternallyAccessible(spec) ? externalPolicy : noExternalPolicy)),
+  healthCheckNodePort: given((spec) => (needsHealthCheck(spec) ? healthCheckPort : noHealthCheckPort)),
+  internalTrafficPolicy: [where(({ type = '' }) => typesWithClusterIp.includes(type), present()), optional(among(...policies))],
+  trafficDistribution: optional(among('PreferClose', 'PreferSameZone', 'PreferSameNode')),
+});
 
-function validateHealthCheck(spec: Draft<ServiceSpec>): FieldError[] {
-  const { healthCheckNodePort: port = 0 } = spec;
-  const at = 'spec.healthCheckNodePort';
-  if (needsHealthCheck(spec)) return port === 0 ? [required(at)] : portNumber(at, port);
-  const why = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
-  return port === 0 ? [] : [invalid(at, port, why)];
-}
+/** The predecessor of `spec.loadBalancerSourceRanges`. */
+const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
 
-export function validateTrafficUpdate(spec: Draft<ServiceSpec>, { spec: old }: Service): FieldError[] {
-  const errors: FieldError[] = [];
-  const both = spec.type === 'LoadBalancer' && old.type === 'LoadBalancer';
-  if (both && spec.loadBalancerClass !== old.loadBalancerClass) {
-    errors.push(invalid('spec.loadBalancerClass', spec.loadBalancerClass, 'may not change once set'));
-  }
-  if (needsHealthCheck(spec) && needsHealthCheck(old) && spec.healthCheckNodePort !== old.healthCheckNodePort) {
-    errors.push(forbidden('spec.healthCheckNodePort', 'field is immutable'));
-  }
-  return errors;
-}
+const isLoadBalancer = context(false);
+const needsLoadBalancer: Rule<unknown> = when(
+  () => !isLoadBalancer.get(),
+  forbid("may only be used when `type` is 'LoadBalancer'"),
+);
+
+const sourceRange: Rule<string> = transformed((range) => range?.trim(), textRule(validateCidr));
+const annotatedRanges: Rule<string> = transformed((text) => (text?.trim() ? text.split(',') : []), eachUnindexed(sourceRange));
+
+/** The settings that only a Service of the type LoadBalancer may have. */
+export const loadBalancerSettings: Rule<Draft<Service>> = isLoadBalancer.from(
+  ({ spec }) => spec?.type === 'LoadBalancer',
+  fields({
+    metadata: where(
+      ({ spec }) => !isSet(spec?.loadBalancerSourceRanges),
+      fields({ annotations: valueAt(rangesAnnotation, optional(needsLoadBalancer, ifChanged(annotatedRanges))) }),
+    ),
+    spec: fields({
+      // The capital L matches the path in Kubernetes' errors.
+      loadBalancerSourceRanges: unlessEmpty(reportedAt('.LoadBalancerSourceRanges', needsLoadBalancer, each(sourceRange))),
+      allocateLoadBalancerNodePorts: optional(needsLoadBalancer),
+      loadBalancerClass: optional(untilError(needsLoadBalancer, format(qualifiedNameProblems))),
+    }),
+  }),
+);
+
+/** What cannot change while a load balancer depends on it. */
+export const keepsLoadBalancer: Rule<Draft<ServiceSpec>> = fields({
+  loadBalancerClass: where(
+    (spec, old) => spec.type === 'LoadBalancer' && old?.type === 'LoadBalancer',
+    onChange(rejectAs((name) => name ?? null, 'may not change once set')),
+  ),
+  healthCheckNodePort: where(
+    (spec, old = {}) => needsHealthCheck(spec) && needsHealthCheck(old),
+    onChange(forbid(immutableMessage)),
+  ),
+});

@@ -1,81 +1,102 @@
-import type { Service, ServicePort, ServiceSpec } from '../../generated/types.js';
+import type { Service, ServiceSpec } from '../../generated/types.js';
 import { cloneJson, equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
+import { isSet } from '../../validation/rules.js';
 import { isExternallyAccessible, needsHealthCheck, needsNodePorts } from './service-traffic.js';
+
+type Spec = Draft<ServiceSpec>;
+
+/** Something that a Service has or lacks, depending on its type, and what an update does with its fields. */
+interface Feature {
+  readonly isUsedBy: (spec: Spec) => boolean;
+  /** Fills in omitted fields while the Service keeps the feature. */
+  readonly inherit?: (spec: Spec, old: Spec) => void;
+  /** Removes fields when the Service loses the feature. */
+  readonly release?: (spec: Spec, old: Spec) => void;
+}
+
+const features: readonly Feature[] = [
+  {
+    isUsedBy: ({ type }) => type !== 'ExternalName',
+    inherit(spec, old) {
+      inherit(spec, old, 'clusterIP', 'clusterIPs');
+      if (spec.clusterIP !== old.clusterIP) return;
+      if (old.ipFamilies !== undefined) spec.ipFamilies ??= [...old.ipFamilies];
+      if (old.ipFamilyPolicy !== undefined) spec.ipFamilyPolicy ??= old.ipFamilyPolicy;
+    },
+    release(spec, old) {
+      release(spec, old, 'clusterIP', 'clusterIPs');
+      release(spec, old, 'ipFamilies');
+      release(spec, old, 'ipFamilyPolicy');
+    },
+  },
+  {
+    isUsedBy: needsNodePorts,
+    inherit({ ports = [] }, old) {
+      const requested = new Set(ports.map(({ nodePort }) => nodePort));
+      const allocated = new Map(old.ports?.map(({ name = '', nodePort }) => [name, nodePort]));
+      for (const port of ports) {
+        const nodePort = allocated.get(port.name ?? '');
+        if (nodePort !== undefined && !requested.has(nodePort)) port.nodePort ||= nodePort;
+      }
+    },
+  },
+  {
+    // A LoadBalancer may have node ports even if it allocates none.
+    isUsedBy: ({ type }) => type === 'NodePort' || type === 'LoadBalancer',
+    release({ ports = [] }, old) {
+      const allocated = new Set(old.ports?.map(({ nodePort }) => nodePort));
+      if (ports.some(({ nodePort }) => nodePort && !allocated.has(nodePort))) return;
+      for (const port of ports) delete port.nodePort;
+    },
+  },
+  {
+    isUsedBy: needsHealthCheck,
+    inherit: (spec, old) => inherit(spec, old, 'healthCheckNodePort'),
+    release: (spec, old) => release(spec, old, 'healthCheckNodePort'),
+  },
+  {
+    isUsedBy: ({ type }) => type === 'LoadBalancer',
+    release(spec, old) {
+      release(spec, old, 'allocateLoadBalancerNodePorts');
+      release(spec, old, 'loadBalancerClass');
+    },
+  },
+  { isUsedBy: isExternallyAccessible, release: (spec, old) => release(spec, old, 'externalTrafficPolicy') },
+];
 
 /**
  * Keeps the allocated cluster IPs and node ports when an update omits them, since clients often
  * resubmit a manifest that lacks them. Drops the fields that the new type does not use, unless the
  * client changed them, in which case validation rejects the update.
  */
-export function keepAllocatedValues(draft: Draft<Service>, old: Service): void {
+export function keepAllocatedValues(draft: Draft<Service>, stored: Service): void {
   draft.spec ??= {};
   const { spec } = draft;
-  const kept = hasClusterIp(spec) && hasClusterIp(old.spec);
-  if (kept) keepAddresses(spec, old.spec);
-  followClusterIp(spec, old.spec);
-  if (kept && spec.clusterIP === old.spec.clusterIP) keepFamilies(spec, old.spec);
-  if (needsNodePorts(spec) && needsNodePorts(old.spec)) keepNodePorts(spec.ports ?? [], old.spec.ports ?? []);
-  if (needsHealthCheck(spec) && needsHealthCheck(old.spec) && (spec.healthCheckNodePort ?? 0) === 0) {
-    if (old.spec.healthCheckNodePort !== undefined) spec.healthCheckNodePort = old.spec.healthCheckNodePort;
-  }
-  dropUnneeded(spec, old.spec);
+  const old = stored.spec as Spec; // The cast is safe, because a stored object is a complete draft, and it is only read.
+  const usedBefore = features.filter(({ isUsedBy }) => isUsedBy(old));
+
+  for (const feature of usedBefore) if (feature.isUsedBy(spec)) feature.inherit?.(spec, old);
+
+  // Clients that predate dual-stack know only `clusterIP`. They omit `clusterIPs`, or send it back unchanged.
+  const { clusterIP = '', clusterIPs = [] } = spec;
+  if (clusterIP === (old.clusterIP ?? '')) inherit(spec, old, 'clusterIPs');
+  else if (equalJson(clusterIPs, old.clusterIPs ?? [])) spec.clusterIPs = clusterIP === '' ? [] : [clusterIP];
+
+  for (const feature of usedBefore) if (!feature.isUsedBy(spec)) feature.release?.(spec, old);
   if (draft.status !== undefined && spec.type !== 'LoadBalancer') draft.status.loadBalancer = {};
 }
 
-function keepAddresses(spec: Draft<ServiceSpec>, { clusterIP, clusterIPs = [] }: ServiceSpec): void {
-  if ((spec.clusterIP ?? '') === '' && clusterIP !== undefined) spec.clusterIP = clusterIP;
-  if ((spec.clusterIPs ?? []).length === 0 && clusterIPs.length > 0) spec.clusterIPs = cloneJson(clusterIPs);
-}
-
-function keepFamilies(spec: Draft<ServiceSpec>, { ipFamilies, ipFamilyPolicy }: ServiceSpec): void {
-  if (ipFamilies !== undefined) spec.ipFamilies ??= cloneJson(ipFamilies);
-  if (ipFamilyPolicy !== undefined) spec.ipFamilyPolicy ??= ipFamilyPolicy;
-}
-
-/**
- * Derives `clusterIPs` from `clusterIP`, because clients that predate dual-stack omit it or send it
- * back unchanged.
- */
-function followClusterIp(spec: Draft<ServiceSpec>, old: ServiceSpec): void {
-  const { clusterIP = '', clusterIPs = [] } = spec;
-  if (clusterIP === (old.clusterIP ?? '')) keepAddresses(spec, old);
-  else if (equalJson(clusterIPs, old.clusterIPs ?? [])) spec.clusterIPs = clusterIP === '' ? [] : [clusterIP];
-}
-
-function dropUnneeded(spec: Draft<ServiceSpec>, old: ServiceSpec): void {
-  const isKept = (name: keyof ServiceSpec) => equalJson(spec[name] ?? null, old[name] ?? null);
-  const drop = (...names: readonly (keyof ServiceSpec)[]) => {
-    for (const name of names) if (isKept(name)) delete spec[name];
-  };
-  if (hasClusterIp(old) && !hasClusterIp(spec)) {
-    if (!isKept('clusterIP') || !isKept('clusterIPs')) drop('ipFamilies', 'ipFamilyPolicy');
-    else drop('clusterIP', 'clusterIPs', 'ipFamilies', 'ipFamilyPolicy');
-  }
-  if (isReachedOnNodes(old) && !isReachedOnNodes(spec)) {
-    const before = new Set((old.ports ?? []).map(({ nodePort = 0 }) => nodePort));
-    const ports = spec.ports ?? [];
-    if (ports.every(({ nodePort = 0 }) => nodePort === 0 || before.has(nodePort))) for (const port of ports) delete port.nodePort;
-  }
-  if (needsHealthCheck(old) && !needsHealthCheck(spec)) drop('healthCheckNodePort');
-  if (old.type === 'LoadBalancer' && spec.type !== 'LoadBalancer') drop('allocateLoadBalancerNodePorts', 'loadBalancerClass');
-  if (isExternallyAccessible(old) && !isExternallyAccessible(spec)) drop('externalTrafficPolicy');
-}
-
-/** Carries node ports over from the old spec, matching ports by name. */
-function keepNodePorts(ports: readonly Draft<ServicePort>[], before: readonly ServicePort[]): void {
-  const used = new Set(ports.map(({ nodePort }) => nodePort));
-  const known = new Map(before.map(({ name = '', nodePort }) => [name, nodePort]));
-  for (const port of ports) {
-    const nodePort = known.get(port.name ?? '');
-    if ((port.nodePort ?? 0) === 0 && nodePort !== undefined && !used.has(nodePort)) port.nodePort = nodePort;
+/** Copies the old value of each field that the update leaves empty. */
+function inherit(spec: Spec, old: Spec, ...names: readonly (keyof Spec)[]): void {
+  const isEmpty = (value: unknown) => !isSet(value) || value === 0;
+  for (const name of names) {
+    if (isEmpty(spec[name]) && !isEmpty(old[name])) Object.assign(spec, { [name]: cloneJson(old[name]) });
   }
 }
 
-function hasClusterIp({ type }: Pick<Draft<ServiceSpec>, 'type'>): boolean {
-  return type !== 'ExternalName';
-}
-
-function isReachedOnNodes({ type }: Pick<Draft<ServiceSpec>, 'type'>): boolean {
-  return type === 'NodePort' || type === 'LoadBalancer';
+/** Removes fields that belong together, unless the update changes one of them. */
+function release(spec: Spec, old: Spec, ...names: readonly (keyof Spec)[]): void {
+  if (names.some((name) => !equalJson(spec[name], old[name]))) return;
+  for (const name of names) delete spec[name];
 }

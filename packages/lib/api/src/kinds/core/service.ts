@@ -8,7 +8,7 @@ import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateFamilyCount } from './service-addresses.js';
 import { defaultService } from './service-defaults.js';
-import { validateBalancers } from './service-status.js';
+import { validateServiceStatus } from './service-status.js';
 import { keepAllocatedValues } from './service-update.js';
 import { validateService } from './service-validation.js';
 import { warningsOfService } from './service-warnings.js';
@@ -58,7 +58,7 @@ export const services = define<Service>({
   validateStrictly: validateFamilyCount,
   warnings: warningsOfService,
   statusWarnings: ({ status }) => warnOfIps(status?.loadBalancer?.ingress, 'status.loadBalancer.ingress'),
-  validateStatusUpdate: ({ spec, status }) => validateBalancers(status?.loadBalancer?.ingress ?? [], spec?.type),
+  validateStatusUpdate: validateServiceStatus,
 });
 
 function externalText(service: Service): string {

@@ -2,9 +2,9 @@ import type { Column } from '../../columns/column.js';
 import type { Event, EventsV1Event } from '../../generated/types.js';
 import type { Draft, KubernetesObject } from '../../objects.js';
 import { eventColumns } from '../core/event.js';
-import { validateEvent, validateEventUpdate, validateNewEvent } from '../core/event-validation.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
+import { validateEvent, validateEventUpdate, validateNewEvent } from './event-validation.js';
 
 /** The events.k8s.io view of Events. They are stored as core v1 Events. */
 export const eventsV1 = define<EventsV1Event>({
@@ -27,7 +27,7 @@ export const eventsV1 = define<EventsV1Event>({
     type: (event) => event.type ?? '',
   },
 
-  validate: (event) => validateEvent(draftOf(event), 'reportingController'),
+  validate: (event) => validateEvent(draftOf(event)),
   validateCreate: (event) => validateNewEvent(draftOf(event)),
   validateUpdate: (event, old) => validateEventUpdate(draftOf(event), toCore(old)),
 });

@@ -1,19 +1,53 @@
 import { ageColumn, type Column, nameColumn, textColumn } from '../../columns/column.js';
-import { duplicate, type FieldError, invalid, notSupported } from '../../errors/field-error.js';
 import { increment } from '../../exact-json.js';
-import type { CSIDriver, CSIDriverSpec, StorageV1TokenRequest } from '../../generated/types.js';
+import type { CSIDriver, CSIDriverSpec } from '../../generated/types.js';
 import { equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { validateDriverName } from '../../validation/driver-name.js';
-import { immutable } from '../../validation/object-meta.js';
-import { repeated } from '../../validation/repeated.js';
+import {
+  eachKeyed,
+  eachUnindexed,
+  fields,
+  isSet,
+  optional,
+  type Rule,
+  reportedAt,
+  untilError,
+  validator,
+  where,
+} from '../../validation/rules.js';
+import { unchanged } from '../../validation/update-rules.js';
+import { among, atLeast, atMost, reject } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-const groupPolicies = ['File', 'None', 'ReadWriteOnceWithFSType'];
-const lifecycleModes = ['Persistent', 'Ephemeral'];
 const tokenSecondsMin = 600;
+const tokenSecondsMax = 2 ** 32;
 const updatePeriodSecondsMin = 10;
+
+const tokenLifetime: Rule<number | bigint> = optional(
+  atLeast(tokenSecondsMin, 'may not specify a duration less than 10 minutes'),
+  atMost(tokenSecondsMax, 'may not specify a duration larger than 2^32 seconds'),
+);
+
+const driverSpec: Rule<Draft<CSIDriverSpec>> = fields({
+  fsGroupPolicy: among('File', 'None', 'ReadWriteOnceWithFSType'),
+  tokenRequests: eachKeyed((unique) => untilError(fields({ audience: unique }), fields({ expirationSeconds: tokenLifetime }))),
+  volumeLifecycleModes: eachUnindexed(among('Persistent', 'Ephemeral')),
+  nodeAllocatableUpdatePeriodSeconds: optional(
+    atLeast(updatePeriodSecondsMin, `must be greater than or equal to ${updatePeriodSecondsMin} seconds`),
+  ),
+  serviceAccountTokenInSecrets: where(
+    ({ tokenRequests }) => !isSet(tokenRequests),
+    optional(reject('serviceAccountTokenInSecrets is set but no tokenRequests are specified')),
+  ),
+});
+
+const fixedFields: Rule<Draft<CSIDriverSpec>> = fields({
+  // The path is misspelled on purpose, to match Kubernetes' error.
+  attachRequired: reportedAt('.attachedRequired', unchanged()),
+  volumeLifecycleModes: unchanged(),
+});
 
 /** Kubernetes accepts a name of over 63 characters, although no volume can refer to it. */
 export const csiDrivers = define<CSIDriver>({
@@ -67,36 +101,8 @@ export const csiDrivers = define<CSIDriver>({
     if (!equalJson(draft.spec, old.spec)) draft.metadata.generation = increment(old.metadata.generation ?? 0);
   },
 
-  validate({ metadata, spec = {} }) {
-    const { fsGroupPolicy = '', volumeLifecycleModes = [], nodeAllocatableUpdatePeriodSeconds: period } = spec;
-    const tooOften = period !== undefined && period < updatePeriodSecondsMin;
-    return [
-      ...validateDriverName(metadata?.name, 'metadata.name'),
-      ...(groupPolicies.includes(fsGroupPolicy) ? [] : [notSupported('spec.fsGroupPolicy', fsGroupPolicy, groupPolicies)]),
-      ...validateTokenRequests(spec.tokenRequests ?? [], 'spec.tokenRequests'),
-      ...volumeLifecycleModes.flatMap((mode) =>
-        lifecycleModes.includes(mode) ? [] : [notSupported('spec.volumeLifecycleModes', mode, lifecycleModes)],
-      ),
-      ...(tooOften
-        ? [
-            invalid(
-              'spec.nodeAllocatableUpdatePeriodSeconds',
-              period,
-              `must be greater than or equal to ${updatePeriodSecondsMin} seconds`,
-            ),
-          ]
-        : []),
-      ...(spec.serviceAccountTokenInSecrets !== undefined && (spec.tokenRequests ?? []).length === 0
-        ? [
-            invalid(
-              'spec.serviceAccountTokenInSecrets',
-              spec.serviceAccountTokenInSecrets,
-              'serviceAccountTokenInSecrets is set but no tokenRequests are specified',
-            ),
-          ]
-        : []),
-    ];
-  },
+  validate: validator(fields({ metadata: fields({ name: validateDriverName }), spec: driverSpec })),
+  validateUpdate: validator(fields({ spec: fixedFields })),
 
   warnings({ spec: { tokenRequests = [], serviceAccountTokenInSecrets } = {} }, old) {
     if (tokenRequests.length === 0 || serviceAccountTokenInSecrets !== undefined) return [];
@@ -105,12 +111,6 @@ export const csiDrivers = define<CSIDriver>({
       'spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes',
     ];
   },
-
-  validateUpdate: ({ spec }, old) => [
-    // The field path `attachedRequired` is misspelled on purpose, to match Kubernetes' error.
-    ...immutable('spec.attachedRequired', spec?.attachRequired, old.spec.attachRequired),
-    ...immutable('spec.volumeLifecycleModes', spec?.volumeLifecycleModes, old.spec.volumeLifecycleModes),
-  ],
 });
 
 /** Drops `preventPodSchedulingIfMissing`, because Kubernetes disables the VolumeLimitScaling feature gate by default. */
@@ -124,21 +124,4 @@ function flag(name: string, description: string, read: (spec: CSIDriverSpec) => 
 
 function listText(texts: readonly string[] | undefined, none: string): string {
   return texts === undefined || texts.length === 0 ? none : texts.join(',');
-}
-
-function validateTokenRequests(requests: readonly Draft<StorageV1TokenRequest>[], field: string): FieldError[] {
-  const repeats = repeated(requests.map(({ audience = '' }) => audience));
-  return requests.flatMap(({ audience = '', expirationSeconds: seconds }, index) => {
-    const at = `${field}[${index}]`;
-    if (repeats.has(index)) return [duplicate(`${at}.audience`, audience)];
-    const errors: FieldError[] = [];
-    if (seconds === undefined) return errors;
-    if (seconds < tokenSecondsMin) {
-      errors.push(invalid(`${at}.expirationSeconds`, seconds, 'may not specify a duration less than 10 minutes'));
-    }
-    if (seconds > 2 ** 32) {
-      errors.push(invalid(`${at}.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds'));
-    }
-    return errors;
-  });
 }

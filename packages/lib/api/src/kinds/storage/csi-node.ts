@@ -1,19 +1,48 @@
 import { ageColumn, countColumn, nameColumn } from '../../columns/column.js';
-import { duplicate, type FieldError, invalid, required } from '../../errors/field-error.js';
+import { invalid } from '../../errors/field-error.js';
 import { goForm } from '../../errors/go-form.js';
 import type { CSINode, CSINodeDriver } from '../../generated/types.js';
 import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
-import { nonNegative, problemsOf } from '../../validation/check.js';
 import { validateDriverName } from '../../validation/driver-name.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 import { immutableMessage } from '../../validation/object-meta.js';
-import { repeated } from '../../validation/repeated.js';
+import { eachKeyed, fields, type Rule, reportedAt, validator } from '../../validation/rules.js';
+import { format, nonEmpty, notNegative, textThat } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
 const nodeIdMax = 256;
 const driverShape = { Name: '', NodeID: '', TopologyKeys: null, Allocatable: { Count: null } } as const;
+
+type Driver = Draft<CSINodeDriver>;
+
+const topologyKeys: Rule<readonly string[]> = eachKeyed((unique) =>
+  // Kubernetes reports a key's errors at its driver.
+  reportedAt('', reportedAt('', nonEmpty(), unique, format(qualifiedNameProblems))),
+);
+
+const driverList: Rule<readonly Driver[]> = eachKeyed((unique) => [
+  fields({
+    name: validateDriverName,
+    nodeID: [nonEmpty(), textThat((id) => id.length <= nodeIdMax, `must be ${nodeIdMax} characters or less`)],
+    allocatable: fields({ count: notNegative }),
+  }),
+  fields({ name: unique, topologyKeys }),
+]);
+
+/** Drivers may be added and removed, but only `allocatable` of an entry can change. */
+const registrationsKept: Rule<readonly Driver[]> = (drivers = [], path, update) => {
+  const stored = new Map(update?.old?.map((driver) => [driver.name, registrationOf(driver)]));
+  return drivers
+    .map(registrationOf)
+    .filter((driver) => stored.has(driver.name) && !equalIgnoringEmptyLists(driver, stored.get(driver.name)))
+    .map((driver) => invalid(path, goForm(driver, driverShape), immutableMessage));
+};
+
+function registrationOf({ allocatable: _mutable, ...registration }: Driver): Driver {
+  return registration;
+}
 
 export const csiNodes = define<CSINode>({
   ...resourceTypes.csiNodes,
@@ -25,49 +54,6 @@ export const csiNodes = define<CSINode>({
     ageColumn,
   ],
 
-  validate({ spec = {} }) {
-    const drivers = spec.drivers ?? [];
-    const repeats = repeated(drivers.map(({ name }) => name));
-    return drivers.flatMap((driver, index) => {
-      const at = `spec.drivers[${index}]`;
-      return [
-        ...validateDriver(driver, at),
-        ...(repeats.has(index) ? [duplicate(`${at}.name`, driver.name)] : []),
-        ...validateTopologyKeys(driver.topologyKeys ?? [], at),
-      ];
-    });
-  },
-
-  /** Drivers may be added and removed, but only `allocatable` of an entry can change. */
-  validateUpdate({ spec = {} }, old) {
-    const drivers = new Map((old.spec.drivers ?? []).map((driver) => [driver.name, driver]));
-    return (spec.drivers ?? []).flatMap((driver) => {
-      const before = drivers.get(driver.name ?? '');
-      if (before === undefined || equalIgnoringEmptyLists(fixedPart(driver), fixedPart(before))) return [];
-      return [invalid('spec.drivers', goForm(fixedPart(driver), driverShape), immutableMessage)];
-    });
-  },
+  validate: validator(fields({ spec: fields({ drivers: driverList }) })),
+  validateUpdate: validator(fields({ spec: fields({ drivers: registrationsKept }) })),
 });
-
-function fixedPart<T extends { readonly allocatable?: unknown }>({ allocatable: _mutable, ...rest }: T) {
-  return rest;
-}
-
-function validateDriver({ name, nodeID = '', allocatable }: Draft<CSINodeDriver>, at: string): FieldError[] {
-  return [
-    ...validateDriverName(name, `${at}.name`),
-    ...(nodeID === '' ? [required(`${at}.nodeID`)] : []),
-    ...(nodeID.length > nodeIdMax ? [invalid(`${at}.nodeID`, nodeID, `must be ${nodeIdMax} characters or less`)] : []),
-    ...nonNegative(`${at}.allocatable.count`, allocatable?.count),
-  ];
-}
-
-/** Validates a driver's `topologyKeys`. Errors are reported at the driver's field path, not at that of the key. */
-function validateTopologyKeys(keys: readonly string[], at: string): FieldError[] {
-  const repeats = repeated(keys);
-  return keys.flatMap((key, index) => [
-    ...(key === '' ? [required(at)] : []),
-    ...(repeats.has(index) ? [duplicate(at, key)] : []),
-    ...problemsOf(at, key, qualifiedNameProblems(key)),
-  ]);
-}

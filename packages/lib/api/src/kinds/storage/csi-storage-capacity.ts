@@ -1,10 +1,10 @@
 import { createdAtColumn, nameColumn } from '../../columns/column.js';
-import { type FieldError, invalid } from '../../errors/field-error.js';
 import type { CSIStorageCapacity } from '../../generated/types.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
-import { immutable } from '../../validation/object-meta.js';
+import { fields, optional, validator } from '../../validation/rules.js';
+import { unchanged } from '../../validation/update-rules.js';
+import { format, textThat } from '../../validation/value-rules.js';
 import { compareQuantities } from '../../values/quantity.js';
 import { warnOfLabel } from '../../warnings/deprecated-labels.js';
 import { define } from '../define.js';
@@ -15,11 +15,14 @@ export const csiStorageCapacities = define<CSIStorageCapacity>({
   allowUnconditionalUpdate: false,
   columns: [nameColumn, createdAtColumn],
 
-  validate: ({ nodeTopology, storageClassName = '', capacity }) => [
-    ...validateLabelSelector(nodeTopology, 'nodeTopology'),
-    ...problemsOf('storageClassName', storageClassName, dns1123SubdomainProblems(storageClassName)),
-    ...notNegative('capacity', capacity),
-  ],
+  validate: validator(
+    fields({
+      nodeTopology: validateLabelSelector,
+      storageClassName: format(dns1123SubdomainProblems),
+      capacity: optional(textThat((amount) => compareQuantities(amount, 0) >= 0, 'must be greater than or equal to 0')),
+    }),
+  ),
+  validateUpdate: validator(fields({ nodeTopology: unchanged(), storageClassName: unchanged() })),
 
   warnings: ({ nodeTopology }) => [
     ...(nodeTopology?.matchExpressions ?? []).flatMap(({ key = '' }, index) =>
@@ -29,12 +32,4 @@ export const csiStorageCapacities = define<CSIStorageCapacity>({
       warnOfLabel(key, (message) => `nodeTopology.matchLabels.${key}: ${message}`),
     ),
   ],
-
-  validateUpdate: (draft, old) =>
-    (['nodeTopology', 'storageClassName'] as const).flatMap((name) => immutable(name, draft[name], old[name])),
 });
-
-function notNegative(field: string, amount: string | undefined): FieldError[] {
-  const negative = amount !== undefined && compareQuantities(amount, 0) < 0;
-  return negative ? [invalid(field, amount, 'must be greater than or equal to 0')] : [];
-}

@@ -1,22 +1,25 @@
-import { type FieldError, forbidden, required } from '../../errors/field-error.js';
+import { forbidden } from '../../errors/field-error.js';
 import type { PersistentVolumeSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateAccessModes } from '../../pods/validate-claim.js';
+import { fields, noErrors, type Rule } from '../../validation/rules.js';
+import { absent, nonEmpty, present } from '../../validation/value-rules.js';
 
-/** Validates the PV spec that CSI migration derives from a pod's inline volume. */
-export function validateInlineVolume(spec: Draft<PersistentVolumeSpec>, field: string): FieldError[] {
-  const { accessModes = [], persistentVolumeReclaimPolicy: policy = 'Retain', volumeMode = 'Filesystem', csi } = spec;
-  const refuse = (name: keyof PersistentVolumeSpec, why: string) =>
-    forbidden(`${field}.${name}`, `${why} in the context of inline volumes`);
-  const absent = (name: keyof PersistentVolumeSpec) => (spec[name] === undefined ? [] : [refuse(name, 'may not be specified')]);
-  return [
-    ...absent('claimRef'),
-    ...absent('capacity'),
-    ...(csi === undefined ? [required(`${field}.csi`, 'has to be specified in the context of inline volumes')] : []),
-    ...(accessModes.length === 0 ? [required(`${field}.accessModes`)] : validateAccessModes(accessModes, `${field}.accessModes`)),
-    ...(policy === 'Retain' ? [] : [refuse('persistentVolumeReclaimPolicy', 'may only be Retain')]),
-    ...absent('nodeAffinity'),
-    ...absent('storageClassName'),
-    ...(volumeMode === 'Filesystem' ? [] : [refuse('volumeMode', 'may not specify volumeMode other than Filesystem')]),
-  ];
+const inline = 'in the context of inline volumes';
+const notInline = absent(`may not be specified ${inline}`);
+
+function only(allowed: string, detail: string): Rule<string> {
+  return (value = allowed, path) => (value === allowed ? noErrors : [forbidden(path, `${detail} ${inline}`)]);
 }
+
+/** The PV spec that CSI migration derives from a pod's inline volume. */
+export const inlineVolume: Rule<Draft<PersistentVolumeSpec>> = fields({
+  claimRef: notInline,
+  capacity: notInline,
+  csi: present(`has to be specified ${inline}`),
+  accessModes: [nonEmpty(), (modes = [], path) => validateAccessModes(modes, path)],
+  persistentVolumeReclaimPolicy: only('Retain', 'may only be Retain'),
+  nodeAffinity: notInline,
+  storageClassName: notInline,
+  volumeMode: only('Filesystem', 'may not specify volumeMode other than Filesystem'),
+});

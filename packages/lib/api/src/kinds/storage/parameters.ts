@@ -1,27 +1,22 @@
-import { type FieldError, invalid, required, tooLong } from '../../errors/field-error.js';
+import { tooLong } from '../../errors/field-error.js';
+import { mapKeys } from '../../validation/collection-rules.js';
+import { all, eachUnindexed, noErrors, type Rule, type StringMap, untilError } from '../../validation/rules.js';
+import { textThat } from '../../validation/value-rules.js';
 import { utf8Length } from '../../values/utf8.js';
 
 const countMax = 512;
 export const parametersBytesMax = 256 * 1024;
 
-/** Validates the `parameters` of a StorageClass or VolumeAttributesClass: arbitrary strings, limited in count and size. */
-export function validateParameters(
-  parameters: Readonly<Record<string, string | undefined>> | undefined,
-  field: string,
-  mayBeEmpty: boolean,
-): FieldError[] {
-  if (parameters === undefined) return [];
-  const entries = Object.entries(parameters);
-  if (entries.length > countMax) return [tooLong(field, countMax)];
-  return [
-    ...entries.flatMap(([key]) => (key === '' ? [invalid(field, key, 'field can not be empty.')] : [])),
-    ...validateSize(parameters, field),
-    ...(!mayBeEmpty && entries.length === 0 ? [required(field, 'must contain at least one key/value pair')] : []),
-  ];
+function bytesOf(texts: StringMap): number {
+  return Object.entries(texts).reduce((sum, [key, value = '']) => sum + utf8Length(key) + utf8Length(value), 0);
 }
 
-/** Limits the total bytes of all keys and values. */
-export function validateSize(texts: Readonly<Record<string, string | undefined>> | undefined, field: string): FieldError[] {
-  const bytes = Object.entries(texts ?? {}).reduce((sum, [key, value = '']) => sum + utf8Length(key) + utf8Length(value), 0);
-  return bytes > parametersBytesMax ? [tooLong(field, parametersBytesMax)] : [];
-}
+/** Limits the total size of the strings that are passed to a driver, or come from one. */
+export const driverData: Rule<StringMap> = (texts = {}, path) =>
+  bytesOf(texts) > parametersBytesMax ? [tooLong(path, parametersBytesMax)] : noErrors;
+
+/** The `parameters` of a StorageClass or VolumeAttributesClass. Kubernetes reports too many of them as "Too long". */
+export const classParameters: Rule<StringMap> = untilError(
+  mapKeys((keys = [], path) => (keys.length > countMax ? [tooLong(path, countMax)] : noErrors)),
+  all(mapKeys(eachUnindexed(textThat((key) => key !== '', 'field can not be empty.'))), driverData),
+);

@@ -1,13 +1,14 @@
 import { ageColumn, textColumn } from '../../columns/column.js';
 import { markedNameColumn } from '../../columns/default-mark.js';
 import type { StorageClass } from '../../generated/types.js';
-import { oneOf, pointsToOneOf } from '../../validation/check.js';
-import { immutable } from '../../validation/object-meta.js';
+import { fields, unlessEmpty, validator } from '../../validation/rules.js';
+import { unchanged } from '../../validation/update-rules.js';
+import { among } from '../../validation/value-rules.js';
 import { warnOfLabel } from '../../warnings/deprecated-labels.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { validateParameters } from './parameters.js';
-import { validateProvisioner } from './provisioner.js';
+import { classParameters } from './parameters.js';
+import { provisionerName } from './provisioner.js';
 import { validateTopologies } from './topologies.js';
 
 const defaultAnnotations = ['storageclass.kubernetes.io/is-default-class', 'storageclass.beta.kubernetes.io/is-default-class'];
@@ -30,21 +31,23 @@ export const storageClasses = define<StorageClass>({
     draft.volumeBindingMode ??= 'Immediate';
   },
 
-  validate: (draft) => [
-    ...validateProvisioner(draft.provisioner, 'provisioner'),
-    ...validateParameters(draft.parameters, 'parameters', true),
-    ...(draft.reclaimPolicy === '' ? [] : oneOf('reclaimPolicy', draft.reclaimPolicy, ['Delete', 'Retain'])),
-    ...pointsToOneOf('volumeBindingMode', draft.volumeBindingMode, ['Immediate', 'WaitForFirstConsumer']),
-    ...validateTopologies(draft.allowedTopologies ?? [], 'allowedTopologies'),
-  ],
+  validate: validator(
+    fields({
+      provisioner: provisionerName,
+      parameters: classParameters,
+      reclaimPolicy: unlessEmpty(among('Delete', 'Retain')),
+      volumeBindingMode: among('Immediate', 'WaitForFirstConsumer'),
+      allowedTopologies: validateTopologies,
+    }),
+  ),
+  validateUpdate: validator(
+    fields({ parameters: unchanged(), provisioner: unchanged(), reclaimPolicy: unchanged(), volumeBindingMode: unchanged() }),
+  ),
+
   warnings: ({ allowedTopologies = [] }) =>
     allowedTopologies.flatMap(({ matchLabelExpressions = [] }, index) =>
       matchLabelExpressions.flatMap(({ key = '' }, i) =>
         warnOfLabel(key, (message) => `allowedTopologies[${index}].matchLabelExpressions[${i}].key: ${message}`),
       ),
-    ),
-  validateUpdate: (draft, old) =>
-    (['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'] as const).flatMap((name) =>
-      immutable(name, draft[name], old[name]),
     ),
 });

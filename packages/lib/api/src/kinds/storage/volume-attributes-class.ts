@@ -1,11 +1,13 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { forbidden } from '../../errors/field-error.js';
 import type { VolumeAttributesClass } from '../../generated/types.js';
-import { equalJson } from '../../json.js';
+import { mapKeys } from '../../validation/collection-rules.js';
+import { fields, validator } from '../../validation/rules.js';
+import { onChange } from '../../validation/update-rules.js';
+import { forbid, nonEmpty } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { validateParameters } from './parameters.js';
-import { validateProvisioner } from './provisioner.js';
+import { classParameters } from './parameters.js';
+import { provisionerName } from './provisioner.js';
 
 export const volumeAttributesClasses = define<VolumeAttributesClass>({
   ...resourceTypes.volumeAttributesClasses,
@@ -17,13 +19,16 @@ export const volumeAttributesClasses = define<VolumeAttributesClass>({
     ageColumn,
   ],
 
-  validate: ({ driverName, parameters }) => [
-    ...validateProvisioner(driverName, 'driverName'),
-    ...validateParameters(parameters ?? {}, 'parameters', false),
-  ],
-
-  validateUpdate: (draft, old) =>
-    (['driverName', 'parameters'] as const).flatMap((name) =>
-      equalJson(draft[name], old[name]) ? [] : [forbidden(name, `updates to ${name} are forbidden.`)],
-    ),
+  validate: validator(
+    fields({
+      driverName: provisionerName,
+      parameters: [classParameters, mapKeys(nonEmpty('must contain at least one key/value pair'))],
+    }),
+  ),
+  validateUpdate: validator(
+    fields({
+      driverName: onChange(forbid('updates to driverName are forbidden.')),
+      parameters: onChange(forbid('updates to parameters are forbidden.')),
+    }),
+  ),
 });
