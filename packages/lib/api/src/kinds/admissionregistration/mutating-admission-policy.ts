@@ -1,22 +1,55 @@
 import { ageColumn, countColumn, nameColumn } from '../../columns/column.js';
-import { type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
-import type { MatchResources, MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding, Mutation } from '../../generated/types.js';
+import type {
+  ApplyConfiguration,
+  JSONPatch,
+  MatchResources,
+  MutatingAdmissionPolicy,
+  MutatingAdmissionPolicyBinding,
+  MutatingAdmissionPolicySpec,
+  Mutation,
+} from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { all, cases, each, eachUnindexed, fields, optional, type Rule, untilError, validator } from '../../validation/rules.js';
+import { among, nonBlank, nonEmpty, present, reject, requiredAmong } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultMatchResources } from './match-rules.js';
-import { bindingColumns, validateBindingSpec } from './policy-binding.js';
-import { defaultPolicy, paramKindColumn, validatePolicySpec } from './policy-spec.js';
+import { bindingColumns, bindingSpec } from './policy-binding.js';
+import { defaultPolicy, paramKindColumn, policySpec } from './policy-spec.js';
 import { warnOfReservedName } from './reserved-name.js';
 
-/** The operations that a mutating policy may match. DELETE is excluded, because it has no object to mutate. */
-const mutableOperations = ['*', 'CONNECT', 'CREATE', 'UPDATE'];
-const reinvocationPolicies = ['IfNeeded', 'Never'];
-/** The field of a mutation that holds the expression for each `patchType`. */
-const patchFields = [
-  { patchType: 'ApplyConfiguration', field: 'applyConfiguration' },
-  { patchType: 'JSONPatch', field: 'jsonPatch' },
-] as const;
+/** DELETE is excluded, because it has no object to mutate. */
+const mutableOperations: Rule<Draft<MatchResources>> = fields({
+  resourceRules: eachUnindexed(fields({ operations: eachUnindexed(among('*', 'CONNECT', 'CREATE', 'UPDATE')) })),
+});
+
+function patchOf(patchType: string): Rule<Draft<JSONPatch | ApplyConfiguration>> {
+  return untilError(present(`must be specified when patchType is ${patchType}`), fields({ expression: nonBlank() }));
+}
+
+function notFor(patchType: string, shown: string): Rule<unknown> {
+  return optional(reject(`must not be specified when patchType is ${patchType}`, shown));
+}
+
+const mutation: Rule<Draft<Mutation>> = untilError(
+  fields({ patchType: nonEmpty() }),
+  cases('patchType', {
+    ApplyConfiguration: fields({
+      applyConfiguration: patchOf('ApplyConfiguration'),
+      jsonPatch: notFor('ApplyConfiguration', '{jsonPatch}'),
+    }),
+    JSONPatch: fields({ applyConfiguration: notFor('JSONPatch', '{applyConfiguration}'), jsonPatch: patchOf('JSONPatch') }),
+  }),
+);
+
+const mutatingSpec: Rule<Draft<MutatingAdmissionPolicySpec>> = all(
+  policySpec,
+  fields({
+    matchConstraints: mutableOperations,
+    mutations: [nonEmpty('mutations must contain at least one item'), each(mutation)],
+    reinvocationPolicy: requiredAmong('IfNeeded', 'Never'),
+  }),
+);
 
 export const mutatingAdmissionPolicies = define<MutatingAdmissionPolicy>({
   ...resourceTypes.mutatingAdmissionPolicies,
@@ -34,20 +67,7 @@ export const mutatingAdmissionPolicies = define<MutatingAdmissionPolicy>({
 
   defaults: defaultPolicy,
 
-  validate({ spec = {} }) {
-    const { mutations = [], reinvocationPolicy = '' } = spec;
-    const errors = [
-      ...validatePolicySpec(spec),
-      ...validateOperations(spec.matchConstraints, 'spec.matchConstraints'),
-      ...mutations.flatMap((mutation, index) => validateMutation(mutation, `spec.mutations[${index}]`)),
-    ];
-    if (mutations.length === 0) errors.push(required('spec.mutations', 'mutations must contain at least one item'));
-    if (reinvocationPolicy === '') errors.push(required('spec.reinvocationPolicy'));
-    else if (!reinvocationPolicies.includes(reinvocationPolicy)) {
-      errors.push(notSupported('spec.reinvocationPolicy', reinvocationPolicy, reinvocationPolicies));
-    }
-    return errors;
-  },
+  validate: validator(fields({ spec: mutatingSpec })),
 });
 
 export const mutatingAdmissionPolicyBindings = define<MutatingAdmissionPolicyBinding>({
@@ -61,27 +81,5 @@ export const mutatingAdmissionPolicyBindings = define<MutatingAdmissionPolicyBin
 
   defaults: ({ spec }) => defaultMatchResources(spec?.matchResources),
 
-  validate: ({ spec = {} }) => [...validateBindingSpec(spec), ...validateOperations(spec.matchResources, 'spec.matchResources')],
+  validate: validator(fields({ spec: [bindingSpec, fields({ matchResources: mutableOperations })] })),
 });
-
-function validateOperations(resources: Draft<MatchResources> | undefined, field: string): FieldError[] {
-  return (resources?.resourceRules ?? [])
-    .flatMap(({ operations = [] }) => operations)
-    .filter((operation) => !mutableOperations.includes(operation))
-    .map((operation) => notSupported(`${field}.resourceRules.operations`, operation, mutableOperations));
-}
-
-function validateMutation(mutation: Draft<Mutation>, at: string): FieldError[] {
-  const { patchType = '' } = mutation;
-  if (patchType === '') return [required(`${at}.patchType`)];
-  const patchTypes: readonly string[] = patchFields.map((known) => known.patchType);
-  if (!patchTypes.includes(patchType)) return [notSupported(`${at}.patchType`, patchType, patchTypes)];
-  return patchFields.flatMap(({ patchType: owner, field }) => {
-    const patch = mutation[field];
-    const path = `${at}.${field}`;
-    const when = `be specified when patchType is ${patchType}`;
-    if (owner !== patchType) return patch === undefined ? [] : [invalid(path, `{${field}}`, `must not ${when}`)];
-    if (patch === undefined) return [required(path, `must ${when}`)];
-    return (patch.expression ?? '').trim() === '' ? [required(`${path}.expression`)] : [];
-  });
-}

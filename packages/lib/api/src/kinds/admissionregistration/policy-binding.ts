@@ -1,5 +1,4 @@
 import { ageColumn, type Column, nameColumn, textColumn } from '../../columns/column.js';
-import type { FieldError } from '../../errors/field-error.js';
 import type { MutatingAdmissionPolicyBindingSpec, ParamRef } from '../../generated/types.js';
 import type { Draft, KubernetesObject } from '../../objects.js';
 import { labelSelectorGoText } from '../../selectors/label-selector.js';
@@ -21,7 +20,7 @@ export const bindingColumns: readonly Column<KubernetesObject & { readonly spec:
 
 const exclusive = forbid('name and selector are mutually exclusive');
 
-const bindingSpec: Rule<Draft<BindingSpec>> = fields({
+export const bindingSpec: Rule<Draft<BindingSpec>> = fields({
   policyName: requiredFormat(dns1123SubdomainProblems),
   paramRef: optional(
     derived(({ name, selector }) => {
@@ -36,10 +35,6 @@ const bindingSpec: Rule<Draft<BindingSpec>> = fields({
   ),
   matchResources: validateMatchResources,
 });
-
-export function validateBindingSpec(spec: Draft<BindingSpec>): readonly FieldError[] {
-  return bindingSpec(spec, 'spec');
-}
 
 function paramText(reference: ParamRef | undefined): string {
   if (reference === undefined) return '<unset>';

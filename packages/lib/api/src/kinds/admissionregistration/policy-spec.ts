@@ -1,11 +1,10 @@
 import { type Column, textColumn } from '../../columns/column.js';
-import type { FieldError } from '../../errors/field-error.js';
 import type { MutatingAdmissionPolicySpec, ValidatingAdmissionPolicySpec } from '../../generated/types.js';
 import type { Draft, KubernetesObject } from '../../objects.js';
 import { dns1035LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
 import { all, each, fields, noErrors, optional, type Rule, untilError } from '../../validation/rules.js';
 import { joinedFormat, nonBlank, nonEmpty, present, requiredFormat, textThat } from '../../validation/value-rules.js';
-import { validateMatchConditions } from './match-conditions.js';
+import { matchConditions } from './match-conditions.js';
 import { defaultMatchResources, failurePolicy, validateMatchResources } from './match-rules.js';
 
 /** The fields that validating and mutating admission policies share. */
@@ -37,7 +36,7 @@ function partOfApiVersion(part: 'group' | 'version', rule: Rule<string>): Rule<s
   };
 }
 
-const policySpec: Rule<Draft<PolicySpec>> = fields({
+export const policySpec: Rule<Draft<PolicySpec>> = fields({
   failurePolicy: untilError(present(), failurePolicy),
   paramKind: optional(
     fields({
@@ -60,7 +59,7 @@ const policySpec: Rule<Draft<PolicySpec>> = fields({
     }),
   ),
   matchConstraints: [present(), optional(validateMatchResources, fields({ resourceRules: nonEmpty() }))],
-  matchConditions: validateMatchConditions,
+  matchConditions,
   variables: each(
     fields({
       name: untilError(
@@ -76,6 +75,3 @@ const policySpec: Rule<Draft<PolicySpec>> = fields({
  * Validates the fields that both admission policy kinds share. The API server compiles their CEL expressions
  * separately on write.
  */
-export function validatePolicySpec(spec: Draft<PolicySpec>): readonly FieldError[] {
-  return policySpec(spec, 'spec');
-}

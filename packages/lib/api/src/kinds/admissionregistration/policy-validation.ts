@@ -9,7 +9,7 @@ import { qualifiedNameProblems } from '../../validation/names.js';
 import { all, each, eachKeyed, fields, isSet, optional, type Rule, when } from '../../validation/rules.js';
 import { among, demand, format, listThat, nonBlank, nonEmpty, reject, textThat } from '../../validation/value-rules.js';
 import { utf8Length } from '../../values/utf8.js';
-import { validatePolicySpec } from './policy-spec.js';
+import { policySpec } from './policy-spec.js';
 
 const auditAnnotationsMax = 20;
 /**
@@ -62,7 +62,7 @@ export function validatePolicy({ metadata, spec = {} }: Draft<ValidatingAdmissio
       ],
     }),
   );
-  return [...validatePolicySpec(spec), ...outcomes(spec, 'spec')];
+  return [...policySpec(spec, 'spec'), ...outcomes(spec, 'spec')];
 }
 
 /** Kubernetes also parses each `fieldRef`. Here the API server itself writes them. */

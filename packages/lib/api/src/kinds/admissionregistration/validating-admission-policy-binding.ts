@@ -1,13 +1,20 @@
-import { duplicate, type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
 import type { ValidatingAdmissionPolicyBinding } from '../../generated/types.js';
-import { repeated } from '../../validation/repeated.js';
+import { all, eachKeyed, fields, type Rule, validator } from '../../validation/rules.js';
+import { among, listThat, nonEmpty } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultMatchResources } from './match-rules.js';
-import { bindingColumns, validateBindingSpec } from './policy-binding.js';
+import { bindingColumns, bindingSpec } from './policy-binding.js';
 import { warnOfReservedName } from './reserved-name.js';
 
-const actions = ['Audit', 'Deny', 'Warn'];
+const validationActions: Rule<readonly string[]> = all(
+  nonEmpty('at least one validation action is required'),
+  eachKeyed((unique) => [among('Audit', 'Deny', 'Warn'), unique]),
+  listThat(
+    (actions) => !actions.includes('Deny') || !actions.includes('Warn'),
+    'must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)',
+  ),
+);
 
 export const validatingAdmissionPolicyBindings = define<ValidatingAdmissionPolicyBinding>({
   ...resourceTypes.validatingAdmissionPolicyBindings,
@@ -20,22 +27,5 @@ export const validatingAdmissionPolicyBindings = define<ValidatingAdmissionPolic
 
   defaults: ({ spec }) => defaultMatchResources(spec?.matchResources),
 
-  validate: ({ spec = {} }) => [
-    ...validateBindingSpec(spec),
-    ...validateActions(spec.validationActions ?? [], 'spec.validationActions'),
-  ],
+  validate: validator(fields({ spec: [bindingSpec, fields({ validationActions })] })),
 });
-
-function validateActions(wanted: readonly string[], field: string): FieldError[] {
-  const repeats = repeated(wanted);
-  const errors = wanted.flatMap((action, index) => [
-    ...(actions.includes(action) ? [] : [notSupported(`${field}[${index}]`, action, actions)]),
-    ...(repeats.has(index) ? [duplicate(`${field}[${index}]`, action)] : []),
-  ]);
-  if (wanted.includes('Deny') && wanted.includes('Warn')) {
-    const why =
-      'must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)';
-    errors.push(invalid(field, wanted, why));
-  }
-  return wanted.length > 0 ? errors : [...errors, required(field, 'at least one validation action is required')];
-}

@@ -11,7 +11,7 @@ import { fullyQualifiedNameProblems } from '../../validation/names.js';
 import { reviewVersions } from '../../validation/review-versions.js';
 import { each, eachKeyed, fields, optional, type Rule, unlessEmpty, untilError } from '../../validation/rules.js';
 import { among, inRange, nonEmpty, present, requiredFormat } from '../../validation/value-rules.js';
-import { validateMatchConditions } from './match-conditions.js';
+import { matchConditions } from './match-conditions.js';
 import { failurePolicy, matchPolicy, requestPattern } from './match-rules.js';
 import { validateWebhookClient } from './webhook-client.js';
 
@@ -36,7 +36,7 @@ const webhookList: Rule<readonly Draft<Webhook>[]> = eachKeyed((unique) => [
     objectSelector: validateLabelSelector,
     reinvocationPolicy: optional(among('IfNeeded', 'Never')),
     clientConfig: validateWebhookClient,
-    matchConditions: validateMatchConditions,
+    matchConditions,
     admissionReviewVersions: [nonEmpty('must specify one of v1, v1beta1'), reviewVersions],
   }),
   fields({ name: unlessEmpty(unique) }),

@@ -1,14 +1,34 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
-import type { V2HorizontalPodAutoscaler } from '../../generated/types.js';
+import type { V2HorizontalPodAutoscaler, V2HorizontalPodAutoscalerSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { nonNegative } from '../../validation/check.js';
+import { fields, given, optional, type Rule, validator, where } from '../../validation/rules.js';
+import { atLeast, demand, forbid, notNegative } from '../../validation/value-rules.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultBehavior, validateBehavior } from './behavior.js';
 import { defaultMetrics, dropConversionAnnotations } from './convert-v1.js';
-import { groupProblem, validateMetric, validateReference, validateTargetVersion } from './metric-validation.js';
+import { metricList, scaleTarget } from './metric-validation.js';
 import { targetsText } from './targets-text.js';
+
+/** Without pods, only a metric of something else can tell when to scale up again. */
+function cannotLeaveZero({ minReplicas, metrics = [] }: Draft<V2HorizontalPodAutoscalerSpec>): boolean {
+  return minReplicas === 0 && !metrics.some(({ type }) => type === 'Object' || type === 'External');
+}
+
+const autoscalerSpec: Rule<Draft<V2HorizontalPodAutoscalerSpec>> = fields({
+  // A stored minimum of 0 may stay.
+  minReplicas: where((spec, old) => spec.minReplicas !== 0 || old?.minReplicas !== 0, optional(atLeast(1))),
+  maxReplicas: [
+    given(({ maxReplicas }) => (maxReplicas ? atLeast(1) : demand('must be set and greater than 0'))),
+    given(({ minReplicas = 1 }) => atLeast(minReplicas, 'must be greater than or equal to `minReplicas`')),
+  ],
+  scaleTargetRef: scaleTarget,
+  metrics: [
+    metricList,
+    where(cannotLeaveZero, forbid('must specify at least one Object or External metric to support scaling to zero replicas')),
+  ],
+  behavior: validateBehavior,
+});
 
 export const horizontalPodAutoscalers = define<V2HorizontalPodAutoscaler>({
   ...resourceTypes.horizontalPodAutoscalers,
@@ -38,34 +58,6 @@ export const horizontalPodAutoscalers = define<V2HorizontalPodAutoscaler>({
     if (draft.spec.behavior !== undefined) defaultBehavior(draft.spec.behavior);
   },
 
-  validate: validateAutoscaler,
-  validateStatusUpdate: ({ status }) => [
-    ...nonNegative('status.currentReplicas', status?.currentReplicas),
-    ...nonNegative('status.desiredReplicas', status?.desiredReplicas),
-  ],
+  validate: validator(fields({ spec: autoscalerSpec })),
+  validateStatusUpdate: validator(fields({ status: fields({ currentReplicas: notNegative, desiredReplicas: notNegative }) })),
 });
-
-function validateAutoscaler({ spec = {} }: Draft<V2HorizontalPodAutoscaler>, old?: V2HorizontalPodAutoscaler): FieldError[] {
-  const { minReplicas = 1, maxReplicas = 0, scaleTargetRef, metrics = [], behavior = {} } = spec;
-  const outside = metrics.some(({ type }) => type === 'Object' || type === 'External');
-  const objectsKept = (old?.spec?.metrics ?? []).some(
-    ({ type, object }) => type === 'Object' && groupProblem(object?.describedObject?.apiVersion) !== undefined,
-  );
-  return [
-    ...(minReplicas < 1 && !(minReplicas === 0 && old?.spec?.minReplicas === 0)
-      ? [invalid('spec.minReplicas', minReplicas, 'must be greater than or equal to 1')]
-      : []),
-    ...(maxReplicas === 0 ? [required('spec.maxReplicas', 'must be set and greater than 0')] : []),
-    ...(maxReplicas < 0 ? [invalid('spec.maxReplicas', maxReplicas, 'must be greater than or equal to 1')] : []),
-    ...(maxReplicas < minReplicas
-      ? [invalid('spec.maxReplicas', maxReplicas, 'must be greater than or equal to `minReplicas`')]
-      : []),
-    ...validateReference(scaleTargetRef, 'spec.scaleTargetRef'),
-    ...validateTargetVersion(scaleTargetRef, old?.spec?.scaleTargetRef, 'spec.scaleTargetRef.apiVersion'),
-    ...metrics.flatMap((metric, index) => validateMetric(metric, `spec.metrics[${index}]`, objectsKept)),
-    ...(minReplicas === 0 && !outside
-      ? [forbidden('spec.metrics', 'must specify at least one Object or External metric to support scaling to zero replicas')]
-      : []),
-    ...validateBehavior(behavior, 'spec.behavior'),
-  ];
-}

@@ -1,9 +1,9 @@
-import { type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
+import { type FieldError, forbidden, required } from '../../errors/field-error.js';
 import type { V2CrossVersionObjectReference, V2MetricIdentifier, V2MetricSpec, V2MetricTarget } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { dns1123LabelProblems, pathSegmentProblems } from '../../validation/names.js';
 import { resourceNameProblems } from '../../validation/resource-names.js';
-import { all, alternatives, fields, optional, type Rule } from '../../validation/rules.js';
+import { all, alternatives, each, fields, optional, type Rule, untilError, when, where } from '../../validation/rules.js';
 import { among, atLeast, format, nonEmpty, requiredFormat, textThat } from '../../validation/value-rules.js';
 import { compareQuantities } from '../../values/quantity.js';
 
@@ -21,37 +21,32 @@ const memberOf = {
 const types = Object.keys(memberOf).sort();
 const targetTypes = ['Utilization', 'Value', 'AverageValue'];
 
-export const validateReference: Rule<Draft<V2CrossVersionObjectReference>> = fields({
+const objectReference: Rule<Draft<V2CrossVersionObjectReference>> = fields({
   kind: requiredFormat(pathSegmentProblems),
   name: requiredFormat(pathSegmentProblems),
 });
 
-/**
- * Requires an API group in `scaleTargetRef.apiVersion`, so that the controller can resolve the
- * kind. ReplicationController, in the core group, is exempt. So is an update that keeps the same
- * `apiVersion` and `kind`.
- */
-export function validateTargetVersion(
-  { apiVersion = '', kind = '' }: Draft<V2CrossVersionObjectReference> = {},
-  old: V2CrossVersionObjectReference | undefined,
-  at: string,
-): FieldError[] {
-  if (old !== undefined && (old.apiVersion ?? '') === apiVersion && (old.kind ?? '') === kind) return [];
-  const problem = groupProblem(apiVersion);
-  if (problem !== undefined) return [invalid(at, apiVersion, problem)];
-  const grouped = /[^/]\//.test(apiVersion) || kind === 'ReplicationController';
-  return grouped ? [] : [invalid(at, apiVersion, 'apiVersion must specify API group')];
+/** Whether an `apiVersion` is neither `version` nor `group/version`. */
+function isMalformed(apiVersion = ''): boolean {
+  return apiVersion.split('/').length > 2;
 }
 
-/** Returns an error message unless `apiVersion` has the form `version` or `group/version`. */
-export function groupProblem(apiVersion = ''): string | undefined {
-  return apiVersion.split('/').length > 2 ? `unexpected GroupVersion string: ${apiVersion}` : undefined;
-}
+const wellFormedVersion = format((text) => (isMalformed(text) ? [`unexpected GroupVersion string: ${text}`] : []));
+const hasGroup = textThat((apiVersion) => /[^/]\//.test(apiVersion), 'apiVersion must specify API group');
 
-const wellFormedVersion = format((apiVersion) => {
-  const problem = groupProblem(apiVersion);
-  return problem === undefined ? [] : [problem];
-});
+/** The controller needs the target's API group, unless it is a ReplicationController. A stored kind and version may stay. */
+export const scaleTarget: Rule<Draft<V2CrossVersionObjectReference>> = all(
+  objectReference,
+  when(
+    ({ apiVersion = '', kind = '' }, old) =>
+      old === undefined || apiVersion !== (old.apiVersion ?? '') || kind !== (old.kind ?? ''),
+    untilError(
+      fields({ apiVersion: wellFormedVersion }),
+      fields({ apiVersion: where(({ kind }) => kind !== 'ReplicationController', hasGroup) }),
+    ),
+  ),
+);
+
 const positiveAmount: Rule<string> = optional(textThat((amount) => compareQuantities(amount, 0) > 0, 'must be positive'));
 const namedMetric: Rule<Draft<V2MetricIdentifier>> = fields({
   name: requiredFormat(pathSegmentProblems, 'must specify a metric name'),
@@ -96,7 +91,7 @@ function metricRule(apiVersion: Rule<string>): Rule<Metric> {
     fields({ type: [nonEmpty('must specify a metric source type'), among(...types)] }),
     alternatives({
       object: fields({
-        describedObject: [validateReference, fields({ apiVersion })],
+        describedObject: [objectReference, fields({ apiVersion })],
         metric: namedMetric,
         target: targetWith({ needed: 'averageValue', or: 'value', missing: 'must set either a target value or averageValue' }),
       }),
@@ -135,13 +130,13 @@ function sourceMatchesType(metric: Metric = {}, path: string): FieldError[] {
   ];
 }
 
-const strictMetric = metricRule(wellFormedVersion);
-const lenientMetric = metricRule(all());
+const strictMetrics: Rule<readonly Metric[]> = each(metricRule(wellFormedVersion));
+const lenientMetrics: Rule<readonly Metric[]> = each(metricRule(all()));
 
-/**
- * @param objectsKept whether the old HPA already had a malformed `describedObject.apiVersion`, in
- * which case that check is skipped
- */
-export function validateMetric(metric: Metric, at: string, objectsKept: boolean): readonly FieldError[] {
-  return objectsKept ? lenientMetric(metric, at) : strictMetric(metric, at);
-}
+/** An HPA that was stored with a malformed `describedObject.apiVersion` may have any. */
+export const metricList: Rule<readonly Metric[]> = (metrics, path, update) => {
+  const isLenient = update?.old?.some(
+    ({ type, object }) => type === 'Object' && isMalformed(object?.describedObject?.apiVersion),
+  );
+  return isLenient ? lenientMetrics(metrics, path) : strictMetrics(metrics, path);
+};

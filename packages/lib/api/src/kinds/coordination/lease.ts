@@ -1,7 +1,7 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { invalid } from '../../errors/field-error.js';
 import type { Lease } from '../../generated/types.js';
-import { nonNegative } from '../../validation/check.js';
+import { fields, optional, validator } from '../../validation/rules.js';
+import { atLeast, notNegative } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
@@ -26,11 +26,9 @@ export const leases = define<Lease>({
     if (old.spec.preferredHolder === undefined) delete spec?.preferredHolder;
   },
 
-  validate({ spec = {} }) {
-    const { leaseDurationSeconds: seconds } = spec;
-    return [
-      ...(seconds !== undefined && seconds <= 0 ? [invalid('spec.leaseDurationSeconds', seconds, 'must be greater than 0')] : []),
-      ...nonNegative('spec.leaseTransitions', spec.leaseTransitions),
-    ];
-  },
+  validate: validator(
+    fields({
+      spec: fields({ leaseDurationSeconds: optional(atLeast(1, 'must be greater than 0')), leaseTransitions: notNegative }),
+    }),
+  ),
 });

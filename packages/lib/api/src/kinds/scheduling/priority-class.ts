@@ -1,9 +1,9 @@
 import { ageColumn, countColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { type FieldError, forbidden } from '../../errors/field-error.js';
 import type { PriorityClass } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { oneOf } from '../../validation/check.js';
-import { immutable } from '../../validation/object-meta.js';
+import { all, atPath, derived, fields, type Rule, untilError, validator, when, where } from '../../validation/rules.js';
+import { onChange, unchanged } from '../../validation/update-rules.js';
+import { forbid, requiredAmong } from '../../validation/value-rules.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
@@ -15,6 +15,35 @@ export const systemPriorityClasses: ReadonlyMap<string, number> = new Map([
   ['system-cluster-critical', 2_000_000_000],
   ['system-node-critical', 2_000_001_000],
 ]);
+
+function isSystemClass({ metadata }: Draft<PriorityClass>): boolean {
+  return metadata?.name?.startsWith(systemPrefix) === true;
+}
+
+/** A class with the `system-` prefix must equal one of the built-in classes. */
+const builtIn: Rule<Draft<PriorityClass>> = derived(({ metadata }) => {
+  const name = metadata?.name ?? '';
+  const builtInValue = systemPriorityClasses.get(name);
+  const reserved = `priority class names with '${systemPrefix}' prefix are reserved for system use only`;
+  const refuse = (problem: string) => atPath<unknown>('metadata.name', forbid(`${reserved}. error: ${problem}`));
+  if (builtInValue === undefined) return refuse(`${name} is not a known system priority class`);
+
+  return untilError(
+    when(({ value }) => value !== builtInValue, refuse(`value of ${name} PriorityClass must be ${builtInValue}`)),
+    when({ globalDefault: true }, refuse(`globalDefault of ${name} PriorityClass must be false`)),
+  );
+});
+
+const newClass: Rule<Draft<PriorityClass>> = all(
+  when(isSystemClass, builtIn),
+  fields({
+    value: where(
+      (priorityClass) => !isSystemClass(priorityClass) && (priorityClass.value ?? 0) > userPriorityMax,
+      forbid(`maximum allowed value of a user defined priority is ${userPriorityMax}`),
+    ),
+    preemptionPolicy: requiredAmong('PreemptLowerPriority', 'Never'),
+  }),
+);
 
 export const priorityClasses = define<PriorityClass>({
   ...resourceTypes.priorityClasses,
@@ -48,35 +77,8 @@ export const priorityClasses = define<PriorityClass>({
     draft.metadata = { ...draft.metadata, generation: 1 };
   },
 
-  validateCreate(draft) {
-    const { metadata, value = 0, preemptionPolicy } = draft;
-    const system = metadata?.name?.startsWith(systemPrefix) === true;
-    const tooHigh = `maximum allowed value of a user defined priority is ${userPriorityMax}`;
-    return [
-      ...(system ? checkSystemClass(draft) : value > userPriorityMax ? [forbidden('value', tooHigh)] : []),
-      ...oneOf('preemptionPolicy', preemptionPolicy, ['PreemptLowerPriority', 'Never']),
-    ];
-  },
-
-  validateUpdate: (draft, old) => [
-    ...(draft.value === old.value ? [] : [forbidden('value', 'may not be changed in an update.')]),
-    ...immutable('preemptionPolicy', draft.preemptionPolicy, old.preemptionPolicy),
-  ],
+  validateCreate: validator(newClass),
+  validateUpdate: validator(
+    fields({ value: onChange(forbid('may not be changed in an update.')), preemptionPolicy: unchanged() }),
+  ),
 });
-
-/** A class with the `system-` prefix must match one of the built-in classes. */
-function checkSystemClass({ metadata, value, globalDefault = false }: Draft<PriorityClass>): FieldError[] {
-  const name = metadata?.name ?? '';
-  const known = systemPriorityClasses.get(name);
-  const problem =
-    known === undefined
-      ? `${name} is not a known system priority class`
-      : value !== known
-        ? `value of ${name} PriorityClass must be ${known}`
-        : globalDefault
-          ? `globalDefault of ${name} PriorityClass must be false`
-          : undefined;
-  if (problem === undefined) return [];
-  const reserved = `priority class names with '${systemPrefix}' prefix are reserved for system use only`;
-  return [forbidden('metadata.name', `${reserved}. error: ${problem}`)];
-}
