@@ -1,7 +1,7 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import type { V2HorizontalPodAutoscaler, V2HorizontalPodAutoscalerSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { fields, given, optional, type Rule, validator, where } from '../../validation/rules.js';
+import { either, fields, given, optional, type Rule, validator, where } from '../../validation/rules.js';
 import { atLeast, demand, forbid, notNegative } from '../../validation/value-rules.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -19,7 +19,7 @@ const autoscalerSpec: Rule<Draft<V2HorizontalPodAutoscalerSpec>> = fields({
   // A stored minimum of 0 may stay.
   minReplicas: where((spec, old) => spec.minReplicas !== 0 || old?.minReplicas !== 0, optional(atLeast(1))),
   maxReplicas: [
-    given(({ maxReplicas }) => (maxReplicas ? atLeast(1) : demand('must be set and greater than 0'))),
+    either(({ maxReplicas }) => !maxReplicas, demand('must be set and greater than 0'), atLeast(1)),
     given(({ minReplicas = 1 }) => atLeast(minReplicas, 'must be greater than or equal to `minReplicas`')),
   ],
   scaleTargetRef: scaleTarget,

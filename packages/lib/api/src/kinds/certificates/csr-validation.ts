@@ -11,8 +11,8 @@ import {
   atPath,
   each,
   eachKeyed,
+  either,
   fields,
-  given,
   noErrors,
   optional,
   type Rule,
@@ -75,14 +75,16 @@ export const decisions = ['Approved', 'Denied'];
 /** These conditions are always true, and stay once they are set. */
 const finalTypes = [...decisions, 'Failed'];
 
-const alwaysTrue = requiredAmong('True');
-const anyStatus = requiredAmong('False', 'True', 'Unknown');
 const contradiction = atPath<string>('status.conditions', reject('Approved and Denied conditions are mutually exclusive'));
 
 const conditionList: Rule<Conditions> = eachKeyed((unique, seen) => [
   fields({
     type: nonEmpty(),
-    status: given(({ type = '' }) => (finalTypes.includes(type) ? alwaysTrue : anyStatus)),
+    status: either(
+      ({ type = '' }) => finalTypes.includes(type),
+      requiredAmong('True'),
+      requiredAmong('False', 'True', 'Unknown'),
+    ),
   }),
   fields({
     type: [

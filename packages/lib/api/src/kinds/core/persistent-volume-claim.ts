@@ -3,6 +3,7 @@ import { ageColumn, nameColumn, textColumn, wide } from '../../columns/column.js
 import type { PersistentVolumeClaim } from '../../generated/types.js';
 import { roundAmounts } from '../../pods/round-amounts.js';
 import { validateClaimSpec } from '../../pods/validate-claim.js';
+import { fields, validator } from '../../validation/rules.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { storageClassOf } from '../storage/class-name.js';
@@ -55,7 +56,7 @@ export const persistentVolumeClaims = define<PersistentVolumeClaim>({
     normalizeDataSource(draft.spec ?? {}, old.spec);
   },
 
-  validate: ({ spec }) => validateClaimSpec(spec ?? {}, 'spec'),
+  validate: validator(fields({ spec: validateClaimSpec })),
   validateUpdate: validateClaimUpdate,
   validateStatusUpdate: validateClaimStatus,
   warnings: warningsOfClaim,

@@ -21,7 +21,7 @@ import {
   where,
 } from '../../validation/rules.js';
 import { onTransition, unchanged } from '../../validation/update-rules.js';
-import { among, forbid, nonEmpty, present, rejectAs, textThat } from '../../validation/value-rules.js';
+import { among, forbid, nonEmpty, present, rejectStruct, textThat } from '../../validation/value-rules.js';
 import { compareQuantities } from '../../values/quantity.js';
 import { isSameAffinity } from './persistent-volume-affinity.js';
 import { sourceOf, volumeName, volumeSource } from './persistent-volume-sources.js';
@@ -46,7 +46,7 @@ function recyclesRoot({ hostPath, persistentVolumeReclaimPolicy }: Spec): boolea
 
 const volumeSpec: Rule<Spec> = all(
   fields({
-    accessModes: [nonEmpty(), (modes = [], path) => validateAccessModes(modes, path)],
+    accessModes: [nonEmpty(), validateAccessModes],
     capacity: [onlyStorage, eachEntry(entryValue(storageAmount, positiveAmount))],
     persistentVolumeReclaimPolicy: unlessEmpty(among('Delete', 'Recycle', 'Retain')),
     nodeAffinity: optional(
@@ -107,7 +107,7 @@ const keepsSource: Rule<Spec> = derived((_spec, old) => {
 
 const keepsNodes: Rule<Draft<VolumeNodeAffinity>> = onTransition(
   (affinity, old) => old !== undefined && !isSameAffinity(affinity, old),
-  rejectAs((affinity) => affinity ?? null, 'field is immutable, except for updating from beta label to GA'),
+  rejectStruct('field is immutable, except for updating from beta label to GA'),
 );
 
 export const validatePersistentVolumeUpdate = validator<PersistentVolume>(

@@ -3,15 +3,27 @@ import type { LoadBalancerIngress, Service } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateIp } from '../../validation/ip.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
-import { each, fields, given, type Rule, textRule, unlessEmpty, untilError, validator, when } from '../../validation/rules.js';
+import {
+  each,
+  either,
+  fields,
+  isSet,
+  type Rule,
+  textRule,
+  unlessEmpty,
+  untilError,
+  validator,
+  when,
+} from '../../validation/rules.js';
 import { absent, among, forbid, format, present, textThat } from '../../validation/value-rules.js';
-
-const ipMode: Rule<string> = untilError(present('must be specified when `ip` is set'), among('Proxy', 'VIP'));
-const noIpMode = absent('may not be specified when `ip` is not set');
 
 const ingressPoint: Rule<Draft<LoadBalancerIngress>> = fields({
   ip: unlessEmpty(textRule(validateIp)),
-  ipMode: given(({ ip }) => (ip ? ipMode : noIpMode)),
+  ipMode: either(
+    ({ ip }) => isSet(ip),
+    untilError(present('must be specified when `ip` is set'), among('Proxy', 'VIP')),
+    absent('may not be specified when `ip` is not set'),
+  ),
   hostname: unlessEmpty(
     format(dns1123SubdomainProblems),
     textThat((name) => parseAddress(name) === undefined, 'must be a DNS name, not an IP address'),

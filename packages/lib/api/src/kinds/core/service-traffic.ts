@@ -9,8 +9,8 @@ import {
   context,
   each,
   eachUnindexed,
+  either,
   fields,
-  given,
   isSet,
   optional,
   type Rule,
@@ -30,7 +30,7 @@ import {
   inRange,
   present,
   reject,
-  rejectAs,
+  rejectStruct,
   requiredAmong,
   validPort,
 } from '../../validation/value-rules.js';
@@ -56,16 +56,17 @@ export function needsNodePorts({ type, allocateLoadBalancerNodePorts }: Spec): b
 const policies = ['Cluster', 'Local'];
 const typesWithClusterIp = ['ClusterIP', 'LoadBalancer', 'NodePort'];
 
-const externalPolicy = requiredAmong(...policies);
-const noExternalPolicy: Rule<string> = unlessEmpty(reject('may only be set for externally-accessible services'));
-
 const healthCheckPort: Rule<number> = (port, path) => (port ? validPort(port, path) : [required(path)]);
 const noHealthCheckPort = inRange(0, 0, "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'");
 
 /** Which endpoints get a Service's traffic. */
 export const trafficPolicies: Rule<Draft<ServiceSpec>> = fields({
-  externalTrafficPolicy: given((spec) => (isExternallyAccessible(spec) ? externalPolicy : noExternalPolicy)),
-  healthCheckNodePort: given((spec) => (needsHealthCheck(spec) ? healthCheckPort : noHealthCheckPort)),
+  externalTrafficPolicy: either(
+    isExternallyAccessible,
+    requiredAmong(...policies),
+    unlessEmpty(reject('may only be set for externally-accessible services')),
+  ),
+  healthCheckNodePort: either(needsHealthCheck, healthCheckPort, noHealthCheckPort),
   internalTrafficPolicy: [where(({ type = '' }) => typesWithClusterIp.includes(type), present()), optional(among(...policies))],
   trafficDistribution: optional(among('PreferClose', 'PreferSameZone', 'PreferSameNode')),
 });
@@ -103,7 +104,7 @@ export const loadBalancerSettings: Rule<Draft<Service>> = isLoadBalancer.from(
 export const keepsLoadBalancer: Rule<Draft<ServiceSpec>> = fields({
   loadBalancerClass: where(
     (spec, old) => spec.type === 'LoadBalancer' && old?.type === 'LoadBalancer',
-    onChange(rejectAs((name) => name ?? null, 'may not change once set')),
+    onChange(rejectStruct('may not change once set')),
   ),
   healthCheckNodePort: where(
     (spec, old = {}) => needsHealthCheck(spec) && needsHealthCheck(old),

@@ -11,8 +11,8 @@ import {
   cases,
   each,
   eachKeyed,
+  either,
   fields,
-  given,
   noErrors,
   optional,
   type Rule,
@@ -93,9 +93,6 @@ function portList(...ofName: Rules<string>): Rule<readonly Port[]> {
   );
 }
 
-const singlePort = portList();
-const namedPorts = portList(nonEmpty());
-
 const noNodePort: Rule<Port> = fields({
   nodePort: where(({ nodePort }) => Boolean(nodePort), forbid("may not be used when `type` is 'ClusterIP'")),
 });
@@ -119,7 +116,7 @@ const affinityTimeout = inRange(1, affinitySecondsMax, `must be greater than 0 a
 const serviceSpec: Rule<Spec> = all(
   byType,
   fields({
-    ports: given(({ ports }) => (ports?.length === 1 ? singlePort : namedPorts)),
+    ports: either(({ ports }) => ports?.length === 1, portList(), portList(nonEmpty())),
     selector: validateLabels,
     sessionAffinity: requiredAmong('ClientIP', 'None'),
     sessionAffinityConfig: [

@@ -2,9 +2,9 @@ import { ageColumn, textColumn } from '../../columns/column.js';
 import { markedNameColumn } from '../../columns/default-mark.js';
 import type { IngressClass, IngressClassParametersReference, IngressClassSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { validateDomainPrefixedPath } from '../../validation/domain-prefixed-path.js';
+import { domainPrefixedPath } from '../../validation/domain-prefixed-path.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
-import { all, cases, fields, optional, type Rule, textRule, untilError, validator } from '../../validation/rules.js';
+import { all, cases, fields, optional, type Rule, untilError, validator } from '../../validation/rules.js';
 import { unchanged } from '../../validation/update-rules.js';
 import { absent, format, maxLength, present } from '../../validation/value-rules.js';
 import { define } from '../define.js';
@@ -24,7 +24,7 @@ const parametersReference: Rule<Draft<IngressClassParametersReference>> = all(
 );
 
 const classSpec: Rule<Draft<IngressClassSpec>> = fields({
-  controller: [maxLength(controllerMax), textRule(validateDomainPrefixedPath)],
+  controller: [maxLength(controllerMax), domainPrefixedPath],
   parameters: optional(parametersReference),
 });
 

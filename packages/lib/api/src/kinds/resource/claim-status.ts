@@ -14,8 +14,8 @@ import {
   all,
   context,
   each,
+  either,
   fields,
-  given,
   optional,
   type Rule,
   transformed,
@@ -163,7 +163,7 @@ export const validateClaimStatus = validator<ResourceClaim>(
     ({ spec }) => spec?.devices,
     fields({
       status: fields({
-        allocation: given((_status, old) => optional(old?.allocation === undefined ? newAllocation : unchanged())),
+        allocation: either((_status, old) => old?.allocation === undefined, optional(newAllocation), optional(unchanged())),
       }),
     }),
   ),

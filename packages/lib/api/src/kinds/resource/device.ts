@@ -2,7 +2,17 @@ import type { Device, DeviceAttribute } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { eachEntry, entryValue, keyAtMap, mapKeys } from '../../validation/collection-rules.js';
 import { labelValueProblems, qualifiedNameProblems } from '../../validation/names.js';
-import { all, eachUnindexed, fields, given, optional, type Rule, transformed, untilError, when } from '../../validation/rules.js';
+import {
+  all,
+  eachUnindexed,
+  either,
+  fields,
+  optional,
+  type Rule,
+  transformed,
+  untilError,
+  when,
+} from '../../validation/rules.js';
 import {
   absent,
   atMost,
@@ -86,7 +96,7 @@ export const deviceDescription: Rule<Draft<Device>> = all(
   ),
   fields({
     attributes: eachEntry(keyAtMap(propertyName), entryValue(attribute)),
-    capacity: given(({ allowMultipleAllocations }) => (allowMultipleAllocations ? sharedCapacities : exclusiveCapacities)),
+    capacity: either({ allowMultipleAllocations: true }, sharedCapacities, exclusiveCapacities),
     taints: boundedList(
       taintsMax,
       fields({ key: format(qualifiedNameProblems), value: format(labelValueProblems), effect: requiredAmong(...effects) }),

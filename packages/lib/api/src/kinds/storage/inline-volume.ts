@@ -17,7 +17,7 @@ export const inlineVolume: Rule<Draft<PersistentVolumeSpec>> = fields({
   claimRef: notInline,
   capacity: notInline,
   csi: present(`has to be specified ${inline}`),
-  accessModes: [nonEmpty(), (modes = [], path) => validateAccessModes(modes, path)],
+  accessModes: [nonEmpty(), validateAccessModes],
   persistentVolumeReclaimPolicy: only('Retain', 'may only be Retain'),
   nodeAffinity: notInline,
   storageClassName: notInline,
