@@ -19,15 +19,24 @@ const features: readonly Feature[] = [
   {
     isUsedBy: ({ type }) => type !== 'ExternalName',
     inherit(spec, old) {
-      inherit(spec, old, 'clusterIP', 'clusterIPs');
+      inheritFields(spec, old, 'clusterIP', 'clusterIPs');
       if (spec.clusterIP !== old.clusterIP) return;
       if (old.ipFamilies !== undefined) spec.ipFamilies ??= [...old.ipFamilies];
       if (old.ipFamilyPolicy !== undefined) spec.ipFamilyPolicy ??= old.ipFamilyPolicy;
     },
     release(spec, old) {
-      release(spec, old, 'clusterIP', 'clusterIPs');
-      release(spec, old, 'ipFamilies');
-      release(spec, old, 'ipFamilyPolicy');
+      releaseFields(spec, old, 'clusterIP', 'clusterIPs');
+      releaseFields(spec, old, 'ipFamilies');
+      releaseFields(spec, old, 'ipFamilyPolicy');
+    },
+  },
+  {
+    // Clients that predate dual-stack know only `clusterIP`. They omit `clusterIPs`, or send it back unchanged.
+    isUsedBy: () => true,
+    inherit(spec, old) {
+      const { clusterIP = '', clusterIPs = [] } = spec;
+      if (clusterIP === (old.clusterIP ?? '')) inheritFields(spec, old, 'clusterIPs');
+      else if (equalJson(clusterIPs, old.clusterIPs ?? [])) spec.clusterIPs = clusterIP === '' ? [] : [clusterIP];
     },
   },
   {
@@ -52,17 +61,17 @@ const features: readonly Feature[] = [
   },
   {
     isUsedBy: needsHealthCheck,
-    inherit: (spec, old) => inherit(spec, old, 'healthCheckNodePort'),
-    release: (spec, old) => release(spec, old, 'healthCheckNodePort'),
+    inherit: (spec, old) => inheritFields(spec, old, 'healthCheckNodePort'),
+    release: (spec, old) => releaseFields(spec, old, 'healthCheckNodePort'),
   },
   {
     isUsedBy: ({ type }) => type === 'LoadBalancer',
     release(spec, old) {
-      release(spec, old, 'allocateLoadBalancerNodePorts');
-      release(spec, old, 'loadBalancerClass');
+      releaseFields(spec, old, 'allocateLoadBalancerNodePorts');
+      releaseFields(spec, old, 'loadBalancerClass');
     },
   },
-  { isUsedBy: isExternallyAccessible, release: (spec, old) => release(spec, old, 'externalTrafficPolicy') },
+  { isUsedBy: isExternallyAccessible, release: (spec, old) => releaseFields(spec, old, 'externalTrafficPolicy') },
 ];
 
 /**
@@ -77,18 +86,12 @@ export function keepAllocatedValues(draft: Draft<Service>, stored: Service): voi
   const usedBefore = features.filter(({ isUsedBy }) => isUsedBy(old));
 
   for (const feature of usedBefore) if (feature.isUsedBy(spec)) feature.inherit?.(spec, old);
-
-  // Clients that predate dual-stack know only `clusterIP`. They omit `clusterIPs`, or send it back unchanged.
-  const { clusterIP = '', clusterIPs = [] } = spec;
-  if (clusterIP === (old.clusterIP ?? '')) inherit(spec, old, 'clusterIPs');
-  else if (equalJson(clusterIPs, old.clusterIPs ?? [])) spec.clusterIPs = clusterIP === '' ? [] : [clusterIP];
-
   for (const feature of usedBefore) if (!feature.isUsedBy(spec)) feature.release?.(spec, old);
   if (draft.status !== undefined && spec.type !== 'LoadBalancer') draft.status.loadBalancer = {};
 }
 
 /** Copies the old value of each field that the update leaves empty. */
-function inherit(spec: Spec, old: Spec, ...names: readonly (keyof Spec)[]): void {
+function inheritFields(spec: Spec, old: Spec, ...names: readonly (keyof Spec)[]): void {
   const isEmpty = (value: unknown) => !isSet(value) || value === 0;
   for (const name of names) {
     if (isEmpty(spec[name]) && !isEmpty(old[name])) Object.assign(spec, { [name]: cloneJson(old[name]) });
@@ -96,7 +99,7 @@ function inherit(spec: Spec, old: Spec, ...names: readonly (keyof Spec)[]): void
 }
 
 /** Removes fields that belong together, unless the update changes one of them. */
-function release(spec: Spec, old: Spec, ...names: readonly (keyof Spec)[]): void {
+function releaseFields(spec: Spec, old: Spec, ...names: readonly (keyof Spec)[]): void {
   if (names.some((name) => !equalJson(spec[name], old[name]))) return;
   for (const name of names) delete spec[name];
 }
