@@ -1,4 +1,4 @@
-import { type FieldError, invalid, notSupported, required } from '../errors/field-error.js';
+import { invalid, notSupported } from '../errors/field-error.js';
 import type { Volume } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { dns1123LabelProblems } from '../validation/names.js';
@@ -27,15 +27,6 @@ import {
   textThat,
 } from '../validation/value-rules.js';
 import { filePath } from './paths.js';
-
-/** Returns a Required error for each named field that is missing or empty. */
-export function requireFields<T extends object>(source: T, at: string, ...names: readonly (keyof T & string)[]): FieldError[] {
-  return names.flatMap((name) => {
-    const value: unknown = source[name];
-    const missing = value === undefined || value === '' || (Array.isArray(value) && value.length === 0);
-    return missing ? [required(`${at}.${name}`)] : [];
-  });
-}
 
 const hostPathTypes = ['', 'BlockDevice', 'CharDevice', 'Directory', 'DirectoryOrCreate', 'File', 'FileOrCreate', 'Socket'];
 
