@@ -10,8 +10,8 @@ import type { Draft } from '../objects.js';
  */
 export type Rule<T> = (value: T | undefined, path: string, update?: Update<T>) => readonly FieldError[];
 
-/** What the stored object has at a rule's path. Rules get none on a create, which so allocates nothing for it. */
-export interface Update<T> {
+/** What the stored object has at a rule's path. A create passes none, and therefore allocates nothing for it. */
+interface Update<T> {
   readonly old: T | undefined;
 }
 
