@@ -178,6 +178,14 @@ const directoryRules = Object.keys({ ...allowed, ...directoryLayers }).flatMap((
   ];
 });
 
+/** The files of the kubelet's volume and backup code that may import node:fs. They keep to the node's own disks. */
+const ownDiskUsers = [
+  ...['agent-paths', 'atomic-writer', 'container-mounts', 'fingerprint', 'host-paths', 'mount-point', 'tmpfs'],
+  ...['volume-manager', 'volume-usage', 'plugins/empty-dir', 'plugins/files'],
+  ...['csi/csi-volumes', 'csi/device-users', 'csi/registrar', 'csi/standard-root-link', 'csi/volume-data'],
+  ...['container-processes', 'file-pool', 'room', 'staged-volume', 'staging', 'volume-restores'],
+];
+
 module.exports = {
   forbidden: [
     ...packageRules,
@@ -195,6 +203,14 @@ module.exports = {
       comment: "only @flotilla/yaml imports a YAML library, so that all YAML follows Kubernetes' rules; tests may cross-check",
       from: { path: '^packages/', pathNot: '^packages/[^/]+/(yaml|e2e|bench)/|\\.test\\.ts$|/testing/' },
       to: { path: '(^|/)node_modules/(js-)?yaml/' },
+    },
+    {
+      name: 'volumes-through-volume-access',
+      severity: 'error',
+      comment:
+        "a pod's volume can hang, so use volumeAccess; list a file in ownDiskUsers only if it touches just the node's disk",
+      from: { path: '^packages/node/kubelet/src/(volumes|backup)/', pathNot: `\\.test\\.ts$|/(${ownDiskUsers.join('|')})\\.ts$` },
+      to: { dependencyTypes: ['core'], path: '^(node:)?fs' },
     },
     {
       name: 'no-cycles',

@@ -26,9 +26,13 @@ const programs = Object.entries(entrySources).flatMap(([specifier, file]) => {
 });
 
 /** Scripts that run as separate processes, and are found through `new URL('./shim.js', import.meta.url)`. */
-const helperScripts = ['local/shim', 'builtin/keeper', 'builtin/pod-dialer-program', 'builtin/oci/terminal-relay'].map((name) =>
-  join(cli, `../node/runtimes/src/${name}.ts`),
-);
+const helperScripts = [
+  'local/shim',
+  'builtin/keeper',
+  'builtin/pod-dialer-program',
+  'builtin/oci/terminal-relay',
+  'volume-access/volume-helper-program',
+].map((name) => join(cli, `../node/runtimes/src/${name}.ts`));
 
 /**
  * Returns the build information for `/version`. GIT_COMMIT supplies the commit outside a

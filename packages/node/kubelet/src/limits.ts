@@ -142,6 +142,14 @@ export const runtimeSilenceMaxMs = 30_000;
 
 /** Timeout of a call to a CSI driver. */
 export const csiTimeoutMs = 120_000;
+/** Timeout of a bind mount, which waits for its source's file system. */
+export const bindTimeoutMs = 30_000;
+/** How long the node's statistics wait for those of one volume. The metrics server gives the whole reply 10 s. */
+export const volumeStatsWaitMs = 2_000;
+/** How long statistics that came too late are kept for the next request. */
+export const lateVolumeStatsMs = 300_000;
+/** How often a share or another disk is checked while du(1) measures it. */
+export const measuredVolumeProbeMs = 10_000;
 /** How often the plugin directory is rescanned, and the longest pause between attempts to register. Flotilla-specific. */
 export const pluginRescanMs = 10_000;
 /** The pause after a plugin's first failure to register, which then doubles. Its socket appears before it listens. */

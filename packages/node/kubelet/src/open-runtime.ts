@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import type { Clock, Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { Housekeeping } from '@flotilla/runtimes';
-import { type ContainerRuntime, RuntimeError, runtimeDir } from '@flotilla/runtimes';
+import { type ContainerRuntime, RuntimeError, runtimeDir, volumeAccess } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
 import { markNewNode } from './configuration/image-pulls.js';
 import type { KubeletSettings } from './configuration/kubelet-configuration.js';
 import type { NodeCredentials } from './credentials/node-credentials.js';
+import { realPath } from './real-path.js';
 import { selectRuntime } from './runtime-choice.js';
 
 /**
@@ -36,6 +37,7 @@ export async function openRuntime(
 
   try {
     markNewNode(rootDir);
+    for (const directory of [rootDir, join(rootDir, 'volumes')]) volumeAccess.addOwnDirectory(realPath(directory));
     const runtime = await selectRuntime(config, clock, log);
     if (runtime === 'cri') {
       const { openCri, recordRuntime } = await import('@flotilla/runtimes/cri');

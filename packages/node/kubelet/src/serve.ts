@@ -1,4 +1,5 @@
 import { reloadingTls, tlsPolicy } from '@flotilla/process';
+import type { FileSystemFacts } from '@flotilla/runtimes';
 import type { BackupHolds } from './backup/backup-holds.js';
 import type { KubeletConfig } from './config.js';
 import type { LoadedImages } from './images/loaded-images.js';
@@ -16,6 +17,7 @@ import type { ClaimedVolumes } from './volumes/claims.js';
 import type { Csi } from './volumes/csi/open-csi.js';
 import type { VolumeStats } from './volumes/csi/volume-stats.js';
 import { localStats } from './volumes/local-stats.js';
+import { StatsReader } from './volumes/stats-reader.js';
 import type { VolumeUsage } from './volumes/volume-usage.js';
 
 interface ServeDeps extends KubeletDeps {
@@ -40,6 +42,7 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
   if (!settings.enableServer) return { port, close: async () => {} };
 
   const { startServer } = await import('./server/server.js');
+  const statsReader = new StatsReader<FileSystemFacts>(clock);
   return startServer({
     address,
     port,
@@ -62,7 +65,7 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
       zPages: deps.zPages,
       pods,
       readiness: deps.readiness,
-      volumeStats: () => volumeStats(deps),
+      volumeStats: () => volumeStats(deps, statsReader),
       localVolumes: () => deps.volumeUsage.volumes,
       backups: {
         runtime: deps.runtime,
@@ -83,8 +86,14 @@ export async function serve(config: KubeletConfig, deps: ServeDeps): Promise<Run
   });
 }
 
-async function volumeStats(deps: ServeDeps): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
-  const [drivers, local] = await Promise.all([deps.csi.volumes.stats(), localStats(deps.claims, deps.volumeUsage, deps.clock)]);
+async function volumeStats(
+  deps: ServeDeps,
+  reader: StatsReader<FileSystemFacts>,
+): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
+  const [drivers, local] = await Promise.all([
+    deps.csi.volumes.stats(),
+    localStats(deps.claims, deps.volumeUsage, deps.clock, reader),
+  ]);
   return new Map(
     [...drivers.keys(), ...local.keys()].map((uid) => [uid, [...(drivers.get(uid) ?? []), ...(local.get(uid) ?? [])]]),
   );

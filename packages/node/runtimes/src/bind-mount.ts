@@ -1,9 +1,11 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { runProgram } from './builtin/run-program.js';
-import { unmountBelow } from './mount-table.js';
+import { shareMountOf, unmountBelow } from './mount-table.js';
 import type { PinnedPath } from './pinned/pinned-path.js';
+import { pinSubPath } from './pinned/sub-path.js';
 import { removeTree } from './pinned/walk-tree.js';
+import type { Mount } from './runtime.js';
 
 /**
  * Recursively bind-mounts the open file descriptor `source` in place of whatever is at `target`. A container
@@ -21,4 +23,24 @@ export async function bindPinned(source: PinnedPath, target: string, isShared: b
   // Without --no-canonicalize, mount(8) would turn the descriptor back into a name.
   const options = ['-n', '--no-canonicalize', '--rbind', ...(isShared ? [] : ['--make-rslave'])];
   await runProgram(['mount', ...options, '/proc/self/fd/3', target], { descriptors: [source.descriptor] });
+}
+
+/**
+ * Prepares the source of a `subPath` mount.
+ *
+ * @param target where to bind it; undefined for a runtime that neither mounts nor isolates
+ * @returns the path to give to the runtime
+ */
+export async function prepareSubPath(
+  volume: string,
+  subPath: string,
+  target: string | undefined,
+  propagation: Mount['propagation'],
+): Promise<string> {
+  return (await pinSubPath(volume, subPath)).use(async (source) => {
+    if (target === undefined) return readlink(source.path);
+    if (propagation !== undefined) await shareMountOf(await readlink(source.path));
+    await bindPinned(source, target, propagation === 'Bidirectional');
+    return target;
+  });
 }

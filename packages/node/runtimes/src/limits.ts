@@ -45,3 +45,16 @@ export const logBurstMs = 50;
 export const keeperStartTimeoutMs = 30_000;
 /** How long a terminating log keeper waits for the last output of exited containers. The other containers' output waits meanwhile. */
 export const keeperStopTimeoutMs = 10_000;
+/** How long a share, or a disk other than the node's, may take to answer one call. A disk that spins up is faster. */
+export const volumeTimeoutMs = 10_000;
+/** The same limit during a walk of a volume's files, where one call reads a whole directory. */
+export const volumeWalkTimeoutMs = 120_000;
+/** How long work on a file system fails at once after it has hung, so that a queue of pods does not wait for it one by one. */
+export const volumeRetryMs = 5_000;
+/** How long a volume helper may take to start, which does not depend on the volume. */
+export const volumeHelperStartMs = 60_000;
+/** How long a volume helper may be idle. It stays for the next steps of a pod's start. */
+export const volumeHelperIdleMs = 5_000;
+export const volumeHeartbeatMs = 1_000;
+/** How long mounting a share may take. mount.nfs itself can wait for minutes, or forever. */
+export const shareMountTimeoutMs = 45_000;

@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
+import { runBounded, TimedOut } from './bounded-program.js';
+import { volumeTimeoutMs } from './limits.js';
 
 const run = promisify(execFile);
 
@@ -10,6 +12,8 @@ export interface MountPoint {
   /** The mount options, such as `rw`, `nosuid` and `nodev`. */
   readonly options: readonly string[];
   readonly type: string;
+  /** What is mounted, such as `/dev/sdb1` or `nas:/uploads`. */
+  readonly name: string;
   /** The device number and the directory within its file system. Mounts of the same files have the same source. */
   readonly source: string;
   /** Whether the mount has shared propagation. */
@@ -29,8 +33,11 @@ export function parseMountInfo(text: string): readonly MountPoint[] {
     const options = fields[5];
     if (path === undefined || options === undefined) return [];
     const type = fields[fields.indexOf('-') + 1] ?? '';
+    const name = unescapeOctal(fields[fields.indexOf('-') + 2] ?? '');
     const isShared = fields.slice(6, fields.indexOf('-')).some((field) => field.startsWith('shared:'));
-    return [{ path: unescapeOctal(path), options: options.split(','), type, source: `${fields[2]} ${fields[3]}`, isShared }];
+    return [
+      { path: unescapeOctal(path), options: options.split(','), type, name, source: `${fields[2]} ${fields[3]}`, isShared },
+    ];
   });
 }
 
@@ -42,6 +49,7 @@ export function mountsBelow(mounts: readonly MountPoint[], folder: string): read
 /**
  * Unmounts everything at or below a directory. A mount that contains others is made private and
  * detached as a whole: if it is a bind mount, unmounting those would also unmount their originals.
+ * It needs no answer from the mounted file systems.
  *
  * @throws Error with the message of umount(8), such as "target is busy"
  */
@@ -53,10 +61,36 @@ export async function unmountBelow(folder: string): Promise<void> {
     for (const path of new Set(paths)) {
       if (paths.some((outer) => path.startsWith(`${outer}/`))) continue;
       const hasChildren = paths.some((inner) => inner.startsWith(`${path}/`));
-      if (hasChildren) await run('mount', ['--make-rprivate', path]);
-      await run('umount', [...(hasChildren ? ['--lazy'] : []), path]);
+      if (hasChildren) await setPropagation(path, 'rprivate');
+      await unmount(path, { isLazy: hasChildren });
     }
   }
+}
+
+/**
+ * Without these flags, umount(8) examines the path, and umount.nfs calls the server. Kubernetes forces an unmount that hangs, but
+ * that fails the pending writes of all other pods that use the share.
+ */
+async function unmount(path: string, { isLazy }: { readonly isLazy: boolean }): Promise<void> {
+  const command = ['umount', '--no-canonicalize', '--internal-only', ...(isLazy ? ['--lazy'] : []), path];
+  try {
+    await runBounded(command, { timeoutMs: volumeTimeoutMs });
+  } catch (error) {
+    // The kernel detaches a mount before it waits for the last writes, so the caller's next look at the table decides.
+    if (error instanceof TimedOut) return;
+    // A process that waits for a hung file system keeps it busy, and may be impossible to kill.
+    if (isLazy || !(await isHung(path))) throw error;
+    await unmount(path, { isLazy: true });
+  }
+}
+
+async function isHung(path: string): Promise<boolean> {
+  const [probe] = await Promise.allSettled([runBounded(['stat', '-f', '--', path], { timeoutMs: volumeTimeoutMs })]);
+  return probe.status === 'rejected' && probe.reason instanceof TimedOut;
+}
+
+async function setPropagation(path: string, mode: 'rprivate' | 'shared'): Promise<void> {
+  await runBounded(['mount', '--no-canonicalize', `--make-${mode}`, path], { timeoutMs: volumeTimeoutMs });
 }
 
 /** @throws Error with the message of mount(8) */
@@ -67,11 +101,6 @@ export async function mountTmpfs(folder: string, options: string): Promise<void>
 /** @throws Error with the message of mount(8) */
 export async function mountHugetlbfs(folder: string, options: string): Promise<void> {
   await run('mount', ['-t', 'hugetlbfs', '-o', options, 'nodev', folder]);
-}
-
-/** @throws Error with the message of mount(8) */
-export async function mountNfs(source: string, folder: string, options: readonly string[]): Promise<void> {
-  await run('mount', ['-t', 'nfs', ...(options.length > 0 ? ['-o', options.join(',')] : []), source, folder]);
 }
 
 /**
@@ -98,7 +127,7 @@ export function mountOf(mounts: readonly MountPoint[], path: string): MountPoint
  */
 export async function shareMountOf(path: string): Promise<void> {
   const mount = mountOf(await readMounts(), path);
-  if (mount !== undefined && !mount.isShared) await run('mount', ['--make-shared', mount.path]);
+  if (mount !== undefined && !mount.isShared) await setPropagation(mount.path, 'shared');
 }
 
 function unescapeOctal(text: string): string {

@@ -3,9 +3,10 @@ import type { Writable } from 'node:stream';
 import { type BackupVolume, type Pod, type VolumeNote, volumeFrameHeaderBytes, volumeFrames } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
+import { VolumeNotResponding } from '@flotilla/runtimes';
 import type { BackupHold } from './backup-holds.js';
-import { harmlessStallMs, heartbeatMs, transferStallMs } from './limits.js';
-import { type VolumeBackupDeps, writersOf } from './node-volumes.js';
+import { harmlessStallMs, heartbeatMs, transferStallMs, volumeProbeMs } from './limits.js';
+import { requireDirectory, type VolumeBackupDeps, writersOf } from './node-volumes.js';
 import { whileQuiesced } from './quiesce.js';
 import type { Tar, TarResult } from './tar.js';
 
@@ -126,6 +127,15 @@ export class CopyStream {
     return (this.#deps.pods() ?? []).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
   }
 
+  #abortIfVolumeHangs(): void {
+    for (const volume of this.hold.volumes) {
+      // The copy itself reports any other problem with the directory.
+      requireDirectory(this.#deps, volume).catch((error: unknown) => {
+        if (error instanceof VolumeNotResponding) this.hold.aborter.abort(error);
+      });
+    }
+  }
+
   /** Called at each heartbeat. */
   #check(): void {
     if (this.#isInHook) return;
@@ -135,6 +145,7 @@ export class CopyStream {
     if (deleted !== undefined) hold.aborter.abort(new Error(`pod ${keyOf(deleted)} is terminating; try again`));
     hold.idleMs += heartbeatMs;
     const isBlocked = this.#request.output.writableNeedDrain;
+    if (!isBlocked && hold.idleMs % volumeProbeMs === 0) this.#abortIfVolumeHangs();
     const podsWait = before !== undefined && writersOf(this.#deps, hold.volumes).length > 0;
     const limitMs = isBlocked && podsWait ? transferStallMs : harmlessStallMs;
     if (hold.idleMs < limitMs) return;

@@ -11,7 +11,9 @@ import { type TestContext, test } from 'node:test';
 import { backupAnnotations, type Pod, volumeFrames } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { until } from '@flotilla/testing';
+import { unmountBelow } from '@flotilla/runtimes';
+import { fuse, mountHungFileSystem } from '@flotilla/runtimes/testing';
+import { longRun, requires, until } from '@flotilla/testing';
 import { BackupHolds } from './backup-holds.js';
 import { threadStates } from './container-processes.js';
 import { copyVolumes } from './copy-volumes.js';
@@ -240,7 +242,7 @@ test('a failed post-hook keeps the copy, unless the client takes no notes', asyn
 test('groups volumes that share pods, and omits missing ones', async (t) => {
   const { deps, pods } = await setUp(t);
   pods.push(podWith(['a', 'b']), podWith(['b', 'c']), podWith(['c', 'd'], { namespace: 'other' }));
-  const groups = planCopies(deps, ['a', 'b', 'c', 'd', 'missing'].map(volume));
+  const groups = await planCopies(deps, ['a', 'b', 'c', 'd', 'missing'].map(volume));
   assert.deepEqual(
     groups.map((group) => [...group].sort().join('')),
     ['d', 'abc'],
@@ -250,7 +252,7 @@ test('groups volumes that share pods, and omits missing ones', async (t) => {
 test("an invalid hook annotation fails only the copy of its pod's volumes", async (t) => {
   for (const annotation of [backupAnnotations.preHook, backupAnnotations.hookContainer, backupAnnotations.hookTimeout]) {
     const { deps, start, output } = await setUp(t, { [annotation]: 'sync' });
-    assert.equal(planCopies(deps, ['a', 'b'].map(volume)).length, 2);
+    assert.equal((await planCopies(deps, ['a', 'b'].map(volume))).length, 2);
     await start();
     assert.match(await text(output), new RegExp(`invalid annotation ${annotation}`));
   }
@@ -270,8 +272,8 @@ test('the base of a move is deleted if the disk fills up while it is sent', asyn
 test('a directory that cannot be read fails its own copy with the reason, and does not count as a moved copy', async (t) => {
   const { deps, output } = await setUp(t, {}, true);
   symlinkSync('loop', join(deps.rootDir, 'volumes/loop'));
-  assert.deepEqual(planCopies(deps, ['loop', 'b'].map(volume)), [['loop'], ['b']]);
-  assert.deepEqual(planCopies(deps, [{ name: 'loop' }]), []);
+  assert.deepEqual(await planCopies(deps, ['loop', 'b'].map(volume)), [['loop'], ['b']]);
+  assert.deepEqual(await planCopies(deps, [{ name: 'loop' }]), []);
   void copyVolumes(deps, [volume('loop')], output, true);
   assert.match(await text(output), /ELOOP/);
 });
@@ -284,7 +286,29 @@ test("a local volume below a private host path is read from the node's own direc
   };
   const redirected = join(deps.rootDir, 'host', tmpdir());
   mkdirSync(redirected, { recursive: true });
-  assert.equal(directoryFor(tmpdir()), redirected);
+  assert.equal(await directoryFor(tmpdir()), redirected);
   const provisioned = join(deps.rootDir, 'volumes/b');
-  assert.equal(directoryFor(provisioned), provisioned);
+  assert.equal(await directoryFor(provisioned), provisioned);
+});
+
+test('a copy ends soon after a share in its volume hangs, and runs the post-hook', requires(fuse, longRun), async (t) => {
+  const hooks = { [backupAnnotations.preHook]: '["lock"]', [backupAnnotations.postHook]: '["unlock"]' };
+  const { deps, commands, clock, output } = await setUp(t, hooks, true);
+  const share = join(deps.rootDir, 'volumes/a/share');
+  let disconnect: (() => void) | undefined;
+  const execSync: typeof deps.runtime.execSync = (...args) => {
+    disconnect ??= mountHungFileSystem(share);
+    return deps.runtime.execSync(...args);
+  };
+  void copyVolumes({ ...deps, runtime: { ...deps.runtime, execSync } }, [volume('a')], output, true);
+  const response = text(output);
+  try {
+    await until(() => commands.includes('lock'));
+    for (let waitedMs = 0; waitedMs < transferStallMs; waitedMs += heartbeatMs) clock.advance(heartbeatMs);
+    assert.match(await response, /the fuse file system dead did not respond/);
+    assert.deepEqual(commands, ['lock', 'unlock']);
+  } finally {
+    disconnect?.();
+    await unmountBelow(share);
+  }
 });

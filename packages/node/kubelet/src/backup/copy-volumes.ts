@@ -2,6 +2,7 @@ import type { Writable } from 'node:stream';
 import type { BackupVolume } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
+import { VolumeNotResponding } from '@flotilla/runtimes';
 import { CopyStream } from './copy-stream.js';
 import { packLiveVolume, packPausedVolume } from './live-volume.js';
 import { requireDirectory, type VolumeBackupDeps, writersOf } from './node-volumes.js';
@@ -29,7 +30,7 @@ export function copyVolumes(
     }
     await stream.whileQuiesced(async () => {
       for (const volume of volumes) {
-        const directory = requireDirectory(deps, volume);
+        const directory = await requireDirectory(deps, volume);
         const tar = mayChange(deps, volume)
           ? await packLiveVolume(directory, stream.signal)
           : await packPausedVolume(directory, () => packVolume(directory, { mayChange: false }), stream.signal);
@@ -70,7 +71,7 @@ async function sendStaged(deps: VolumeBackupDeps, stream: CopyStream): Promise<s
     await withPrecopies(deps, stream, send);
     return undefined;
   } catch (error) {
-    if (!canFallBack) throw error;
+    if (!canFallBack || error instanceof VolumeNotResponding) throw error;
     stream.signal.throwIfAborted();
     return errorMessage(error);
   }

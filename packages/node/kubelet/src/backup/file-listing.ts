@@ -1,6 +1,5 @@
-import type { BigIntStats } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
+import { volumeAccess } from '@flotilla/runtimes';
 import { listingAttemptsMax, pathBytesMax, pooledPathBytesMax } from './limits.js';
 import { startProgram } from './programs.js';
 import { stampOf } from './tar-index.js';
@@ -45,10 +44,6 @@ const skippedEntry =
 /** tar reads exclusions line by line, and trims them. */
 const cannotBeExcluded = /\n|[ \t\v\f\r]$/;
 
-export function keyOfVersion({ ino, ctimeNs, size }: BigIntStats): string {
-  return `${ino}-${ctimeNs}-${size}`;
-}
-
 export function listVolume(directory: string, signal: AbortSignal): Promise<Listing> {
   return list(directory, { files: true, entries: true }, signal);
 }
@@ -63,7 +58,7 @@ export async function listEntries(directory: string, signal: AbortSignal): Promi
 
 /** A text that changes whenever a name in the volume does. It costs little, because find does not stat the files. */
 export async function namesVersion(directory: string, signal: AbortSignal): Promise<string> {
-  const { dev } = await stat(directory, { bigint: true });
+  const { dev } = await volumeAccess.run(directory, 'stat', directory);
   const command = ['find', '-H', directory, '-xdev', '-type', 'd', '-printf', '%D %i %C@\\n'];
   const find = startProgram(command, signal, { harmless: skippedEntry });
   const lines = (await text(find.stdout)).split('\n');
@@ -90,7 +85,7 @@ async function list(directory: string, wanted: Wanted, signal: AbortSignal): Pro
 }
 
 async function runFind(directory: string, wanted: Wanted, signal: AbortSignal) {
-  const ownDevice = String((await stat(directory, { bigint: true })).dev);
+  const ownDevice = String((await volumeAccess.run(directory, 'stat', directory)).dev);
   const tooLong = ['-path', `${'?'.repeat(Buffer.byteLength(directory) + pathBytesMax)}*`, '-prune'];
   const command = ['find', '-H', directory, '-xdev', ...tooLong, '-o', '-printf', recordFormat];
   const find = startProgram(command, signal, { harmless: skippedEntry });

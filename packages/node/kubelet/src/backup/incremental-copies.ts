@@ -40,7 +40,7 @@ export class IncrementalCopies {
     return CopyStream.respond(deps, { volumes: [volume], output, takesNotes: true }, (stream) =>
       withStagingDirectory(deps, (scratch) =>
         stream.whileQuiesced(async () => {
-          const directory = requireDirectory(deps, volume);
+          const directory = await requireDirectory(deps, volume);
           const pack = async () => {
             const files = await listFiles(directory, stream.signal);
             const links = linksOf(files.filter(({ key }) => base?.id === id && base.keys.has(key)));

@@ -3,6 +3,8 @@ export const transferStallMs = 60_000;
 /** The same limit for a copy that no pod waits for, and for a volume that yields no data. */
 export const harmlessStallMs = 15 * 60_000;
 export const heartbeatMs = 2_000;
+/** How often a copy that makes no progress checks that its volumes respond. */
+export const volumeProbeMs = 5 * heartbeatMs;
 export const defaultHookTimeout = '5m';
 /** How long after SIGSTOP a thread in uninterruptible sleep counts as stopped. It cannot run any more user code. */
 export const stopWaitMs = 5_000;

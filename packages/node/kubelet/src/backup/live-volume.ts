@@ -1,7 +1,7 @@
-import { lstat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
+import { volumeAccess } from '@flotilla/runtimes';
 import { type Entry, type FileVersion, listEntries, listVolume, namesVersion } from './file-listing.js';
 import type { Link } from './file-pool.js';
 import { checkListings, messageCharsMax } from './limits.js';
@@ -94,7 +94,9 @@ export class LiveVolume {
   /** A program can give a new file an old mtime, as `cp -p` does. find does not know the time of birth. */
   async #isNew({ path, inode }: Entry): Promise<boolean> {
     const absolute = Buffer.concat([Buffer.from(`${this.#directory}/`), Buffer.from(path, 'latin1')]);
-    const stats = await lstat(absolute, { bigint: true }).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG'));
+    const stats = await volumeAccess
+      .run(absolute.toString(), 'lstat', absolute)
+      .catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG'));
     return stats !== undefined && String(stats.ino) === inode && stats.birthtimeMs > this.#startMs;
   }
 }

@@ -1,7 +1,7 @@
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BackupVolume, Pod } from '@flotilla/api';
-import type { Logger } from '@flotilla/base';
+import { ignoreCodes, type Logger } from '@flotilla/base';
+import { volumeAccess } from '@flotilla/runtimes';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import { type HostPathRules, HostPaths } from '../volumes/host-paths.js';
@@ -26,26 +26,32 @@ export interface VolumeBackupDeps extends QuiesceDeps {
  * Returns a volume's directory, if this node provisioned the volume or a pod here uses it. Clients cannot
  * supply arbitrary paths.
  */
-function directoryOf({ rootDir, claims, hostPaths }: VolumeBackupDeps, { name, claim }: BackupVolume): string | undefined {
+async function directoryOf(
+  { rootDir, claims, hostPaths }: VolumeBackupDeps,
+  { name, claim }: BackupVolume,
+): Promise<string | undefined> {
   const inUse = claims.locals().find(({ pvcRef }) => pvcRef.namespace === claim?.namespace && pvcRef.name === claim.name);
   const path = inUse === undefined ? join(rootDir, 'volumes', name) : new HostPaths(rootDir, hostPaths).actualPath(inUse.path);
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ? path : undefined;
+  // tar and find examine nested mount points too, and no pod may be paused for a copy that would hang.
+  await volumeAccess.probe(path, { withNested: true });
+  const found = await volumeAccess.run(path, 'stat', path).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
+  return found?.type === 'directory' ? path : undefined;
 }
 
 /**
  * A directory that cannot be read must not fail the node's other volumes. A backup plans it, so that its copy reports the error.
  * A move names no claims, and takes the plan as proof that a copy exists.
  */
-function belongsInPlan(deps: VolumeBackupDeps, volume: BackupVolume): boolean {
+async function belongsInPlan(deps: VolumeBackupDeps, volume: BackupVolume): Promise<boolean> {
   try {
-    return directoryOf(deps, volume) !== undefined;
+    return (await directoryOf(deps, volume)) !== undefined;
   } catch {
     return volume.claim !== undefined;
   }
 }
 
-export function requireDirectory(deps: VolumeBackupDeps, volume: BackupVolume): string {
-  const directory = directoryOf(deps, volume);
+export async function requireDirectory(deps: VolumeBackupDeps, volume: BackupVolume): Promise<string> {
+  const directory = await directoryOf(deps, volume);
   if (directory === undefined) throw new Error(`volume ${volume.name} no longer exists; try again`);
   return directory;
 }
@@ -61,8 +67,12 @@ export function writersOf(deps: VolumeBackupDeps, volumes: readonly BackupVolume
  * Groups the volumes that share a pod, such as a database's data and its log, which must be copied
  * in one pause. Volumes that this node lacks are left out.
  */
-export function planCopies(deps: VolumeBackupDeps, volumes: readonly BackupVolume[]): readonly (readonly string[])[] {
-  let groups = volumes.filter((volume) => belongsInPlan(deps, volume)).map((volume) => [volume]);
+export async function planCopies(
+  deps: VolumeBackupDeps,
+  volumes: readonly BackupVolume[],
+): Promise<readonly (readonly string[])[]> {
+  const belongs = await Promise.all(volumes.map((volume) => belongsInPlan(deps, volume)));
+  let groups = volumes.filter((_, index) => belongs[index]).map((volume) => [volume]);
   for (const pod of writersOf(deps, groups.flat())) {
     const shared = groups.filter((group) => group.some((volume) => writesTo(pod, volume)));
     groups = [...groups.filter((group) => !shared.includes(group)), shared.flat()];

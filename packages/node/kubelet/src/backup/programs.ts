@@ -11,8 +11,6 @@ interface RunningProgram {
 }
 
 interface ProgramOptions {
-  /** These become the program's descriptors 3, 4 and so on. */
-  readonly descriptors?: readonly number[] | undefined;
   /** Exit code 1 is no failure if the program has printed errors, and all of them match this. */
   readonly harmless?: RegExp;
 }
@@ -20,12 +18,10 @@ interface ProgramOptions {
 export function startProgram(
   [program = '', ...args]: readonly string[],
   signal: AbortSignal,
-  { descriptors = [], harmless }: ProgramOptions = {},
+  { harmless }: ProgramOptions = {},
 ): RunningProgram {
   const env = { PATH: process.env['PATH'], LC_ALL: 'C' };
-  const child = requireStdio(
-    spawn(program, args, { env, signal, killSignal: 'SIGKILL', stdio: ['ignore', 'pipe', 'pipe', ...descriptors] }),
-  );
+  const child = requireStdio(spawn(program, args, { env, signal, killSignal: 'SIGKILL', stdio: ['ignore', 'pipe', 'pipe'] }));
   let message = '';
   let hasHarmlessErrors = false;
   child.on('error', (error) => {
@@ -36,22 +32,25 @@ export function startProgram(
     if (harmless?.test(line)) hasHarmlessErrors = true;
     else message ||= line.slice(0, errorTextMax);
   });
-  const failure = new Promise<string | undefined>((resolve) =>
+  const { stdout } = child;
+  const failure = new Promise<string | undefined>((resolve) => {
+    // A killed program does not exit while it waits for a disk that hangs, so an abort does not wait for it.
+    child.once('error', () => {
+      if (!signal.aborted) return;
+      stdout.on('error', () => {}).destroy(signal.reason); // Its reader gets the error, and so does the caller through `failure`.
+      resolve(message);
+    });
     child.once('close', (code, ending) => {
       const hasSucceeded = code === 0 || (code === 1 && hasHarmlessErrors && message === '');
       resolve(hasSucceeded ? undefined : message || `${program} ended with ${ending ?? code}`);
-    }),
-  );
-  return { stdout: child.stdout, failure };
+    });
+  });
+  return { stdout, failure };
 }
 
 /** Runs a program that prints nothing. */
-export async function runProgram(
-  command: readonly string[],
-  signal: AbortSignal,
-  descriptors?: readonly number[],
-): Promise<void> {
-  const { stdout, failure } = startProgram(command, signal, { descriptors });
+export async function runProgram(command: readonly string[], signal: AbortSignal): Promise<void> {
+  const { stdout, failure } = startProgram(command, signal);
   stdout.resume();
   const message = await failure;
   signal.throwIfAborted();

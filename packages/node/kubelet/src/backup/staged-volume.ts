@@ -1,11 +1,11 @@
 import { constants, createReadStream, createWriteStream } from 'node:fs';
-import { copyFile, mkdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { runningMarginShare } from '@flotilla/api';
 import { type Clock, sleep } from '@flotilla/base';
-import { removeTree } from '@flotilla/runtimes';
+import { removeTree, volumeAccess } from '@flotilla/runtimes';
 import type { Threshold } from '../configuration/eviction-thresholds.js';
 import { bytesOf, type FileVersion, listFiles, namesVersion } from './file-listing.js';
 import { FilePool, type Link, linkFiles, linksOf } from './file-pool.js';
@@ -68,8 +68,10 @@ export class StagedVolume {
     const probe = join(directory, 'probe');
     await writeFile(probe, 'x');
     const [cloning] = await Promise.allSettled([copyFile(probe, `${probe}.clone`, constants.COPYFILE_FICLONE_FORCE)]);
-    const hasReflinks = cloning.status === 'fulfilled' && (await stat(probe)).dev === (await stat(volume)).dev;
-    return new StagedVolume(volume, directory, deps, trustedFileSystems.includes((await statfs(volume)).type >>> 0), hasReflinks);
+    const { dev } = await volumeAccess.run(volume, 'stat', volume);
+    const hasReflinks = cloning.status === 'fulfilled' && (await stat(probe, { bigint: true })).dev === dev;
+    const { type } = await volumeAccess.statfs(volume);
+    return new StagedVolume(volume, directory, deps, trustedFileSystems.includes(type >>> 0), hasReflinks);
   }
 
   /** Also deletes the copies that are outdated. */

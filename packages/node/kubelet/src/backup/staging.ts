@@ -59,7 +59,7 @@ export function withPrecopies<T>(deps: VolumeBackupDeps, stream: CopyStream, wor
 
     try {
       for (const [index, volume] of hold.volumes.entries()) {
-        const copy = await StagedVolume.create(requireDirectory(deps, volume), join(directory, `${index}`), {
+        const copy = await StagedVolume.create(await requireDirectory(deps, volume), join(directory, `${index}`), {
           thresholds,
           signal,
         });

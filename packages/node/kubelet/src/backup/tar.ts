@@ -31,6 +31,8 @@ const commonFlags = ['--file=-', '--numeric-owner', '--xattrs', ...attributes.ma
 const tooLong = `${'?'.repeat(pathBytesMax + 1)}*`;
 const vanishedEntry = /: (?:No such file or directory|Not a directory|Too many levels of symbolic links)$/;
 const filesChangedExitCode = 1;
+/** The exit codes with which env(1) says that it has not run its program. */
+const envFailures = [125, 126, 127];
 /** tar's last message if it skipped some files, but reached the end. */
 const reachedEnd = 'tar: Exiting with failure status due to previous errors';
 /** Extraction errors that concern one file and would recur on every attempt, unlike a full disk. */
@@ -82,13 +84,13 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
     hasLostEntries ||= isExpected;
     return isExpected;
   };
-  const find = run('find', ['.', '-xdev', '-path', tooLong, '-prune', '-print'], { cwd: directory, consume });
+  const find = run('find', ['.', '-xdev', '-path', tooLong, '-prune', '-print'], { directory, consume });
   const excluded = new Messages();
   createInterface(find.stdout).on('line', (path) => {
     if (path.startsWith('./')) excluded.add(`${path}: the path is longer than ${pathBytesMax} bytes, so it is left out`);
   });
 
-  const ended = Promise.all([tar.exit, find.exit]).then(([{ code, stderr }, found]): TarResult => {
+  const exited = Promise.all([tar.exit, find.exit]).then(([{ code, stderr }, found]): TarResult => {
     const isClean = code === 0 || (code === filesChangedExitCode && mayChange);
     const isUsable = isClean || code === filesChangedExitCode || stderr.hasReachedEnd;
     const failed = isUsable ? found.code === undefined && found.stderr : stderr;
@@ -104,11 +106,17 @@ export function packVolume(directory: string, { mayChange, exclusions }: PackOpt
     };
   });
 
+  // A killed program does not exit while it waits for a disk that hangs. These only read, so nothing needs to wait for that.
+  let onKilled = () => {};
+  const killed = new Promise<TarResult>((resolve) => {
+    onKilled = () => resolve({ failure: new Error('tar ended with SIGKILL'), messages: [], isPartial: true });
+  });
   const kill = () => {
     tar.kill();
     find.kill();
+    onKilled();
   };
-  return { ...tar, ended, kill };
+  return { ...tar, ended: Promise.race([exited, killed]), kill };
 }
 
 /**
@@ -155,14 +163,16 @@ class Messages {
 }
 
 interface RunOptions {
-  readonly cwd?: string;
+  /** The working directory. env(1) enters it, because `spawn` would block this process while the directory does not respond. */
+  readonly directory?: string;
   /** Gets each line of stderr, and returns true if that is no message for the user. */
   consume?(line: string): boolean;
 }
 
-function run(program: 'tar' | 'find', args: readonly string[], { cwd, consume }: RunOptions = {}) {
+function run(program: 'tar' | 'find', args: readonly string[], { directory, consume }: RunOptions = {}) {
   const env = { PATH: process.env['PATH'], LC_ALL: 'C' }; // A minimal environment, so that tar does not inherit TAR_OPTIONS.
-  const child = requireStdio(spawn(program, args, { env, cwd }));
+  const [file = '', ...rest] = [...(directory === undefined ? [] : ['env', `--chdir=${directory}`]), program, ...args];
+  const child = requireStdio(spawn(file, rest, { env }));
   const stderr = new Messages();
   createInterface(child.stderr).on('line', (line) => {
     if (!consume?.(line)) stderr.add(line);
@@ -176,6 +186,7 @@ function run(program: 'tar' | 'find', args: readonly string[], { cwd, consume }:
     child.once('error', (error) => fail(`${error.message}; install GNU ${program} on the node`));
     child.once('close', (code, signal) => {
       if (code === null) fail(`${program} ended with ${signal}`);
+      else if (directory !== undefined && envFailures.includes(code)) fail(stderr.toError().message);
       else if (code >= 0) resolve({ code, stderr });
     });
   });

@@ -3,7 +3,7 @@ import { type Clock, sleep } from '@flotilla/base';
 import type { ContainerRuntime, ContainerStats, DiskUsage } from '@flotilla/runtimes';
 import type { StarvedResource } from '../configuration/eviction-thresholds.js';
 import { layerStatsWait } from '../limits.js';
-import { directoryBytes, directoryInodes, noDiskUsage, writableLayerUsage } from '../volumes/disk-usage.js';
+import { directoryUsage, ignoreHang, noDiskUsage, writableLayerUsage } from '../volumes/disk-usage.js';
 import { type DiskContents, wholeDisk } from './node-signals.js';
 import type { PodUsage } from './rank.js';
 
@@ -43,9 +43,7 @@ export async function measurePodUsage(
     if (own.length === 0 && containers.some(({ podUid, state }) => podUid === uid && state === 'CONTAINER_RUNNING')) continue;
     const shared =
       ofDisk && disk.podFiles
-        ? await Promise.all(
-            foldersOf(pod).map(async (dir) => ({ bytes: await directoryBytes(dir), files: await directoryInodes(dir) })),
-          )
+        ? await Promise.all(foldersOf(pod).map(async (dir) => (await directoryUsage(dir).catch(ignoreHang)) ?? noDiskUsage))
         : [];
     const total = [...own.map(({ use }) => use), ...shared.map(onDisk)].reduce(add, onDisk(noDiskUsage));
     uses.set(uid, { containers: own, total: { ...total, memory: podMemory?.get(uid) ?? total.memory } });

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { directoryBytes, writableLayerUsage } from '../volumes/disk-usage.js';
+import { directoryBytes, ignoreHang, writableLayerUsage } from '../volumes/disk-usage.js';
 import { type ExceededLimit, exceededStorageLimit, hasStorageLimit } from './storage-limits.js';
 
 export interface StorageUsageDeps {
@@ -26,7 +26,8 @@ export async function podsOverStorageLimit(
   for (const pod of limited) {
     const volumes = new Map<string, number>();
     for (const { name, emptyDir } of pod.spec.volumes ?? [])
-      if (emptyDir !== undefined && !emptyDir.medium) volumes.set(name, await directoryBytes(join(dirs.volumesDirOf(pod), name)));
+      if (emptyDir !== undefined && !emptyDir.medium)
+        volumes.set(name, (await directoryBytes(join(dirs.volumesDirOf(pod), name)).catch(ignoreHang)) ?? 0);
     const containers = new Map<string, number>();
     for (const { id, podUid, name } of statuses) {
       const one = podUid === pod.metadata.uid ? stats.get(id) : undefined;

@@ -8,6 +8,7 @@ import {
   type Mount,
   type PodSandbox,
   RuntimeConfigError,
+  volumeAccess,
 } from '@flotilla/runtimes';
 import type { DeviceManager } from '../devices/device-manager.js';
 import type { ImagePuller } from '../images/image-puller.js';
@@ -22,7 +23,6 @@ import { type CachedRead, uncachedRead } from '../pod-model/recall.js';
 import { type CgroupSettings, containerResources } from '../pod-model/resources.js';
 import { StartError } from '../pod-model/start-error.js';
 import { containerProblem, ignoredFields, type NodeFeatures } from '../pod-model/unsupported-fields.js';
-import { readVolumeFile } from '../volumes/read-volume-file.js';
 import { containerSecurity } from './security.js';
 
 export interface ContainerStarterOptions {
@@ -161,7 +161,8 @@ export class ContainerStarter {
         serviceEnv: serviceEnv(pod),
         config,
         readFile: async (volume, path) => {
-          const text = await readVolumeFile(defined(place.volumes.get(volume), `volume ${volume}`), path, envFileBytesMax);
+          const directory = defined(place.volumes.get(volume), `volume ${volume}`);
+          const text = await volumeAccess.run(`${directory}/${path}`, 'readVolumeFile', directory, path, envFileBytesMax);
           if (text === undefined)
             this.#options.rejectUnlessUpgraded?.(pod, `the env file ${path} does not exist; create it, even for an optional key`);
           return text;

@@ -4,13 +4,13 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Container } from '@flotilla/api';
+import { volumeAccess } from '@flotilla/runtimes';
 import { until } from '@flotilla/testing';
 import { envFileValue } from '../pod-model/env-file.js';
 import { containerEnv } from '../pod-model/environment.js';
 import { statusOf } from '../testing/node-objects.js';
 import { testNode } from '../testing/test-node.js';
 import { open, podWith } from '../testing/test-volumes.js';
-import { readVolumeFile } from '../volumes/read-volume-file.js';
 
 test('parses single-quoted values in an env file literally', () => {
   const text = "# note\r\n\n\t A='$(B) \\n' # why\nB='one\nC=two\n'\nD= 'x'\nA='again'\nC='3'";
@@ -44,7 +44,7 @@ test('fileKeyRef reads an emptyDir that the container does not mount, and nothin
       nodeAllocatable: {},
       serviceEnv: [],
       config: { configMap: async () => undefined, secret: async () => undefined },
-      readFile: (_volume, path) => readVolumeFile(volume, path, 100),
+      readFile: (_volume, path) => volumeAccess.run(volume, 'readVolumeFile', volume, path, 100),
     });
   assert.deepEqual(await envOf(reading('inside', 'A')), [{ name: 'X', value: '1' }]);
   assert.deepEqual(await envOf(reading('sub/file', 'B', true)), []);

@@ -80,7 +80,11 @@ export class PodStarter {
     try {
       // Volumes first: until they are mounted, the pod gets no IP and no process.
       const containers = next.start.map(({ container }) => container);
-      const volumes = await this.#deps.volumes.prepare(pod, next.createSandbox ? {} : { isRunning: true, containers });
+      const { signal } = context;
+      const volumes = await this.#deps.volumes.prepare(
+        pod,
+        next.createSandbox ? { signal } : { isRunning: true, containers, signal },
+      );
       const unprepared = await this.#prepareClaims(pod, next.createSandbox, context.signal);
       if (unprepared !== undefined) return [unprepared];
       if (context.signal.aborted) return [];
@@ -97,6 +101,7 @@ export class PodStarter {
       if (known === undefined) this.#deps.countStart(pod, failures.length === 0 ? 'started' : 'container failed');
       return failures;
     } catch (error) {
+      if (error instanceof VolumeError && context.signal.aborted) return [];
       if (error instanceof VolumePending)
         return [{ container: undefined, reason: 'ContainerCreating', message: error.message, retryMs: attachPollMs }];
       const reason = error instanceof VolumeError ? error.reason : 'FailedCreatePodSandBox';

@@ -1,5 +1,7 @@
 import { dirname, join } from 'node:path';
 import { type BackupVolume, type DiskSpace, type NodeRoom, noSpace, totalSpace } from '@flotilla/api';
+import { ignoreCodes } from '@flotilla/base';
+import { volumeAccess } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
 import type { FastifyInstance, RouteShorthandOptions } from 'fastify';
 import { requireDirectory, type VolumeBackupDeps } from '../backup/node-volumes.js';
@@ -32,7 +34,7 @@ export function addRoomRoutes(
 
   route('/volumeBackups/sizes', async (volumes) => {
     const sizes = [];
-    for (const volume of volumes) sizes.push(await sizeOf(requireDirectory(deps, volume)));
+    for (const volume of volumes) sizes.push(await sizeOf(await requireDirectory(deps, volume)));
     return sizes;
   });
 
@@ -55,7 +57,8 @@ export function addRoomRoutes(
 }
 
 async function sizeOf(directory: string): Promise<DiskSpace> {
-  if (!pathExists(directory)) return noSpace;
+  const found = await volumeAccess.run(directory, 'stat', directory).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
+  if (found === undefined) return noSpace;
   // With the slash, du follows a volume that is a symlink.
   return { bytes: await directoryBytes(`${directory}/`), files: await directoryInodes(`${directory}/`) };
 }

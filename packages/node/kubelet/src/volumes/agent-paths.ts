@@ -1,7 +1,7 @@
-import { mkdir, rmdir, stat, symlink } from 'node:fs/promises';
+import { mkdir, rmdir, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { readMounts } from '@flotilla/runtimes';
+import { readMounts, volumeAccess } from '@flotilla/runtimes';
 import type { SourcedVolume } from './claims.js';
 import { mountDirectory } from './mount-device.js';
 
@@ -19,7 +19,8 @@ export async function exposeToBackupAgents(volume: SourcedVolume, source: string
     await mkdir(dirname(target), { recursive: true, mode: 0o750 });
     return symlink(source, target).catch(ignoreCodes('EEXIST'));
   }
-  if (!(await stat(source)).isDirectory() || (await readMounts()).some(({ path }) => path === target)) return;
+  if ((await readMounts()).some(({ path }) => path === target)) return;
+  if ((await volumeAccess.run(source, 'stat', source)).type !== 'directory') return;
   const isNew = (await mkdir(target, { recursive: true, mode: 0o750 })) !== undefined;
   try {
     await mountDirectory(source, target, ['private']);

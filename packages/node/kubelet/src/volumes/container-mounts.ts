@@ -1,14 +1,14 @@
-import { lstat, realpath, stat, writeFile } from 'node:fs/promises';
+import { lstat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Container, VolumeMount } from '@flotilla/api';
-import { ignoreCodes } from '@flotilla/base';
-import type { EnvEntry, Mount } from '@flotilla/runtimes';
+import { errorMessage, ignoreCodes } from '@flotilla/base';
+import { type EnvEntry, type Mount, pinSubPath, volumeAccess } from '@flotilla/runtimes';
 import { expand } from '../pod-model/expansion.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import type { SourcedVolume } from './claims.js';
 import { readVolumeData } from './csi/volume-data.js';
 import { VolumeError } from './payload.js';
-import { checkSubPath, pinSubPath, prepareSubPath, subPathTarget } from './sub-path.js';
+import { checkSubPath, subPathTarget } from './sub-path.js';
 
 export interface PreparedVolume {
   readonly path: string;
@@ -65,7 +65,12 @@ export async function containerMounts(
 
   for (const { name, devicePath } of container.volumeDevices ?? []) {
     const { path, source } = volumeOf(name);
-    mounts.push({ hostPath: await realpath(path), containerPath: devicePath, readOnly: isReadOnly(source), isDevice: true });
+    mounts.push({
+      hostPath: await volumeAccess.run(path, 'realpath', path),
+      containerPath: devicePath,
+      readOnly: isReadOnly(source),
+      isDevice: true,
+    });
   }
   return mounts;
 }
@@ -83,13 +88,29 @@ async function prepareBindMount(
 ): Promise<Mount> {
   const propagation = mode === 'HostToContainer' || mode === 'Bidirectional' ? mode : undefined;
   return {
-    hostPath: subPath === '' ? await realpath(path) : await prepareSubPath(path, subPath, target, propagation),
+    hostPath:
+      subPath === '' ? await volumeAccess.run(path, 'realpath', path) : await bindSubPath(path, subPath, target, propagation),
     containerPath: resolve('/', mountPath),
     readOnly: readOnly || isReadOnly(source),
     ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
     ...(features.seLinux && isRelabeled(source) && !(await hasMountLabel(source, path)) && { selinuxRelabel: true }),
     ...(propagation !== undefined && { propagation }),
   };
+}
+
+/** @throws VolumeError */
+async function bindSubPath(
+  volume: string,
+  subPath: string,
+  target: string | undefined,
+  propagation: Mount['propagation'],
+): Promise<string> {
+  checkSubPath(subPath);
+  try {
+    return await volumeAccess.run(`${volume}/${subPath}`, 'prepareSubPath', volume, subPath, target, propagation);
+  } catch (error) {
+    throw new VolumeError(errorMessage(error), { cause: error });
+  }
 }
 
 /** Whether another of the container's `volumeMounts` covers the path of a nested mount. */
@@ -143,7 +164,8 @@ async function createMountPoint(outer: Mount, inner: Mount): Promise<void> {
   const top = await lstat(join(outer.hostPath, path.split('/', 1)[0] ?? '')).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
   // No mount point is needed: a symlink means that the volume already projects a key at this path.
   if (top?.isSymbolicLink()) return;
-  const isDirectory = inner.image !== undefined || (await stat(inner.hostPath)).isDirectory();
+  const isDirectory =
+    inner.image !== undefined || (await volumeAccess.run(inner.hostPath, 'stat', inner.hostPath)).type === 'directory';
   if (isDirectory) return (await pinSubPath(outer.hostPath, path)).close();
   const parent = await pinSubPath(outer.hostPath, dirname(path));
   await parent.use(() => writeFile(parent.at(basename(path)), '', { flag: 'wx' }).catch(ignoreCodes('EEXIST')));

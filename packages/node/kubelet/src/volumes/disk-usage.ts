@@ -1,6 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { ContainerStats, DiskUsage } from '@flotilla/runtimes';
+import { sleep } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
+import { type ContainerStats, type DiskUsage, VolumeNotResponding, volumeAccess } from '@flotilla/runtimes';
+import { measuredVolumeProbeMs } from '../limits.js';
 
 const run = promisify(execFile);
 
@@ -8,12 +11,17 @@ export const noDiskUsage: DiskUsage = { bytes: 0, files: 0 };
 
 /** Disk usage of a container's writable layer. */
 export async function writableLayerUsage({ written = noDiskUsage }: ContainerStats): Promise<DiskUsage> {
-  return typeof written === 'string' ? { bytes: await directoryBytes(written), files: await directoryInodes(written) } : written;
+  return typeof written === 'string' ? directoryUsage(written) : written;
+}
+
+export async function directoryUsage(folder: string): Promise<DiskUsage> {
+  return { bytes: await directoryBytes(folder), files: await directoryInodes(folder) };
 }
 
 /**
  * Disk usage of a directory, excluding other file systems mounted below it.
  * @returns 0 if the directory does not exist
+ * @throws VolumeNotResponding
  */
 export function directoryBytes(folder: string): Promise<number> {
   return count('--block-size=1', folder);
@@ -23,13 +31,36 @@ export function directoryInodes(folder: string): Promise<number> {
   return count('--inodes', folder);
 }
 
+/** du examines nested mount points too, so it runs only while those respond. */
 async function count(unit: string, folder: string): Promise<number> {
-  const { stdout } = await run('du', ['--summarize', '--one-file-system', unit, folder]).catch(
-    (error: { readonly code?: unknown; readonly stdout: string }) => {
+  const probe = () => volumeAccess.probe(folder, { withNested: true });
+  const aborter = new AbortController();
+  const { signal } = aborter;
+  const keepProbing = async () => {
+    for (;;) {
+      await sleep(systemClock, measuredVolumeProbeMs, signal);
+      await probe();
+    }
+  };
+  if (await probe()) keepProbing().catch((error: unknown) => aborter.abort(error));
+
+  try {
+    const { stdout } = await run('du', ['--summarize', '--one-file-system', unit, folder], {
+      signal,
+      killSignal: 'SIGKILL',
+    }).catch((error: { readonly code?: unknown; readonly stdout: string }) => {
+      signal.throwIfAborted();
       // du exits with 1 if files vanish during the scan, but prints a total.
       if (error.code === 1) return error;
       throw error;
-    },
-  );
-  return Number.parseInt(stdout, 10) || 0;
+    });
+    return Number.parseInt(stdout, 10) || 0;
+  } finally {
+    aborter.abort();
+  }
+}
+
+/** For `catch`, where a volume that hangs must not keep the others from being measured. */
+export function ignoreHang(error: unknown): undefined {
+  if (!(error instanceof VolumeNotResponding)) throw error;
 }

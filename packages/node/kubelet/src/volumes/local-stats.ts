@@ -1,8 +1,9 @@
-import { statfs } from 'node:fs/promises';
 import { quantityValue } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { type FileSystemFacts, volumeAccess } from '@flotilla/runtimes';
 import type { ClaimedVolumes } from './claims.js';
 import type { VolumeStats } from './csi/volume-stats.js';
+import type { StatsReader } from './stats-reader.js';
 import type { MeasuredVolume, VolumeUsage } from './volume-usage.js';
 
 /** File system statistics of local PersistentVolumes, by pod UID. Omits unreadable volumes. */
@@ -10,11 +11,14 @@ export async function localStats(
   claims: Pick<ClaimedVolumes, 'locals'>,
   usage: Pick<VolumeUsage, 'at'>,
   clock: Pick<Clock, 'wallMs'>,
+  reader: StatsReader<FileSystemFacts>,
 ): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
   const time = new Date(clock.wallMs()).toISOString();
   const found = new Map<string, VolumeStats[]>();
   const read = async ({ podUid, name, path, pvcRef }: ReturnType<ClaimedVolumes['locals']>[number]) => {
-    const { blocks, bfree, bavail, bsize, files: inodes, ffree: inodesFree } = await statfs(path);
+    const disk = await reader.read(path, () => volumeAccess.statfs(path));
+    if (disk === undefined) return;
+    const { blocks, bfree, bavail, bsize, files: inodes, ffree: inodesFree } = disk;
     const bytes = { capacityBytes: blocks * bsize, availableBytes: bavail * bsize, usedBytes: (blocks - bfree) * bsize };
     const own = ownFigures(usage.at(path), bytes.availableBytes);
     const stats = { time, name, pvcRef, ...bytes, inodes, inodesFree, inodesUsed: inodes - inodesFree, ...own };

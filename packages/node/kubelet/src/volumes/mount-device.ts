@@ -1,5 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { runBounded } from '@flotilla/runtimes';
+import { bindTimeoutMs } from '../limits.js';
 
 const run = promisify(execFile);
 
@@ -32,7 +34,7 @@ export async function mountDevice(device: string, folder: string, fsType: string
  * @throws Error with the output of mount(8)
  */
 export async function mountDirectory(source: string, target: string, options: readonly string[]): Promise<void> {
-  await run('mount', ['-o', ['bind', ...options].join(','), '--', source, target]);
+  await runBounded(['mount', '-o', ['bind', ...options].join(','), '--', source, target], { timeoutMs: bindTimeoutMs });
 }
 
 async function isEmpty(device: string): Promise<boolean> {

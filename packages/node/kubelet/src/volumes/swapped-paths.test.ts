@@ -5,12 +5,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { systemClock } from '@flotilla/process';
-import { readMounts, removeTree } from '@flotilla/runtimes';
+import { applyFsGroup, readMounts, removeTree } from '@flotilla/runtimes';
 import { longRun, privileged, requires, rootUser } from '@flotilla/testing';
 import { stopPods } from '../stop-pods.js';
 import { open, podWith } from '../testing/test-volumes.js';
 import { writeAtomically } from './atomic-writer.js';
-import { applyFsGroup } from './ownership.js';
 
 async function setUp(t: TestContext, canMount: boolean) {
   const { dir, manager } = await open(t, {}, canMount);

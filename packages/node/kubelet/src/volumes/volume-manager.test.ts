@@ -217,7 +217,7 @@ for (const [source, annotations, options] of nfsCases) {
     });
     const path = (await manager.prepare(user)).get('v');
     const bind = `-o|bind,private|--|${path}|${join(path ?? '', '../disk')}|`;
-    assert.equal(await readFile(join(dir, 'called'), 'utf8'), `-t|nfs|-o|ro,${options}|files:/a b|${path}|${bind}`);
+    assert.equal(await readFile(join(dir, 'called'), 'utf8'), `-t|nfs|-o|ro,${options}|--|files:/a b|${path}|${bind}`);
   });
 }
 

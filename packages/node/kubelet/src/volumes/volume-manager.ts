@@ -1,29 +1,32 @@
-import { mkdir, readdir } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Container, Pod, Volume } from '@flotilla/api';
 import { type Clock, errorMessage } from '@flotilla/base';
 import type { EnvEntry, Mount } from '@flotilla/runtimes';
-import { removeTree, unmountBelow } from '@flotilla/runtimes';
+import { removeTree, unmountBelow, volumeAccess } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
 import { mountOptionsMarker } from '../configuration/allocatable-default.js';
 import { rejectUnlessUpgraded } from '../configuration/strict-validation.js';
 import { KeyedLock } from '../keyed-lock.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { EventSink } from '../pod-model/event-sink.js';
-import { podUid } from '../pod-model/pod-state.js';
+import { containersOf, podUid } from '../pod-model/pod-state.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { exposeToBackupAgents } from './agent-paths.js';
 import type { ClaimedVolumes, SourcedVolume } from './claims.js';
 import { containerMounts, isReadOnly } from './container-mounts.js';
 import type { CsiVolumes } from './csi/csi-volumes.js';
+import { targetPathOf } from './csi/volume-data.js';
 import type { HostPaths } from './host-paths.js';
+import { makeMountPoint } from './mount-point.js';
 import type { VolumeOperations } from './operation-metrics.js';
-import { applyFsGroup } from './ownership.js';
 import { type PayloadContext, VolumeError, VolumeMapError, VolumePending } from './payload.js';
 import { volumePlugins } from './plugins/index.js';
+import { nfs } from './plugins/nfs.js';
 import type { SetUpContext, VolumePlugin } from './plugins/plugin.js';
 import { StepError, setUpFailure } from './set-up-failure.js';
 import { releaseSubPaths } from './sub-path.js';
+import { VolumeHealth } from './volume-health.js';
 
 export { VolumeError, VolumePending } from './payload.js';
 
@@ -51,6 +54,8 @@ interface PrepareOptions {
   readonly isRunning?: boolean;
   /** The containers whose volumes are needed; all by default. */
   readonly containers?: readonly Container[];
+  /** Abandons the mounting of a share. */
+  readonly signal?: AbortSignal;
 }
 
 /** Sets up and tears down pods' volumes. */
@@ -63,9 +68,11 @@ export class VolumeManager {
   readonly #given = new Map<string, string>();
   readonly #lock = new KeyedLock();
   readonly #fingerprints = new Map<string, string>();
+  readonly #health: VolumeHealth;
 
   constructor(options: VolumeManagerOptions) {
     this.#options = options;
+    this.#health = new VolumeHealth(options.events);
   }
 
   /**
@@ -74,8 +81,8 @@ export class VolumeManager {
    * @returns the directory or file of each, by the volume's name
    * @throws VolumeError
    */
-  async prepare(pod: Pod, { isRunning = false, containers }: PrepareOptions = {}): Promise<ReadonlyMap<string, string>> {
-    const context = this.#setUpContext(pod, isRunning);
+  async prepare(pod: Pod, { isRunning = false, containers, signal }: PrepareOptions = {}): Promise<ReadonlyMap<string, string>> {
+    const context = { ...this.#setUpContext(pod, isRunning), signal };
     const outcomes = await Promise.all(usedVolumes(pod, containers).map((volume) => this.#trySetUp(volume, context)));
     const unready = outcomes.filter(({ path }) => path === undefined);
     const failed = unready.filter(({ error }) => !(error instanceof VolumePending));
@@ -99,9 +106,16 @@ export class VolumeManager {
       // A pod that has already run on this node must restart after a reboot, even if the node's labels have changed.
       if (!isRunning && pod.status?.phase !== 'Running') this.#check(pod, source);
       // Two uses of one disk must not format it together, and one `hostPath` may create the directory of the next.
-      const key = source.persistentVolumeName ?? `${podUid(pod)}/${source.hostPath === undefined ? source.name : ''}`;
+      // Each pod mounts an NFS export for itself, and must not wait for the attempts of the others.
+      const sharedKey = source.nfs === undefined ? source.persistentVolumeName : undefined;
+      const key = sharedKey ?? `${podUid(pod)}/${source.hostPath === undefined ? source.name : ''}`;
       return await this.#lock.run(key, async () => {
-        const path = await this.#prepareMeasured(source, context);
+        const path = await this.#health.observe(pod, volume.name, async () => {
+          const prepared = await this.#prepareMeasured(source, context);
+          // A container whose mount hangs would occupy one of the node's few concurrent starts.
+          if (this.#storagePath(pod, source) !== undefined) await probeMounts(pod, volume.name, prepared);
+          return prepared;
+        });
         await this.#expose(pod, source, path);
         return { source, path };
       });
@@ -132,7 +146,7 @@ export class VolumeManager {
   }
 
   /**
-   * Updates a running pod's ConfigMap, Secret, downward API, projected and CSI volumes. A failure gets an
+   * Updates a running pod's ConfigMap, Secret, downward API, projected and CSI volumes, and checks that its shares respond. A failure gets an
    * event and affects no other volume.
    */
   async refresh(pod: Pod): Promise<void> {
@@ -141,6 +155,8 @@ export class VolumeManager {
     for (const volume of usedVolumes(pod)) {
       try {
         const source = await this.#options.claims.sourceOf(pod, volume);
+        const storage = this.#storagePath(pod, source);
+        if (storage !== undefined) void this.#health.check(pod, volume.name, storage);
         if (isCsi(source) || volumePlugins.some((plugin) => plugin.isRefreshed === true && plugin.handles(source)))
           await this.#prepareOne(source, context);
         // Also count the volumes that an earlier kubelet has set up.
@@ -149,6 +165,14 @@ export class VolumeManager {
         if (!(error instanceof VolumePending)) context.refreshFailed(volume.name, error);
       }
     }
+  }
+
+  /** Where a volume that may have storage of its own is found. Undefined for the types that the kubelet stores itself. */
+  #storagePath(pod: Pod, volume: SourcedVolume): string | undefined {
+    if (isCsi(volume)) return targetPathOf(this.podDir(pod), volume.persistent?.name ?? volume.name);
+    if (volume.nfs !== undefined) return join(pluginDir(this.podDir(pod), nfs), volume.name);
+    const path = (volume.hostPath ?? volume.local)?.path;
+    return path === undefined ? undefined : this.#options.hostPaths.actualPath(path);
   }
 
   /**
@@ -202,6 +226,7 @@ export class VolumeManager {
     for (const byDir of [this.#given, this.#fingerprints])
       for (const dir of byDir.keys()) if (dir.startsWith(`${podDir}/`)) byDir.delete(dir);
     this.#options.operations?.forget(podUid(pod));
+    this.#health.forget(pod);
     // Unmount subPaths first, because their bind mounts keep the volumes busy.
     await this.#reportingFailure(pod, releaseSubPaths(podDir));
     for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(pathExists)) {
@@ -302,7 +327,7 @@ export class VolumeManager {
       throw new VolumeError(`volumes of type ${kind} are not supported`);
     }
     const dir = join(pluginDir(this.podDir(context.pod), plugin), volume.name);
-    const isNew = !pathExists(dir) && (await mkdir(dir, { recursive: true, mode: 0o755 })) !== undefined;
+    const isNew = plugin.isRefreshed === true && pathExists(dir) ? false : await makeMountPoint(dir, 0o755);
     const path = await plugin.setUp(volume, dir, context, isNew);
     const { fsGroup, isRunning, pod } = context;
     // Never change ownership while the pod runs: programs such as PostgreSQL and SSH depend on the
@@ -311,7 +336,8 @@ export class VolumeManager {
     if (fsGroup !== undefined && isDue && plugin.ownedByPod && volume.isBlock !== true && !isReadOnly(volume)) {
       const source = volume.local?.path ?? path;
       const isShared = [...this.#given.values()].includes(source);
-      if (!isShared) await applyFsGroup(path, fsGroup, { policy: pod.spec.securityContext?.fsGroupChangePolicy });
+      const policy = pod.spec.securityContext?.fsGroupChangePolicy;
+      if (!isShared) await volumeAccess.run({ paths: [path], isWalk: true }, 'applyFsGroup', path, fsGroup, { policy });
       this.#given.set(dir, source);
     }
     return path;
@@ -326,6 +352,12 @@ function usedVolumes({ spec }: Pod, containers?: readonly Container[]): readonly
     ...env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef?.volumeName ?? []),
   ]);
   return (spec.volumes ?? []).filter(({ name }) => names.includes(name));
+}
+
+/** A `subPath` can lead into another file system than the volume's. */
+async function probeMounts({ spec }: Pod, name: string, path: string): Promise<void> {
+  const mounts = containersOf(spec).flatMap(({ volumeMounts = [] }) => volumeMounts.filter((mount) => mount.name === name));
+  await volumeAccess.probe([path, ...mounts.flatMap(({ subPath }) => (subPath ? `${path}/${subPath}` : []))]);
 }
 
 function isCsi({ csi, persistent }: SourcedVolume): boolean {

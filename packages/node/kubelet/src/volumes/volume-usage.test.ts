@@ -7,6 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { longRun, requires } from '@flotilla/testing';
 import { localStats } from './local-stats.js';
+import { StatsReader } from './stats-reader.js';
 import { VolumeUsage } from './volume-usage.js';
 
 const mebi = 2 ** 20;
@@ -37,7 +38,12 @@ test('a volume is reported against its claim, and gets an event once it exceeds 
   fill();
   await usage.refresh(disk(10), true);
   assert.deepEqual(events, ['VolumeSizeExceeded']);
-  const { capacityBytes, availableBytes, inodesUsed, usedBytes = 0 } = (await localStats(claims, usage, clock)).get('u')![0]!;
+  const {
+    capacityBytes,
+    availableBytes,
+    inodesUsed,
+    usedBytes = 0,
+  } = (await localStats(claims, usage, clock, new StatsReader(clock))).get('u')![0]!;
   assert.deepEqual(
     { capacityBytes, availableBytes, inodesUsed, usedMebi: Math.floor(usedBytes / mebi) },
     { capacityBytes: mebi, availableBytes: 0, inodesUsed: 2, usedMebi: 2 },

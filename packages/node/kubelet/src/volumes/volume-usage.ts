@@ -2,11 +2,12 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Persisted, type PersistentVolumeClaim, quantityValue } from '@flotilla/api';
 import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
+import { volumeAccess } from '@flotilla/runtimes';
 import { pathExists, writeFileAtomic } from '@flotilla/system';
 import { isOnOwnDisk, isOwnVolume } from '@flotilla/system/internal/own-disk.js';
 import { volumeMeasuring } from '../limits.js';
 import type { ClaimedVolumes } from './claims.js';
-import { directoryBytes, directoryInodes } from './disk-usage.js';
+import { directoryBytes, directoryInodes, ignoreHang } from './disk-usage.js';
 import { VolumeGrowth } from './volume-growth.js';
 
 /** A volume of the class `standard`. It is a directory on the node's disk, so nothing enforces its size. */
@@ -130,7 +131,8 @@ export class VolumeUsage {
     let canAsk = true;
     for (const name of this.#names()) {
       const path = join(this.#dir, name);
-      const used = { usedBytes: await directoryBytes(path), inodesUsed: await directoryInodes(path) };
+      const used = await this.#measureOne(path).catch(ignoreHang);
+      if (used === undefined) continue;
       const ref = this.#inUse().find((volume) => volume.path === path)?.pvcRef;
       const object: Persisted<PersistentVolumeClaim> | undefined =
         ref && canAsk ? await this.#options.getClaim(ref.namespace, ref.name).catch(() => undefined) : undefined;
@@ -142,15 +144,22 @@ export class VolumeUsage {
         const message = `the volume holds more than the claim's size of ${size}, so its pods are evicted first if the node's disk fills up; delete data or expand the claim`;
         this.#options.warn(object, 'VolumeSizeExceeded', message);
       }
-      const device = statSync(path, { throwIfNoEntry: false })?.dev;
-      if (device !== undefined)
-        volumes.push({ name, ...used, claim, isOnNodeDisk: device === statSync(this.#options.rootDir).dev });
+      volumes.push({ name, ...used, claim });
     }
     this.#volumes = volumes;
     this.#recordGrowth(disk);
-    this.#sizes = Object.fromEntries(volumes.flatMap(({ name, claim }) => (claim === undefined ? [] : [[name, claim]])));
+    const claims = new Map(volumes.map(({ name, claim }) => [name, claim]));
+    const sizes = this.#names().map((name) => [name, claims.get(name) ?? known[name]] as const);
+    this.#sizes = Object.fromEntries(sizes.flatMap(([name, claim]) => (claim === undefined ? [] : [[name, claim]])));
     if (JSON.stringify(this.#sizes) !== JSON.stringify(this.#readSizes()))
       writeFileAtomic(this.#sizesFile, JSON.stringify(this.#sizes));
+  }
+
+  /** @returns undefined if the volume has been deleted */
+  async #measureOne(path: string): Promise<Omit<MeasuredVolume, 'name' | 'claim'> | undefined> {
+    const used = { usedBytes: await directoryBytes(path), inodesUsed: await directoryInodes(path) };
+    const found = await volumeAccess.run(path, 'stat', path).catch(ignoreCodes('ENOENT'));
+    return found && { ...used, isOnNodeDisk: found.dev === statSync(this.#options.rootDir, { bigint: true }).dev };
   }
 
   #recordGrowth({ diskAvailableBytes, inodesFree }: Disk): void {

@@ -101,7 +101,7 @@ export async function detachMounts(dir: string): Promise<void> {
   const mounted = async () => mountsBelow(await readMounts(), dir).map(({ path }) => path);
   const paths = await mounted();
   try {
-    if (paths.length > 0) await runProgram(['umount', '-n', '--lazy', ...paths]);
+    if (paths.length > 0) await runProgram(['umount', '-n', '--no-canonicalize', '--internal-only', '--lazy', ...paths]);
   } catch (error) {
     if ((await mounted()).length > 0) throw error;
   }

@@ -10,6 +10,8 @@ interface ProgramOptions {
   readonly cwd?: string;
   /** Open file descriptors that the program inherits as descriptors 3, 4 and so on. */
   readonly descriptors?: readonly number[];
+  /** Replaces the timeout. */
+  readonly signal?: AbortSignal;
 }
 
 /** The environment of helper programs. It omits variables such as `NOTIFY_SOCKET`, which an OCI runtime would pass into containers. */
@@ -35,7 +37,7 @@ export function runProgram([file = '', ...args]: readonly string[], options: Pro
       cwd,
       env: programEnvironment(),
       stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe', ...descriptors],
-      signal: AbortSignal.timeout(programTimeoutMs),
+      signal: options.signal ?? AbortSignal.timeout(programTimeoutMs),
       killSignal: 'SIGKILL',
     });
     const output = { stdout: '', stderr: '' };

@@ -19,7 +19,8 @@ import {
   type PodSandboxConfig,
   RuntimeError,
 } from '../runtime.js';
-import { commandLine, containerEnvironment, layOutRoot, workingDirectory } from './container-environment.js';
+import { volumeAccess } from '../volume-access/volume-access.js';
+import { commandLine, containerEnvironment } from './container-environment.js';
 import { ImageCatalog } from './image-catalog.js';
 import { shimLauncher } from './shim-launcher.js';
 import { statsOf } from './stats.js';
@@ -84,13 +85,14 @@ export class ProcessRuntime extends LocalRuntime {
     const argv = commandLine(config, image);
     if (argv.length === 0) throw new RuntimeError('no command specified');
     const root = join(identity.dir, 'root');
-    layOutRoot(root, config.mounts);
+    const volumes = { paths: config.mounts.map(({ hostPath }) => hostPath) };
+    await volumeAccess.run(volumes, 'layOutRoot', root, config.mounts);
     return {
       ...commonRecord(identity, config, this.options),
       imageRef: this.#catalog.pull({ image: config.image.image, command: argv }).ref,
       argv,
       env: { ...containerEnvironment(identity.sandbox, config, image, root), [containerIdVariable]: identity.id },
-      cwd: workingDirectory(root, config.workingDir ?? image?.workingDir),
+      cwd: await volumeAccess.run(volumes, 'workingDirectory', root, config.workingDir ?? image?.workingDir),
     };
   }
 

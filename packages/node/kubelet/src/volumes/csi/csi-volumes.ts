@@ -5,13 +5,15 @@ import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/ba
 import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
 import { GrpcError } from '@flotilla/protobuf/grpc';
+import { volumeAccess } from '@flotilla/runtimes';
 import { pathExists } from '@flotilla/system';
 import { KeyedLock } from '../../keyed-lock.js';
 import { podUid } from '../../pod-model/pod-state.js';
 import type { SourcedVolume } from '../claims.js';
-import { applyFsGroup } from '../ownership.js';
+import { makeMountPoint } from '../mount-point.js';
 import { type PayloadContext, VolumeError } from '../payload.js';
 import { StepError } from '../set-up-failure.js';
+import { StatsReader } from '../stats-reader.js';
 import type { Attachments } from './attachments.js';
 import { checkNotMountedElsewhere, HeldDevices } from './device-users.js';
 import { type DriverPaths, driverPaths, stagingPathOf } from './driver-paths.js';
@@ -78,6 +80,7 @@ export class CsiVolumes {
   readonly #lock = new KeyedLock();
   readonly #devices = new HeldDevices();
   readonly #retries: UnstageRetries;
+  readonly #stats: StatsReader<Awaited<ReturnType<typeof readVolumeStats>>>;
   /**
    * The published volumes, by target path. Kept only in memory: after a kubelet restart they are published
    * again, which is idempotent.
@@ -86,6 +89,7 @@ export class CsiVolumes {
 
   constructor(options: CsiVolumesOptions) {
     this.#options = options;
+    this.#stats = new StatsReader(options.clock);
     this.#retries = new UnstageRetries({ ...options, lock: this.#lock, unstage: (data) => this.#unstage(data) });
   }
 
@@ -157,12 +161,14 @@ export class CsiVolumes {
     for (const path of attachments.usedBelow(podDir)) await attachments.release(path);
   }
 
-  /** Volume statistics by pod UID. Omits drivers that fail or do not provide statistics. */
+  /** Volume statistics by pod UID. Omits drivers that fail, hang or do not provide statistics. */
   async stats(): Promise<ReadonlyMap<string, readonly VolumeStats[]>> {
     const time = new Date(this.#options.clock.wallMs()).toISOString();
     const found = new Map<string, VolumeStats[]>();
     const read = async ({ podUid: uid, volumeName: name, facts, paths }: Published) => {
-      const stats = await readVolumeStats(this.#options.drivers.get(facts.driver), facts.handle, paths.target);
+      const stats = await this.#stats.read(paths.target, () =>
+        readVolumeStats(this.#options.drivers.get(facts.driver), facts.handle, paths.target),
+      );
       const { claim } = facts;
       const pvcRef = claim && { name: claim.claimName, namespace: claim.namespace };
       if (stats !== undefined) found.set(uid, [...(found.get(uid) ?? []), { time, name, ...(pvcRef && { pvcRef }), ...stats }]);
@@ -289,7 +295,7 @@ export class CsiVolumes {
     publishContext: Readonly<Record<string, string>>,
   ): Promise<void> {
     if (facts.lifecycle === 'Ephemeral' || !(await driver.can('STAGE_UNSTAGE_VOLUME'))) return;
-    await mkdir(stagingTargetPath, { recursive: true, mode: 0o750 });
+    await makeMountPoint(stagingTargetPath, 0o750);
     if (!facts.isBlock) await writeVolumeData(stagingTargetPath, { driverName: facts.driver, volumeHandle: facts.handle });
     await driver.call(node.stageVolume, {
       volumeId: facts.handle,
@@ -375,7 +381,9 @@ export class CsiVolumes {
     const isOwn = policy === 'File' || (policy !== 'None' && facts.fsType !== '' && hasOneWriter(facts.accessModes));
     if (fsGroup === undefined || !isOwn || facts.readOnly || !this.#options.canOwn) return;
     if (await driver.can('VOLUME_MOUNT_GROUP')) return; // A driver with this capability applies `fsGroup` itself.
-    await applyFsGroup(path, Number(fsGroup), { policy: fsGroupChangePolicy });
+    await volumeAccess.run({ paths: [path], isWalk: true }, 'applyFsGroup', path, Number(fsGroup), {
+      policy: fsGroupChangePolicy,
+    });
   }
 
   /** Returns the driver's CSIDriver object, or undefined if it has none. Kubernetes' defaults then apply. */

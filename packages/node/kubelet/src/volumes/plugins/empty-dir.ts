@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { chmod, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { applyFsGroup, volumeAccess } from '@flotilla/runtimes';
 import { isHugePagesMedium, mountPodHugePages } from '../hugetlbfs.js';
-import { applyFsGroup } from '../ownership.js';
 import { VolumeError } from '../payload.js';
 import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';
 import type { VolumePlugin } from './plugin.js';
@@ -22,6 +22,8 @@ export const emptyDir: VolumePlugin = {
     // This file marks a completed setup. It cannot collide with another volume, because volume names have no
     // dots.
     const marker = `${dir}.ready`;
+    // A sidecar with bidirectional propagation can mount a share on the directory.
+    if (!isNew) await volumeAccess.probe(dir);
     if (medium !== '' && context.canMount && !(await hasTmpfs(dir))) {
       await rm(marker, { force: true });
       await (isHuge ? mountPodHugePages(dir, context.pod, medium) : mountPodTmpfs(dir, context, sizeLimit));

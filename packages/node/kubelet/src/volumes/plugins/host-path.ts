@@ -1,22 +1,19 @@
-import { existsSync } from 'node:fs';
-import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { HostPathVolumeSource } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
+import { type FileFacts, volumeAccess } from '@flotilla/runtimes';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 
-type Entry = Awaited<ReturnType<typeof stat>> | undefined;
-
-/** The check for each hostPath `type`, and its description in Kubernetes' error message. */
-const wanted: Readonly<Record<string, { readonly is: (entry: NonNullable<Entry>) => boolean; readonly what: string }>> = {
-  Directory: { is: (entry) => entry.isDirectory(), what: 'a directory' },
-  DirectoryOrCreate: { is: (entry) => entry.isDirectory(), what: 'a directory' },
-  File: { is: (entry) => entry.isFile(), what: 'a file' },
-  FileOrCreate: { is: (entry) => entry.isFile(), what: 'a file' },
-  Socket: { is: (entry) => entry.isSocket(), what: 'a socket file' },
-  CharDevice: { is: (entry) => entry.isCharacterDevice(), what: 'a character device' },
-  BlockDevice: { is: (entry) => entry.isBlockDevice(), what: 'a block device' },
+/** The file type that each hostPath `type` needs, and its description in Kubernetes' error message. */
+const wanted: Readonly<Record<string, { readonly type: FileFacts['type']; readonly what: string }>> = {
+  Directory: { type: 'directory', what: 'a directory' },
+  DirectoryOrCreate: { type: 'directory', what: 'a directory' },
+  File: { type: 'file', what: 'a file' },
+  FileOrCreate: { type: 'file', what: 'a file' },
+  Socket: { type: 'socket', what: 'a socket file' },
+  CharDevice: { type: 'characterDevice', what: 'a character device' },
+  BlockDevice: { type: 'blockDevice', what: 'a block device' },
 };
 
 /** A file or directory of the host. */
@@ -28,7 +25,7 @@ export const hostPath: VolumePlugin = {
     const source = { ...given, path: await logs.hostPath(await hostPaths.locateHostPath(given.path)) };
     // A directory that the machine has, such as /run, may be missing among the node's private paths.
     const places = [given.path, source.path, hostPaths.privatePath(source.path)];
-    if (given.type === 'FileOrCreate' && !places.some((path) => existsSync(dirname(path))))
+    if (given.type === 'FileOrCreate' && !(await Promise.all(places.map((path) => typeAt(dirname(path))))).some(Boolean))
       rejectUnlessUpgraded(
         `the directory of hostPath ${given.path} does not exist; add a volume of type DirectoryOrCreate for it`,
       );
@@ -48,20 +45,23 @@ export const hostPath: VolumePlugin = {
  * @throws VolumeError
  */
 async function prepareHostPath({ path, type = '' }: HostPathVolumeSource): Promise<string> {
-  let found: Entry = await stat(path).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES'));
+  let found = await typeAt(path);
   // Without a type nothing is checked, and a missing path becomes a directory, as container
   // runtimes would create one.
   if (found === undefined && (type === 'DirectoryOrCreate' || type === '')) {
-    await mkdir(path, { recursive: true, mode: 0o755 });
-    found = await stat(path);
+    await volumeAccess.run(path, 'makeDirectory', path);
+    found = await typeAt(path);
   }
   if (found === undefined && type === 'FileOrCreate') {
-    await mkdir(dirname(path), { recursive: true, mode: 0o755 });
-    await writeFile(path, '', { mode: 0o644, flag: 'a' });
-    found = await stat(path);
+    await volumeAccess.run(path, 'makeDirectory', dirname(path));
+    await volumeAccess.run(path, 'makeFile', path);
+    found = await typeAt(path);
   }
   const want = wanted[type];
-  if (want !== undefined && (found === undefined || !want.is(found)))
-    throw new VolumeError(`hostPath type check failed: ${path} is not ${want.what}`);
+  if (want !== undefined && found !== want.type) throw new VolumeError(`hostPath type check failed: ${path} is not ${want.what}`);
   return path;
+}
+
+async function typeAt(path: string): Promise<FileFacts['type'] | undefined> {
+  return (await volumeAccess.run(path, 'stat', path).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES')))?.type;
 }

@@ -1,6 +1,5 @@
-import { stat } from 'node:fs/promises';
 import { ignoreCodes } from '@flotilla/base';
-import { readMounts } from '@flotilla/runtimes';
+import { readMounts, volumeAccess } from '@flotilla/runtimes';
 import { mountDevice, mountDirectory } from '../mount-device.js';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
@@ -16,10 +15,10 @@ export const local: VolumePlugin = {
   async setUp({ local: source, mountOptions = [], isBlock = false }, dir, { canMount, hostPaths }) {
     const fsType = source?.fsType ?? '';
     const path = await hostPaths.locate(source?.path ?? '');
-    const found = await stat(path).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
+    const found = await volumeAccess.run(path, 'stat', path).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
     if (found === undefined) throw new VolumeError(`path "${path}" does not exist`);
-    if (isBlock && !found.isBlockDevice()) throw new VolumeError(`path "${path}" is not a block device`);
-    const isDevice = found.isBlockDevice();
+    const isDevice = found.type === 'blockDevice';
+    if (isBlock && !isDevice) throw new VolumeError(`path "${path}" is not a block device`);
     if (isBlock || (!isDevice && (mountOptions.length === 0 || !canMount))) return path;
     if (!canMount)
       throw new VolumeError(`cannot mount ${path}: this node lacks the privilege to mount; use a node that runs as root`);

@@ -7,11 +7,11 @@ export const nfs: VolumePlugin = {
   name: 'nfs',
   ownedByPod: false,
   handles: (volume) => volume.nfs !== undefined,
-  async setUp({ nfs: source = { server: '', path: '' }, mountOptions = [] }, dir, { canMount }) {
+  async setUp({ nfs: source = { server: '', path: '' }, mountOptions = [] }, dir, { canMount, signal }) {
     if (!canMount)
       throw new VolumeError('cannot mount the NFS volume: this node lacks the privilege to mount; use a node that runs as root');
     if ((await readMounts()).some(({ path }) => path === dir)) return dir;
-    await mountNfs(`${source.server}:${source.path}`, dir, [...(source.readOnly === true ? ['ro'] : []), ...mountOptions]);
+    await mountNfs(source, dir, [...(source.readOnly === true ? ['ro'] : []), ...mountOptions], signal);
     return dir;
   },
 };

@@ -12,6 +12,8 @@ export interface SetUpContext extends PayloadContext {
   readonly logs: PodLogs;
   /** True if the pod is running, so its containers may be using the volume. */
   readonly isRunning: boolean;
+  /** Aborts when the pod should no longer start. */
+  readonly signal?: AbortSignal | undefined;
   /** The pod's `securityContext.fsGroup`. Undefined if it is unset, or this node cannot change file ownership. */
   readonly fsGroup: number | undefined;
   /** The `fingerprintOf` each volume directory after its last write. */

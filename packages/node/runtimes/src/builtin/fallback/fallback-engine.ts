@@ -1,17 +1,17 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { shellWords } from '@flotilla/base';
 import { readText } from '../../local/container-files.js';
 import { describeSpawnError } from '../../local/spawn-error.js';
 import { mountOf, readMounts } from '../../mount-table.js';
 import { RuntimeError } from '../../runtime.js';
+import { volumeAccess } from '../../volume-access/volume-access.js';
 import type { Engine } from '../engine.js';
 import { launchFile } from '../launch-scripts.js';
 import { rootfsName, type Spec, type SpecProcess } from '../oci/spec.js';
-import { entryAt, resolveInRoot } from '../prepare/rootfs.js';
+import { entryAt } from '../prepare/rootfs.js';
 import { programEnvironment } from '../run-program.js';
 import { writeLimits } from './limits.js';
-import { planMounts } from './mount-commands.js';
 import { toolsDir, toolsMountPoint } from './tools.js';
 
 const tools = `${toolsMountPoint}/ld.so --library-path ${toolsMountPoint} ${toolsMountPoint}`;
@@ -21,8 +21,8 @@ export const fallbackEngine: Engine = {
   async prepare({ dir, spec, groups }) {
     const rootfs = join(dir, rootfsName);
     checkEnforceable(spec, rootfs);
-    const { commands, onNode } = planMounts(spec, rootfs, toolsDir(join(dir, '..', '..')));
-    const problem = programProblem(spec.process, onNode);
+    const paths = spec.mounts.filter(({ type }) => type === 'bind').map(({ source }) => source);
+    const { commands, problem } = await volumeAccess.run({ paths }, 'planLaunch', spec, rootfs, toolsDir(join(dir, '..', '..')));
     const script = [
       `tools=${shellWords(tools)} nsenter=`,
       `bundle_mount=${shellWords(mountOf(await readMounts(), dir)?.path ?? '/')}`,
@@ -108,16 +108,4 @@ function enterCommands({ user, capabilities, noNewPrivileges, cwd, env }: SpecPr
     ...env.map((entry, index) => `export ENTRY${index}=${shellWords(entry)}`),
     `exec $nsenter ${chain.map((command) => `$tools/${command}`).join(' ')}`,
   ];
-}
-
-/**
- * Returns why the container's program cannot be run, if so. It searches PATH as execvp(3) will, so that a
- * missing program is a start error rather than an exit status.
- */
-function programProblem({ args: [file = ''], env, cwd }: SpecProcess, onNode: (path: string) => string): string | undefined {
-  const path = env.find((entry) => entry.startsWith('PATH='))?.slice('PATH='.length) ?? '';
-  const dirs = file.includes('/') ? [cwd] : path.split(':');
-  const found = dirs.flatMap((dir) => entryAt(onNode(resolveInRoot(resolve(cwd, dir, file), onNode))) ?? []);
-  if (found.some((entry) => entry.isFile() && (entry.mode & 0o111) !== 0)) return undefined;
-  return describeSpawnError(file, { code: found.length > 0 ? 'EACCES' : 'ENOENT', message: '' });
 }

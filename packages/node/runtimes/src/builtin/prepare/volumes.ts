@@ -1,14 +1,14 @@
-import { chmodSync, chownSync, existsSync, mkdirSync, realpathSync, renameSync, rmdirSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, existsSync, mkdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { ImageConfig } from '@flotilla/images';
 import { lockedOptions, readMounts, shareMountOf } from '../../mount-table.js';
 import type { Mount } from '../../runtime.js';
+import { volumeAccess } from '../../volume-access/volume-access.js';
 import { copyCommand } from '../coreutils.js';
 import type { Host } from '../oci/host.js';
 import type { ResolvedMount } from '../oci/mounts.js';
 import { rootfsName } from '../oci/spec.js';
 import { runProgram } from '../run-program.js';
-import { deviceNumber } from './devices.js';
 import { entryAt, pathInRootfs, writableName } from './rootfs.js';
 
 /** A directory for each `VOLUME` at which the pod mounts nothing, with the image's content. It lives as long as the container. */
@@ -59,18 +59,15 @@ export async function resolveMounts(
   const hasNodeDev = mounts.some(({ hostPath, containerPath }) =>
     [hostPath, containerPath].every((path) => resolve('/', path) === '/dev'),
   );
-  const resolved: ResolvedMount[] = [];
-  for (const mount of mounts) {
-    const target = resolve('/', mount.containerPath);
-    if (host.rootless && hasNodeDev && !relative('/dev', target).startsWith('..') && !existsSync(target)) {
+  const possible = mounts.filter(({ containerPath }) => {
+    const target = resolve('/', containerPath);
+    const isImpossible = host.rootless && hasNodeDev && !relative('/dev', target).startsWith('..') && !existsSync(target);
+    if (isImpossible)
       warn(`${target} is not mounted: a rootless node cannot create it in the node's /dev; choose a path outside /dev`);
-      continue;
-    }
-    if (!existsSync(mount.hostPath)) mkdirSync(mount.hostPath, { recursive: true, mode: 0o755 });
-    const hostPath = realpathSync(mount.hostPath);
-    if (mount.propagation !== undefined) await shareMountOf(hostPath);
-    const device = mount.isDevice ? deviceNumber(statSync(hostPath)) : undefined;
-    resolved.push({ ...mount, hostPath, locked: lockedOptions(table, hostPath), device });
-  }
-  return resolved;
+    return !isImpossible;
+  });
+
+  const resolved = await volumeAccess.run({ paths: possible.map(({ hostPath }) => hostPath) }, 'resolveSources', possible);
+  for (const { hostPath, propagation } of resolved) if (propagation !== undefined) await shareMountOf(hostPath);
+  return resolved.map((mount) => ({ ...mount, locked: lockedOptions(table, mount.hostPath) }));
 }

@@ -1,8 +1,7 @@
 import { readlink, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { PinnedPath } from '@flotilla/runtimes';
-import { VolumeError } from './payload.js';
+import { PinnedPath } from './pinned-path.js';
 
 /**
  * Reads a text file in a volume that containers can change meanwhile.
@@ -20,7 +19,7 @@ export async function readVolumeFile(volume: string, path: string, bytesMax: num
     const file = await root.openFile(inside);
     try {
       const { size } = await file.stat();
-      if (size > bytesMax) throw new VolumeError(`it is larger than ${bytesMax} bytes`);
+      if (size > bytesMax) throw new Error(`it is larger than ${bytesMax} bytes`);
       const { buffer, bytesRead } = await file.read(Buffer.alloc(size));
       return buffer.toString('utf8', 0, bytesRead);
     } finally {

@@ -1,0 +1,20 @@
+import { isIPv6 } from 'node:net';
+import { runBounded, TimedOut } from '../bounded-program.js';
+import { shareMountTimeoutMs } from '../limits.js';
+import { VolumeNotResponding } from './volume-access.js';
+
+/** @throws VolumeNotResponding, the signal's reason, or an Error with the message of mount(8) */
+export async function mountNfs(
+  { server, path }: { readonly server: string; readonly path: string },
+  folder: string,
+  options: readonly string[],
+  signal?: AbortSignal,
+): Promise<void> {
+  const source = `${isIPv6(server) ? `[${server}]` : server}:${path}`;
+  const command = ['mount', '-t', 'nfs', ...(options.length > 0 ? ['-o', options.join(',')] : []), '--', source, folder];
+  try {
+    await runBounded(command, { timeoutMs: shareMountTimeoutMs, signal });
+  } catch (error) {
+    throw error instanceof TimedOut ? new VolumeNotResponding(`the NFS export ${source}`, error) : error;
+  }
+}
