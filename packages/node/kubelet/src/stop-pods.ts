@@ -4,6 +4,7 @@ import { type Clock, ignoreCodes } from '@flotilla/base';
 import { stopAllContainers, unmountBelow } from '@flotilla/runtimes';
 import { PodLogs, standardPodLogsDir } from './logs/pod-logs.js';
 import { realPath } from './real-path.js';
+import { unlinkStandardRoot } from './volumes/csi/standard-root-link.js';
 
 /**
  * Stops all containers of a root directory and unmounts their volumes, without the API server.
@@ -20,6 +21,7 @@ export async function stopPods(
   const stopped = await stopAllContainers(rootDir, { clock, remove });
   // Unmount all volumes, so that the root directory can be moved or deleted.
   for (const name of ['pods', 'plugins']) await unmountBelow(join(rootDir, name));
+  if (remove) await unlinkStandardRoot(rootDir);
   if (remove)
     await new PodLogs(rootDir, standardPodLogsDir).removeByUid(
       (await readdir(join(rootDir, 'pods')).catch(ignoreCodes('ENOENT'))) ?? [],

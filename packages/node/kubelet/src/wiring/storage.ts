@@ -57,6 +57,7 @@ function openCsi(context: KubeletContext, apiWait: ApiWait, devices: DeviceManag
     clock,
     log,
     canOwn: runtime.ownRoot,
+    isOnlyNode: config.hostPaths?.private.length === 0,
     devicePlugins: devices,
     hasSeLinux: async () => (await runtime.features?.(''))?.seLinux === true,
     recorder,

@@ -32,6 +32,11 @@ export class CsiDriver {
     this.#grpc = new GrpcClient({ socketPath: rootDir + endpoint.slice(this.#seenRootDir.length) });
   }
 
+  /** Whether the driver is sent paths under `standardRootDir` instead of the real ones. */
+  get isRedirected(): boolean {
+    return this.#seenRootDir !== this.#rootDir;
+  }
+
   /** Translates a path under the root directory to the driver's view of it. */
   seen(path: string): string {
     return this.#seenRootDir + path.slice(this.#rootDir.length);

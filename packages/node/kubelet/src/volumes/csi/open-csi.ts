@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type Pod, resourceTypes } from '@flotilla/api';
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
 import { ApiWait } from '../../api-wait.js';
 import { AllocatableUpdater } from './allocatable-updater.js';
@@ -10,6 +10,7 @@ import { CsiDrivers } from './drivers.js';
 import { Expansion, type ExpansionOptions } from './expansion.js';
 import { NodeDrivers } from './node-drivers.js';
 import { Registrar, type RegistrarOptions } from './registrar.js';
+import { linkStandardRoot } from './standard-root-link.js';
 import type { RecordNodeEvent } from './unstage-retries.js';
 
 export interface CsiOptions extends Pick<RegistrarOptions, 'devicePlugins'> {
@@ -18,6 +19,8 @@ export interface CsiOptions extends Pick<RegistrarOptions, 'devicePlugins'> {
   readonly nodeName: string;
   readonly rootDir: string;
   readonly canOwn: boolean;
+  /** Whether this is the machine's only node, so that it may take the path `/var/lib/kubelet`. */
+  readonly isOnlyNode?: boolean;
   hasSeLinux(): Promise<boolean>;
   readonly recorder: ExpansionOptions['recorder'];
   readonly clock: Clock;
@@ -46,7 +49,14 @@ export function openCsi(options: CsiOptions): Csi {
   const nodeDrivers = new NodeDrivers(nodeName, nodes, client.resource(resourceTypes.csiNodes));
   const csiDrivers = client.resource(resourceTypes.csiDrivers);
   const updater = new AllocatableUpdater({ drivers, nodeDrivers, csiDrivers, clock, log });
-  const registrar = new Registrar({ rootDir, drivers, nodeDrivers, updater, devicePlugins, clock, log });
+  const onRedirected = async (driver: string) => {
+    if (options.isOnlyNode !== true || !canOwn) return;
+    await linkStandardRoot(rootDir).catch((error: unknown) => {
+      const message = `CSI driver ${driver} cannot mount volumes in the host's mount namespace: ${errorMessage(error)}`;
+      recordNodeEvent('warning', 'KubeletPathTaken', message);
+    });
+  };
+  const registrar = new Registrar({ rootDir, drivers, nodeDrivers, updater, devicePlugins, onRedirected, clock, log });
 
   const attachments = new Attachments({
     nodeName,

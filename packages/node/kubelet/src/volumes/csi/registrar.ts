@@ -21,6 +21,8 @@ export interface RegistrarOptions {
   readonly devicePlugins?:
     | { connect(name: string, endpoint: string, versions: readonly string[], type: string): Promise<Cancel> }
     | undefined;
+  /** Called before a driver that `isRedirected` is sent any path. Never rejects. */
+  onRedirected?(driver: string): Promise<void>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -157,6 +159,7 @@ export class Registrar {
     const driver = new CsiDriver({ name, endpoint, rootDir });
     try {
       const nodeInfo = await driver.call(node.getInfo, {}, signal);
+      if (driver.isRedirected) await this.#options.onRedirected?.(name);
       await this.#lock.run('CSINode', () => nodeDrivers.add(name, nodeInfo).then(() => drivers.set(driver)));
     } catch (error) {
       driver.close();
