@@ -78,3 +78,8 @@ export const firstCompletionSeconds = 3_600;
 export const lostPodSeconds = 350;
 /** How long a new Service may wait for its first pods without being down: an image pull, and then a startup probe. */
 export const firstStartSeconds = 2 * slowSettlingSeconds;
+/**
+ * How long the report of a hung volume holds. The kubelet repeats it, at worst every five minutes, and a restarted kubelet does not
+ * report the recovery.
+ */
+export const hungVolumeSeconds = 420;

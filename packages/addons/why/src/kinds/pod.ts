@@ -3,6 +3,7 @@ import { type Analysis, attributeTo, type Finding, finding, isProblem } from '..
 import { nodeDown } from '../infrastructure/node.js';
 import { failingUnmount, missingVolumeData } from '../infrastructure/volume.js';
 import { containerProblems } from '../pods/containers.js';
+import { hungVolumes } from '../pods/hung-volumes.js';
 import { excuseQueue, jobOf } from '../pods/job-queue.js';
 import { withMemoryUnits } from '../pods/memory-unit.js';
 import { missingNode } from '../pods/missing-node.js';
@@ -45,6 +46,8 @@ function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
   if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? unscheduled(view, pod) : [];
   if (node === null) return missingNode(view, pod);
   if (down.length > 0) return down;
+  const hung = metadata.deletionTimestamp === undefined ? hungVolumes(view, pod) : [];
+  if (hung.length > 0) return hung;
   const claims = preparationProblems(view, pod);
   if (claims.length > 0 || metadata.deletionTimestamp !== undefined) return claims;
   const isWaiting = status?.phase !== 'Running' || status.containerStatuses?.some(({ state }) => state?.waiting !== undefined);
