@@ -135,7 +135,7 @@ const directoryLayers = {
     ['wiring'],
   ],
 
-  runtimes: [['pinned'], ['local'], ['builtin', 'cri', 'process']],
+  runtimes: [['pinned'], ['local'], ['volume-access'], ['builtin', 'cri', 'process']],
 
   scheduler: [['config'], ['extenders']],
 

@@ -23,5 +23,5 @@ export { RuntimeConfigError, RuntimeError, StopDeadline } from './runtime.js';
 export { runtimeDir } from './runtime-dir.js';
 export { stopAllContainers } from './stop-all.js';
 export { mountNfs } from './volume-access/mount-nfs.js';
-export type { FileFacts } from './volume-access/operations.js';
 export { type FileSystemFacts, VolumeNotResponding, volumeAccess } from './volume-access/volume-access.js';
+export type { FileFacts } from './volume-operations.js';

@@ -14,7 +14,6 @@ import { until } from '@flotilla/testing';
 import { openKubepodsCgroup } from './builtin/cgroups.js';
 import { ContainerPipes } from './builtin/container-pipes.js';
 import { readExitCode } from './builtin/parent-files.js';
-import { resolveInRoot } from './builtin/prepare/rootfs.js';
 import { readRecord } from './cri/stop-without-kubelet.js';
 import { relistMs } from './limits.js';
 import { exitFile, shimFile, specFile, startedFile, writeJson } from './local/container-files.js';
@@ -24,6 +23,7 @@ import { SandboxStore } from './local/sandbox-store.js';
 import { spawnParent } from './local/spawn-parent.js';
 import { enableControllers } from './pod-cgroups.js';
 import { shimLauncher } from './process/shim-launcher.js';
+import { resolveInRoot } from './resolve-in-root.js';
 import { stopAllContainers } from './stop-all.js';
 
 function tempDir(t: TestContext): string {

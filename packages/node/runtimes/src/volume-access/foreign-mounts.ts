@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { resolveInRoot } from '../builtin/prepare/rootfs.js';
 import { type MountPoint, mountOf, mountsBelow, parseMountInfo } from '../mount-table.js';
+import { resolveInRoot } from '../resolve-in-root.js';
 import { RuntimeError } from '../runtime.js';
 
 /** Lines of the mount table for file systems that have no server or disk of their own. On a busy node, nearly all lines are such. */

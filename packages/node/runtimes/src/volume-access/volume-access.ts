@@ -4,8 +4,8 @@ import { systemClock } from '@flotilla/process';
 import { runBounded, TimedOut } from '../bounded-program.js';
 import { volumeRetryMs, volumeTimeoutMs, volumeWalkTimeoutMs } from '../limits.js';
 import type { MountPoint } from '../mount-table.js';
+import { type Operations, perform } from '../volume-operations.js';
 import { deviceOf, foreignMountsAt } from './foreign-mounts.js';
-import { type Operations, perform } from './operations.js';
 import { VolumeHelper } from './volume-helper.js';
 
 /** A share, or a disk other than the node's, has hung. */

@@ -3,7 +3,7 @@ import { access } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
 import { errorMessage } from '@flotilla/base';
 import { volumeHeartbeatMs } from '../limits.js';
-import { perform } from './operations.js';
+import { perform } from '../volume-operations.js';
 import type { HelperMessage, HelperRequest } from './volume-helper.js';
 
 const running = new Map<number, AbortController>();

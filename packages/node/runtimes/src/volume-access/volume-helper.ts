@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import type { Cancel, Clock } from '@flotilla/base';
 import { killGroup, TimedOut } from '../bounded-program.js';
 import { volumeHelperIdleMs, volumeHelperStartMs } from '../limits.js';
-import type { OperationCall } from './operations.js';
+import type { OperationCall } from '../volume-operations.js';
 
 const program = fileURLToPath(new URL('./volume-helper-program.js', import.meta.url));
 

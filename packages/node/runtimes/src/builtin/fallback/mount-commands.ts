@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { shellWords } from '@flotilla/base';
+import { resolveInRoot } from '../../resolve-in-root.js';
 import { copyCommand } from '../coreutils.js';
 import type { Spec, SpecMount } from '../oci/spec.js';
-import { resolveInRoot } from '../prepare/rootfs.js';
 import { toolsMountPoint } from './tools.js';
 
 const standardDevices = ['null', 'zero', 'full', 'random', 'urandom', 'tty'].map((name) => `/dev/${name}`);

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { describeSpawnError } from '../../local/spawn-error.js';
+import { entryAt, resolveInRoot } from '../../resolve-in-root.js';
 import type { Spec, SpecProcess } from '../oci/spec.js';
-import { entryAt, resolveInRoot } from '../prepare/rootfs.js';
 import { planMounts } from './mount-commands.js';
 
 interface LaunchPlan {

@@ -1,6 +1,6 @@
-import { chmodSync, chownSync, closeSync, lstatSync, mkdirSync, openSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
+import { chmodSync, chownSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ignoreCodes } from '@flotilla/base';
+import { entryAt, resolveInRoot } from '../../resolve-in-root.js';
 import { RuntimeError } from '../../runtime.js';
 import { type Host, kernelAtLeast } from '../oci/host.js';
 import { rootfsName } from '../oci/spec.js';
@@ -8,7 +8,6 @@ import { runProgram } from '../run-program.js';
 
 /** The directory of a bundle that holds all that the container writes. */
 export const writableName = 'writable';
-const symlinksMax = 40;
 const accountFileBytesMax = 16 * 1024 * 1024;
 
 export interface Layers {
@@ -52,29 +51,6 @@ export async function mountRootfs(bundle: string, layers: Layers, host: Host, se
   return rootfs;
 }
 
-/**
- * Follows symbolic links as the container would, never above its root. The path need not exist.
- * @param onNode maps a container path without links to the node's path
- * @returns a container path without links
- */
-export function resolveInRoot(path: string, onNode: (path: string) => string): string {
-  const pending = path.split('/');
-  let resolved = '/';
-  let links = 0;
-  for (let part = pending.shift(); part !== undefined; part = pending.shift()) {
-    const next = join(resolved, part);
-    if (entryAt(onNode(next))?.isSymbolicLink() !== true) {
-      resolved = next;
-      continue;
-    }
-    if (++links > symlinksMax) throw new RuntimeError(`${path}: too many levels of symbolic links in the image`);
-    const target = readlinkSync(onNode(next));
-    if (target.startsWith('/')) resolved = '/';
-    pending.unshift(...target.split('/'));
-  }
-  return resolved;
-}
-
 /** Resolves a path inside the root file system to a path on the node. */
 export function pathInRootfs(rootfs: string, path: string): string {
   const onNode = (inside: string) => join(rootfs, inside);
@@ -89,13 +65,4 @@ export function readAccountFile(rootfs: string, path: string): string {
   if (entry.size > accountFileBytesMax)
     throw new RuntimeError(`${path} of the image is larger than ${accountFileBytesMax} bytes`);
   return readFileSync(file, 'utf8');
-}
-
-/** lstat(2); undefined if the path does not exist, or leads through a directory that a rootless node may not enter. */
-export function entryAt(path: string): Stats | undefined {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false });
-  } catch (error) {
-    return ignoreCodes('ENOTDIR', 'ENAMETOOLONG', 'EACCES')(error);
-  }
 }

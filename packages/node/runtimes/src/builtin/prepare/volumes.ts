@@ -2,6 +2,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, renameSync, rmdirSync, sta
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { ImageConfig } from '@flotilla/images';
 import { lockedOptions, readMounts, shareMountOf } from '../../mount-table.js';
+import { entryAt } from '../../resolve-in-root.js';
 import type { Mount } from '../../runtime.js';
 import { volumeAccess } from '../../volume-access/volume-access.js';
 import { copyCommand } from '../coreutils.js';
@@ -9,7 +10,7 @@ import type { Host } from '../oci/host.js';
 import type { ResolvedMount } from '../oci/mounts.js';
 import { rootfsName } from '../oci/spec.js';
 import { runProgram } from '../run-program.js';
-import { entryAt, pathInRootfs, writableName } from './rootfs.js';
+import { pathInRootfs, writableName } from './rootfs.js';
 
 /** A directory for each `VOLUME` at which the pod mounts nothing, with the image's content. It lives as long as the container. */
 export async function copyDeclaredVolumes(

@@ -1,13 +1,13 @@
 import type { BigIntStats } from 'node:fs';
 import { lstat, mkdir, realpath, stat, writeFile } from 'node:fs/promises';
-import { prepareSubPath } from '../bind-mount.js';
-import { planLaunch } from '../builtin/fallback/plan-launch.js';
-import { bindStaged } from '../builtin/prepare/id-mapped-bind.js';
-import { resolveSources } from '../builtin/prepare/mount-sources.js';
-import { copyUnchangedFiles, type ListedFile } from '../copy-files.js';
-import { applyFsGroup } from '../pinned/ownership.js';
-import { readVolumeFile } from '../pinned/read-volume-file.js';
-import { layOutRoot, workingDirectory } from '../process/container-environment.js';
+import { prepareSubPath } from './bind-mount.js';
+import { planLaunch } from './builtin/fallback/plan-launch.js';
+import { bindStaged } from './builtin/prepare/id-mapped-bind.js';
+import { resolveSources } from './builtin/prepare/mount-sources.js';
+import { copyUnchangedFiles, type ListedFile } from './copy-files.js';
+import { applyFsGroup } from './pinned/ownership.js';
+import { readVolumeFile } from './pinned/read-volume-file.js';
+import { layOutRoot, workingDirectory } from './process/container-environment.js';
 
 /** The part of `Stats` that can be sent between processes. */
 export interface FileFacts {
