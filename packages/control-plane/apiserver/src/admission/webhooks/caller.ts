@@ -17,7 +17,14 @@ import { namespaceMatches, objectMatches } from '../matching/selectors.js';
 import { celTolerance } from '../matching/tolerance.js';
 import type { Hook } from './hook-source.js';
 import { malformedField } from './malformed-field.js';
-import { type AdmissionResponse, createReview, readAdmissionResponse, rejection, UnsupportedPatchError } from './review.js';
+import {
+  type AdmissionResponse,
+  createReview,
+  type Review,
+  readAdmissionResponse,
+  rejection,
+  UnsupportedPatchError,
+} from './review.js';
 
 export interface WebhookTools {
   readonly client: WebhookClient;
@@ -29,11 +36,12 @@ export interface WebhookTools {
   readonly metrics?: AdmissionMetrics | undefined;
 }
 
-/**
- * A failed webhook call or an invalid response. The failure policy decides whether the request is
- * rejected.
- */
-class CallError extends Error {}
+/** A webhook gave no usable response. Its failure policy decides whether the request is rejected. */
+interface Failure {
+  readonly failure: string;
+  /** The HTTP status, if the webhook responded with an error. */
+  readonly code?: number | undefined;
+}
 
 /**
  * Matches a request against a webhook's selectors, rules and match conditions.
@@ -79,87 +87,97 @@ export async function callWebhook(
   tools: WebhookTools,
   mutating: boolean,
 ): Promise<AdmissionResponse | undefined> {
-  const { webhook } = hook;
-  const { clock, metrics } = tools;
+  const { name, sideEffects, failurePolicy } = hook.webhook;
+  if (request.dryRun && sideEffects !== 'None' && sideEffects !== 'NoneOnDryRun') {
+    throw statusErrors.badRequest(`admission webhook ${JSON.stringify(name)} does not support dry run`);
+  }
+
+  const { clock, metrics, log } = tools;
   const phase = mutating ? 'admit' : 'validate';
   const startMs = clock.monotonicMs();
   const count = (code: number, refusal: WebhookCall['refusal']) => {
     const seconds = (clock.monotonicMs() - startMs) / 1_000;
-    metrics?.webhook({ name: webhook.name, phase, operation: request.operation, seconds, code, refusal });
+    metrics?.webhook({ name, phase, operation: request.operation, seconds, code, refusal });
   };
+  const sent = await send(hook, request, shown, reads, tools);
+  const outcome = 'failure' in sent ? sent : await interpret(sent, request, reads, mutating);
 
-  try {
-    const verdict = await call(hook, request, shown, reads, tools, mutating);
-    for (const warning of verdict.warnings) request.notes?.warn(warning);
-    for (const [key, value] of Object.entries(verdict.auditAnnotations)) {
-      const name = `${webhook.name}/${key}`;
-      if (qualifiedNameProblems(name).length === 0) request.notes?.annotate(name, value);
-      else tools.log.warn({ webhook: webhook.name, key }, 'dropping an audit annotation whose key is not a qualified name');
-    }
-
-    if (verdict.allowed) {
-      count(200, undefined);
-      return verdict;
-    }
-    const refused = rejection(webhook.name, verdict.status);
-    count(refused.code, 'no_error');
-    throw refused;
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    const ignored = webhook.failurePolicy === 'Ignore';
-    count(error.cause instanceof HttpStatusError ? error.cause.code : 503, ignored ? undefined : 'calling_webhook_error');
-    if (ignored) metrics?.failedOpen(webhook.name, phase);
-    const message = `failed calling webhook ${JSON.stringify(webhook.name)}: ${error.message}`;
-    if (!ignored) throw statusErrors.internalError(message);
-    tools.log.warn({ webhook: webhook.name, configuration: hook.configuration, reason: error.message }, 'webhook failed open');
+  if ('failure' in outcome) {
+    const failsOpen = failurePolicy === 'Ignore';
+    count(outcome.code ?? 503, failsOpen ? undefined : 'calling_webhook_error');
+    if (!failsOpen) throw statusErrors.internalError(`failed calling webhook ${JSON.stringify(name)}: ${outcome.failure}`);
+    metrics?.failedOpen(name, phase);
+    log.warn({ webhook: name, configuration: hook.configuration, reason: outcome.failure }, 'webhook failed open');
     return undefined;
   }
+
+  passOnNotes(name, outcome, request, log);
+  if (outcome.allowed) {
+    count(200, undefined);
+    return outcome;
+  }
+  const denial = rejection(name, outcome.status);
+  count(denial.code, 'no_error');
+  throw denial;
 }
 
-async function call(
+/** A review, and the JSON that the webhook returned for it. */
+interface RoundTrip {
+  readonly review: Review;
+  readonly answer: unknown;
+}
+
+/** @throws if the request is aborted, or its objects cannot be converted, neither of which is the webhook's failure */
+async function send(
   { webhook }: Hook,
   request: AdmissionRequest,
   shown: Definition,
   reads: AdmissionReads,
   { client, credentials, clock, log }: WebhookTools,
-  mutating: boolean,
-): Promise<AdmissionResponse> {
-  const { name, sideEffects, admissionReviewVersions, clientConfig, timeoutSeconds } = webhook;
-  if (request.dryRun && sideEffects !== 'None' && sideEffects !== 'NoneOnDryRun') {
-    throw statusErrors.badRequest(`admission webhook ${JSON.stringify(name)} does not support dry run`);
-  }
-
+): Promise<RoundTrip | Failure> {
+  const { admissionReviewVersions, clientConfig, timeoutSeconds } = webhook;
   const review = await createReview(request, shown, admissionReviewVersions);
   if (review === undefined) {
     const why = 'webhook does not accept known AdmissionReview versions (v1, v1beta1)';
-    throw new CallError(`could not create admission objects: ${why}`);
+    return { failure: `could not create admission objects: ${why}` };
   }
 
+  const credentialFor = (url: URL) => credentials?.find(url, { clock, log });
+  const target = { ...clientConfig, credentialFor, deadlineMs: request.notes?.deadlineMs };
   const timeoutMs = timeoutSeconds === undefined ? webhookTimeoutByDefaultMs : timeoutSeconds * 1_000;
-  let answer: unknown;
   try {
-    const credentialFor = (url: URL) => credentials?.find(url, { clock, log });
-    answer = await client.call(
-      { ...clientConfig, credentialFor, deadlineMs: request.notes?.deadlineMs },
-      review,
-      timeoutMs,
-      reads,
-      request.signal,
-    );
+    return { review, answer: await client.call(target, review, timeoutMs, reads, request.signal) };
   } catch (error) {
     if (request.signal.aborted) throw request.signal.reason;
-    throw new CallError(`failed to call webhook: ${errorMessage(error)}`, { cause: error });
+    const code = error instanceof HttpStatusError ? error.code : undefined;
+    return { failure: `failed to call webhook: ${errorMessage(error)}`, code };
   }
+}
 
+async function interpret(
+  { review, answer }: RoundTrip,
+  request: AdmissionRequest,
+  reads: AdmissionReads,
+  mutating: boolean,
+): Promise<AdmissionResponse | Failure> {
+  const invalid = (why: string) => ({ failure: `received invalid webhook response: ${why}` });
   try {
     const response = readAdmissionResponse(review, answer, mutating);
     // A malformed denial still denies: as a failed call, `failurePolicy: Ignore` would admit the request.
     const field = response.allowed ? malformedField(answer) : undefined;
-    if (field !== undefined && !(await allowsLegacy(request, reads, lenientWebhooks)))
-      throw new TypeError(`response.${field} is malformed`);
-    return response;
+    if (field === undefined || (await allowsLegacy(request, reads, lenientWebhooks))) return response;
+    return invalid(`response.${field} is malformed`);
   } catch (error) {
-    if (error instanceof UnsupportedPatchError) throw new CallError(error.message);
-    throw new CallError(`received invalid webhook response: ${errorMessage(error)}`);
+    return error instanceof UnsupportedPatchError ? { failure: error.message } : invalid(errorMessage(error));
+  }
+}
+
+/** Gives a webhook's warnings to the client, and its annotations to the audit log. */
+function passOnNotes(webhook: string, response: AdmissionResponse, { notes }: AdmissionRequest, log: Logger): void {
+  for (const warning of response.warnings) notes?.warn(warning);
+  for (const [key, value] of Object.entries(response.auditAnnotations)) {
+    const name = `${webhook}/${key}`;
+    if (qualifiedNameProblems(name).length === 0) notes?.annotate(name, value);
+    else log.warn({ webhook, key }, 'dropping an audit annotation whose key is not a qualified name');
   }
 }
