@@ -1,5 +1,6 @@
 import type { MatchCondition } from '@flotilla/api';
 import { type Activation, type CelType, CostBudget, celTypes, matchConditionsCostBudget } from '@flotilla/cel';
+import { aggregateText } from '../../aggregate-text.js';
 import type { ErrorType } from '../policy-metrics.js';
 import type { AccessMemo } from './access-memo.js';
 import { type CompiledExpression, compileExpression, errorTypeOf, evaluate, OutOfBudgetError } from './evaluation.js';
@@ -49,11 +50,5 @@ export async function conditionsHold(
 
   if (errors.length === 0) return { matches: true };
   if (failurePolicy === 'Ignore') return { matches: false };
-  return { error: aggregate(errors), errorType };
-}
-
-/** Formats errors like a Kubernetes aggregate error. */
-function aggregate(errors: readonly string[]): string {
-  const distinct = [...new Set(errors)];
-  return distinct.length === 1 ? (distinct[0] ?? '') : `[${distinct.join(', ')}]`;
+  return { error: aggregateText(errors), errorType };
 }

@@ -1,7 +1,7 @@
-import { type KubernetesObject, type LabelSelector, matchesLabelSelector, statusErrors } from '@flotilla/api';
+import { type KubernetesObject, type LabelSelector, matchesLabelSelector, resourceTypes } from '@flotilla/api';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
-
-const namespaces = { group: '', plural: 'namespaces' } as const;
+import { requireObject } from '../plugins/typed-reads.js';
+import { requestNamespace } from './review-request.js';
 
 /** Any object that may have labels. */
 type Labelled = { readonly metadata?: { readonly labels?: unknown } | undefined };
@@ -30,12 +30,8 @@ export async function namespaceMatches(
  * Reads the request's Namespace from the cache, or on a miss from the store.
  * @throws StatusError NotFound
  */
-export async function namespaceOf(request: AdmissionRequest, reads: AdmissionReads): Promise<KubernetesObject> {
-  const name = request.definition.storagePath === 'namespaces' ? request.name : request.namespace;
-  const cached = (await reads.cached(namespaces)).get('', name);
-  const found = cached ?? (await reads.live(namespaces, '', name));
-  if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'namespaces' }, name);
-  return found;
+export function namespaceOf(request: AdmissionRequest, reads: AdmissionReads): Promise<KubernetesObject> {
+  return requireObject(reads, resourceTypes.namespaces, '', requestNamespace(request));
 }
 
 /** Whether the old or the new object matches `objectSelector`. */

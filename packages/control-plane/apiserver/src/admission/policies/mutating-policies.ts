@@ -11,10 +11,10 @@ import { versionedObjects } from '../matching/review-request.js';
 import { celTolerance } from '../matching/tolerance.js';
 import { Reinvocation } from '../mutation/reinvocation.js';
 import { replaceObject } from '../mutation/replace-object.js';
+import { admissionDenied } from '../plugins/rejection.js';
 import { boundPolicies, isConfigurationError, isSubjectToPolicies, matchBindings, mutatingResources } from './bound-policies.js';
 import { type Subject, withVariables } from './composition.js';
 import { applyMutation, type CompiledMutation, compileMutatingPolicy, type MutatingPolicy, MutationError } from './mutations.js';
-import { forbiddenByPolicy } from './outcomes.js';
 
 /** A policy with one of its bindings and one params object. */
 interface Invocation {
@@ -158,6 +158,6 @@ class Failures {
     const [first] = this.#failures;
     if (first === undefined) return;
     const causes = this.#failures.map(({ message }) => ({ message }));
-    throw new StatusError(403, first.reason, first.message, { ...forbiddenByPolicy(request, first.message).details, causes });
+    throw new StatusError(403, first.reason, first.message, { ...admissionDenied(request, first.message).details, causes });
   }
 }

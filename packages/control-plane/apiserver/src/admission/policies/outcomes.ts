@@ -1,5 +1,6 @@
-import { StatusError, statusErrors } from '@flotilla/api';
+import { StatusError } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission.js';
+import { admissionDenied } from '../plugins/rejection.js';
 
 /** The maximum number of failures in the audit annotation. */
 const auditedFailuresMax = 50;
@@ -71,15 +72,7 @@ export class PolicyDecisions {
     }
     if (this.#denial === undefined) return;
     const { message, reason } = this.#denial;
-    const refused = forbiddenByPolicy(this.#request, message);
+    const refused = admissionDenied(this.#request, message);
     throw new StatusError(codes[reason] ?? 422, reason, refused.message, { ...refused.details, causes: [{ message }] });
   }
-}
-
-/** Returns a Forbidden error that names the request's object, even if its name is not generated yet. */
-export function forbiddenByPolicy(request: AdmissionRequest, message: string): StatusError {
-  const { definition, object } = request;
-  const { name = '', generateName = '' } = object?.metadata ?? {};
-  const subject = request.name || name || generateName || 'Unknown';
-  return statusErrors.forbidden({ group: definition.group, resource: definition.plural }, subject, message);
 }

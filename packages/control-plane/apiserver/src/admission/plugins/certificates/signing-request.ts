@@ -1,5 +1,6 @@
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { UserInfo } from '../../../requests/user-info.js';
+import { isPermitted } from '../permission.js';
 
 const group = 'certificates.k8s.io';
 
@@ -15,20 +16,7 @@ export async function isAuthorizedForSigner(
 ): Promise<boolean> {
   const [domain = ''] = signer.split('/');
   for (const name of [signer, `${domain}/*`]) {
-    const decision = await authorizer.authorize({
-      user,
-      verb,
-      name,
-      apiGroup: group,
-      apiVersion: '*',
-      resource: 'signers',
-      subresource: '',
-      namespace: '',
-      isResourceRequest: true,
-      path: '',
-      fieldSelector: '',
-    });
-    if (decision.verdict === 'allow') return true;
+    if (await isPermitted({ verb, apiGroup: group, apiVersion: '*', resource: 'signers', name }, user, authorizer)) return true;
   }
   return false;
 }

@@ -7,6 +7,7 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { aggregateText } from '../../../aggregate-text.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { RecentNames } from '../recent-names.js';
 import { admissionDenied } from '../rejection.js';
@@ -56,17 +57,15 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
       if (request.old?.metadata.deletionTimestamp !== undefined) return;
       const ranges = await rangesOf(request, reads);
       for (const range of ranges) {
-        const problems = [...new Set(problemsOf(request.object, request.definition.storagePath, range))];
-        if (problems.length > 0)
-          throw admissionDenied(request, problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`);
+        const problems = problemsOf(request.object, request.definition.storagePath, range);
+        if (problems.length > 0) throw admissionDenied(request, aggregateText(problems));
       }
     },
   };
 }
 
 function problemsOf(object: Draft<KubernetesObject> | undefined, storagePath: string, range: LimitRange): readonly string[] {
-  return storagePath === 'pods'
-    ? podLimitProblems((object as Draft<Pod>).spec ?? {}, range) // The cast is safe: this branch handles pods.
-    : // The cast is safe: this branch handles PVCs.
-      claimLimitProblems((object as Draft<PersistentVolumeClaim>).spec ?? {}, range);
+  // The casts are safe, because the plugin handles only pods and PVCs.
+  if (storagePath === 'pods') return podLimitProblems((object as Draft<Pod>).spec ?? {}, range);
+  return claimLimitProblems((object as Draft<PersistentVolumeClaim>).spec ?? {}, range);
 }

@@ -3,6 +3,7 @@ import { podSecurityPolicyOf, type ResourceNames, resourceTypes } from '@flotill
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import { confinedOperators, legacyAnnotation, legacyNamespace } from '../../../legacy-behaviors.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
+import { isPermitted } from '../permission.js';
 import type { PodSecurityConfig } from '../pod-security/config.js';
 
 const workloadTypes: readonly ResourceNames[] = [
@@ -20,8 +21,7 @@ const workloadTypes: readonly ResourceNames[] = [
 export async function isClusterWide(request: AdmissionRequest, authorizer: Authorizer): Promise<boolean> {
   const { user, operation, isPatch, subresource, name, definition } = request;
   const verb = isPatch === true ? 'patch' : operation.toLowerCase();
-  const { verdict } = await authorizer.authorize({ ...attributesOf(definition), user, verb, subresource, name, namespace: '' });
-  return verdict === 'allow';
+  return isPermitted({ ...resourceOf(definition), verb, subresource, name }, user, authorizer);
 }
 
 /** Whether the user may run a pod in the request's namespace that takes over any node, and with it the pods of every namespace. */
@@ -58,19 +58,11 @@ async function mayRunPods(
   const isWorkload = workloadTypes.some(({ group, plural }) => group === definition.group && plural === definition.plural);
   if (isWorkload && subresource === '') return true;
   for (const type of workloadTypes) {
-    const { verdict } = await authorizer.authorize({
-      ...attributesOf(type),
-      user,
-      verb: 'create',
-      subresource: '',
-      name: '',
-      namespace,
-    });
-    if (verdict === 'allow') return true;
+    if (await isPermitted({ ...resourceOf(type), verb: 'create', namespace }, user, authorizer)) return true;
   }
   return false;
 }
 
-function attributesOf({ group, version, plural }: Pick<ResourceNames, 'group' | 'version' | 'plural'>) {
-  return { isResourceRequest: true, apiGroup: group, apiVersion: version, resource: plural, path: '', fieldSelector: '' };
+function resourceOf({ group, version, plural }: Pick<ResourceNames, 'group' | 'version' | 'plural'>) {
+  return { apiGroup: group, apiVersion: version, resource: plural };
 }

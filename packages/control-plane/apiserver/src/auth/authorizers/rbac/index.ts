@@ -1,3 +1,4 @@
+import { aggregateText } from '../../../aggregate-text.js';
 import type { UserInfo } from '../../../requests/user-info.js';
 import type { Attributes, Authorizer, Decision, PolicyRule, RuleSet } from '../authorizer.js';
 import type { Grant, PolicyIndex } from './policy-index.js';
@@ -14,7 +15,7 @@ export function rbacAuthorizer(policy: PolicyIndex): Authorizer {
         if (grant.rules === undefined) missing.push(notFoundText(grant));
         else if (grant.rules.some(allows)) return { verdict: 'allow', reason: reasonOf(grant) };
       }
-      return { verdict: 'no-opinion', reason: missing.length === 0 ? '' : `RBAC: ${reasonsOf(missing)}` };
+      return { verdict: 'no-opinion', reason: missing.length === 0 ? '' : `RBAC: ${aggregateText(missing)}` };
     },
 
     rulesFor(user: UserInfo, namespace: string): RuleSet {
@@ -29,7 +30,7 @@ export function rbacAuthorizer(policy: PolicyIndex): Authorizer {
         if (grant.rules === undefined) missing.push(notFoundText(grant));
         else rules.push(...grant.rules);
       }
-      return { rules, incomplete: false, error: missing.length === 0 ? '' : reasonsOf(missing) };
+      return { rules, incomplete: false, error: missing.length === 0 ? '' : aggregateText(missing) };
     },
   };
 }
@@ -44,10 +45,4 @@ function reasonOf(grant: Grant): string {
       ? `ClusterRoleBinding ${JSON.stringify(grant.bindingName)}`
       : `RoleBinding ${JSON.stringify(`${grant.bindingName}/${grant.bindingNamespace}`)}`;
   return `RBAC: allowed by ${binding} of ${grant.roleKind} ${JSON.stringify(grant.roleName)} to ${grant.subject}`;
-}
-
-/** Joins several errors like a Kubernetes aggregate error: `[a, b]`. */
-function reasonsOf(reasons: readonly string[]): string {
-  const distinct = [...new Set(reasons)];
-  return distinct.length === 1 ? (distinct[0] ?? '') : `[${distinct.join(', ')}]`;
 }
