@@ -28,12 +28,14 @@ export function readAdmissionConfig(path: string | undefined, report = rejectMis
     'apiserver.config.k8s.io/v1',
     'apiserver.k8s.io/v1alpha1',
   ]);
+
   let config: AdmissionConfig = {};
   for (const plugin of document.nodes('plugins')) {
     const name = plugin.requiredText('name');
     const settings = settingsOf(plugin, dirname(path));
     if (settings === undefined) continue;
     if (Object.hasOwn(config, name)) throw plugin.problem(`name: ${name} is configured twice`);
+
     if (name === 'PodSecurity') config = { ...config, PodSecurity: readPodSecurityConfig(settings, report) };
     else if (name === 'PodNodeSelector') config = { ...config, PodNodeSelector: readNodeSelectorConfig(settings) };
     else if (name === 'ResourceQuota') config = { ...config, ResourceQuota: readLimitedResources(settings) };
@@ -45,6 +47,7 @@ export function readAdmissionConfig(path: string | undefined, report = rejectMis
       );
     settings.end();
   }
+
   document.end();
   return config;
 }

@@ -41,6 +41,7 @@ function issuerOf(node: ConfigNode, report: ReportMistake): OidcOptions {
   if (issuer === undefined) throw node.problem('issuer: Required value');
   const issuerUrl = issuer.requiredText('url');
   if (!issuerUrl.startsWith('https://')) throw issuer.problem(`url: Invalid value: "${issuerUrl}": URL scheme must be https`);
+
   const audiences = issuer.texts('audiences');
   if (audiences.length === 0) throw issuer.problem('audiences: Required value: at least one issuer.audiences is required');
   if (audiences.length > 1 && issuer.text('audienceMatchPolicy') !== 'MatchAny') {
@@ -52,6 +53,7 @@ function issuerOf(node: ConfigNode, report: ReportMistake): OidcOptions {
     );
   if ((issuer.text('audienceMatchPolicy') || 'MatchAny') !== 'MatchAny')
     report(`${issuer.where}.audienceMatchPolicy: want MatchAny`);
+
   return {
     issuerUrl,
     discoveryUrl: issuer.text('discoveryURL') || undefined,

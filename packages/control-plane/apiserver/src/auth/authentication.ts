@@ -81,6 +81,7 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
       '--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file',
     );
   }
+
   const fixed = tokenAuthFile
     ? [staticTokenAuthenticator(readConfigLines(tokenAuthFile, reportNonportable), tokenAuthFile, tools.log, reportNonportable)]
     : [];
@@ -88,6 +89,7 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   checkIssuers(issuers, flags.serviceAccountIssuer, reportMistake);
   checkAccountIssuers(flags.serviceAccountIssuer, reportMistake);
   checkClientCas(flags, reportMistake);
+
   const accountKeys = reloadingAccountKeys(flags.serviceAccountKeyFile, flags.serviceAccountSigningKeyFile, tools.log);
   const keys = () => accountKeys.current().verifying;
   const proxyAuthority = proxyAuthorityOf(flags, tools.log);
@@ -95,6 +97,7 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const webhook = tokenWebhookOf(flags, tools);
   warnOfUnusedOidcFlags(flags, tools.log);
   const configured = authenticationConfig && config ? [reloadingIssuers(authenticationConfig, config, tools, readConfig)] : [];
+
   return {
     anonymous: config?.anonymous ?? anonymousOf(flags, tools.log),
     frontProxy,
@@ -123,8 +126,8 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
     },
   };
 
-  function agnostic(sorts: readonly TokenAuthenticator[]): readonly TokenAuthenticator[] {
-    return sorts.map((sort) => audienceAgnostic(sort, apiAudiences(flags)));
+  function agnostic(authenticators: readonly TokenAuthenticator[]): readonly TokenAuthenticator[] {
+    return authenticators.map((authenticator) => audienceAgnostic(authenticator, apiAudiences(flags)));
   }
 }
 

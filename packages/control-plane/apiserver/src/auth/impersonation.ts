@@ -103,6 +103,7 @@ function wantedUser({ request }: Exchange): UserInfo | undefined {
     }
     return undefined;
   }
+
   const { headersDistinct } = request;
   const extra: Record<string, readonly string[]> = Object.create(null);
   for (const [name, values] of Object.entries(headersDistinct)) {

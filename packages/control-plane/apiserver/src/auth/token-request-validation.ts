@@ -19,6 +19,7 @@ export async function readTokenRequest(exchange: Exchange): Promise<SubmittedTok
   const { value, problems: bodyProblems } = await decodeBody(exchange, 'TokenRequest');
   const reading = { options: { fieldValidation }, bodyProblems, notes: exchange };
   const draft = decodeObject({ ...tokenRequestKind, model: 'TokenRequest' }, value, reading);
+
   const found = draft.metadata?.name ?? '';
   if (found !== '' && found !== name) {
     const problem = invalid('metadata.name', found, 'must match the service account name if specified');
@@ -26,6 +27,7 @@ export async function readTokenRequest(exchange: Exchange): Promise<SubmittedTok
   }
   draft.metadata = { ...draft.metadata, name };
   matchBodyToUrl(draft, { namespaced: true }, { namespace, name });
+
   // The cast is safe, because the body was decoded as a TokenRequest and its metadata is set above.
   const { spec, metadata } = draft as SubmittedTokenRequest;
   const typed = { apiVersion: 'authentication.k8s.io/v1', kind: tokenRequestKind.kind, metadata };

@@ -112,6 +112,7 @@ async function boundClaims(
     const type = groupVersionKindText({ ...parseApiVersion(apiVersion), kind });
     throw statusErrors.badRequest(`cannot bind token to object of type ${type}`);
   }
+
   const definition = boundKinds[kind] as Definition; // safe cast: every value of `boundKinds` is a resource definition
   const { user, signal } = context;
   const namespace = definition.namespaced ? context.namespace : undefined;
@@ -120,6 +121,7 @@ async function boundClaims(
     const why = `the UID in the bound object reference (${uid}) does not match the UID in record. The object might have been deleted and then recreated`;
     throw statusErrors.conflict({ group: '', resource: kind }, name, why);
   }
+
   const bound = { [kind.toLowerCase()]: boundTo(object) };
   if (kind !== 'Pod') return bound;
   const { spec } = object as Pod; // safe cast: other kinds have returned above

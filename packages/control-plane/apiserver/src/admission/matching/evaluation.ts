@@ -65,8 +65,8 @@ export function compileInEnvironment(
 }
 
 /**
- * In Kubernetes, a policy variable that holds an object, an optional or a library value is `dyn`. Stored policies
- * may need its precise type, so that is tried first.
+ * Compiles with the precise types of a policy's variables, on which stored policies may rely. If that fails, compiles
+ * with the types that they have in Kubernetes, where an object, an optional or a library value is `dyn`.
  */
 function compileEitherWay(source: string, scope: ReadonlyMap<string, CelType>, environment: Environment | undefined): Program {
   try {

@@ -25,16 +25,20 @@ export async function replaceObject(
 ): Promise<boolean> {
   const { object, definition, kind } = request;
   if (object === undefined) return false;
-  const own = kind === undefined ? shown : { ...kind, model: kind.kind };
+  // The body of a subresource such as `scale` has a kind of its own, with one version and no defaults.
+  const isResource = kind === undefined;
+
+  const type = isResource ? shown : { ...kind, model: kind.kind };
   // CONNECT options have no schema. Their handler validates them.
-  const decoded = request.operation === 'CONNECT' ? patched : decodeObject(own, patched, { fieldValidation }).object;
+  const decoded = request.operation === 'CONNECT' ? patched : decodeObject(type, patched, { fieldValidation }).object;
   // The casts are safe, because `decoded` is an API object of the matched kind.
-  if (kind === undefined && shown !== definition) applyDefaults(shown, decoded as Draft<KubernetesObject>);
-  const changed = kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
+  if (isResource && shown !== definition) applyDefaults(shown, decoded as Draft<KubernetesObject>);
+  const changed = isResource ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
   if (equalJson(changed, object)) return false;
+
   // The cast to a mutable type is safe, because nothing else refers to `changed`.
   replaceFields(object, changed as Draft<KubernetesObject>);
-  if (kind === undefined && request.operation !== 'CONNECT') applyDefaults(definition, object);
+  if (isResource && request.operation !== 'CONNECT') applyDefaults(definition, object);
   return true;
 }
 

@@ -48,6 +48,7 @@ export async function findingsOf(
   const budget = new CostBudget(runtimeCostBudget);
   const objects = await versionedObjects(request, shown);
   const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget, tolerates);
+
   const held = await conditionsHold(
     policy.conditions,
     policy.spec.failurePolicy,
@@ -56,6 +57,7 @@ export async function findingsOf(
   );
   if ('error' in held) return { ...nothing, denials: [{ message: held.error, index: 0, errorType: held.errorType }] };
   if (!held.matches) return nothing;
+
   try {
     const denials = await denialsOf(policy, activation, budget, memo, ignored);
     const annotated = await annotationsOf(policy, activation, memo, ignored);
@@ -80,9 +82,10 @@ async function denialsOf(
       denials.push({ message: outcome.error, index, isIgnored: ignored, errorType: errorTypeOf(validation) });
     } else if (outcome.value !== true) {
       const { message = '', reason, expression = '' } = spec.validations?.[index] ?? {};
-      const expressed = messages[index];
-      const told = expressed === undefined ? '' : messageText(await evaluate(expressed, activation, budget, memo));
-      denials.push({ message: told || message.trim() || `failed expression: ${expression.trim()}`, reason, index });
+      const messageExpression = messages[index];
+      const computed =
+        messageExpression === undefined ? '' : messageText(await evaluate(messageExpression, activation, budget, memo));
+      denials.push({ message: computed || message.trim() || `failed expression: ${expression.trim()}`, reason, index });
     }
   }
   return denials;
@@ -97,7 +100,10 @@ function messageText(outcome: EvaluationResult): string {
   return text.includes('\n') || Buffer.byteLength(text) > messageBytesMax ? '' : text;
 }
 
-/** A variable that only annotations use has just its own cost limit. Kubernetes charges it to their budget. */
+/**
+ * Evaluates the audit annotations, with a cost budget of their own. Unlike in Kubernetes, a variable that is first
+ * used here is not charged to that budget: only the limit for a single expression applies to it.
+ */
 async function annotationsOf(policy: CompiledPolicy, activation: Activation, memo: AccessMemo, ignored: boolean) {
   const annotations: { key: string; value: string }[] = [];
   const annotationErrors: AnnotationError[] = [];

@@ -80,15 +80,18 @@ function applyConfiguration(result: Value, target: object, { request, shown }: S
   const { kind } = request;
   if (request.operation === 'CONNECT') throw untyped(`no corresponding type for ${groupVersionKindText(kind ?? shown)}`);
   const schema = kind === undefined ? applySchemaOf(shown) : applySchemaOfModel(kind.kind);
+
   // Drop `apiVersion` and `kind`, because an apply configuration must not change them.
   const { apiVersion: _apiVersion, kind: _kind, ...config } = isRecord(fields) ? fields : {};
   const problems = configProblems(schema, config);
   if (problems.length > 0) throw untyped(problems.length === 1 ? problems.join('') : ['errors:', ...problems].join('\n  '));
+
   const atomics = atomicPaths(schema, config);
   if (atomics.length > 0) {
     const why = `may not mutate atomic arrays, maps or structs: ${atomics.join(', ')}`;
     throw new MutationError(`error applying patch: invalid ApplyConfiguration: ${why}`);
   }
+
   try {
     return mergeApplied(schema, target, config);
   } catch (error) {

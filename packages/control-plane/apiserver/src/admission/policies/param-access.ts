@@ -41,10 +41,12 @@ export function paramAccess(access: Access): AdmissionPlugin {
       const read =
         definition.plural === resources.policies ? policyRead(request) : await bindingRead(request, resources.policies, reads);
       if (read === undefined) return;
+
       const { verb, namespace, name } = read;
       const target = { ...paramResource(read.paramKind, reads), verb, namespace, name };
       const { verdict } = await access.authorize({ ...noResource, ...target, user, isResourceRequest: true, path: '' });
       if (verdict === 'allow') return;
+
       if (read.isUnchanged && (await allowsLegacy(request, reads, lenientValidation))) return;
       const problem = `user ${JSON.stringify(user.username)} ${read.lacks}`;
       if (resources === validatingResources && (await keepsLegacy(reads, lenientValidatingPolicies)))
@@ -77,6 +79,7 @@ async function bindingRead(request: AdmissionRequest, policies: string, reads: A
     '',
     policyName,
   );
+
   const { name = '', namespace = '' } = paramRef;
   const verb = name === '' ? 'list' : 'get';
   const lacks =

@@ -78,6 +78,7 @@ async function check(
   const startMs = clock.monotonicMs();
   const findings = await findingsOf(policy, subject, access, tolerates);
   const checked = { policy: policy.name, binding: binding.name, seconds: (clock.monotonicMs() - startMs) / 1_000 };
+
   const { validationActions = [] } = binding;
   for (const denial of findings.denials) {
     for (const action of denial.isIgnored ? ['Allow'] : validationActions) {
@@ -87,6 +88,7 @@ async function check(
       else if (action === 'Audit') outcomes.audit(policy.name, binding.name, denial, validationActions);
     }
   }
+
   for (const { key, value } of findings.annotations) outcomes.annotate(key, value);
   for (const { message, errorType } of findings.annotationErrors) {
     record?.({ ...checked, action: 'Deny', errorType });

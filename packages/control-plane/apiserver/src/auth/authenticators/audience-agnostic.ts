@@ -4,13 +4,13 @@ import type { TokenAuthenticator } from './authenticator.js';
  * Wraps an authenticator whose tokens have no audience, making them valid only for the API server's
  * audiences.
  */
-export function audienceAgnostic(sort: TokenAuthenticator, apiAudiences: readonly string[]): TokenAuthenticator {
+export function audienceAgnostic(authenticator: TokenAuthenticator, apiAudiences: readonly string[]): TokenAuthenticator {
   return {
-    name: sort.name,
+    name: authenticator.name,
     async authenticateToken(token, wanted) {
       const audiences = wanted.length === 0 ? apiAudiences : wanted.filter((audience) => apiAudiences.includes(audience));
       if (audiences.length === 0 && wanted.length > 0) return undefined;
-      const identity = await sort.authenticateToken(token, wanted);
+      const identity = await authenticator.authenticateToken(token, wanted);
       return identity === undefined ? undefined : { ...identity, audiences };
     },
   };

@@ -13,7 +13,7 @@ const revocableUserPrefix = 'system:serviceaccount:flotilla-users:';
  * Authenticates a token in the Authorization header or, for browsers, in a WebSocket subprotocol.
  * Valid tokens are cached for `tokenCacheTtlMs`.
  */
-export function bearerTokenAuthenticator(sorts: readonly TokenAuthenticator[], clock: Clock): Authenticator {
+export function bearerTokenAuthenticator(authenticators: readonly TokenAuthenticator[], clock: Clock): Authenticator {
   const remembered = new Map<string, { readonly identity: TokenIdentity; readonly untilMs: number }>();
   return {
     name: 'bearer-token',
@@ -27,7 +27,7 @@ export function bearerTokenAuthenticator(sorts: readonly TokenAuthenticator[], c
   };
 
   async function verify(token: string): Promise<TokenIdentity> {
-    const identity = await authenticateToken(sorts, token, []);
+    const identity = await authenticateToken(authenticators, token, []);
     if (identity === undefined) throw statusErrors.unauthorized();
     if (identity.user.username.startsWith(revocableUserPrefix)) return identity;
     if (remembered.size >= tokenCacheEntriesMax) remembered.clear();
@@ -48,14 +48,14 @@ function userOf({ user, annotations, warning, isRevoked }: TokenIdentity, exchan
  * @throws TokenRejectedError if one rejects the token and none accepts it
  */
 export async function authenticateToken(
-  sorts: readonly TokenAuthenticator[],
+  authenticators: readonly TokenAuthenticator[],
   token: string,
   audiences: readonly string[],
 ): Promise<TokenIdentity | undefined> {
   let failure: unknown;
-  for (const sort of sorts) {
+  for (const authenticator of authenticators) {
     try {
-      const identity = await sort.authenticateToken(token, audiences);
+      const identity = await authenticator.authenticateToken(token, audiences);
       if (identity !== undefined) return identity;
     } catch (error) {
       if (!(failure instanceof TokenRejectedError)) failure = error;

@@ -77,15 +77,12 @@ function accessQueryOf({ metadata, spec }: SubmittedReview, user: UserInfo, scop
   const resource = isRecord(spec['resourceAttributes']) ? spec['resourceAttributes'] : undefined;
   const nonResource = isRecord(spec['nonResourceAttributes']) ? spec['nonResourceAttributes'] : undefined;
 
-  const problems = [
-    ...attributesProblems(resource, nonResource),
-    ...(scope.self || user.username !== '' || user.groups.length > 0
-      ? []
-      : [invalid('spec.user', '', 'at least one of user or group must be specified')]),
-    ...(resource === undefined ? [] : selectorProblems(resource, 'spec.resourceAttributes')),
-    ...metadataProblems(metadata, scope),
-    ...(scope.namespace === undefined ? [] : localProblems(resource, nonResource, scope.namespace)),
-  ];
+  let problems = attributesProblems(resource, nonResource);
+  const hasSubject = scope.self || user.username !== '' || user.groups.length > 0;
+  if (!hasSubject) problems.push(invalid('spec.user', '', 'at least one of user or group must be specified'));
+  if (resource !== undefined) problems = problems.concat(selectorProblems(resource, 'spec.resourceAttributes'));
+  problems.push(...metadataProblems(metadata, scope));
+  if (scope.namespace !== undefined) problems.push(...localProblems(resource, nonResource, scope.namespace));
   // Leave the kind empty to match Kubernetes' error message.
   if (problems.length > 0) throw statusErrors.invalid({ group, kind: '' }, '', problems);
 
@@ -142,15 +139,15 @@ function metadataProblems(
 }
 
 function localProblems(resource: Json | undefined, nonResource: Json | undefined, namespace: string): FieldError[] {
+  const problems: FieldError[] = [];
   const asked = text(resource?.['namespace']);
-  return [
-    ...(resource === undefined || asked === namespace
-      ? []
-      : [invalid('spec.resourceAttributes.namespace', asked, 'must match metadata.namespace')]),
-    ...(nonResource === undefined
-      ? []
-      : [invalid('spec.nonResourceAttributes', shownPath(nonResource), 'disallowed on this kind of request')]),
-  ];
+  if (resource !== undefined && asked !== namespace) {
+    problems.push(invalid('spec.resourceAttributes.namespace', asked, 'must match metadata.namespace'));
+  }
+  if (nonResource !== undefined) {
+    problems.push(invalid('spec.nonResourceAttributes', shownPath(nonResource), 'disallowed on this kind of request'));
+  }
+  return problems;
 }
 
 /** Returns `nonResourceAttributes` as shown in validation errors, with the capitalized field names that Kubernetes prints. */

@@ -45,7 +45,10 @@ function governed({ object, old }: AdmissionRequest) {
   return containersOf(object).filter(({ container }) => !before.has(container.image));
 }
 
-/** The policy is immutable, so a manifest with a new image must not revert it in other containers or volumes. */
+/**
+ * A manifest that changes one image still has its original pull policies for the other containers and the volumes.
+ * Those are immutable, so this restores the `Always` that they got when the pod was created.
+ */
 function keepStoredPolicies({ object, old }: AdmissionRequest): void {
   const stored = new Map(containersOf(old).map(({ container }) => [container.name, container.imagePullPolicy]));
   for (const { container } of containersOf(object)) {

@@ -11,18 +11,13 @@ export function certificateRequester(): AdmissionPlugin {
     name: 'CertificateRequester',
     on: ['CREATE'],
     mutate({ object: draft, user }) {
-      draft.spec ??= {};
-      const { username, uid, groups, extra } = user;
-      const { username: _name, uid: _uid, groups: _groups, extra: _extra, ...asked } = draft.spec;
-      draft.spec = {
-        ...asked,
-        username,
-        ...(uid === '' ? {} : { uid }),
-        groups: [...groups],
-        ...(Object.keys(extra).length === 0
-          ? {}
-          : { extra: Object.fromEntries(Object.entries(extra).map(([key, values]) => [key, [...values]])) }),
-      };
+      const { username: _name, uid: _uid, groups: _groups, extra: _extra, ...asked } = draft.spec ?? {};
+      draft.spec = { ...asked, username: user.username };
+      if (user.uid !== '') draft.spec.uid = user.uid;
+      draft.spec.groups = [...user.groups];
+
+      const extra = Object.entries(user.extra);
+      if (extra.length > 0) draft.spec.extra = Object.fromEntries(extra.map(([key, values]) => [key, [...values]]));
     },
   });
 }

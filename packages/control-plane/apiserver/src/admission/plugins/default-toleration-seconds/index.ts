@@ -17,10 +17,9 @@ export function defaultTolerationSeconds(seconds: { readonly notReady: number; r
     mutate({ object: pod }) {
       pod.spec ??= {};
       const tolerations = pod.spec.tolerations ?? [];
-      const added = [
-        ...(tolerates(tolerations, notReady) ? [] : [toleration(notReady, seconds.notReady)]),
-        ...(tolerates(tolerations, unreachable) ? [] : [toleration(unreachable, seconds.unreachable)]),
-      ];
+      const added: Toleration[] = [];
+      if (!tolerates(tolerations, notReady)) added.push(toleration(notReady, seconds.notReady));
+      if (!tolerates(tolerations, unreachable)) added.push(toleration(unreachable, seconds.unreachable));
       if (added.length > 0) pod.spec.tolerations = [...tolerations, ...added];
     },
   });

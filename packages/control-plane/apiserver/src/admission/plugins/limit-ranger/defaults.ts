@@ -1,6 +1,12 @@
-import type { Amounts, Draft, LimitRange, Pod } from '@flotilla/api';
+import type { Amounts, Container, Draft, LimitRange, Pod } from '@flotilla/api';
 
 const annotation = 'kubernetes.io/limit-ranger';
+const nouns = [
+  ['requests', 'request'],
+  ['limits', 'limit'],
+] as const;
+
+type Defaults = Readonly<Record<'requests' | 'limits', Amounts>>;
 
 /**
  * Fills in the containers' missing requests and limits from the LimitRange's defaults, and lists
@@ -8,30 +14,33 @@ const annotation = 'kubernetes.io/limit-ranger';
  */
 export function applyLimitDefaults(pod: Draft<Pod>, range: LimitRange): void {
   const items = (range.spec?.limits ?? []).filter(({ type }) => type === 'Container');
-  const requests: Amounts = Object.assign({}, ...items.map(({ defaultRequest }) => defaultRequest));
-  const limits: Amounts = Object.assign({}, ...items.map((item) => item.default));
-  const set: string[] = [];
-  for (const [list, kind] of [
-    [pod.spec?.containers, 'container'],
-    [pod.spec?.initContainers, 'init container'],
-  ] as const) {
-    for (const container of list ?? []) {
-      const resources = container.resources ?? {};
-      const missing = (wanted: Amounts, own: object = {}) => Object.keys(wanted).filter((name) => !Object.hasOwn(own, name));
-      const missingRequests = missing(requests, resources.requests).sort();
-      const missingLimits = missing(limits, resources.limits).sort();
-      if (missingRequests.length > 0) {
-        resources.requests = { ...requests, ...resources.requests };
-        set.push(`${missingRequests.join(', ')} request for ${kind} ${container.name ?? ''}`);
-      }
-      if (missingLimits.length > 0) {
-        resources.limits = { ...limits, ...resources.limits };
-        set.push(`${missingLimits.join(', ')} limit for ${kind} ${container.name ?? ''}`);
-      }
-      container.resources = resources;
-    }
-  }
-  if (set.length === 0) return;
+  const defaults: Defaults = {
+    requests: Object.assign({}, ...items.map((item) => item.defaultRequest)),
+    limits: Object.assign({}, ...items.map((item) => item.default)),
+  };
+
+  const { containers = [], initContainers = [] } = pod.spec ?? {};
+  const filled = [
+    ...containers.flatMap((container) => fillIn(container, 'container', defaults)),
+    ...initContainers.flatMap((container) => fillIn(container, 'init container', defaults)),
+  ];
+  if (filled.length === 0) return;
+
   pod.metadata ??= {};
-  pod.metadata.annotations = { ...pod.metadata.annotations, [annotation]: `LimitRanger plugin set: ${set.join('; ')}` };
+  pod.metadata.annotations = { ...pod.metadata.annotations, [annotation]: `LimitRanger plugin set: ${filled.join('; ')}` };
+}
+
+/** @returns what was filled in, such as `cpu, memory request for container web` */
+function fillIn(container: Draft<Container>, kind: string, defaults: Defaults): readonly string[] {
+  container.resources ??= {};
+  const { resources } = container;
+  const filled: string[] = [];
+  for (const [field, noun] of nouns) {
+    const own = resources[field] ?? {};
+    const missing = Object.keys(defaults[field]).filter((name) => !Object.hasOwn(own, name));
+    if (missing.length === 0) continue;
+    resources[field] = { ...defaults[field], ...own };
+    filled.push(`${missing.sort().join(', ')} ${noun} for ${kind} ${container.name ?? ''}`);
+  }
+  return filled;
 }

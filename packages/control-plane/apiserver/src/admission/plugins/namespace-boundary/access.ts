@@ -54,7 +54,7 @@ async function mayRunPods(
   namespace: string,
   authorizer: Authorizer,
 ): Promise<boolean> {
-  // A request that adds something to a pod's specification could also have made the pod privileged.
+  // This request writes a pod or a pod template, which shows that the user may run pods.
   const isWorkload = workloadTypes.some(({ group, plural }) => group === definition.group && plural === definition.plural);
   if (isWorkload && subresource === '') return true;
   for (const type of workloadTypes) {

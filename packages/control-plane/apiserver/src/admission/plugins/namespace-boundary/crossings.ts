@@ -30,29 +30,34 @@ interface WithPorts extends Pick<Endpoints, 'subsets'> {
 export function crossingOf(request: AdmissionRequest, foreignOwner: ForeignOwner): string | undefined {
   const { definition, old } = request;
   const object = request.object as KubernetesObject | undefined; // The cast is safe, because the object has been validated.
-  if (definition.storagePath === 'namespaces')
-    return object === undefined || old === undefined || equalJson(object.metadata.labels, old.metadata.labels)
-      ? undefined
-      : "change a Namespace's labels, because they set its Pod Security level, and other namespaces' policies select them";
-  if (changesApiService(request))
+  if (definition.storagePath === 'namespaces') {
+    const keepsLabels = object === undefined || old === undefined || equalJson(object.metadata.labels, old.metadata.labels);
+    if (keepsLabels) return undefined;
+    return "change a Namespace's labels, because they set its Pod Security level, and other namespaces' policies select them";
+  }
+  if (changesApiService(request)) {
     return 'change the Service "kubernetes" or its endpoints, because all pods reach the API through it';
+  }
   if (object === undefined) return undefined;
+
   const referencesIn = (version: KubernetesObject) => [
     ...outsideReferences(definition, version, foreignOwner),
     ...inStatus(request, version),
   ];
   const wanted = referencesIn(object);
   if (wanted.length === 0) return undefined;
+
   const idOf = ({ field, value }: OutsideReference) => `${field} ${JSON.stringify(value)}`;
   const stored = new Set(old === undefined ? [] : referencesIn(old).map(idOf));
   const added = wanted.find((reference) => !stored.has(idOf(reference)));
   if (added !== undefined) return `set ${idOf(added)}, because ${added.reason}`;
+
+  // A stored address reaches further if it applies to all of the object's ports, and the write adds a port.
   const widened = wanted.find(({ coversPorts }) => coversPorts);
   if (widened === undefined || old === undefined) return undefined;
-  const ports = new Set(portsOf(old));
-  return portsOf(object).every((port) => ports.has(port))
-    ? undefined
-    : `add a port to ${idOf(widened)}, because ${widened.reason}`;
+  const storedPorts = new Set(portsOf(old));
+  const addsPort = portsOf(object).some((port) => !storedPorts.has(port));
+  return addsPort ? `add a port to ${idOf(widened)}, because ${widened.reason}` : undefined;
 }
 
 export function changesApiService({ definition, object, old }: AdmissionRequest): boolean {

@@ -43,9 +43,11 @@ export function namespaceBoundary(authorizer: Authorizer, podSecurity?: PodSecur
       if (hasAddresses && (await isClusterWide(request, authorizer))) return;
       const crossing = crossingOf(request, hasAddresses ? await currentOwners(request, reads) : () => undefined);
       if (crossing === undefined || (await isClusterWide(request, authorizer))) return;
+
       // No operator needs to change the API's Service, so that rule stays to prevent accidents.
       const canBeExempt = !changesApiService(request) && (await mayRunPrivilegedPods(request, reads, authorizer, podSecurity));
       if (canBeExempt && !(await confinesOperators(reads))) return;
+
       const remedy = canBeExempt ? `. That rule applies only because ${legacyWarning(confinedOperators)}` : '';
       const message = `only a user with access to all namespaces may ${crossing}${remedy}`;
       if (!(await allowsLegacy(request, reads, trustedNamespaces))) throw admissionDenied(request, message);
@@ -54,7 +56,10 @@ export function namespaceBoundary(authorizer: Authorizer, podSecurity?: PodSecur
   };
 }
 
-/** Marks the endpoints to which such a user adds an address. Only an unrestricted user removes the mark. */
+/**
+ * Marks Endpoints and EndpointSlices to which a user whom `namespaceBoundary` restricts adds an address.
+ * The mark is removed only by an unrestricted user.
+ */
 export function confinedEndpoints(authorizer: Authorizer, podSecurity?: PodSecurityConfig): AdmissionPlugin {
   const isMarked = (object: KubernetesObject | Draft<KubernetesObject> | undefined) =>
     object?.metadata?.annotations?.[confinedAnnotation] !== undefined;
@@ -69,6 +74,7 @@ export function confinedEndpoints(authorizer: Authorizer, podSecurity?: PodSecur
         (addsAddress(request) &&
           (await mayRunPrivilegedPods(request, reads, authorizer, podSecurity)) &&
           !(await confinesOperators(reads)));
+
       if (isUnrestricted) {
         if (isMarked(object) && addsAddress(request)) delete object.metadata?.annotations?.[confinedAnnotation];
       } else if (isMarked(old) || (addsAddress(request) && !(await keepsLegacy(reads, trustedNamespaces)))) {

@@ -18,8 +18,10 @@ export function readPodSecurityConfig(settings: ConfigNode, report: ReportMistak
   );
   if (settings.requiredText('kind') !== 'PodSecurityConfiguration' || !isKnownVersion)
     throw settings.problem('kind: want a PodSecurityConfiguration of pod-security.admission.config.k8s.io/v1');
+
   const defaults = settings.node('defaults');
   const exemptions = settings.node('exemptions');
+  // The defaults have the syntax of a namespace's labels, so they are parsed as those.
   const labels = ['enforce', 'audit', 'warn'].flatMap((mode) => [
     [`pod-security.kubernetes.io/${mode}`, defaults?.text(mode) || 'privileged'],
     [`pod-security.kubernetes.io/${mode}-version`, defaults?.text(`${mode}-version`) || 'latest'],
@@ -27,6 +29,7 @@ export function readPodSecurityConfig(settings: ConfigNode, report: ReportMistak
   const { policy, errors } = podSecurityPolicyOf(Object.fromEntries(labels));
   const [error] = errors;
   if (error !== undefined) throw settings.problem(`defaults.${/([\w-]+)\]$/.exec(error.field)?.[1]}: ${error.message}`);
+
   const exempt = (field: string, problemsOf: (name: string) => readonly string[]) => {
     const names = exemptions?.texts(field) ?? [];
     const where = `${exemptions?.where}.${field}`;

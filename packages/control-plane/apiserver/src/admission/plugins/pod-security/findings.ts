@@ -26,7 +26,7 @@ interface Verdict {
 /** One thing that Pod Security has to say about a pod or a workload. */
 export type Finding =
   | { readonly type: 'exempt'; readonly by: 'namespace' | 'user' | 'runtimeClass' }
-  /** A pod that has outlived its namespace is to run something new. */
+  /** An update gives a pod a new image, but its namespace is gone, so no policy can be looked up. */
   | { readonly type: 'unknown-policy' }
   /** Every mode is privileged, so the pod was not inspected. */
   | { readonly type: 'unrestricted'; readonly level: LevelVersion }

@@ -59,9 +59,11 @@ export class QuotaLedger {
   async charge(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
     const cached = await listCached(reads, resourceQuotas, request.namespace);
     if (cached.length === 0 && this.#limits === undefined) return;
+
     const usage = await quotaRequestOf(request, reads);
     const missing = this.#limits && missingQuota(this.#limits, cached, usage, this.#clock.wallMs());
     if (missing !== undefined) throw admissionDenied(request, missing);
+
     const result = chargeQuotas(cached, usage, this.#clock.wallMs());
     // Return early if the request consumes no quota, so that it neither waits for a batch of quota updates nor fails with it.
     if ('quotas' in result && result.quotas.every((quota, index) => quota === cached[index])) return;
@@ -98,17 +100,15 @@ export class QuotaLedger {
    */
   async #settle(namespace: string, batch: readonly Waiting[], reads: AdmissionReads): Promise<void> {
     let quotas = await this.#known(namespace, reads);
-    let certain = false;
     for (let attempt = 1; attempt <= quotaAttemptsMax; attempt++) {
       const { refusals, charged } = this.#evaluate(batch, quotas);
-      const doubted = refusals.size > 0 && !certain;
-      const written = doubted ? undefined : await this.#write(quotas, charged, reads);
-      if (written === true) {
+      // Only the first attempt uses cached quotas.
+      const needsConfirmation = attempt === 1 && refusals.size > 0;
+      if (!needsConfirmation && (await this.#write(quotas, charged, reads))) {
         for (const waiting of batch) settle(waiting, refusals.get(waiting));
         return;
       }
       quotas = await this.#stored(quotas, reads);
-      certain = true;
     }
     throw statusErrors.conflict({ group: '', resource: 'resourcequotas' }, quotas[0]?.metadata.name ?? '');
   }
@@ -148,6 +148,8 @@ export class QuotaLedger {
     const cached = await listCached(reads, resourceQuotas, namespace);
     const written = this.#written.get(namespace);
     if (written === undefined) return cached;
+
+    // Keep only the writes that are still newer than the cache.
     this.#written.delete(namespace);
     return cached.map((quota) => {
       const own = written.get(quota.metadata.uid ?? '');

@@ -21,6 +21,7 @@ export function strictValidation(): AdmissionPlugin {
       const { definition, object, old, name, notes } = request;
       // The status of a CRD has no strict rules, and its schemas may be large.
       if (object === undefined || (request.subresource === 'status' && definition.group === 'apiextensions.k8s.io')) return;
+
       const found: [LegacyBehavior, readonly FieldError[]][] = [[lenientValidation, strictErrors(definition, object, old)]];
       for (const rule of portabilityRules.filter((candidate) => candidate.appliesTo(definition))) {
         const errors = rule.errors(object, definition);
@@ -29,6 +30,7 @@ export function strictValidation(): AdmissionPlugin {
         const messages = new Set(stored.map(({ message }) => message));
         found.push([rule.behavior, errors.filter(({ message }) => !messages.has(message))]);
       }
+
       for (const [behavior, errors] of found) {
         if (errors.length === 0) continue;
         if (!(await allowsLegacy(request, reads, behavior))) throw statusErrors.invalid(definition, name, errors);

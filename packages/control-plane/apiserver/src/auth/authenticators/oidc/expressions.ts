@@ -65,14 +65,10 @@ export function enforceValidationRules(what: string, rules: readonly ValidationR
 
 function evaluate(what: string, program: Program, input: object): Value {
   const variable = celValue(input);
+  // Tolerate what Kubernetes' CEL would reject. An error could lock out the administrators who must correct the expression.
+  const tolerates = () => true;
   try {
-    // A stricter result could lock out the administrators who would have to correct the expression.
-    return program.evaluate(
-      () => variable,
-      undefined,
-      undefined,
-      () => true,
-    );
+    return program.evaluate(() => variable, undefined, undefined, tolerates);
   } catch (error) {
     throw rejection(what, errorMessage(error));
   }

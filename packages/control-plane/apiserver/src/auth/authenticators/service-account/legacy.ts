@@ -27,28 +27,20 @@ export async function legacyIdentity(
   payload: Readonly<Record<string, unknown>>,
   { objects, onLegacyUse }: LegacyTokenOptions,
 ): Promise<Omit<TokenIdentity, 'audiences'>> {
-  const claim = (name: string) => {
-    const value = payload[`${claimPrefix}${name}`];
-    if (typeof value !== 'string' || value === '') throw new TokenRejectedError(`${name} claim is missing`);
-    return value;
-  };
-  const namespace = claim('namespace');
-  const secretName = claim('secret.name');
-  const name = claim('service-account.name');
-  const uid = claim('service-account.uid');
-  const user = serviceAccountUser(namespace, { name, uid }, {});
-  if (payload['sub'] !== user.username) throw new TokenRejectedError('sub claim is invalid');
+  const { namespace, secretName, name, uid, user } = readLegacyClaims(payload);
 
   // safe cast: `secrets` holds only Secrets
   const secret = (await objects.get('secrets', namespace, secretName)) as Secret | undefined;
   if (secret === undefined || secret.metadata.deletionTimestamp !== undefined)
     throw new TokenRejectedError('Token has been invalidated');
   if (!holds(secret, token)) throw new TokenRejectedError("Token does not match server's copy");
+
   // safe cast: the resource holds only this type
   const account = (await objects.get('serviceaccounts', namespace, name)) as ServiceAccount | undefined;
   if (account?.metadata.uid !== uid || account.metadata.deletionTimestamp !== undefined) {
     throw new TokenRejectedError(`ServiceAccount ${namespace}/${name} has been deleted`);
   }
+
   await onLegacyUse(secret);
   if ((secret.metadata.labels?.[invalidSinceLabel] ?? '') !== '') {
     const advice = `Request a new token, or remove the label ${invalidSinceLabel} from the Secret`;
@@ -65,6 +57,23 @@ export async function legacyIdentity(
   const warning =
     'Use tokens from the TokenRequest API or manually created secret-based tokens instead of auto-generated secret-based tokens.';
   return { user, annotations, ...(isGenerated && { warning }) };
+}
+
+/** @throws TokenRejectedError if a claim is missing, or the claims contradict each other */
+function readLegacyClaims(payload: Readonly<Record<string, unknown>>) {
+  const claim = (name: string) => {
+    const value = payload[`${claimPrefix}${name}`];
+    if (typeof value !== 'string' || value === '') throw new TokenRejectedError(`${name} claim is missing`);
+    return value;
+  };
+  const namespace = claim('namespace');
+  const secretName = claim('secret.name');
+  const name = claim('service-account.name');
+  const uid = claim('service-account.uid');
+
+  const user = serviceAccountUser(namespace, { name, uid }, {});
+  if (payload['sub'] !== user.username) throw new TokenRejectedError('sub claim is invalid');
+  return { namespace, secretName, name, uid, user };
 }
 
 function holds({ data = {} }: Secret, token: string): boolean {

@@ -27,11 +27,14 @@ export function nodeAuthorizer(graph: NodeGraph, machines: NodeMachines): Author
       if (node === '') {
         return { verdict: 'no-opinion', reason: `unknown node for user ${JSON.stringify(attributes.user.username)}` };
       }
-      const special = attributes.isResourceRequest ? decideNodeAccess(node, attributes, graph) : undefined;
-      const denial = special === undefined ? undefined : machines.denial(node, attributes);
-      if (denial !== undefined) return { verdict: 'deny', reason: denial };
-      if (special !== undefined) return special === 'allow' ? allowed : { verdict: 'no-opinion', reason: special.reason };
-      return nodeRules.some(allowsRequest(attributes)) ? allowed : noOpinion;
+
+      const granted = attributes.isResourceRequest ? decideNodeAccess(node, attributes, graph) : undefined;
+      // The role `system:node` decides on URLs, and on the resources that have no grants.
+      if (granted === undefined) return nodeRules.some(allowsRequest(attributes)) ? allowed : noOpinion;
+
+      const replaced = machines.denial(node, attributes);
+      if (replaced !== undefined) return { verdict: 'deny', reason: replaced };
+      return granted === 'allow' ? allowed : { verdict: 'no-opinion', reason: granted.reason };
     },
     rulesFor: (user: UserInfo): RuleSet => (nodeOf(user) === undefined ? noRules : notEnumerable),
   };

@@ -96,6 +96,7 @@ function* uncovered(
   }
   const key = `${rest.length}:${candidates.map(([index]) => index)}`;
   if (covered.has(key)) return;
+  // Count these candidates as covering the remaining axes, until a missing permission shows otherwise.
   covered.add(key);
   for (const value of axis.values) {
     const left = candidates.filter(([, owned]) => axis.covers(owned, value));

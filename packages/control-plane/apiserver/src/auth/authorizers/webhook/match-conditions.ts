@@ -43,19 +43,14 @@ export function compileMatchCondition(expression: string): Program {
 export function matchesConditions(conditions: readonly Program[], attributes: Attributes): boolean {
   if (conditions.length === 0) return true;
   const request = adapt(requestOf(attributes), requestType);
+  const variables = (name: string) => (name === 'request' ? request : undefined);
+  // Tolerate what Kubernetes' CEL would reject. An error could lock out the administrators who must correct the condition.
+  const tolerates = () => true;
+
   const errors: unknown[] = [];
   for (const condition of conditions) {
     try {
-      // A stricter result could lock out the administrators who would have to correct the condition.
-      if (
-        condition.evaluate(
-          (name) => (name === 'request' ? request : undefined),
-          undefined,
-          undefined,
-          () => true,
-        ) === false
-      )
-        return false;
+      if (condition.evaluate(variables, undefined, undefined, tolerates) === false) return false;
     } catch (error) {
       errors.push(error);
     }
