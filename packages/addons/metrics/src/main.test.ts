@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { createServer, get } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -75,6 +75,16 @@ async function setUp(context: TestContext, requestheaderAllowedNames = ['front-p
     addresses: [{ type: 'InternalIP', address: host }],
     daemonEndpoints: { kubeletEndpoint: { Port: await startKubelet(context) } },
   };
+  // Every test has a node whose kubelet accepts connections and never responds. It comes first by name.
+  const sockets: Socket[] = [];
+  const hung = createTcpServer((socket) => sockets.push(socket.on('error', () => {}))).listen(0, host);
+  await once(hung, 'listening');
+  const daemonEndpoints = { kubeletEndpoint: { Port: (hung.address() as AddressInfo).port } };
+  cluster.storage.create(kinds.nodes, '', { metadata: { name: 'hung' }, status: { ...status, daemonEndpoints } });
+  context.after(() => {
+    hung.close();
+    for (const socket of sockets) socket.destroy();
+  });
   cluster.storage.create(kinds.nodes, '', { metadata: { name: 'node-1', labels: { zone: 'a' } }, status });
   const running = { name: 'web', state: { running: {} } };
   const pod = {

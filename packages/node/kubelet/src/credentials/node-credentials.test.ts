@@ -50,6 +50,16 @@ test('a credential provider runs for matching images, once per cache period; a b
   await assert.rejects(open({ tokenAttributes: {} }), /tokenAttributes: serviceAccountTokenAudience is required/);
   await assert.rejects(open({ name: 'absent' }), /no such file.*absent/);
 
+  await t.test('a call that hangs delays no other image', async () => {
+    const script = '#!/bin/sh\nif grep -q hung; then until [ -e "$REQUESTS.end" ]; do sleep 0.1; done; fi; echo "$1"';
+    await writeFile(join(dir, 'hanging'), script, { mode: 0o755 });
+    const lookUp = await open({ name: 'hanging' });
+    const hung = lookUp('hung.example.com/x');
+    assert.deepEqual(await Promise.all([lookUp('a.example.com/x'), lookUp('nginx')]), [[login], []]);
+    await writeFile(join(dir, 'requests.end'), '');
+    assert.deepEqual(await hung, [login]);
+  });
+
   await t.test("with tokenAttributes, it gets the pod's token, and its response is not shared with other accounts", async () => {
     const account = (uid: string, token: string, annotations: Record<string, string> = { role: 'reader', other: 'x' }) => ({
       read: async () => ({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { uid, annotations } }) as const,

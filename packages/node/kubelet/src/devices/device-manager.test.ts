@@ -164,3 +164,25 @@ test('invalid registrations and a damaged checkpoint do not block a valid plugin
   await new FakeDevicePlugin(t, 'ab').register(rootDir);
   await until(() => amounts() === '2/2');
 });
+
+test('a plugin that hangs delays only the pods that request its resource', async (t) => {
+  const plugin = new FakeDevicePlugin(t, 'a');
+  const { start, rootDir } = await setUp(t, plugin);
+  const resource = 'test.example/other';
+  await new FakeDevicePlugin(t, 'z').register(rootDir, { resource });
+  let resume: (() => void) | undefined;
+  plugin.service.on(devicePlugin.allocate, async () => {
+    await new Promise<void>((resolve) => {
+      resume = resolve;
+    });
+    return { containers: [{ envs: { STICKS: 'late' } }] };
+  });
+
+  const hung = start('hung');
+  await until(() => resume !== undefined);
+  assert.equal(await start('plain', { containers: [{ name: 'app' }] }), '-');
+  const other = { containers: [{ name: 'app', resources: { limits: { [resource]: '1' } } }] };
+  await until(async () => (await start('other', other).catch(String)) === 'z');
+  resume?.();
+  assert.equal(await hung, 'late');
+});

@@ -12,7 +12,7 @@ import { chooseRuntime } from '../choose-runtime.js';
 import { defaultHousekeeping } from '../housekeeping.js';
 import { runtimeConnectTimeoutMs, stopRetryDelaysMs } from '../limits.js';
 import { type RegistryCredentials, StopDeadline } from '../runtime.js';
-import { shell } from '../testing/runtime-contract.js';
+import { pod, shell } from '../testing/runtime-contract.js';
 import { Timings } from '../timings.js';
 import { writeCniConfig } from './cni-config.js';
 import { CriClient } from './cri-client.js';
@@ -348,4 +348,32 @@ test('CDI devices are sent by name, unless containerd would ignore them', async 
   enableCDI = false;
   await assert.rejects(create('v2.0.0'), /enable_cdi/);
   assert.deepEqual(sent, cdiNames);
+});
+
+test('a sandbox whose CNI plugin hangs delays no other call', async (t) => {
+  const { dir, socketPath, service, client } = await fakeRuntime(t);
+  let resume: (() => void) | undefined;
+  service
+    .on(runtimeService.status, () => ({}))
+    .on(runtimeService.listPodSandbox, () => ({}))
+    .on(runtimeService.runPodSandbox, async ({ config }) => {
+      const name = config?.metadata?.name;
+      if (name === 'hung')
+        await new Promise<void>((resolve) => {
+          resume = resolve;
+        });
+      throw new Error(`the network of ${name} failed`);
+    });
+  await service.listen(socketPath);
+  const node = { nodeName: 'n', hostIp: '', rootDir: dir, cgroupRoot: '', sandboxImage: '' };
+  const runtime = new CriRuntime({ ...node, client, housekeeping, clock: systemClock, log: silentLogger }, version);
+  t.after(() => runtime.close());
+  const start = (name: string) => runtime.runPodSandbox({ ...pod(name), logDirectory: dir });
+
+  const hung = assert.rejects(start('hung'), /the network of hung failed/);
+  await until(() => resume !== undefined);
+  await assert.rejects(start('other'), /the network of other failed/);
+  assert.deepEqual(await runtime.listPodSandboxes(), []);
+  resume?.();
+  await hung;
 });
