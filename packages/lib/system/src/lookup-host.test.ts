@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
+import { promises } from 'node:dns';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -13,6 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { privileged, program, requires } from '@flotilla/testing';
 import { connectToHost } from './connect-tcp.js';
+import { searchOrder } from './lookup-directly.js';
 import { lookupHost, socketLookup } from './lookup-host.js';
 
 /** A DNS server that gives every name the address 127.0.0.1, and ignores those that contain `hung`. */
@@ -42,8 +43,8 @@ async function scenario(): Promise<void> {
     void connectToHost({ host, port }, signal).catch(() => print('a hung lookup has ended'));
   print((await connectToHost({ host: 'healthy.test', port }, signal)).remoteAddress);
   print((await lookupHost('API.test', { family: 4 })).map(({ address }) => address).join());
-  await once(connect({ host: 'healthy.test', port, lookup: socketLookup }), 'connect');
-  print((await lookup('library.test', { family: 4 })).address);
+  await once(connect({ host: 'store-2', port, lookup: socketLookup }), 'connect');
+  print((await promises.lookup('library.test', { family: 4 })).address);
   print((await stat('/')).isDirectory());
   process.kill(process.pid, 'SIGKILL');
 }
@@ -53,7 +54,7 @@ else {
   test('names whose DNS server never responds delay no other name', requires(privileged, program('ip')), async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'flotilla-lookup-'));
     t.after(() => rmSync(directory, { recursive: true }));
-    writeFileSync(join(directory, 'resolv.conf'), 'nameserver 127.0.0.1\noptions timeout:30 attempts:5\n');
+    writeFileSync(join(directory, 'resolv.conf'), 'nameserver 127.0.0.1\nsearch test\noptions timeout:30 attempts:5\n');
     writeFileSync(join(directory, 'hosts'), '# 192.0.2.9 api.test\n::1 api.test\n192.0.2.1 other api.test # the endpoint\n');
     writeFileSync(join(directory, 'nsswitch.conf'), 'hosts: files dns\n');
 
@@ -66,9 +67,31 @@ else {
     assert.equal(stdout, '127.0.0.1\n192.0.2.1\n127.0.0.1\ntrue\n', stderr);
   });
 
-  test('concurrent lookups of a name share one result, which is not cached', async () => {
-    const first = lookupHost('localhost');
-    assert.equal(lookupHost('localhost'), first);
-    assert.notEqual(await first, await lookupHost('localhost'));
+  test('concurrent lookups of a name share one call, but not their result, and nothing is cached', async (t) => {
+    const calls = t.mock.method(promises, 'lookup', async () => [{ address: '192.0.2.1', family: 4 }]).mock;
+    const [first, second] = await Promise.all([lookupHost('a.test'), lookupHost('a.test')]);
+    assert.notEqual(first, second);
+    await lookupHost('a.test');
+    assert.equal(calls.callCount(), 2);
   });
+
+  test('the number of waiting names is limited', async (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] });
+    t.mock.method(promises, 'lookup', async () => []);
+    const results = await Promise.allSettled(Array.from({ length: 1_002 }, (_, i) => lookupHost(`${i}.test`)));
+    assert.deepEqual(
+      results.flatMap((result) => (result.status === 'rejected' ? result.reason.code : [])),
+      ['EAI_AGAIN'],
+    );
+  });
+
+  for (const [name, conf, expected] of [
+    ['db', 'search a b', 'db.a db.b db'],
+    ['db.x', 'search old\ndomain a', 'db.x db.x.a'],
+    ['db.x', 'search a\noptions edns0 ndots:5', 'db.x.a db.x'],
+    ['db', 'search a\noptions ndots:0', 'db db.a'],
+    ['db.', 'search a', 'db.'],
+  ] as const)
+    test(`with ${JSON.stringify(conf)}, ${name} is tried as ${expected}`, () =>
+      assert.equal(searchOrder(name, conf).join(' '), expected));
 }
