@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 
@@ -48,3 +49,21 @@ for (const format of ['json', 'pretty']) {
     assert.deepEqual((await text(daemon.stdout)).match(/\b(?:one|two|last)\b/g)?.sort(), ['last', 'one', 'two']);
   });
 }
+
+test('a daemon exits with its own code although nothing reads its log', async () => {
+  const daemon = startLogging('json', `for (let i = 0; i < 400; i++) log.info({}, 'x'.repeat(10_000)); process.exit(2);`);
+  assert.deepEqual(await once(daemon, 'exit'), [2, null]);
+});
+
+test('a reader that keeps up gets a record of any size, and those after it', async () => {
+  const daemon = startLogging(
+    'json',
+    `log.info({}, 'é'.repeat(1_000_000)); process.stdin.on('end', () => log.info({}, 'next')).resume();`,
+  );
+  const lengths = [];
+  for await (const line of createInterface(daemon.stdout)) {
+    lengths.push(JSON.parse(line).msg.length);
+    daemon.stdin.end();
+  }
+  assert.deepEqual(lengths, [1_000_000, 4]);
+});

@@ -12,6 +12,8 @@ export interface LogOptions {
 
 /** How much is kept for a reader of the log that has stalled. Later records are dropped. */
 const unreadBytesMax = 1_024 * 1_024;
+/** How long an exiting process waits for that reader. */
+const exitFlushMsMax = 2_000;
 
 /**
  * Creates a logger that writes one record per line to standard output. The last line before a crash
@@ -43,16 +45,39 @@ function openOutput(onDropped: (count: number) => void): DestinationStream {
   if (stats.isFile()) return { write: writeToFile };
   if (!stats.isFIFO() && !stats.isSocket()) return destination({ dest: 1, sync: true });
 
+  let giveUpAtMs = Number.POSITIVE_INFINITY;
   // Opening `process.stdout` makes the descriptor non-blocking, so that no thread waits for the reader either.
-  const stream = destination({ dest: process.stdout.fd, sync: false, maxLength: unreadBytesMax });
+  const stream = destination({ dest: process.stdout.fd, sync: false, retryEAGAIN: () => performance.now() < giveUpAtMs });
+  // This precedes pino's own flush, which would wait forever.
+  process.prependListener('exit', () => {
+    giveUpAtMs = performance.now() + exitFlushMsMax;
+    try {
+      stream.flushSync();
+    } catch {
+      stream.destroy();
+    }
+  });
+
+  let unreadBytes = 0;
   let dropped = 0;
-  stream.on('drop', () => dropped++);
+  stream.on('write', (bytes: number) => {
+    unreadBytes -= bytes;
+  });
   stream.on('drain', () => {
     const count = dropped;
     dropped = 0;
     if (count > 0) onDropped(count);
   });
-  return stream;
+  return {
+    write(record) {
+      if (unreadBytes > unreadBytesMax) {
+        dropped++;
+        return;
+      }
+      unreadBytes += Buffer.byteLength(record);
+      stream.write(record);
+    },
+  };
 }
 
 /** Whether the last record was cut short, so that the next one must start a new line. */
