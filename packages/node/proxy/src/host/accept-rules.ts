@@ -149,7 +149,11 @@ async function listAfterReload(program: string, run: RunCommand): Promise<readon
     const family = program === 'iptables' ? 'ip' : 'ip6';
     const table = await run('nft', ['--terse', 'list', 'table', family, 'filter']);
     const copies = hooks.map(chainOf).filter((chain) => new RegExp(`chain ${chain} \\{[^}]* ct `).test(table));
-    if (copies.length === 0 || /\b(?:drop|reject)\b/.test(table)) throw error;
+    if (copies.length === 0) throw error;
+    if (/\b(?:drop|reject)\b/.test(table))
+      throw new CommandError(
+        `${program} cannot read the table "filter", which nft has loaded from a saved ruleset; let Docker, ufw or iptables-restore load that table instead`,
+      );
     await run('nft', ['-f', '-'], script(copies.map((chain) => safe`flush chain ${family} filter ${chain}`)));
     return list(program, run);
   }

@@ -64,3 +64,15 @@ for (const [rule, expected] of [
     await run('sh', ['-ec', `${tunnel}; ip rule add ${rule}`]);
     assert.equal(await findDivertingRule(ipOf(addresses.podA), run), expected);
   });
+
+for (const [title, rule, address] of [
+  ["a rule after the proxy's", 'priority 5270 lookup 52', addresses.podA],
+  ["WireGuard's own rule", 'priority 73 lookup 52 protocol 70', addresses.podA],
+  ['a VPN that has the only route to a pod', 'priority 79 lookup 52', '10.244.9.9'],
+] as const)
+  test(`${title} is not blamed`, { skip }, async (t) => {
+    const { run } = await makeTestHosts(t);
+    await run('sh', ['-ec', `${tunnel}; ip rule add ${rule}`]);
+    assert.match(await run('ip', ['route', 'get', address]), /table 52/);
+    assert.equal(await findDivertingRule(ipOf(address), run), undefined);
+  });

@@ -30,7 +30,7 @@ export async function removeRoutingRules(run: RunCommand): Promise<void> {
 }
 
 /**
- * Finds another program's routing rule that takes the packets for a pod away from the main table.
+ * Finds another program's routing rule that precedes the proxy's, and takes the packets for a pod away from the main table.
  * @returns a sentence that quotes the rule; undefined if there is none
  * @throws CommandError
  */
@@ -43,11 +43,15 @@ export async function findDivertingRule(address: Ip, run: RunCommand): Promise<s
   const table = / table (\S+)/.exec(route ?? '')?.[1];
   if (route !== undefined && (table === undefined || table === 'local')) return undefined;
 
-  const rules = (await run('ip', [version, 'rule', 'show'])).split('\n').map((line) => line.replace(/\s+/g, ' ').trim());
-  // Without a route, the rule that rejects the packet is unknown. Only one that precedes the proxy's can be the cause.
-  const isRejecting = (rule: string) =>
-    Number.parseInt(rule, 10) < priority && / (?:prohibit|blackhole|unreachable)\b/.test(rule);
-  const rule = rules.find((one) => (table === undefined ? isRejecting(one) : `${one} `.includes(` lookup ${table} `)));
+  // If the main table has no route but its default one, the VPN may be what carries this pod's CIDR.
+  const inMain = (await run('ip', [version, '-oneline', 'route', 'show', 'match', address])).split('\n');
+  if (inMain.every((line) => line === '' || line.startsWith('default '))) return undefined;
+
+  const listed = (await run('ip', [version, 'rule', 'show'])).split('\n').map((line) => line.replace(/\s+/g, ' ').trim());
+  const earlier = listed.filter((one) => Number.parseInt(one, 10) <= priority && !one.endsWith(` proto ${routeProtocol}`));
+  const isCause = (one: string) =>
+    table === undefined ? / (?:prohibit|blackhole|unreachable)\b/.test(one) : `${one} `.includes(` lookup ${table} `);
+  const rule = earlier.find(isCause);
   if (rule === undefined) return undefined;
   const device = / dev (\S+)/.exec(route ?? '')?.[1];
   const effect = device === undefined ? `rejects packets for ${address}` : `sends packets for ${address} to ${device}`;

@@ -46,12 +46,15 @@ export class StaleFlows {
 
   async #catchUp(): Promise<void> {
     this.#isBusy = true;
-    while (this.#next !== undefined) {
-      const [rules, flushes] = this.#next;
-      this.#next = undefined;
-      await this.end(rules, flushes);
+    try {
+      while (this.#next !== undefined) {
+        const [rules, flushes] = this.#next;
+        this.#next = undefined;
+        await this.end(rules, flushes);
+      }
+    } finally {
+      this.#isBusy = false;
     }
-    this.#isBusy = false;
   }
 
   /**
