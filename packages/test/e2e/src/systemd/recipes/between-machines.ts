@@ -38,7 +38,7 @@ export async function switchWireguard(cluster: TutorialCluster): Promise<void> {
 export async function changeAddress(cluster: TutorialCluster): Promise<void> {
   const vm = cluster.vm(2);
   const address = `${bridge.network}.123`;
-  const withAddress = (script: string) => script.replace(/(10\.0\.0|203\.0\.113)\.23/, address);
+  const withAddress = (script: string) => script.replace('203.0.113.23', address);
   const atNewAddress = (script: string) => cluster.onWorkstation(`ssh admin@${address} sudo -i`, script);
   await onEachVm(cluster, withAddress(block('security/firewall', 'new=')));
   await vm.output(`echo 1 >/proc/sys/net/ipv4/conf/host0/promote_secondaries; ip address add ${address}/24 dev host0`);

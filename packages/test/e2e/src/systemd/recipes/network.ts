@@ -40,9 +40,7 @@ export async function addHttpsHost(cluster: TutorialCluster): Promise<void> {
 }
 
 export async function publishPortOfService(cluster: TutorialCluster): Promise<void> {
-  await cluster.inRootShell(
-    `${line('applications/networking', 'kubectl expose').replace('--target-port 80', '--target-port 8080')} -n site`,
-  );
+  await cluster.inRootShell(line('applications/networking', 'expose deployment'));
   for (const vm of cluster.vms) await prints(() => get(cluster, `${vm.address}:8080`), /^OK/);
   await cluster.inRootShell('kubectl -n site delete service web-public');
 }
@@ -133,7 +131,7 @@ export async function useApiLoadBalancer(cluster: TutorialCluster, t: TestContex
 }
 
 export async function useVirtualIp(cluster: TutorialCluster): Promise<void> {
-  const address = inSubnet('10.0.0.100');
+  const address = inSubnet('203.0.113.100');
   await openVirtualIpPort(cluster);
   await changeEndpoint(
     cluster,

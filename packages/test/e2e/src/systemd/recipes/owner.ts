@@ -30,7 +30,7 @@ export function span(page: string, text: string): string {
 
 /** Moves the manual's addresses into the VMs' subnet. */
 export function inSubnet(script: string): string {
-  return script.replaceAll(/(10\.0\.0|203\.0\.113)\./g, `${bridge.network}.`);
+  return script.replaceAll('203.0.113.', `${bridge.network}.`);
 }
 
 /** Gives a script the backup repository and its credentials. */

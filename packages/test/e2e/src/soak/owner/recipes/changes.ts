@@ -90,6 +90,6 @@ export async function changeEndpoint(turn: Turn): Promise<void> {
     editClusterFile(cluster, { controlPlaneEndpoint: { domain } });
   }
 
-  await onEachVm(cluster, `kubectl cluster-info | grep -F https://${movesToAddress ? inSubnet('10.0.0.100') : domain}:6443`);
+  await onEachVm(cluster, `kubectl cluster-info | grep -F https://${movesToAddress ? inSubnet('203.0.113.100') : domain}:6443`);
   await renewKubeconfig(cluster);
 }
