@@ -1,4 +1,8 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { type ConfigMap, resourceTypes } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
@@ -6,7 +10,13 @@ import { FakeCluster } from '@flotilla/client/testing';
 import { type AddonName, machineProcesses } from '@flotilla/cluster';
 import { until } from '@flotilla/testing';
 import { readSettings } from '../config/cluster-settings.js';
-import { downloadSettings, uploadSettings, waitForTokenSignature } from './publish-cluster-config.js';
+import {
+  currentCertificateKey,
+  downloadSettings,
+  uploadCertificates,
+  uploadSettings,
+  waitForTokenSignature,
+} from './publish-cluster-config.js';
 
 test('a joining control plane runs only the add-ons that the latest init left enabled', async (t) => {
   const api = await FakeCluster.start();
@@ -48,4 +58,27 @@ test('a join command waits for a controller manager that is taking over, and war
   clock.advance(31_000);
   await unsigned;
   assert.match(String(warn.mock.calls[0]?.arguments), /timed out waiting for a controller manager to activate the token/);
+});
+
+test("the key of the uploaded certificates is known only with the CA's key, and only while they are current", async (t) => {
+  const api = await FakeCluster.start();
+  const pki = mkdtempSync(join(tmpdir(), 'flotilla-pki-'));
+  t.after(() => api.stop().finally(() => rmSync(pki, { recursive: true })));
+  const client = api.client();
+  const keyAfter = (minutes: number) => currentCertificateKey(client, pki, undefined, Date.now() + minutes * 60_000);
+  const write = (file: string, text: string) => writeFileSync(join(pki, file), text);
+  for (const file of ['ca.key', 'sa.key']) write(file, 'first');
+  assert.equal(await keyAfter(0), undefined);
+
+  const key = randomBytes(32);
+  await uploadCertificates(client, pki, key, undefined);
+  assert.deepEqual(await keyAfter(60), key);
+  assert.equal(await keyAfter(110), undefined);
+  assert.ok(!JSON.stringify(await client.resource(resourceTypes.secrets).list()).includes(key.toString('hex')));
+
+  for (const file of ['ca.key', 'sa.key']) {
+    write(file, 'second');
+    assert.equal(await keyAfter(0), undefined, file);
+    write(file, 'first');
+  }
 });

@@ -165,10 +165,7 @@ export const storeHost: Scenario = {
 
 async function pushImage(site: Site): Promise<void> {
   await writeImage(site);
-  await site.sh(
-    'cp1',
-    'skopeo --insecure-policy copy --dest-tls-verify=false docker-archive:app.tar docker://localhost:5001/app:1',
-  );
+  await site.sh('cp1', 'skopeo --insecure-policy copy --dest-tls-verify=false oci-archive:app.tar docker://localhost:5001/app:1');
 }
 
 export const localCluster: Scenario = {
@@ -179,7 +176,7 @@ export const localCluster: Scenario = {
       args: '--pki-dir /var/lib/pki --control-planes a=10.77.0.11 --nodes b=10.77.0.12 --api-server 10.77.0.11:6443',
       hasNoApi: true,
     },
-    { command: 'up', args: '--bare --control-planes 1 --nodes 2 --registry' },
+    { command: 'up', args: '--bare --control-planes 1 --nodes 2 --registry', changes: /^Secret flotilla-dashboard\/sign-in-/ },
     { command: 'image pull', args: 'localhost:5001/app:1 --image-dir /var/lib/pulled', prepare: pushImage },
     { command: 'lab cut', args: 'node-2' },
     { command: 'lab join', args: 'node-2' },
