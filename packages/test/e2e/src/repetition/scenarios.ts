@@ -122,10 +122,16 @@ export const severalMachines: Scenario = {
       args: `10.77.0.11:6443 ${joining} --control-plane ${certificateKey}`,
       prepare: init('--disable=metrics,gateway'),
     },
-    { command: 'retire', args: 'n1', prepare: (site) => site.sh('n1', `flotilla join 10.77.0.11:6443 ${joining}`) },
+    {
+      command: 'retire',
+      args: 'n1',
+      refusal: /there is no node/,
+      prepare: (site) => site.sh('n1', `flotilla join 10.77.0.11:6443 ${joining}`),
+    },
     {
       command: 'replace',
       args: 'n2 --force',
+      refusal: /there is no node/,
       async prepare(site) {
         await site.sh('n2', `flotilla join 10.77.0.11:6443 ${joining}`);
         await site.machines.powerOff('n2');
@@ -135,8 +141,29 @@ export const severalMachines: Scenario = {
     { command: 'change network', args: '--dns-port 5354' },
     { command: 'change wireguard', args: 'on' },
     { command: 'change endpoint', args: '--virtual-ip 10.77.0.100' },
-    { command: 'change address', on: 'cp2', args: '10.77.0.22', prepare: (site) => site.machines.reboot('cp2', '10.77.0.22') },
-    { command: 'recover', args: '--force', prepare: (site) => site.machines.powerOff('cp2'), refusal: /quorum/ },
+  ],
+};
+
+export const repairs: Scenario = {
+  machines: ['cp1', 'cp2'],
+  steps: [
+    {
+      command: 'change address',
+      args: '10.77.0.21',
+      async prepare(site) {
+        await init('--disable=metrics,gateway')(site);
+        await site.machines.reboot('cp1', '10.77.0.21');
+      },
+    },
+    {
+      command: 'recover',
+      args: '--force',
+      refusal: /quorum/,
+      async prepare(site) {
+        await site.sh('cp2', `flotilla join 10.77.0.21:6443 ${joining} --control-plane ${certificateKey}`);
+        await site.machines.powerOff('cp2');
+      },
+    },
   ],
 };
 
