@@ -4,7 +4,7 @@ import { TestMachines } from '../harness/machines.js';
 import { machineHosts } from '../harness/requirements.js';
 import { differences, Snapshots } from './snapshot.js';
 
-export interface Repeated {
+interface Repeated {
   /** Such as `change settings`. */
   readonly command: string;
   /** As typed in a shell in `/run`. */
