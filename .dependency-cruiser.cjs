@@ -96,7 +96,7 @@ const directoryLayers = {
 
   dns: [['wire'], ['cluster', 'forward', 'server'], ['custom']],
 
-  e2e: [['harness'], ['systemd'], ['soak']],
+  e2e: [['harness'], ['repetition', 'systemd'], ['soak']],
 
   gateway: [
     ['forward'],
