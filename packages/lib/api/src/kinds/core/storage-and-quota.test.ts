@@ -70,6 +70,18 @@ const cases: readonly [string, Definition, object, string, object?][] = [
     'spec.limits[0].min[cpu]: Invalid value: "3": min value 3 is greater than max value 2',
   ],
   [
+    'a default below min, whose error shows min',
+    limitRanges,
+    { spec: { limits: [{ type: 'PersistentVolumeClaim', min: { storage: '3' }, default: { storage: '2' } }] } },
+    'spec.limits[0].default[storage]: Invalid value: "3": min value 3 is greater than default value 2',
+  ],
+  [
+    'a default above max, whose error shows max',
+    limitRanges,
+    { spec: { limits: [{ type: 'PersistentVolumeClaim', max: { storage: '2' }, default: { storage: '3' } }] } },
+    'spec.limits[0].default[storage]: Invalid value: "2": default value 3 is greater than max value 2',
+  ],
+  [
     'a default for type Pod',
     limitRanges,
     { spec: { limits: [{ type: 'Pod', default: { cpu: '1' } }] } },
