@@ -21,7 +21,7 @@ interface Stored {
 
 type Entry = UnfinishedOperation & Stored & { readonly path: string };
 
-/** The file of this name only marks the process of an operation whose journal is in the cluster. */
+/** An operation whose journal is in the cluster writes `operation-cluster.json`, only to show that its process runs here. */
 const marker = 'cluster';
 
 const pathOf = ({ root }: StateDir, name: string): string => join(root, `operation-${name}.json`);
@@ -31,6 +31,7 @@ function readEntry(state: StateDir, name: string): Entry | undefined {
   try {
     const stored: Stored | null = JSON.parse(readFileSync(path, 'utf8'));
     if (Array.isArray(stored?.started) && typeof stored.command === 'string') {
+      // Release 0.5 called every retirement "retire", and named the node only in the command.
       const node = name === 'retire' ? ` ${stored.command.split(' ')[2]}` : '';
       return { step: unknownStep, ...stored, name: name + node, title: stored.started.at(-1) ?? '', path };
     }
@@ -41,8 +42,10 @@ function readEntry(state: StateDir, name: string): Entry | undefined {
 }
 
 export function readEntries(state: StateDir): readonly Entry[] {
-  const names = (pathExists(state.root) ? readdirSync(state.root) : []).map((file) => /^operation-(.+)\.json$/.exec(file)?.[1]);
-  return names.flatMap((name) => (name === undefined ? [] : (readEntry(state, name) ?? [])));
+  if (!pathExists(state.root)) return [];
+
+  const names = readdirSync(state.root).flatMap((file) => /^operation-(.+)\.json$/.exec(file)?.[1] ?? []);
+  return names.flatMap((name) => readEntry(state, name) ?? []);
 }
 
 export function isRunningElsewhere({ owner }: Stored): boolean {

@@ -4,7 +4,7 @@ import { ignoreCodes } from '@flotilla/base';
 import type { StateDir } from '@flotilla/cluster';
 import { keptName, surveyState, volumesDisk } from '@flotilla/cluster/internal/disks.js';
 
-/** A directory that cannot be read is an error. */
+/** The paths in a directory, or none if it is missing. A directory that cannot be read is an error. */
 export function entries(path: string): readonly string[] {
   try {
     return readdirSync(path).map((name) => join(path, name));

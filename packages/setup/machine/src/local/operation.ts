@@ -43,23 +43,27 @@ export function runWithoutJournal(steps: readonly Step[], options: RunOptions): 
   const journal = { read: async () => [], lock: nothing, write: nothing, remove: nothing, unlock: nothing };
   const named = steps.map((step, i) => ({ ...step, id: String(i) }));
   const controller = controllerOf({ name: '', command: '', isQuiet: true, prepare() {}, steps: () => named }, options);
+
   const { print, dryRun, signal = new AbortController().signal } = options;
   const context = { journal, clock: systemClock, signal, print, progress: progressPrinter(systemClock) };
-  return (dryRun ? printPlan : runController)(controller, context);
+  return dryRun ? printPlan(controller, context) : runController(controller, context);
 }
 
+/** Lets the runner of controllers run a procedure: each plan has the next step that is not done, or in a dry run all of them. */
 export function controllerOf<Input>(procedure: Procedure<Input>, { dryRun = false }: RunOptions): Controller {
   let pending: NamedStep[] | undefined;
   return {
     ...procedure,
     async next(unfinished) {
       pending ??= [...procedure.steps(await procedure.prepare(unfinished))];
+
       const due: NamedStep[] = [];
       for (const step of [...pending]) {
         if (due.length > 0 && !dryRun) break;
         if (await step.isDone?.()) pending.splice(pending.indexOf(step), 1);
         else due.push(step);
       }
+
       const warnings = (await Promise.all(due.map((step) => step.warning?.()))).filter((text) => text !== undefined);
       const steps = due.map((step) => ({
         id: step.id,

@@ -13,9 +13,11 @@ export function loadMachine(state: StateDir): Machine {
   return machine;
 }
 
-/** Whether the first `init` has set this machine up, although the journal has an unfinished one. Release 0.7 did not record that. */
+/** Whether the first `init` has completed on this machine. If so, an unfinished `init` in the journal is a later run. */
 export function hasBeenSetUp(machine: Machine | undefined): boolean {
-  return machine?.setup === undefined ? machine?.settingsProgress !== undefined : !machine.setup.isFirst;
+  if (machine?.setup !== undefined) return !machine.setup.isFirst;
+  // A completed setup leaves no `setup`, and release 0.7 never recorded one.
+  return machine?.settingsProgress !== undefined;
 }
 
 export function refuseRetired(machine: Machine | undefined): void {

@@ -1,3 +1,4 @@
+import type { SavedCluster } from '@flotilla/cluster';
 import { flotillaCommand, isMachine, machineProcesses, type StateDir } from '@flotilla/cluster';
 import { systemClock } from '@flotilla/process';
 import { ControlClient, longestGraceMs, Namespaces, stopPods, stopProcesses, terminatingPods } from '@flotilla/supervisor';
@@ -21,11 +22,13 @@ export async function stopCluster(state: StateDir, { force = false, remove = fal
   const saved = state.load();
   const control = new ControlClient(state);
   const processes = await control.processes();
+
   for (const { name, pid } of processes?.filter(({ component }) => component === 'kubelet') ?? []) {
     if (pid === 0 && !force) console.error(`${name} is not running, so any pods it left get no grace period.`);
     // With --force, stop the kubelet first, so that the supervisor kills the node's containers without a grace period.
     if (pid !== 0 && force) await control.act(name, 'stop');
   }
+
   const progress = force ? undefined : setInterval(progressPrinter(state), progressMs);
   try {
     if (isMachine(saved)) {
@@ -34,15 +37,23 @@ export async function stopCluster(state: StateDir, { force = false, remove = fal
       await control.terminatePods();
       await stopService();
     }
+
     const stopped = await stopProcesses(state);
     if (saved?.cluster.bridge !== undefined) await new Namespaces(state.hosts).end(systemClock);
-    // A retired machine has no kubelet among its saved processes, but its pods may have left mounts.
-    else
-      for (const { podsRootDir } of (saved?.machine?.isRetired ? machineProcesses(saved.machine, state) : saved?.specs) ?? [])
-        if (podsRootDir !== undefined) await stopPods(flotillaCommand, podsRootDir, ...(remove ? (['--remove'] as const) : []));
+    else if (saved !== undefined) await stopLeftoverPods(state, saved, remove);
     return stopped || processes !== undefined;
   } finally {
     clearInterval(progress);
+  }
+}
+
+async function stopLeftoverPods(state: StateDir, { machine, specs }: SavedCluster, remove: boolean): Promise<void> {
+  // A retired machine has no kubelet among its saved processes, but its pods may have left mounts.
+  const processes = machine?.isRetired ? machineProcesses(machine, state) : specs;
+  const flags = remove ? (['--remove'] as const) : [];
+
+  for (const { podsRootDir } of processes) {
+    if (podsRootDir !== undefined) await stopPods(flotillaCommand, podsRootDir, ...flags);
   }
 }
 
@@ -53,6 +64,7 @@ function progressPrinter(state: StateDir): () => void {
   return () => {
     const pods = terminatingPods(specs);
     if (pods.length === 0 || pods.length === printed) return;
+
     const names = pods.slice(0, podsNamedMax).map(({ pod }) => pod);
     const more = pods.length > names.length ? ` and ${pods.length - names.length} more` : '';
     const hint = printed === 0 ? '; the same command with --force skips the wait' : '';

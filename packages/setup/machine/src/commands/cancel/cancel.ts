@@ -21,17 +21,16 @@ import { contextOf } from '../shared/run-operation.js';
  */
 export async function cancelOperations(state: StateDir, access: VolumeAccess | undefined, options: RunOptions): Promise<number> {
   const isClusterWide = access !== undefined && (await isRunning(state));
+
   const undoOf = (entry: UnfinishedOperation) => {
     const [kind, node = ''] = entry.name.split(' ');
     if (isClusterWide && kind === 'settings') return () => planCallingOffSettings(state);
     if (kind !== 'retire' && kind !== 'replace') return planForwardOnly(entry);
-    if (isClusterWide && kind === 'replace') return () => planCallingOffReplacement(node, access);
-    if (isClusterWide) return retireNode(state, { node, force: false }, access).undo;
-    return async () => refuse('this machine is stopped', 'start it with "flotilla start"');
+    if (!isClusterWide) return async () => refuse('this machine is stopped', 'start it with "flotilla start"');
+    if (kind === 'replace') return () => planCallingOffReplacement(node, access);
+    return retireNode(state, { node, force: false }, access).undo;
   };
-  return callOff(
-    undoOf,
-    async () => (isClusterWide ? retirementsUnderWay(access.client) : []),
-    await contextOf(state, { isClusterWide, needsFollower: true }, options),
-  );
+  const findWithoutJournal = async () => (isClusterWide ? retirementsUnderWay(access.client) : []);
+
+  return callOff(undoOf, findWithoutJournal, await contextOf(state, { isClusterWide, needsFollower: true }, options));
 }

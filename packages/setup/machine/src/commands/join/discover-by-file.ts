@@ -14,17 +14,14 @@ export async function discoverByFile(path: string): Promise<{ readonly info: Clu
   try {
     if (/^https?:\/\//.test(path)) throw new Error('URLs are not supported; download the file and name its path');
     const kubeconfig = decodeYaml(readFileSync(path));
+
     // A kubeconfig copied from the cluster-info ConfigMap has no context, so that case is parsed separately.
     const config = parseConfig(kubeconfig, { allowsDuplicates: true });
     if (!isRecord(config) || !config['current-context'])
       return { info: parseClusterInfo({ kubeconfig }, path), token: undefined };
-    const {
-      servers: [server],
-      ca,
-      token,
-      exec,
-      proxyUrl,
-    } = await loadKubeconfig(path);
+
+    const { servers, ca, token, exec, proxyUrl } = await loadKubeconfig(path);
+    const [server] = servers;
     if (exec !== undefined || proxyUrl !== undefined)
       console.error(`Warning: ignoring exec and proxy-url in ${path}; a machine joins directly, with a token`);
     if (server?.startsWith('https://') !== true || ca === undefined)

@@ -18,7 +18,7 @@ export interface Discovery {
   readonly clusterMs: number | undefined;
 }
 
-interface Answer {
+interface ClusterInfoResponse {
   readonly data: Readonly<Record<string, string>>;
   readonly clusterMs: number | undefined;
 }
@@ -65,23 +65,28 @@ export async function discoverCluster(
   }
 }
 
-/** Any holder of the token could add a CA beside a pinned one, so an API server that a pinned CA vouches for must list it too. */
+/**
+ * Checks the CAs that are not pinned, because any holder of the token could have added one. It reads `cluster-info` again,
+ * now from a server whose certificate a pinned CA has signed, and requires the same content.
+ */
 async function confirmOtherCas(
   endpoint: string,
   { ca }: ClusterInfo,
   pinned: readonly string[],
-  data: Answer['data'],
+  data: ClusterInfoResponse['data'],
 ): Promise<void> {
   // Count PEM blocks of any type, because OpenSSL also trusts certificates with other labels.
-  if (ca.match(/-----BEGIN/g)?.length === pinned.length) return;
+  const areAllPinned = ca.match(/-----BEGIN/g)?.length === pinned.length;
+  if (areAllPinned) return;
+
   const agent = agentWith({
     ca: [...pinned],
     allowPartialTrustChain: true,
     checkServerIdentity: (_, certificate) => checkServerIdentity('kubernetes.default.svc', certificate),
   });
   try {
-    if ((await readClusterInfo(endpoint, agent)).data['kubeconfig'] !== data['kubeconfig'])
-      throw new Error('its CAs have changed');
+    const verified = await readClusterInfo(endpoint, agent);
+    if (verified.data['kubeconfig'] !== data['kubeconfig']) throw new Error('its CAs have changed');
   } catch (error) {
     throw new ConfigError(
       `${endpoint} lists a CA that is not pinned, and failed verification with the pinned one: ${errorMessage(error).split(';')[0]}; ` +
@@ -117,7 +122,7 @@ function unreachable(endpoint: string, error: unknown, advice = ''): ConfigError
   );
 }
 
-async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Answer> {
+async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<ClusterInfoResponse> {
   const url = `https://${endpoint}${path}`;
   let code: number;
   let text: string;
@@ -130,6 +135,7 @@ async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Ans
   } catch (error) {
     throw unreachable(endpoint, error);
   }
+
   if (code === 200) {
     // The cast is safe, because the request was for a ConfigMap.
     const { data = {} } = JSON.parse(text) as { readonly data?: Readonly<Record<string, string>> };

@@ -35,6 +35,8 @@ export function joinControlPlaneSteps(
   const { pki } = state;
   const { host } = machine;
   const asAdmin = async () => connect(await loadKubeconfig(state.kubeconfig, { servers: [bootstrap.transport.server] }));
+
+  /** Connects to the store members of the other control planes. */
   const withOthers = async <T>(use: (members: StoreMembers, addresses: readonly string[]) => Promise<T>): Promise<T> => {
     const servers = await withClient(asAdmin(), (client) =>
       retryWhileBusy('list the control planes', () => apiServerAddresses(client)),
@@ -46,9 +48,13 @@ export function joinControlPlaneSteps(
   const portProblem = async (store: StoreMembers, addresses: readonly string[]) => {
     const listMembers = async () => (await store.hosts()).map(({ address }) => address);
     const outbound = await outboundProblem(host, addresses, listMembers);
-    if (outbound !== undefined || state.load() !== undefined) return outbound;
+    if (outbound !== undefined) return outbound;
+    // A configured machine may already run its member, which has the port that the inbound check listens on.
+    if (state.load() !== undefined) return undefined;
+
     const isReinstalled = true;
     if (await isContactedByStore(host, () => store.expect(host, isReinstalled))) return undefined;
+
     // The store admits one learner at a time, so this one would keep other control planes from joining.
     await store.remove(host);
     return inboundProblemText(machine, addresses);
@@ -64,6 +70,7 @@ export function joinControlPlaneSteps(
         const hasCurrentKeys = state.load() !== undefined && lastFiles.every((name) => pathExists(join(pki, name)));
         if (!hasCurrentKeys) await downloadCertificates(bootstrap, pki, key, machine.settings.externalStore);
         say(`[download-certs] Saved the cluster's CAs to "${pki}"`);
+
         const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
         const written = await ensureStatePki(state, clusterOf(machine), systemClock.wallMs());
         say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"`);
@@ -86,12 +93,14 @@ export function joinControlPlaneSteps(
         const complete = await withClient(asAdmin(), (client) =>
           retryWhileBusy('send the settings', () => withRecordedSettings(state, client, machine)),
         );
-        const initialCluster =
-          hasStoreMember(machine) && (await withOthers((store) => store.expect(host, state.load() === undefined)));
-        const specs = await configureMachine(
-          state,
-          initialCluster === false ? complete : { ...complete, member: { name: host.name, initialCluster, state: 'existing' } },
-        );
+
+        let configured = complete;
+        if (hasStoreMember(machine)) {
+          const initialCluster = await withOthers((store) => store.expect(host, state.load() === undefined));
+          configured = { ...complete, member: { name: host.name, initialCluster, state: 'existing' } };
+        }
+
+        const specs = await configureMachine(state, configured);
         say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
       },
     },

@@ -53,13 +53,16 @@ export function joinNodeSteps(
           retryWhileBusy('send the settings', () => withRecordedSettings(state, client, machine)),
         );
         await configureMachine(state, complete);
+
         const names = machineProcesses(machine, { pki, data }).map(({ name }) => name);
         say(`[kubelet-start] ${names.join(', ')} run by ${await startService(state)}`);
+
         await withClient(asNode(), async (client) => {
           await waitForNode(state, client, host.name);
           await retryWhileBusy('annotate this node', () => announceNetwork(client, machine));
           await retryWhileBusy('annotate this node', () => confirmSetup(state, client));
         });
+
         await addonsServing(state, machine, say);
         say(
           `\nThis machine has joined the cluster as the node ${host.name}. Run "flotilla get nodes" on a control plane to see it.`,
@@ -94,6 +97,7 @@ export async function isRejoining(state: StateDir, client: ApiClient, { ca }: Cl
   const before = state.load()?.machine;
   const read = (path: string) => (pathExists(path) ? readFileSync(path, 'utf8').trim() : '');
   if (before === undefined) return false;
+
   if (read(join(state.pki, `${certificateNames.ca}.crt`)) === ca.trim()) return true;
   const node = await client.resource(resourceTypes.nodes).get(before.host.name).catch(ignoreNotFound);
   return node?.status?.nodeInfo?.machineID === read('/etc/machine-id');

@@ -26,11 +26,13 @@ export function hostsEntrySteps(state: StateDir, machine: Machine, server: strin
       `--add-hosts-entry: the cluster's endpoint is the address ${domain}, which needs no entry; omit the flag`,
     );
   if (!isIPv4(address)) throw new ConfigError(`--add-hosts-entry: give the API server's IPv4 address instead of "${address}"`);
+
   const add: NamedStep = {
     id: 'hosts-entry',
     title: `Add ${domain} to /etc/hosts`,
     run: async () => writeHostsEntry(domain, address),
   };
+
   // Without a load balancer, a control plane resolves the domain to itself, so that its commands work while the others are down.
   const pointAtItself: NamedStep = {
     id: 'own-hosts-entry',
@@ -42,6 +44,7 @@ export function hostsEntrySteps(state: StateDir, machine: Machine, server: strin
       if (controlPlanes.some((host) => host.address === address)) writeHostsEntry(domain, machine.host.address);
     },
   };
+
   const servesEndpoint = machine.controlPlane && (machine.bindPort ?? 6443) === port;
   return { before: [add], after: servesEndpoint ? [pointAtItself] : [] };
 }

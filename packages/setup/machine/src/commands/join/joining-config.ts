@@ -17,7 +17,8 @@ const warning =
 
 /**
  * Reads the configuration with which a machine joins.
- * @param server the one that the command names. A user who can write `cluster-info` chooses the server in `discovered`, and can add a CA.
+ * @param server the one that the command names. The server in `discovered` is not used, because a user who can write `cluster-info`
+ * could point it elsewhere, and add a CA for it.
  */
 export async function downloadJoiningConfig(server: string, token: string, discovered: ClusterInfo): Promise<JoiningConfig> {
   const connection = { servers: [server], ca: discovered.ca, token };

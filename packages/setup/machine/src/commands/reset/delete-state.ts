@@ -8,8 +8,11 @@ import { isLink, isWithin } from '@flotilla/system/internal/own-disk.js';
 
 const namedMax = 5;
 
+/** These mark the directory as a cluster's. They are deleted last, so that an interrupted command can be repeated. */
+const clusterMarkers = ['cluster.json', 'pki'];
+
 /** The owner's files and mounts, and the links through which the next cluster uses the same disks. */
-function isOwners({ path, kind, isOnOwnDisk }: StateEntry): boolean {
+function belongsToOwner({ path, kind, isOnOwnDisk }: StateEntry): boolean {
   return kind === 'foreign' || (isOnOwnDisk && (kind === 'directory' || !isLink(path)));
 }
 
@@ -20,15 +23,19 @@ function isOwners({ path, kind, isOnOwnDisk }: StateEntry): boolean {
  */
 export async function deleteState(state: StateDir, top: string, keeps: (entry: StateEntry) => boolean): Promise<void> {
   const all = surveyState(state).filter(({ path }) => isWithin(path, top));
-  const staying = all.filter((entry) => isOwners(entry) || keeps(entry));
+  const staying = all.filter((entry) => belongsToOwner(entry) || keeps(entry));
+  // A directory stays if something in it stays.
   const doomed = all.filter(({ path }) => !staying.some((entry) => isWithin(entry.path, path)));
-  const directories = doomed.filter(({ kind }) => kind === 'directory');
-  const outermost = doomed.filter(({ path }) => !directories.some((outer) => outer.path !== path && isWithin(path, outer.path)));
 
-  // These mark the directory as a cluster's, so an interrupted command can be repeated while they exist.
-  const isMark = ({ path }: StateEntry) => Number(['cluster.json', 'pki'].includes(basename(path)));
-  for (const tree of outermost.toSorted((a, b) => isMark(a) - isMark(b))) {
-    for (const entry of doomed) if (isWithin(entry.path, tree.path)) announce(entry);
+  const directories = doomed.filter(({ kind }) => kind === 'directory');
+  const trees = doomed.filter(({ path }) => !directories.some((outer) => outer.path !== path && isWithin(path, outer.path)));
+  const markers = trees.filter(({ path }) => clusterMarkers.includes(basename(path)));
+  const others = trees.filter((tree) => !markers.includes(tree));
+
+  for (const tree of [...others, ...markers]) {
+    for (const entry of doomed) {
+      if (isWithin(entry.path, tree.path)) announce(entry);
+    }
     await removeTree(tree.path);
   }
 }
@@ -44,7 +51,7 @@ export function deletionReport(state: StateDir): string {
   const left = surveyState(state);
   const hasVolumes = left.some(({ kind }) => kind === 'kept' || kind === 'volume');
   const exception = hasVolumes ? ', except for the only copies of volumes' : '';
-  const owners = left.filter(isOwners);
+  const owners = left.filter(belongsToOwner);
   if (owners.length === 0) return `Deleted ${state.root}${exception}`;
 
   const disks = owners.filter(({ kind }) => kind === 'directory').map(({ path }) => path);
@@ -69,5 +76,8 @@ export function hasDataOnOwnDisk(state: StateDir): boolean {
 /** Whether a state directory is missing, or has only what `wipe` leaves of the owner's disks. */
 export function isWiped(state: StateDir): boolean {
   const all = surveyState(state);
-  return all.length === 0 || (all.some(isOwners) && all.every((entry) => entry.kind === 'directory' || isOwners(entry)));
+  if (all.length === 0) return true;
+
+  const hasClusterFiles = all.some((entry) => entry.kind !== 'directory' && !belongsToOwner(entry));
+  return all.some(belongsToOwner) && !hasClusterFiles;
 }

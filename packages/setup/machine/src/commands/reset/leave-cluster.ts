@@ -18,15 +18,19 @@ export async function leaveCluster(state: StateDir, saved: SavedCluster, host: H
   const { machine } = saved;
   const { name, address } = host;
   const self = identityOf(saved, host);
+
   if ((await findSuccessor(state, saved)) !== undefined) {
     print(`[reset] Another machine has joined the cluster as ${name}, and is not affected`);
     if (self.memberId !== undefined) await leaveStore(state, saved, self, print);
     return;
   }
+
   // A retired machine still has a member if its retirement is unfinished.
   if (machine === undefined || machine.isRetired === true) return leaveStore(state, saved, self, print);
+
   const ifListed = `"kubectl get nodes -o wide" still lists ${name} at ${address}`;
   if (!machine.controlPlane) return print(`[reset] If ${ifListed}, delete it with: kubectl delete node ${name}`);
+
   try {
     await withClient(openCluster({ stateDir: state.root }), (client) => leaveAsControlPlane(state, machine, self, client, print));
   } catch (error) {
@@ -39,14 +43,18 @@ export async function leaveCluster(state: StateDir, saved: SavedCluster, host: H
 async function leaveStore({ pki }: StateDir, saved: SavedCluster, self: MachineIdentity, print: Print): Promise<void> {
   const peers = storeMemberOf(saved)?.peerAddresses;
   if (peers === undefined) return;
+
   try {
     // Contact this machine's store member last, because it exits when it is removed, possibly before it responds.
     await withStore([...peers, self.address], pki, async (store) => {
       const members = await store.identified();
       const { member } = belongingsOf(self, { node: undefined, members, nowMs: systemClock.wallMs() });
-      if (member !== undefined && (await store.remove(member))) print(`[reset] Removed the member ${self.name} from the store`);
-      if (member === undefined && members.some(({ address }) => address === self.address))
+      if (member !== undefined) {
+        const isRemoved = await store.remove(member);
+        if (isRemoved) print(`[reset] Removed the member ${self.name} from the store`);
+      } else if (members.some(({ address }) => address === self.address)) {
         print(`[reset] Kept the store member at ${self.address}, because its ID is not the one on this machine's disk`);
+      }
     });
   } catch (error) {
     print(
@@ -64,8 +72,13 @@ async function leaveAsControlPlane(
 ): Promise<void> {
   const { name } = self;
   const isStacked = hasStoreMember(machine);
-  if (!isStacked && (await controlPlaneHosts(client, machine, state.pki)).every((other) => other.name === name))
-    return print("[reset] The cluster's data stays in the external store; delete it there before reusing the store");
+  if (!isStacked) {
+    const controlPlanes = await controlPlaneHosts(client, machine, state.pki);
+    if (controlPlanes.every((other) => other.name === name)) {
+      print("[reset] The cluster's data stays in the external store; delete it there before reusing the store");
+      return;
+    }
+  }
 
   const nodes = client.resource(resourceTypes.nodes);
   const servers = await apiServerAddresses(client);
@@ -73,14 +86,19 @@ async function leaveAsControlPlane(
   const node = await nodes.get(name).catch(ignoreNotFound);
   const own = belongingsOf(self, { node, members, nowMs: systemClock.wallMs() });
   const { member } = own;
+
+  // The cluster ends with its last member. A member without a name has never started.
   const isLastMember = isStacked && members.every((other) => other === member || other.name === '');
   if (isLastMember) return;
 
-  if (member !== undefined && own.node === node)
-    await recordMemberLeaving(client, machine.host, () => withStore(servers, state.pki, (store) => store.hosts())).catch(
-      (error: unknown) =>
-        print(`[reset] Failed to record the departure (${errorMessage(error)}), so the cluster may report ${name} as lost`),
-    );
+  const isNodeOwnOrGone = own.node === node;
+  if (member !== undefined && isNodeOwnOrGone) {
+    try {
+      await recordMemberLeaving(client, machine.host, () => withStore(servers, state.pki, (store) => store.hosts()));
+    } catch (error) {
+      print(`[reset] Failed to record the departure (${errorMessage(error)}), so the cluster may report ${name} as lost`);
+    }
+  }
 
   if (own.node !== undefined) {
     await nodes.delete(name, { preconditions: { uid: own.node.metadata.uid } }).catch(ignoreNotFound);

@@ -11,29 +11,33 @@ import { deleteState, hasDataOnOwnDisk } from './delete-state.js';
 
 /**
  * Deletes a state directory, or Flotilla's files in it if it has a link or a mount of the owner's. Refuses one that contains no cluster.
- * @param kept the volumes to keep, with those that were kept before
+ * @param kept the volumes to keep. If it is given, the volumes that earlier resets have kept stay too.
  */
 export async function wipe(state: StateDir, kept?: readonly string[]): Promise<void> {
   refuseMissingDisks(state);
   const isCluster = state.load() !== undefined || pathExists(state.pki) || hasDataOnOwnDisk(state) || isRemnant(state);
   if (!isCluster && keptDirectories(state).length === 0)
     throw new ConfigError(`${state.root} was not deleted: it is not a cluster's state directory; check --state-dir`);
+
   await removeMergedContexts(state);
-
-  const keep = keptVolumesOf(state);
-  const hasKept = pathExists(keep);
-  // A volume that is itself a link or a mount point stays where it is.
-  const movable = (kept ?? []).filter((volume) => !isOnOwnDisk(volume));
-  // Only root may enter, because the volumes are writable by everyone.
-  if (!hasKept && movable.length > 0) mkdirSync(keep, { mode: 0o700 });
-  for (const volume of movable) {
-    // A restored cluster reuses the names.
-    const path = join(keep, basename(volume));
-    renameSync(volume, pathExists(path) ? `${path}.${Date.now()}` : path);
-  }
-
+  setVolumesAside(state, kept ?? []);
   await deleteState(state, state.root, ({ path, kind }) => kept !== undefined && (kind === 'kept' || kept.includes(path)));
   rmSync(state.sockets, { recursive: true, force: true });
+}
+
+/** Moves volumes to the directory that outlasts the cluster. */
+function setVolumesAside(state: StateDir, volumes: readonly string[]): void {
+  const directory = keptVolumesOf(state);
+  // A volume that is itself a link or a mount point stays where it is.
+  const movable = volumes.filter((volume) => !isOnOwnDisk(volume));
+  // Only root may enter, because the volumes are writable by everyone.
+  if (!pathExists(directory) && movable.length > 0) mkdirSync(directory, { mode: 0o700 });
+
+  for (const volume of movable) {
+    // An earlier reset may have kept a volume of this name, because a restored cluster reuses the names.
+    const path = join(directory, basename(volume));
+    renameSync(volume, pathExists(path) ? `${path}.${Date.now()}` : path);
+  }
 }
 
 /**
@@ -52,10 +56,12 @@ function isRemnant({ root, data }: StateDir): boolean {
 async function removeMergedContexts(state: StateDir): Promise<void> {
   const cluster = state.load()?.cluster;
   if (cluster === undefined) return;
+
   try {
-    for (const merged of mergedContexts(state))
-      if (await removeContext(join(state.pki, adminKubeconfigName(cluster)), merged))
-        console.error(`Removed the context "${merged.name}" from ${merged.path}`);
+    for (const merged of mergedContexts(state)) {
+      const isRemoved = await removeContext(join(state.pki, adminKubeconfigName(cluster)), merged);
+      if (isRemoved) console.error(`Removed the context "${merged.name}" from ${merged.path}`);
+    }
   } catch (error) {
     console.error(`Warning: failed to remove the cluster's context: ${errorMessage(error)}`);
   }

@@ -32,6 +32,7 @@ export async function restoreSteps(
   refuseEmptySnapshot(snapshot);
   await refuseUnreadableSnapshot(state, snapshot);
   for (const member of members) await refuseRunningPeers(saved, member, state.pki);
+
   const storeDirs = members.flatMap(({ spec }) => flagOf(spec, 'data-dir') ?? []);
   const directory = storeDirs.find((path) => isOnOwnDisk(path)) ?? (pathExists(state.data) ? state.data : state.root);
   requireRoomForStore(directory, members.length * statSync(snapshot).size, isControlPlane);
@@ -59,11 +60,14 @@ export async function restoreSteps(
       async run() {
         print(`[restore] Processes run by ${await startService(state)}`);
         await withClient(connectAsAdmin(state.pki), (client) => waitForControlPlane(state, client));
+
+        // The snapshot may be from before this machine took over its name.
         const { machine } = saved;
         if (machine !== undefined)
           await asAdmin(state.pki, 'check the Node of this machine', (client) =>
             reclaimName(client, machine, systemClock.wallMs()),
           );
+
         await waitForHealthyProcesses(state);
       },
     },

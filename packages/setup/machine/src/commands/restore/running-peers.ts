@@ -5,7 +5,8 @@ import { connectTcp } from '@flotilla/system';
 import type { LocalMember } from '../../cluster/identity/local-member.js';
 import { StoreMembers } from '../../cluster/store-members.js';
 
-const answerMs = 1_000;
+const connectTimeoutMs = 1_000;
+const storeClientPort = 2379;
 
 /**
  * A restore replaces the data under the other hosts' clients, so their members must be stopped first.
@@ -13,13 +14,16 @@ const answerMs = 1_000;
  */
 export async function refuseRunningPeers({ kind }: SavedCluster, member: LocalMember, pki: string): Promise<void> {
   if (kind === 'local' || kind === 'compose') return;
+
+  // The store is usually down when it has to be restored. Then the peers are those that this host has saved.
   const store = new StoreMembers([member.address], pki);
-  // The store is usually down when it has to be restored.
   const [listed] = await Promise.allSettled([store.hosts().finally(() => store.close())]);
   const addresses = listed.status === 'fulfilled' ? listed.value.map(({ address }) => address) : member.peerAddresses;
+
   for (const host of addresses.filter((address) => address !== member.address)) {
-    const [attempt] = await Promise.allSettled([connectTcp({ host, port: 2379 }, answerMs, systemClock)]);
+    const [attempt] = await Promise.allSettled([connectTcp({ host, port: storeClientPort }, connectTimeoutMs, systemClock)]);
     if (attempt.status === 'rejected') continue;
+
     attempt.value.destroy();
     throw new ConfigError(
       (kind satisfies 'machine' | 'store host') === 'store host'

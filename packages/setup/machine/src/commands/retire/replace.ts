@@ -49,7 +49,10 @@ export function replaceNode(state: StateDir, request: ReplaceRequest, access: Ba
   };
 }
 
-/** Only its Node says whether a control plane ran pods, and the join command of its successor must say so too. */
+/**
+ * Before a control plane's Node is deleted, records whether it ran pods, because nothing else says so. The join command
+ * that is printed for its successor then asks for the same role.
+ */
 function keepingRole(deletion: PlannedStep, name: string, { client }: BackupAccess): PlannedStep {
   return {
     ...deletion,

@@ -36,18 +36,23 @@ export function machineSite(state: StateDir, leaving: string): MachineSite {
 /** @param leaving the machine whose member is to be removed; its address if that member never started, and so has no name */
 export function memberAccess(state: StateDir, leaving: string): Pick<RetireSite, 'members' | 'removeMember'> {
   const machine = loadMachine(state);
+
   const store = <T>(use: (members: StoreMembers) => Promise<T>) =>
     withStore([machine.host.address], state.pki, use).catch((error: unknown) => {
       throw new StatusError(503, 'ServiceUnavailable', errorMessage(error));
     });
+
   return {
     async members() {
       const listed = hasStoreMember(machine) ? await store((members) => members.identified()) : [];
       const hosts = listed
         .filter(({ name, address }) => name !== '' || address === leaving)
         .map((member) => ({ ...member, name: member.name || member.address }));
+
+      // Readiness decides only whether a member can be removed, so it is probed only if the leaving machine has one.
       const others = hosts.filter(({ name }) => name !== leaving).map(({ address }) => address);
-      const ready = others.length < hosts.length ? await readyMembers(others, state.pki) : [];
+      const hasMember = others.length < hosts.length;
+      const ready = hasMember ? await readyMembers(others, state.pki) : [];
       return hosts.map((host) => ({ ...host, isReady: ready.includes(host.address) }));
     },
     removeMember: (member) => store((members) => members.remove(member)),

@@ -10,12 +10,20 @@ export async function outageWarning(state: StateDir): Promise<string | undefined
   const saved = state.load();
   if (saved === undefined || !(await isRunning(state))) return undefined;
   const because = (why: string) => `the API stops until this machine's daemons are back, because ${why}; pods keep running`;
-  const { machine } = saved;
+
   const peers = storeMemberOf(saved)?.peers.map(({ address }) => address);
-  if (peers !== undefined && 2 * (await readyMembers(peers, state.pki)).length <= peers.length + 1)
-    return because('the store has no quorum without this member');
+  if (peers !== undefined) {
+    const memberCount = peers.length + 1;
+    const readyPeers = await readyMembers(peers, state.pki);
+    const keepsQuorum = 2 * readyPeers.length > memberCount;
+    if (!keepsQuorum) return because('the store has no quorum without this member');
+  }
+
+  const { machine } = saved;
   if (!machine?.controlPlane) return undefined;
   if (splitEndpoint(machine.settings.controlPlaneEndpoint).host === machine.host.address) return because('it is the endpoint');
+
   const [servers] = await Promise.allSettled([withClient(connectAsAdmin(state.pki), apiServerAddresses)]);
-  return servers.status === 'fulfilled' && servers.value.length < 2 ? because('no other API server runs') : undefined;
+  const isOnlyServer = servers.status === 'fulfilled' && servers.value.length < 2;
+  return isOnlyServer ? because('no other API server runs') : undefined;
 }

@@ -7,6 +7,7 @@ import { publishEndpoint } from '../../cluster/endpoint-settings.js';
 import { downloadSettings } from '../../cluster/publish-cluster-config.js';
 import { loadMachine } from '../../local/preconditions.js';
 
+/** The properties of an operation that publishes a change, and waits until the supervisors have followed it. */
 export const rollout = { isClusterWide: true, needsFollower: true } as const;
 
 export function observeRollout(state: StateDir): Promise<RolloutFacts> {
@@ -17,5 +18,10 @@ export function observeRollout(state: StateDir): Promise<RolloutFacts> {
   });
 }
 
-export const publisher = (state: StateDir) => async (next: EndpointSettings) =>
-  void (await withClient(connectAsAdmin(state.pki), (client) => publishEndpoint(client, state.pki, next)));
+/** @returns a function that publishes the cluster's settings, for use as a step */
+export function publisher(state: StateDir): (next: EndpointSettings) => Promise<undefined> {
+  return async (next) => {
+    await withClient(connectAsAdmin(state.pki), (client) => publishEndpoint(client, state.pki, next));
+    return undefined;
+  };
+}

@@ -12,7 +12,9 @@ import { refuseStopped } from '../../local/preconditions.js';
  */
 export async function runOperation<Input>(state: StateDir, operation: Operation<Input>, options: RunOptions): Promise<void> {
   const controller = 'next' in operation ? operation : controllerOf(operation, options);
-  await (options.dryRun ? printPlan : runController)(controller, await contextOf(state, operation, options));
+  const context = await contextOf(state, operation, options);
+  if (options.dryRun) await printPlan(controller, context);
+  else await runController(controller, context);
 }
 
 export async function contextOf(
@@ -21,10 +23,17 @@ export async function contextOf(
   { print, signal = new AbortController().signal }: RunOptions,
 ): Promise<Context> {
   const machine = isClusterWide ? state.load()?.machine : undefined;
-  if (machine?.controlPlane) await refuseStopped(state);
-  const cluster = machine?.controlPlane
-    ? new ClusterJournal((use) => withClient(connectAsAdmin(state.pki), use), systemClock, machine.host.name, process.pid)
-    : undefined;
+  let cluster: ClusterJournal | undefined;
+  if (machine?.controlPlane) {
+    await refuseStopped(state);
+    cluster = new ClusterJournal(
+      (use) => withClient(connectAsAdmin(state.pki), use),
+      systemClock,
+      machine.host.name,
+      process.pid,
+    );
+  }
+
   const journal = machineJournal(state, cluster, needsFollower);
   return { journal, clock: systemClock, signal, print, progress: progressPrinter(systemClock) };
 }

@@ -29,9 +29,12 @@ const joinAgain =
 export async function startMachine(state: StateDir, saved: SavedCluster, waits: boolean, print: Print): Promise<void> {
   await refuseReplaced(state);
   refuseRetired(saved.machine);
-  if ((await followAddress(state, saved, console.error)) !== saved) await stopDaemons(state);
+
+  const hasMoved = (await followAddress(state, saved, console.error)) !== saved;
+  if (hasMoved) await stopDaemons(state);
   print(`The processes of this machine are run by ${await startService(state)}.`);
   if (!waits) return;
+
   await waitFor('the network', nodeWaitMs, async () => {
     const address = placeOf(state.load())?.host.address;
     if (address !== undefined && !hasAddress(address)) throw new Error(missingAddressText(state, address));
@@ -53,10 +56,12 @@ function refuseStoppedStore(processes: readonly ProcessStatus[]): void {
 /** What keeps this machine from working until its owner acts, with the fix. */
 export function machineProblem(state: StateDir, nowMs: number = systemClock.wallMs()): string | undefined {
   const saved = state.load();
-  const [machine, host] = [saved?.machine, placeOf(saved)?.host];
+  const machine = saved?.machine;
+  const host = placeOf(saved)?.host;
   if (machine?.successor !== undefined) return replacedText(state, machine.successor);
   if (machine?.isRetired === true) return 'this machine was retired from its cluster';
   if (host !== undefined && !hasAddress(host.address)) return missingAddressText(state, host.address);
+
   if (machine?.controlPlane !== false || !existsSync(state.pki)) return undefined;
   const identity = readCertificates(state.pki).find(({ name }) => name === kubeconfigNames.kubelet(machine.host.name));
   if (identity === undefined || identity.validUntilMs > nowMs) return undefined;
@@ -73,17 +78,21 @@ export async function waitForMachine(state: StateDir, warn: Print): Promise<void
   if (problem !== undefined) throw new ConfigError(problem);
   const saved = state.load();
   refuseStoppedStore((await new ControlClient(state).processesOf('store')) ?? []);
+
   await withProcessDiagnostics(state, () =>
     waitFor('this machine to work', nodeWaitMs, async (reached) => {
       refuseRetired(state.load()?.machine);
       const processes = await reportProcessProgress(state, reached);
       if (processes === undefined || saved === undefined) return undefined;
-      if (processes.some(({ component, healthy }) => component === 'store' && !healthy) && (await lacksPeers(saved, warn)))
-        return true;
+
+      const isStoreUnhealthy = processes.some(({ component, healthy }) => component === 'store' && !healthy);
+      if (isStoreUnhealthy && (await lacksPeers(saved, warn))) return true;
+
       await recordMove(state);
       if (saved.machine !== undefined) await checkNode(state, saved.machine);
       const unhealthy = processes.filter(({ healthy, isStopped }) => !healthy && !isStopped).map(({ name }) => name);
       if (unhealthy.length > 0) throw new Error(`not healthy: ${unhealthy.join(', ')}`);
+
       const { machine } = saved;
       // The supervisor would do this only after a while, during which join commands would name the old address.
       if (machine?.controlPlane && machine.settings.endpointRevision !== undefined)
@@ -93,14 +102,19 @@ export async function waitForMachine(state: StateDir, warn: Print): Promise<void
   );
 }
 
+/** Whether this machine's member listens, but too few of its peers do for a quorum. If so, it warns. */
 async function lacksPeers(saved: SavedCluster, warn: Print): Promise<boolean> {
   const member = storeMemberOf(saved);
   if (member === undefined || (await probePort(member.address, 2380)) !== 'open') return false;
+
   const moved = placeOf(saved)?.move?.peers ?? [];
   const peers = member.peers.map((peer) => (moved.find(({ name }) => name === peer.name) ?? peer).address);
   const ports = await Promise.all(peers.map((address) => probePort(address, 2380)));
   const off = peers.filter((_, i) => ports[i] !== 'open');
-  if (2 * off.length <= peers.length) return false;
+  const memberCount = peers.length + 1;
+  const hasQuorum = 2 * (memberCount - off.length) > memberCount;
+  if (hasQuorum) return false;
+
   warn(
     `Warning: the store has no quorum without its members at ${off.join(', ')}. Start them; if they have moved, run "flotilla change address --peers".`,
   );
@@ -120,7 +134,8 @@ async function checkNode(state: StateDir, machine: Machine): Promise<void> {
         : 'if the API has moved, run "flotilla change endpoint HOST" here';
     throw new Error(`${errorMessage(error)}; ${fix}`);
   });
+
   const hasOwnIp = machine.kubeletArgs.some((arg) => /^--(node-ip|cloud-provider)=/.test(arg));
-  if (!isReady(node) || !(hasOwnIp || internalAddress(node) === host.address))
-    throw new Error(`the node ${host.name} is not Ready at ${host.address}`);
+  const hasRightAddress = hasOwnIp || internalAddress(node) === host.address;
+  if (!isReady(node) || !hasRightAddress) throw new Error(`the node ${host.name} is not Ready at ${host.address}`);
 }

@@ -17,13 +17,16 @@ export async function leftOutMember(state: StateDir): Promise<LeftOutMember | un
   const saved = state.load();
   const member = saved?.kind === 'machine' ? storeMemberOf(saved) : undefined;
   if (saved === undefined || member === undefined) return undefined;
+
   if ((await findSuccessor(state, saved)) !== undefined)
     return {
       cause: `This machine was replaced: another one has joined the cluster as ${member.name}`,
       fix: 'Run "flotilla status" here, which says how to rescue its volumes.',
     };
+
   const ready = await readyMembers([member.address, ...member.peerAddresses], state.pki);
   if (ready.length === 0 || ready.includes(member.address)) return undefined;
+
   const members = await withStore(ready, state.pki, (store) => store.list());
   const listed = members.find(({ peerURLs }) => peerURLs.includes(storePeerUrl(member.address)));
   const quorum = `the others have a quorum (${ready.join(', ')})`;

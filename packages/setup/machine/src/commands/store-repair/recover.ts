@@ -27,11 +27,13 @@ interface Candidate {
 export async function recoverStore(state: StateDir, options: RecoverOptions): Promise<boolean> {
   const { print, confirm, signal = new AbortController().signal } = options;
   const site = new RepairSite(state, 'recover');
+
   const [working] = (await site.survey(site.addresses, (store) => store.check('readyz'))).keys();
   if (working !== undefined)
     throw new ConfigError(
       `the store has a quorum (${working} responds), so there is nothing to recover; to repair one member, run "flotilla rejoin" on its host`,
     );
+
   const untrusted = await site.untrustedPeersText();
   if (untrusted !== undefined) print(`[recover] Warning: ${untrusted}.`);
 
@@ -40,12 +42,16 @@ export async function recoverStore(state: StateDir, options: RecoverOptions): Pr
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     try {
       const source = newest(site.members, directory, print);
-      await describeLoss(site, source, print);
+      await refuseNewerPeers(site, source.position);
+      describeLoss(source, print);
       signal.throwIfAborted();
       if (!(await unlessAborted(confirm(), signal))) return false;
+
       // The new cluster comes first, so that an interruption never leaves the host without data.
       const asides = [source.member.restore(source.snapshot, 'alone')];
-      for (const member of site.members) if (member !== source.member) asides.push(member.setAside());
+      for (const member of site.members) {
+        if (member !== source.member) asides.push(member.setAside());
+      }
       print(`[recover] The previous data is kept in ${asides.filter((path) => path !== undefined).join(', ')}`);
       return true;
     } finally {
@@ -53,13 +59,17 @@ export async function recoverStore(state: StateDir, options: RecoverOptions): Pr
     }
   });
   if (!isConfirmed) return false;
+
   await unlessAborted(site.finish(site.members, print), signal);
   print('[recover] The store is a new cluster. Members that have lost their data join it by themselves.');
   print('[recover] A former member that returns with its data stops, until you run "flotilla rejoin" on its host.');
   return true;
 }
 
-/** Chooses as an election would, but takes a member that was turned away last. */
+/**
+ * Extracts each member's data into `directory`, and chooses the newest, by term and then by index, as an election would.
+ * A member whose data differed from the majority's, or whose cluster has been replaced, is chosen only as a last resort.
+ */
 function newest(members: readonly LocalMember[], directory: string, print: (line: string) => void): Candidate {
   const candidates = members.flatMap((member) => {
     const snapshot = join(directory, member.spec.name);
@@ -71,10 +81,10 @@ function newest(members: readonly LocalMember[], directory: string, print: (line
       return [];
     }
   });
-  const isSuspect = ({ fault }: MemberPosition) => Number(fault === 'inconsistent' || fault === 'former');
-  const [best] = candidates.sort(
-    ({ position: a }, { position: b }) => isSuspect(a) - isSuspect(b) || b.term - a.term || b.index - a.index,
-  );
+
+  const newestFirst = candidates.toSorted(({ position: a }, { position: b }) => b.term - a.term || b.index - a.index);
+  const isSuspect = ({ position: { fault } }: Candidate) => fault === 'inconsistent' || fault === 'former';
+  const best = newestFirst.find((candidate) => !isSuspect(candidate)) ?? newestFirst[0];
   if (best === undefined)
     throw new ConfigError(
       'this host has no data to recover from, or no room to copy it; if its disk is full, free space and run this command again; otherwise use another host, or "flotilla restore" with a snapshot',
@@ -91,17 +101,24 @@ const faultWarnings: Readonly<Record<string, string>> = {
 };
 
 /** @throws ConfigError if a member that still runs has newer data */
-async function describeLoss(site: RepairSite, { member, position }: Candidate, print: (line: string) => void): Promise<void> {
-  const { revision, fault = '' } = position;
-  const remote = position.members.filter((other) => !site.members.some(({ address }) => address === addressOf(other)));
-  for (const [address, other] of await site.survey(remote.map(addressOf), (store) => store.revision()))
+async function refuseNewerPeers(site: RepairSite, { revision, members }: MemberPosition): Promise<void> {
+  const remote = members.map(addressOf).filter((address) => !site.members.some((local) => local.address === address));
+  const revisions = await site.survey(remote, (store) => store.revision());
+
+  for (const [address, other] of revisions) {
     if (other > revision)
       throw new ConfigError(
         `the member at ${address} runs and has newer data (revision ${other}, here ${revision}); run "flotilla recover" there, or stop it`,
       );
+  }
+}
+
+function describeLoss({ member, position }: Candidate, print: (line: string) => void): void {
+  const { revision, fault = '' } = position;
   // The log's time is not printed: it changes when a member restarts, so a host that was off for weeks would look current.
   print(`[recover] The store has no quorum. ${member.name} has its data up to revision ${revision}.`);
   if (fault in faultWarnings) print(`[recover] Warning: prefer another member or a snapshot, because ${faultWarnings[fault]}.`);
+
   const others = position.members.filter((other) => addressOf(other) !== member.address);
   if (others.length === 0) return;
   const names = others.map((other) => `${other.name || 'a learner'} (${addressOf(other)})`).join(', ');

@@ -23,20 +23,26 @@ export async function rejoinStore(
 ): Promise<void> {
   await refuseReplaced(state, rejoinCheckMs);
   refuseRetired(state.load()?.machine);
+
   const site = new RepairSite(state, 'rejoin');
   const member = choose(site.members, name);
-  if ((await site.survey([member.address], (store) => store.check('readyz'))).size > 0) {
+  const healthy = await site.survey([member.address], (store) => store.check('readyz'));
+  if (healthy.has(member.address)) {
     print(`[rejoin] The store member ${member.name} is healthy, so nothing was changed`);
     return;
   }
+
   await site.whileStopped([member], async () => {
+    // With this member stopped, a linearizable read proves that the others have a quorum without it.
     const working = await site.survey(member.peerAddresses, (store) => store.check('readyz/linearizable_read'));
     if (working.size === 0) throw new ConfigError((await site.untrustedPeersText()) ?? (await noQuorumText(site, member)));
     if (state.load()?.kind === 'machine') await refuseMissingKeys(state, [...working.keys()], print);
     signal.throwIfAborted();
+
     const aside = member.setAside();
     if (aside !== undefined) print(`[rejoin] Moved the data of ${member.name} to ${aside}; delete it when you do not need it`);
   });
+
   await unlessAborted(site.finish([member], print), signal);
   print(`[rejoin] ${member.name} takes its data from the other members`);
 }

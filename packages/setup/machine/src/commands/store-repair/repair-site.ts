@@ -22,6 +22,7 @@ export class RepairSite {
       throw new ConfigError(
         `the store was configured by an earlier release; run "flotilla ${isMachine(saved) ? 'upgrade apply' : 'up'}" first`,
       );
+
     this.state = state;
     this.members = members;
     this.#saved = saved;
@@ -88,11 +89,12 @@ export class RepairSite {
       print(`Run "flotilla ${isMachine(this.#saved) ? 'start' : 'up'}" to start the store.`);
       return;
     }
+
     const addresses = members.map(({ address }) => address);
-    await withProcessDiagnostics(this.state, () =>
-      waitFor('the store to serve', promotionWaitMs, async () =>
-        (await this.survey(addresses, (member) => member.check('readyz'))).size === addresses.length ? true : undefined,
-      ),
-    );
+    const areReady = async () => {
+      const ready = await this.survey(addresses, (member) => member.check('readyz'));
+      return ready.size === addresses.length ? true : undefined;
+    };
+    await withProcessDiagnostics(this.state, () => waitFor('the store to serve', promotionWaitMs, areReady));
   }
 }

@@ -31,8 +31,9 @@ export function encryptSecrets(state: StateDir, action: 'enable' | 'rotate-keys'
       loadKeyHolder(state);
       const { keys, active } = readEncryptionKeys(state);
       await checkKeyHolders(state);
-      const kept = keys.find(({ name }) => action === 'enable' && name === active);
-      if (kept !== undefined) return kept;
+
+      const activeKey = keys.find(({ name }) => name === active);
+      if (action === 'enable' && activeKey !== undefined) return activeKey;
 
       await checkMembership(state);
       return createEncryptionKey();
@@ -53,13 +54,16 @@ export function importEncryptionKeys(state: StateDir, path: string): Operation<r
     command: `flotilla secrets-encrypt import ${shellQuote(resolve(path))}`,
     isClusterWide: state.loadSupervisor() !== undefined,
     async prepare() {
+      // Both throw if this machine cannot take keys.
       loadKeyHolder(state);
       readEncryptionKeys(state);
+
       const { keys = [] } = parseEncryptionKeys(readInput(path)) ?? {};
       if (keys.length === 0)
         throw new ConfigError(
           `${path} has no keys that Flotilla created; pass pki/${keyFileNames.encryptionConfig} of the other cluster`,
         );
+
       if (await isRunning(state)) await checkKeyHolders(state);
       return keys;
     },

@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
@@ -17,28 +18,52 @@ export async function followPublishedCa(state: StateDir, client: ApiClient, { me
   const own = readCaBundle(state.pki);
   // Only a rotation creates a CA with such a name.
   if (!signer?.subject.startsWith('CN=flotilla-ca@') || !continuesBundle(ca, own)) return;
+
   const id = bundleId(ca);
-  const serving = `${certificateNames.kubelet(node)}.crt`;
-  const names = readdirSync(state.pki).filter((name) => name === serving || name.replace(/^[a-z]+-/, '') === `${node}.conf`);
-  const isCurrent = Object.entries(readKeyFiles(state.pki, names)).every(([name, text]) => {
-    const [certificate] = certificatesIn(name === serving ? (text ?? '') : certificateInKubeconfig(text ?? ''));
-    const trusted =
-      name === serving ? own : Buffer.from(valueInKubeconfig(text ?? '', 'certificate-authority-data'), 'base64').toString();
-    return certificate?.checkIssued(signer) && bundleId(trusted) === id;
-  });
-  // The kubelet requests new tokens for its pods when it starts. This comes first, because renewing removes the sign that it is due.
-  if (certificatesIn(own)[0]?.subject !== signer.subject) await restartComponent(state, 'kubelet');
+  const isCurrent = hasCurrentCredentials(state, node, signer, id, own);
+
+  // The kubelet requests new tokens for its pods when it starts. It is restarted before the renewal, because the renewal
+  // replaces this node's bundle, after which an interrupted run could not tell that the restart is still due.
+  const hasNewSigner = certificatesIn(own)[0]?.subject !== signer.subject;
+  if (hasNewSigner) await restartComponent(state, 'kubelet');
+
   const renewsAll = true;
   if (!isCurrent) await renewCertificates(state, systemClock.wallMs(), renewsAll);
+
   if (metadata.annotations?.[trustedCasAnnotation] !== id)
     await client.resource(resourceTypes.nodes).patch(node, { metadata: { annotations: { [trustedCasAnnotation]: id } } });
+}
+
+/** Whether `signer` has issued the node's serving certificate and those in its kubeconfigs, and each trusts the published bundle. */
+function hasCurrentCredentials(
+  state: StateDir,
+  node: string,
+  signer: X509Certificate,
+  publishedId: string,
+  ownBundle: string,
+): boolean {
+  const serving = `${certificateNames.kubelet(node)}.crt`;
+  const isKubeconfig = (name: string) => name.replace(/^[a-z]+-/, '') === `${node}.conf`;
+  const names = readdirSync(state.pki).filter((name) => name === serving || isKubeconfig(name));
+
+  const isCurrent = (certificate: string, trusted: string) =>
+    certificatesIn(certificate)[0]?.checkIssued(signer) && bundleId(trusted) === publishedId;
+
+  return Object.entries(readKeyFiles(state.pki, names)).every(([name, content]) => {
+    const text = content ?? '';
+    if (name === serving) return isCurrent(text, ownBundle);
+    const trusted = Buffer.from(valueInKubeconfig(text, 'certificate-authority-data'), 'base64').toString();
+    return isCurrent(certificateInKubeconfig(text), trusted);
+  });
 }
 
 /** On a control plane: repairs the API objects after a snapshot from before a finished rotation has been restored. */
 export async function republishCa(state: StateDir, client: ApiClient): Promise<void> {
   const files = readKeyFiles(state.pki);
-  if (!files[keyFileNames.crossCertificate(certificateNames.ca)] || files[keyFileNames.rotation]) return;
+  const hasFinishedRotation = files[keyFileNames.crossCertificate(certificateNames.ca)] && !files[keyFileNames.rotation];
+  if (!hasFinishedRotation) return;
   if (bundleId((await readClusterInfo(client)).ca) === bundleId(readCaBundle(state.pki))) return;
+
   await removePreviousCredentials(state, client);
   await publishCa(state, client);
 }

@@ -39,19 +39,28 @@ const pendingName = 'pending-keys.json';
 export async function installKeys(state: StateDir, { files, encryption, restart }: KeyUpdate): Promise<void> {
   if (encryption !== undefined) {
     const hash = createHash('sha256').update(addEncryptionKeys(state, encryption)).digest('hex');
-    await apiServersShow(state, '/metrics', (text) => text.includes(`hash="sha256:${hash}"`));
+    await waitForApiServers(state, '/metrics', (text) => text.includes(`hash="sha256:${hash}"`));
   }
+
   if (files !== undefined) {
     writePrivate(join(state.pki, pendingName), JSON.stringify(files));
     await completeInstall(state);
-    const ids = (files['sa.pub']?.match(/-----BEGIN[^-]+-----[^-]+-----END[^-]+-----/g) ?? []).map(tokenKeyId).join();
-    const idsIn = (text: string) =>
-      JSON.parse(text)
-        .keys.map(({ kid }: { readonly kid: string }) => kid)
-        .join();
-    await apiServersShow(state, '/openid/v1/jwks', (text) => idsIn(text).includes(ids));
+    await waitForTokenKeys(state, files['sa.pub'] ?? '');
   }
+
   if (restart !== undefined) await restartComponent(state, restart);
+}
+
+/** Waits until the API servers publish the service account keys of a PEM bundle, in its order. */
+function waitForTokenKeys(state: StateDir, bundle: string): Promise<void> {
+  const pems = bundle.match(/-----BEGIN[^-]+-----[^-]+-----END[^-]+-----/g) ?? [];
+  const wantedIds = pems.map(tokenKeyId).join();
+
+  return waitForApiServers(state, '/openid/v1/jwks', (text) => {
+    const { keys }: { readonly keys: readonly { readonly kid: string }[] } = JSON.parse(text);
+    const publishedIds = keys.map(({ kid }) => kid).join();
+    return publishedIds.includes(wantedIds);
+  });
 }
 
 /** The `kid` of the tokens that a service account key signs. */
@@ -65,6 +74,7 @@ export function tokenKeyId(pem: string): string {
 export async function completeInstall(state: StateDir): Promise<void> {
   const pending = join(state.pki, pendingName);
   if (!pathExists(pending)) return;
+
   const { ensureStatePki, ensureStoreHostPki } = await import('@flotilla/cluster/generate-pki');
   const files: KeyFiles = JSON.parse(readFileSync(pending, 'utf8'));
   const current = readKeyFiles(state.pki);
@@ -73,9 +83,11 @@ export async function completeInstall(state: StateDir): Promise<void> {
     if (text === null) rmSync(join(state.pki, name), { force: true });
     else if (text !== undefined && text !== current[name]) writePrivate(join(state.pki, name), text);
   }
+
   const { cluster, storeHost } = defined(state.load(), 'a machine with keys has a cluster');
   if (storeHost === undefined) await ensureStatePki(state, cluster, systemClock.wallMs());
   else await ensureStoreHostPki(state.pki, storeHost.host, systemClock.wallMs());
+
   rmSync(pending, { force: true });
 }
 
@@ -91,6 +103,7 @@ export function readEncryptionKeys(state: StateDir): EncryptionKeys {
     throw new ConfigError(
       'an earlier release started this API server; run "flotilla upgrade apply", or "flotilla down" and "flotilla up"',
     );
+
   const isOurs =
     path === join(state.pki, keyFileNames.encryptionConfig) &&
     flagOf(apiServer, 'encryption-provider-config-automatic-reload') === 'true';
@@ -112,7 +125,8 @@ export function addEncryptionKeys(state: StateDir, added: EncryptionKeys): strin
   return text;
 }
 
-async function apiServersShow(state: StateDir, path: string, isLoaded: (response: string) => boolean): Promise<void> {
+/** Waits until each API server of this machine shows, in its response to `path`, that it has loaded the keys. */
+async function waitForApiServers(state: StateDir, path: string, isLoaded: (response: string) => boolean): Promise<void> {
   for (const { name, address } of apiServersOf(state)) {
     const connection = await loadKubeconfig(join(state.pki, kubeconfigNames.admin), { servers: [`https://${address}`] });
     await waitFor(`${name} to load the keys (see "flotilla status")`, nodeWaitMs, () =>

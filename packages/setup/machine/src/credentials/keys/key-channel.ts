@@ -65,6 +65,7 @@ async function call(
       async () => (await store.range({ key: responseKey(key) })).kvs[0],
       clock,
     );
+
     const response: Versioned<KeyResponse> = JSON.parse(Buffer.from(value).toString());
     if (response.version !== version) throw new ConfigError(`${name} (${address}) ${otherRelease}`);
     if (response.error !== undefined) throw new ConfigError(`${name} failed to install the keys: ${response.error}`);
@@ -97,10 +98,13 @@ export class KeyReceiver {
   async respond(store: KeyValueStore, address: string, signal?: AbortSignal): Promise<boolean> {
     const prefix = Buffer.from(requestPrefix(address));
     const { kvs } = await store.range({ key: prefix, rangeEnd: prefixEnd(prefix), serializable: true }, signal);
+
     for (const { key, value, lease, modRevision } of kvs.toSorted((a, b) => a.modRevision - b.modRevision)) {
       const response = await this.#handle(Buffer.from(value).toString()).catch((error: unknown) => ({
         error: errorMessage(error),
       }));
+
+      // The caller may have given up meanwhile. Its request is then gone, and so is the lease that the response would need.
       const put = { key: responseKey(key), value: Buffer.from(JSON.stringify({ ...response, version })), lease };
       await store.txn(
         {
@@ -133,6 +137,7 @@ export class KeyReceiver {
     const privateKey = this.#privateKey;
     this.#privateKey = undefined;
     if (privateKey === undefined) throw new Error('the transfer was interrupted; run the command again');
+
     const { compactDecrypt } = await import('jose');
     const allowed = { keyManagementAlgorithms: [algorithms.alg], contentEncryptionAlgorithms: [algorithms.enc] };
     const { plaintext } = await compactDecrypt(jwe, privateKey, allowed).catch((error: unknown) => {

@@ -50,17 +50,21 @@ export function withApi<T>(state: StateDir, use: (client: ApiClient) => Promise<
 /**
  * Applies an update here, and then on every other control plane. Store hosts get only the store's CA.
  * The caller holds the cluster's lock.
+ * @param plan called once an interrupted update is complete, so that it reads consistent files
  */
 export async function shareKeys(state: StateDir, plan: () => KeyUpdate): Promise<void> {
   await refuseStopped(state);
   await completeInstall(state);
+
   const update = plan();
   await installKeys(state, update);
   if (loadKeyHolder(state).machine === undefined) return;
+
   // A control plane that joined with the uploaded keys would lack the new ones.
   await withApi(state, (client) =>
     client.resource(resourceTypes.secrets).delete(certsSecret.name, certsSecret).catch(ignoreNotFound),
   );
+
   const { controlPlanes, storeHosts } = await otherKeyHolders(state);
   await withStoreClient(state, async (store) => {
     for (const host of controlPlanes) await sendKeys(store, host, update);
@@ -73,6 +77,7 @@ export async function shareKeys(state: StateDir, plan: () => KeyUpdate): Promise
 async function otherKeyHolders(state: StateDir): Promise<Record<'controlPlanes' | 'storeHosts', readonly Host[]>> {
   const { machine } = loadKeyHolder(state);
   if (machine === undefined) return { controlPlanes: [], storeHosts: [] };
+
   const all = await withApi(state, (client) => controlPlaneHosts(client, machine, state.pki));
   const { storeHosts } = machine.settings;
   return {

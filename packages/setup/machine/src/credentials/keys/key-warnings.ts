@@ -18,9 +18,14 @@ const unfinishedRotation = {
 export function keyWarnings(state: StateDir): readonly Record<'reason' | 'cause' | 'fix', string>[] {
   const [apiServer] = apiServersOf(state);
   if (apiServer === undefined || state.load()?.kind === 'compose') return [];
+
   const { encryptionConfig, rotation } = keyFileNames;
   const files = readKeyFiles(state.pki, [encryptionConfig, rotation]);
   const isManaged = flagOf(apiServer, 'encryption-provider-config') === join(state.pki, encryptionConfig);
   const isUnencrypted = isManaged && files[encryptionConfig] === encryptionConfigText({ keys: [] });
-  return [...(isUnencrypted ? [unencrypted] : []), ...(files[rotation] ? [unfinishedRotation] : [])];
+
+  const warnings = [];
+  if (isUnencrypted) warnings.push(unencrypted);
+  if (files[rotation]) warnings.push(unfinishedRotation);
+  return warnings;
 }

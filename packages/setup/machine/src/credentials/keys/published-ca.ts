@@ -11,7 +11,7 @@ import { waitFor } from '../../waiting/wait-for.js';
 import { tokenKeyId } from './install-keys.js';
 import { loadKeyHolder, withApi } from './key-holders.js';
 
-/** On a Node: the `bundleId` of the CAs that it trusts, once the first of them has signed all its certificates. */
+/** On a Node: the `bundleId` of the CAs that it trusts. The node sets it once the bundle's first CA has signed all its certificates. */
 export const trustedCasAnnotation = 'flotilla.local/trusted-cas';
 
 /** Updates the API objects that contain this machine's CAs. Nodes follow `cluster-info`. */
@@ -21,24 +21,31 @@ export async function publishCa(state: StateDir, client: ApiClient): Promise<voi
   if (machine !== undefined) await allowNodesToJoin(client, machine.settings, state.pki);
 }
 
-/** Deletes the join tokens, and has the controller manager issue the tokens in Secrets that a previous key signed again. */
+/** Deletes the join tokens, and clears each service account token that a previous key signed, so that the controller manager reissues it. */
 export async function removePreviousCredentials(state: StateDir, client: ApiClient): Promise<void> {
   // API servers only ever add CAs to this ConfigMap, and recreate it with the current ones.
   await client
     .resource(resourceTypes.configMaps)
     .delete('extension-apiserver-authentication', { namespace: 'kube-system' })
     .catch(ignoreNotFound);
+
   const secrets = client.resource<Secret>(resourceTypes.secrets);
   await secrets.deleteCollection({ namespace: tokenNamespace, fieldSelector: `type=${tokenSecretType}` });
+
   const keyId = tokenKeyId(readKeyFiles(state.pki)['sa.key'] ?? '');
-  for (const { metadata, data, immutable } of (await secrets.list({ fieldSelector: 'type=kubernetes.io/service-account-token' }))
-    .items) {
-    const [header = ''] = Buffer.from(data?.['token'] ?? '', 'base64')
-      .toString()
-      .split('.');
-    if (immutable === true || Buffer.from(header, 'base64url').includes(keyId)) continue;
-    await secrets.patch(metadata.name, { data: { token: null } }, { namespace: metadata.namespace, type: 'merge' });
+  const { items } = await secrets.list({ fieldSelector: 'type=kubernetes.io/service-account-token' });
+  for (const secret of items) {
+    if (secret.immutable === true || hasTokenOfKey(secret, keyId)) continue;
+    const { name, namespace } = secret.metadata;
+    await secrets.patch(name, { data: { token: null } }, { namespace, type: 'merge' });
   }
+}
+
+/** The header of a JWT names the key that signed it. */
+function hasTokenOfKey({ data }: Secret, keyId: string): boolean {
+  const token = Buffer.from(data?.['token'] ?? '', 'base64').toString();
+  const [header = ''] = token.split('.');
+  return Buffer.from(header, 'base64url').includes(keyId);
 }
 
 /** The worker nodes that have not confirmed this machine's CAs. */

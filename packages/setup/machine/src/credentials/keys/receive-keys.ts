@@ -37,12 +37,16 @@ async function receiveKeys(state: StateDir, log: Logger, signal: AbortSignal): P
         .catch((err: unknown) => log.debug({ err }, 'the watch of key requests ended; polling instead'))
         .then(() => setIdleMs(idlePollMs));
 
-    for (let busyUntilMs = 0; !signal.aborted; ) {
+    let busyUntilMs = 0;
+    while (!signal.aborted) {
       // The address can change while the supervisor runs.
-      if (await receiver.respond(store, placeOf(state.load())?.host.address ?? '', signal))
-        busyUntilMs = systemClock.monotonicMs() + busyMs;
+      const address = placeOf(state.load())?.host.address ?? '';
+      const hadRequest = await receiver.respond(store, address, signal);
+      if (hadRequest) busyUntilMs = systemClock.monotonicMs() + busyMs;
       isFailing = false;
-      await wakeup.pause(systemClock, systemClock.monotonicMs() < busyUntilMs ? pollMs : idleMs, signal);
+
+      const isBusy = systemClock.monotonicMs() < busyUntilMs;
+      await wakeup.pause(systemClock, isBusy ? pollMs : idleMs, signal);
     }
   };
 

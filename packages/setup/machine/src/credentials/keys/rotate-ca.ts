@@ -23,11 +23,13 @@ export function rotateCa(state: StateDir): Operation {
     async prepare(unfinished) {
       if (unfinished !== undefined && unfinished.command !== command)
         throw new ConfigError(`the previous rotation is not finished; run "${unfinished.command}"`);
-      await nextKeys(state);
+
+      await nextKeys(state); // Only as a check: it throws if the keys cannot be created.
       if (flagOf(apiServersOf(state)[0], 'encryption-provider-config') === undefined)
         throw new ConfigError(
           'an earlier release started this cluster; run "flotilla upgrade apply", or "flotilla down" and "flotilla up"',
         );
+
       await checkKeyHolders(state);
       await checkMembership(state);
       isRepeated = unfinished === undefined && (await usesNextKeys(state));
@@ -75,9 +77,10 @@ export function finishCaRotation(state: StateDir, force: boolean): Operation {
       if (!(await usesNextKeys(state)) || unfinished?.command === command)
         throw new ConfigError(`the new keys are not in use everywhere yet; run "${command}" again first`);
 
+      if (force) return;
       // A node that has just joined or returned confirms the CAs within seconds.
-      if (!force) await waitForNodesToTrustCas(state);
-      const behind = force ? [] : (await nodesWithStaleCas(state)).map(({ metadata }) => metadata.name);
+      await waitForNodesToTrustCas(state);
+      const behind = (await nodesWithStaleCas(state)).map(({ metadata }) => metadata.name);
       if (behind.length > 0)
         throw new ConfigError(
           `these nodes still use the previous CA, and would be locked out: ${behind.join(', ')}; start or upgrade them, or pass --force and join them again later`,
@@ -117,6 +120,10 @@ function nodeSteps(state: StateDir): readonly NamedStep[] {
   ];
 }
 
+/**
+ * Takes every key holder into a phase of the rotation.
+ * @param restart the component to restart afterwards
+ */
 function enter(state: StateDir, phase: Phase, restart?: string): Promise<void> {
   return shareKeys(state, () => {
     const files = readKeyFiles(state.pki);
@@ -127,7 +134,9 @@ function enter(state: StateDir, phase: Phase, restart?: string): Promise<void> {
 async function nextKeys(state: StateDir): Promise<Readonly<Record<string, string>>> {
   const { externalStore } = loadKeyHolder(state).cluster;
   const files = readKeyFiles(state.pki);
-  const cas = caNames.filter((ca) => files[`${ca}.key`] && (ca !== certificateNames.storeCa || externalStore === undefined));
+  const belongsToExternalStore = (ca: string) => ca === certificateNames.storeCa && externalStore !== undefined;
+  const cas = caNames.filter((ca) => files[`${ca}.key`] && !belongsToExternalStore(ca));
+
   const { createNextKeys } = await import('@flotilla/cluster/generate-pki');
   return createNextKeys(state.pki, cas, systemClock.wallMs());
 }

@@ -14,21 +14,17 @@ export async function withStoreClient<T>(
   members?: readonly string[],
 ): Promise<T> {
   const { cluster } = defined(state.load(), 'the state directory has a cluster');
-  const {
-    endpoints,
-    caFile: ca,
-    certFile: cert,
-    keyFile: key,
-  } = storeOf(
-    members === undefined ? cluster : { ...cluster, storeAddresses: members },
-    state,
-    certificateNames.storeClient,
-    'outside',
-  );
-  const tls = () =>
-    Object.fromEntries(
-      Object.entries({ ca, cert, key }).flatMap(([name, path]) => (path === undefined ? [] : [[name, readFileSync(path)]])),
-    );
+  const target = members === undefined ? cluster : { ...cluster, storeAddresses: members };
+  const { endpoints, caFile, certFile, keyFile } = storeOf(target, state, certificateNames.storeClient, 'outside');
+
+  const tls = () => {
+    const files: { ca?: Buffer; cert?: Buffer; key?: Buffer } = {};
+    if (caFile !== undefined) files.ca = readFileSync(caFile);
+    if (certFile !== undefined) files.cert = readFileSync(certFile);
+    if (keyFile !== undefined) files.key = readFileSync(keyFile);
+    return files;
+  };
+
   const store = openDetected({ endpoints, tls, clock: systemClock, random: systemRandom, log: silentLogger });
   try {
     return await use(store);

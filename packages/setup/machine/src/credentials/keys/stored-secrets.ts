@@ -62,16 +62,18 @@ export async function storedKeyLabels(state: StateDir, resource: string): Promis
 function readSecrets(state: StateDir, members?: readonly string[], directory = 'secrets'): Promise<readonly StoredSecret[]> {
   const [apiServer] = apiServersOf(state);
   const prefix = Buffer.from(`/${flagOf(apiServer, 'etcd-prefix') ?? 'registry'}/${directory}/`.replaceAll(/\/+/g, '/'));
+
   const read = async (store: KeyValueStore) => {
     const secrets: StoredSecret[] = [];
-    for (let start = prefix; ; ) {
+    let start = prefix;
+    for (;;) {
       const { kvs, more } = await store.range({ key: start, rangeEnd: prefixEnd(prefix), limit: pageItems });
       for (const { key, value } of kvs) {
         const [namespace = '', name = ''] = Buffer.from(key.subarray(prefix.length)).toString().split('/');
-        const [, provider, keyName] =
-          /^k8s:enc:(\w+):v\d:([^:]+):/.exec(Buffer.from(value.subarray(0, prefixBytesMax)).toString()) ?? [];
+        const head = Buffer.from(value.subarray(0, prefixBytesMax)).toString();
+        const [, provider, keyName] = /^k8s:enc:(\w+):v\d:([^:]+):/.exec(head) ?? [];
         secrets.push({ namespace, name, keyName, provider });
-        start = Buffer.concat([key, Buffer.of(0)]);
+        start = Buffer.concat([key, Buffer.of(0)]); // The next page begins directly after this key.
       }
       if (!more) return secrets;
     }
@@ -86,6 +88,7 @@ function readSecrets(state: StateDir, members?: readonly string[], directory = '
 export async function reencryptSecrets(state: StateDir): Promise<void> {
   const { active } = readEncryptionKeys(state);
   const outdated = async () => (await storedSecrets(state)).filter(({ keyName }) => keyName !== active);
+
   const reasons = new Map<string, string>();
   await withApi(state, async (client) => {
     for (const { namespace, name } of await outdated()) {
@@ -98,6 +101,7 @@ export async function reencryptSecrets(state: StateDir): Promise<void> {
       }
     }
   });
+
   const remaining = (await outdated()).map(({ namespace, name }) => `${namespace}/${name}`);
   if (remaining.length === 0) return;
   const lines = remaining.map((secret) => `  ${secret}: ${reasons.get(secret) ?? 'it was written with another key'}`);
@@ -108,6 +112,7 @@ export async function reencryptSecrets(state: StateDir): Promise<void> {
 export async function refuseUnreadableSnapshot(state: StateDir, snapshot: string): Promise<void> {
   if (apiServersOf(state).length === 0) return;
   const config = readConfig(state);
+
   let text = '';
   for await (const chunk of createReadStream(snapshot, 'latin1')) {
     text = text.slice(-overlapBytes) + chunk;
