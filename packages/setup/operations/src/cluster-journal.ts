@@ -17,6 +17,12 @@ import { type Journal, type Wait, wait } from './runner.js';
 export type Api = Pick<ApiClient, 'resource' | 'request'>;
 type Entries = readonly UnfinishedOperation[];
 
+type LockState =
+  | { readonly is: 'free' }
+  /** Another host has the lock. It is taken over if the Lease keeps this version for `lockMs`. */
+  | { readonly is: 'watching'; readonly version: string | undefined; readonly sinceMs: number }
+  | { readonly is: 'held'; readonly holder: string; readonly onLost: (reason: Error) => void; cancelRenewal: Cancel };
+
 /**
  * The journal and lock that all control planes share, in a Lease. A holder that has not renewed it for `lockMs`, by the
  * clock of the command that waits, loses it. One on the same host loses it immediately, because that host's own
@@ -27,12 +33,7 @@ export class ClusterJournal implements Journal {
   readonly #clock: Clock;
   readonly #host: string;
   readonly #pid: number;
-  #state:
-    | { readonly is: 'free' }
-    | { readonly is: 'watching'; readonly version: string | undefined; readonly sinceMs: number }
-    | { readonly is: 'held'; readonly holder: string; readonly onLost: (reason: Error) => void; cancelRenewal: Cancel } = {
-    is: 'free',
-  };
+  #state: LockState = { is: 'free' };
 
   /** @param withApi connects for each call, because an operation may replace the credentials */
   constructor(withApi: <T>(use: (client: Api) => Promise<T>) => Promise<T>, clock: Clock, host: string, pid: number) {
@@ -48,20 +49,24 @@ export class ClusterJournal implements Journal {
 
   async lock(command: string, onLost: (reason: Error) => void): Promise<Wait | undefined> {
     if (this.#state.is === 'held') return undefined;
+
     const lease = await this.#get();
     const rival = lease?.spec?.holderIdentity;
     if (rival && lease?.metadata.annotations?.[operationAnnotations.holderHost] !== this.#host) {
       const version = lease?.metadata.resourceVersion;
       if (this.#state.is === 'free') this.#state = { is: 'watching', version, sinceMs: this.#clock.monotonicMs() };
+      // A new version is a renewal, so the rival is alive.
       if (this.#state.is !== 'watching' || this.#state.version !== version)
         throw new ConfigError(`another operation is running (${rival}); wait until it ends, or press Ctrl-C there`);
       if (this.#clock.monotonicMs() - this.#state.sinceMs < lockMs) return wait(`the lock of an earlier command (${rival})`);
     }
+
     // Release 0.6 reads the host from the start of this text.
     const holder = `${this.#host}, process ${this.#pid}: ${command}`;
     // Two commands can both read a free or expired Lease. Each writes with the version that it read, so the second
     // gets a conflict, and sees the first as its rival when it tries again.
     await this.#put(lease, holder, unfinishedOperationsIn(lease));
+
     const state = { is: 'held' as const, holder, onLost, cancelRenewal: () => {} };
     const renewLater = () => {
       // A failed renewal needs no handling, because the lock is confirmed before each step.
@@ -100,9 +105,11 @@ export class ClusterJournal implements Journal {
         state.onLost(error);
         throw error;
       }
+
       try {
         await this.#put(lease, releasesLock ? '' : state.holder, change(unfinishedOperationsIn(lease)));
-        if (releasesLock || this.#clock.monotonicMs() - startMs < lockMs / 2) return;
+        const hasTimeLeft = this.#clock.monotonicMs() - startMs < lockMs / 2;
+        if (releasesLock || hasTimeLeft) return;
       } catch (error) {
         if (!hasReason(error, 'Conflict')) throw error;
       }
@@ -117,10 +124,9 @@ export class ClusterJournal implements Journal {
 
   /** @throws StatusError with the code 409, if the Lease has changed since it was read */
   async #put(read: Lease | undefined, holderIdentity: string, entries: Entries): Promise<void> {
-    const annotations = {
-      [operationAnnotations.unfinished]: JSON.stringify(entries),
-      ...(holderIdentity !== '' && { [operationAnnotations.holderHost]: this.#host }),
-    };
+    const annotations: Record<string, string> = { [operationAnnotations.unfinished]: JSON.stringify(entries) };
+    if (holderIdentity !== '') annotations[operationAnnotations.holderHost] = this.#host;
+
     const lease: Lease = {
       apiVersion: 'coordination.k8s.io/v1',
       kind: 'Lease',

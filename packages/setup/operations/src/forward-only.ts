@@ -13,6 +13,7 @@ const reasons: Readonly<Record<string, string>> = {
   join: 'the machine is partly set up',
 };
 
+/** Plans `cancel` for an operation that has no way back. It can be called off only at its step `check`, which changes nothing. */
 export function planForwardOnly({ name, command, step }: UnfinishedOperation): Planner {
   const reason = reasons[name] ?? "it has begun to change this machine's processes or data";
   return async () => (step === 'check' ? { kind: 'steps', steps: [] } : refuse(reason, `run "${command}" again to finish`));

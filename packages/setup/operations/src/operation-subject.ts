@@ -36,14 +36,19 @@ export class OperationSubject {
     const node = nodes.find(({ metadata }) => metadata.name === name);
     const memberParts = members.filter((member) => member.name === name).map(({ id, address }) => `member/${id ?? address}`);
     const observed = node === undefined ? memberParts : [`node/${node.metadata.uid}`, ...memberParts];
-    // Release 0.6 recorded only the step.
-    this.#parts ??= unfinished?.subject ?? (finalSteps.includes(unfinished?.step ?? '') ? memberParts : observed);
+
+    // Release 0.6 recorded only the step. If it was one of the last, a Node that is not retired is a new machine's.
+    const isAtFinalStep = finalSteps.includes(unfinished?.step ?? '');
+    this.#parts ??= unfinished?.subject ?? (isAtFinalStep ? memberParts : observed);
+
     // A machine that has been told to stop for good can only go forward, whichever command told it.
-    if (!isRetired(node) && observed.some((part) => !this.#parts?.includes(part)))
+    const hasNewParts = observed.some((part) => !this.#parts?.includes(part));
+    if (hasNewParts && !isRetired(node))
       return refuse(
         `${name} has joined the cluster after this operation began, so the operation ends here`,
         `run the command again only if the present ${name} is to leave too`,
       );
+
     this.#parts = observed;
     return undefined;
   }

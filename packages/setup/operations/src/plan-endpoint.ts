@@ -3,7 +3,7 @@ import { type ClusterSettings, splitEndpoint } from '@flotilla/cluster';
 import { isLocalName } from '@flotilla/cluster/internal/local-name.js';
 import { internalAddress, olderMachine, runsFlotilla } from './node-state.js';
 import { awaitFollowers, type RolloutFacts, restartWarnings, waitStep } from './rollout.js';
-import type { Plan } from './runner.js';
+import type { Plan, PlannedStep } from './runner.js';
 
 /** The settings that machines adopt with a revision of the API endpoint. */
 export type EndpointSettings = Pick<ClusterSettings, 'controlPlaneEndpoint' | 'virtualIp' | 'certSANs' | 'endpointRevision'> &
@@ -33,20 +33,26 @@ export function planEndpointChange(
   const next = planEndpoint(settings, endpoint, virtualIp, nodes.map(internalAddress), nowMs);
   const behind = nodes.filter((node) => adoptedRevision(node) < (next.endpointRevision ?? 0));
   const followers = awaitFollowers('Wait for every machine to adopt it, one control plane at a time', behind);
-  const steps = [
-    ...(next === settings ? [] : [{ id: 'publish', title: `Publish the endpoint ${endpoint}`, run: () => publish(next) }]),
-    ...followers.steps,
+
+  const steps: PlannedStep[] = [];
+  if (next !== settings) steps.push({ id: 'publish', title: `Publish the endpoint ${endpoint}`, run: () => publish(next) });
+  steps.push(...followers.steps);
+  steps.push(
     ...waitStep('await-api', `Check that the API responds at ${endpoint}`, problem && `the API at ${endpoint}: ${problem}`),
-  ];
+  );
+
   const isLocal = isLocalName(splitEndpoint(endpoint).host);
   const otherwise = isLocal ? ", or a control plane's address where that name does not resolve" : '';
+  const otherKubelets = behind.filter((node) => !runsFlotilla(node));
   const notes = [
     ...followers.notes,
-    ...behind.flatMap((node) =>
-      runsFlotilla(node) ? [] : `Warning: ${node.metadata.name} runs another kubelet; change the server in its kubeconfigs`,
+    ...otherKubelets.map(
+      ({ metadata }) => `Warning: ${metadata.name} runs another kubelet; change the server in its kubeconfigs`,
     ),
     `The control planes' kubeconfigs now use https://${endpoint}; set that server in other kubeconfigs${otherwise}`,
   ];
+
+  // Control planes restart when the cluster gains or loses a virtual IP.
   const restarts = (virtualIp === undefined) !== (settings.virtualIp === undefined);
   const warnings = restarts ? [...restartWarnings(nodes)] : [];
   if (restarts && virtualIp !== undefined)
@@ -66,6 +72,7 @@ export function planEndpoint(
   nowMs: number,
 ): EndpointSettings {
   if (current.controlPlaneEndpoint === controlPlaneEndpoint && current.virtualIp === virtualIp) return current;
+
   const { host } = splitEndpoint(current.controlPlaneEndpoint);
   const kept = host === current.virtualIp || machineAddresses.includes(host) ? [] : [host];
   return {

@@ -4,7 +4,7 @@ import { followerWaitMs } from './limits.js';
 import { isControlPlane, runsFlotilla } from './node-state.js';
 import { type PlannedStep, wait } from './runner.js';
 
-/** What an operation knows that publishes a setting, and waits for the machines to follow. */
+/** The facts of an operation that publishes a setting and waits for the machines to follow. */
 export interface RolloutFacts {
   readonly nodes: readonly Node[];
   readonly settings: ClusterSettings;

@@ -17,9 +17,9 @@ export interface RoomAccess {
 
 /** Where a set of volumes fits. */
 export interface Room {
-  /** Why each node that cannot take them cannot. */
+  /** The reason for each node that cannot take the volumes. */
   readonly obstacles: ReadonlyMap<string, string>;
-  /** Those of them that each node has a directory of. */
+  /** By node, the volumes of which it already has a directory. */
   readonly present: ReadonlyMap<string, readonly string[]>;
   /** Set if they cannot pass through this control plane. */
   readonly refusal: Refusal | undefined;
@@ -52,6 +52,7 @@ export class RoomSurvey {
       this.#last = undefined;
       return undefined;
     }
+
     const targets = nodes.filter((node) => canCopy(node) && node.metadata.name !== from).map(({ metadata }) => metadata);
     const key = JSON.stringify([names, targets.map(({ uid }) => uid)]);
     if (this.#last?.key !== key) {
@@ -67,6 +68,7 @@ async function findRoom(access: RoomAccess, names: readonly string[], nodes: rea
   const archives = { ...noSpace, bytes: demand.transitBytes ?? 0 };
   const obstacles = new Map<string, string>();
   const present = new Map<string, readonly string[]>();
+
   const check = async (node: string, attempt = 1): Promise<void> => {
     try {
       const disk = await access.onNode(node, names);
@@ -83,6 +85,7 @@ async function findRoom(access: RoomAccess, names: readonly string[], nodes: rea
     }
   };
   await Promise.all(nodes.map((node) => check(node)));
+
   const missing = demand.transitBytes === undefined ? undefined : missingSpace(archives, transit.spare);
   if (missing === undefined) return { obstacles, present, refusal: undefined };
   const reason = `no room for the volumes to pass through ${transit.directory}: its disk needs ${missing} more`;
@@ -99,7 +102,9 @@ export function firstWithRoom(
   titles: string,
 ): string | Refusal | undefined {
   if (room === undefined || candidates.length === 0) return candidates[0];
-  const chosen = room.refusal ?? candidates.find((node) => !room.obstacles.has(node));
+  if (room.refusal !== undefined) return room.refusal;
+
+  const chosen = candidates.find((node) => !room.obstacles.has(node));
   if (chosen !== undefined) return chosen;
   return refuse(
     `no room for ${titles} above the eviction threshold:\n  ${candidates.map((node) => room.obstacles.get(node)).join('\n  ')}`,

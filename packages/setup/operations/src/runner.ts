@@ -85,6 +85,7 @@ export function runController(controller: Controller, context: Context): Promise
       await drive(controller, () => next(unfinished), { ...context, signal: AbortSignal.any([context.signal, lost]) });
     } catch (error) {
       if (undo === undefined || lost.aborted) throw error;
+
       const subject = { parts: controller.subject?.parts ?? unfinished?.subject };
       // Ignores the user's signal, which may be the reason for going back.
       await drive({ ...controller, subject }, () => undo(unfinished), { ...context, signal: lost }).catch((failure: unknown) =>
@@ -97,7 +98,7 @@ export function runController(controller: Controller, context: Context): Promise
 
 /**
  * Calls off every unfinished operation.
- * @param observed finds those whose journal is lost by their traces
+ * @param observed finds operations that have no entry in the journal, by what they have changed in the cluster
  * @returns how many there were
  * @throws ConfigError with the reasons of those that can only go forward, after the others are undone
  */
@@ -108,21 +109,22 @@ export function callOff(
 ): Promise<number> {
   return withLock('flotilla cancel', context, async (recorded, lost) => {
     const all = [...recorded, ...(await observed())];
+    // One operation may be both recorded and observed. Its first entry counts.
     const entries = all.filter((entry) => entry === all.find(({ name }) => name === entry.name));
     const signal = AbortSignal.any([context.signal, lost]);
+
     const reasons: string[] = [];
     for (const entry of entries) {
+      const subject = { parts: entryNamed(all, entry.name)?.subject };
       try {
-        await drive({ ...entry, subject: { parts: entryNamed(all, entry.name)?.subject } }, () => undoOf(entry)(entry), {
-          ...context,
-          signal,
-        });
+        await drive({ ...entry, subject }, () => undoOf(entry)(entry), { ...context, signal });
         context.print(`[cancel] Called off "${entry.command}"`);
       } catch (error) {
         if (!(error instanceof ConfigError) || signal.aborted) throw error;
         reasons.push(`cannot call off "${entry.command}": ${error.message}`);
       }
     }
+
     if (reasons.length > 0) throw new ConfigError(reasons.join('\n'));
     return entries.length;
   });
@@ -154,6 +156,7 @@ async function withLock<T>(
   }
 }
 
+/** Plans, takes the plan's first step, and plans again, until a plan has no steps. The journal always names the current step. */
 async function drive(
   { name, command, subject, isQuiet = false }: Omit<Controller, 'next'>,
   next: () => Promise<Plan>,
@@ -164,6 +167,7 @@ async function drive(
   const warned = new Set<string>();
   let step: PlannedStep | undefined;
 
+  /** Plans again, and makes the first step the current one. Returns whether that is still the same step. */
   const observe = async () => {
     const { steps, warnings = [], notes = [] } = accepted(await unlessAborted(next(), signal));
     for (const warning of warnings) {
@@ -173,29 +177,39 @@ async function drive(
     }
 
     const [first] = steps;
-    const isSame = first !== undefined && first.id === step?.id && first.title === step.title;
-    if (first === undefined) await journal.remove(name);
-    else await journal.write(isSame ? undefined : { name, command, step: first.id, title: first.title, subject: subject?.parts });
+    if (first === undefined) {
+      await journal.remove(name);
+      notes.forEach(say);
+      step = undefined;
+      return false;
+    }
 
-    if (first === undefined) notes.forEach(say);
-    else if (!isSame && !isQuiet) say(first.title);
+    const isSame = first.id === step?.id && first.title === step.title;
+    if (isSame) {
+      await journal.write(); // Only confirms the lock.
+    } else {
+      await journal.write({ name, command, step: first.id, title: first.title, subject: subject?.parts });
+      if (!isQuiet) say(first.title);
+    }
     step = first;
     return isSame;
   };
 
   await poll(context, stepWaitMs, async () => void (await observe()));
   while (step !== undefined) {
-    let isFresh = true;
+    let isPlanFresh = true;
     // Repeats one step until the plan begins with another. No step runs on an observation from before a pause.
     await poll(context, step.withinMs ?? stepWaitMs, async () => {
-      if (!isFresh && !(await observe())) return undefined;
-      isFresh = false;
+      const isStillDue = isPlanFresh || (await observe());
+      if (!isStillDue) return undefined;
+      isPlanFresh = false;
 
       signal.throwIfAborted();
       const outcome = await step?.run(signal, () => journal.write());
       if (outcome !== undefined) return outcome;
 
-      // This has its own deadline. A long copy has used up the step's, and one failed request would then undo it.
+      // This observation has its own deadline. A long copy may have used up the step's, and then a single failed request
+      // would undo the operation.
       let isSame = false;
       await poll(context, stepWaitMs, async () => {
         isSame = await observe();
@@ -212,7 +226,8 @@ async function poll({ clock, signal, progress }: Context, withinMs: number, atte
   const check = async () => {
     signal.throwIfAborted();
     const outcome = await attempt().catch((error: unknown) => {
-      if (signal.aborted || !(isTransientError(error) || hasReason(error, 'Conflict', 'AlreadyExists'))) throw error;
+      const isRetriable = isTransientError(error) || hasReason(error, 'Conflict', 'AlreadyExists');
+      if (signal.aborted || !isRetriable) throw error;
       return wait(`the cluster: ${errorMessage(error)}`);
     });
     if (outcome === undefined) return undefined;
@@ -222,7 +237,10 @@ async function poll({ clock, signal, progress }: Context, withinMs: number, atte
   await waitFor('the cluster', check, { clock, signal, deadline, delayMs: pollDelayMs, progress });
 }
 
-/** An entry that release 0.5 has left on this machine comes first, but only the cluster's entry of that name has a subject. */
+/**
+ * Release 0.5 may have left an entry on this machine beside the cluster's entry of the same name. The local one comes first
+ * and has no subject, so the subject is taken from the other.
+ */
 function entryNamed(entries: readonly UnfinishedOperation[], name: string): UnfinishedOperation | undefined {
   const [first, ...later] = entries.filter((entry) => entry.name === name);
   return first && { ...first, subject: first.subject ?? later.find(({ subject }) => subject !== undefined)?.subject };

@@ -32,6 +32,7 @@ export function successorOf(self: MachineIdentity, facts: NameFacts): Host | und
   const owner = ownerOf(self, facts);
   if (facts.node !== undefined && owner === 'successor') return { name, address: internalAddress(facts.node) };
   if (owner !== 'unknown' || facts.members.some(({ id }) => id === memberId)) return undefined;
+
   // Store hosts and the machines of earlier releases have no ID. Another member ID alone is no proof: this disk may be reverted.
   const namesake = facts.members.find((member) => member.name === name && facts.workingElsewhere.includes(member.address));
   return namesake && { name, address: namesake.address };
@@ -44,10 +45,14 @@ export function belongingsOf(
 ): { readonly node: Persisted<Node> | undefined; readonly member: NamedMember | undefined } {
   const { node, members } = facts;
   const owner = ownerOf(self, facts);
+
+  // The member's ID is proof. Its address is enough if the Node is provably this machine's, or if there are no IDs at all.
   const addressDecides = owner === 'self' || (owner === 'unknown' && self.memberId === undefined);
-  const member =
-    members.find(({ id }) => id === self.memberId) ?? members.find(({ address }) => addressDecides && address === self.address);
+  let member = members.find(({ id }) => id === self.memberId);
+  if (addressDecides) member ??= members.find(({ address }) => address === self.address);
+
   const hasNamesake = members.some((other) => other !== member && other.name === self.name);
   const isLikelyOwn = node !== undefined && !hasNamesake && internalAddress(node) === self.address;
-  return { member, node: owner === 'self' || (owner === 'unknown' && isLikelyOwn) ? node : undefined };
+  const ownsNode = owner === 'self' || (owner === 'unknown' && isLikelyOwn);
+  return { member, node: ownsNode ? node : undefined };
 }

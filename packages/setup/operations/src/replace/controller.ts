@@ -66,7 +66,12 @@ interface Run {
 export function replaceController(request: ReplaceRequest, site: ReplaceSite, flags: readonly string[]): Controller {
   const { node, to, withoutBackup } = request;
   const run: Run = { hasBegun: false, hasUploaded: false, survey: new RoomSurvey(site.room), copies: new Map() };
-  const words = [node, ...(to === undefined ? [] : ['--to', to]), ...(withoutBackup ? ['--without-backup'] : []), ...flags];
+
+  const words = [node];
+  if (to !== undefined) words.push('--to', to);
+  if (withoutBackup) words.push('--without-backup');
+  words.push(...flags);
+
   const subject = new OperationSubject(node);
   return {
     name: `replace ${node}`,
@@ -89,10 +94,16 @@ export async function planCallingOffReplacement(name: string, access: VolumeAcce
   const { nodes, volumes } = await inventory(access.client);
   if (isRetired(nodes.find(({ metadata }) => metadata.name === name)))
     return refuse(`${name} has been given up`, 'run that command again to finish');
-  const own = mayHaveCopies ? volumesOn(name, { nodes, volumes }).filter((volume) => moveOf(volume) === undefined) : [];
+  if (!mayHaveCopies) return { kind: 'steps', steps: [] };
+
+  const own = volumesOn(name, { nodes, volumes }).filter((volume) => moveOf(volume) === undefined);
+  const targets = nodes
+    .filter(canCopy)
+    .map(({ metadata }) => metadata.name)
+    .filter((node) => node !== name);
+
   const steps = [];
-  for (const { name: node } of nodes.filter(canCopy).map(({ metadata }) => metadata)) {
-    if (node === name) continue;
+  for (const node of targets) {
     for (const volume of namesOf(own.filter((candidate) => restoredCopiesOf(candidate).includes(node)))) {
       const run = () => discardCopy(access, node, volume);
       steps.push({ id: 'discard', title: `Undo: delete the copy of ${volume} on ${node}`, run });
@@ -110,18 +121,14 @@ async function observe(name: string, site: ReplaceSite, run: Run): Promise<Repla
   const pods = [...(await podsOn(name)), ...(await podsOn(''))];
 
   const own = volumesOn(name, { nodes, volumes });
-  const claims = new Map<string, Claim>();
-  for (const { metadata, spec } of own) {
-    const { namespace = '', name: claimName, uid } = spec?.claimRef ?? {};
-    if (claimName === undefined) continue;
-    const claim = await client.resource(resourceTypes.persistentVolumeClaims).get(claimName, { namespace }).catch(ignoreNotFound);
-    if (claim !== undefined && claim.metadata.uid === uid && claim.metadata.deletionTimestamp === undefined)
-      claims.set(metadata.name, claim);
-  }
+  const claims = await liveClaims(client, own);
 
-  const names = own.flatMap(({ metadata }) => (isReplicated(claims.get(metadata.name)) ? [] : metadata.name));
+  const names = namesOf(own).filter((volume) => !isReplicated(claims.get(volume)));
   const backups = await site.lastBackups(names);
-  run.hasBegun ||= own.length > 0 || [...members, ...nodes.map(({ metadata }) => metadata)].some((part) => part.name === name);
+
+  const hasMember = members.some((member) => member.name === name);
+  const hasNode = nodes.some(({ metadata }) => metadata.name === name);
+  run.hasBegun ||= own.length > 0 || hasMember || hasNode;
 
   const saved = own.filter(({ metadata }) => backups.has(metadata.name));
   await dropVanishedCopies(site, run, { nodes, volumes: saved });
@@ -144,6 +151,20 @@ async function observe(name: string, site: ReplaceSite, run: Run): Promise<Repla
     hasBegun: run.hasBegun,
     nowMs: startMs,
   };
+}
+
+/** The claims to which volumes are bound, by the volume's name, except for those that are being deleted. */
+async function liveClaims(client: VolumeAccess['client'], volumes: readonly Volume[]): Promise<ReadonlyMap<string, Claim>> {
+  const claims = new Map<string, Claim>();
+  for (const { metadata, spec } of volumes) {
+    const { namespace = '', name, uid } = spec?.claimRef ?? {};
+    if (name === undefined) continue;
+
+    const claim = await client.resource(resourceTypes.persistentVolumeClaims).get(name, { namespace }).catch(ignoreNotFound);
+    if (claim !== undefined && claim.metadata.uid === uid && claim.metadata.deletionTimestamp === undefined)
+      claims.set(metadata.name, claim);
+  }
+  return claims;
 }
 
 /** The target may have been reset since the restore, and have joined again under its name. */
@@ -170,6 +191,8 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
       run.hasUploaded = true;
       const present = await site.present(to, namesOf(volumes));
       const reusable = namesOf(volumes.filter((volume) => restoredCopiesOf(volume).includes(to)));
+
+      // A copy is recorded before it is created, so that an interrupted run can delete it.
       for (const created of namesOf(volumes).filter((volume) => !present.includes(volume)))
         await site.update([created], (stored) =>
           stored.map((volume) => withRestoredCopies(volume, [...restoredCopiesOf(volume), to])),
@@ -194,12 +217,11 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
       }
     },
 
-    giveUp:
-      ({ metadata: { resourceVersion } }) =>
-      async () =>
-        void (await nodes
-          .patch(name, { metadata: { resourceVersion, annotations: { [retirement.state]: 'true' } } })
-          .catch(ignoreNotFound)),
+    giveUp: (node) => async () => {
+      const metadata = { resourceVersion: node.metadata.resourceVersion, annotations: { [retirement.state]: 'true' } };
+      await nodes.patch(name, { metadata }).catch(ignoreNotFound);
+      return undefined;
+    },
 
     switchOver: (observed) => async () => {
       const placeOf = (volume: Volume) => [volume.metadata.uid, volume.spec?.nodeAffinity];
@@ -212,13 +234,11 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
     },
 
     deleteClaims: (claims) => async () => {
-      for (const {
-        metadata: { name: claim, namespace = '', uid },
-      } of claims)
-        await client
-          .resource(resourceTypes.persistentVolumeClaims)
-          .delete(claim, { namespace, preconditions: { uid } })
-          .catch(ignoreNotFound);
+      const resource = client.resource(resourceTypes.persistentVolumeClaims);
+      for (const { metadata } of claims) {
+        const { namespace = '', uid } = metadata;
+        await resource.delete(metadata.name, { namespace, preconditions: { uid } }).catch(ignoreNotFound);
+      }
       return undefined;
     },
 
@@ -230,13 +250,11 @@ function actions(name: string, site: ReplaceSite, run: Run): ReplaceActions {
         void (await nodes.delete(name, { preconditions: { uid } }).catch(ignoreNotFound)),
 
     deletePods: (pods) => async () => {
-      for (const {
-        metadata: { name: pod, namespace = '', uid },
-      } of pods)
-        await client
-          .resource(resourceTypes.pods)
-          .delete(pod, { namespace, gracePeriodSeconds: 0, preconditions: { uid } })
-          .catch(ignoreNotFound);
+      const resource = client.resource(resourceTypes.pods);
+      for (const { metadata } of pods) {
+        const { namespace = '', uid } = metadata;
+        await resource.delete(metadata.name, { namespace, gracePeriodSeconds: 0, preconditions: { uid } }).catch(ignoreNotFound);
+      }
       return undefined;
     },
   };

@@ -19,6 +19,7 @@ import type { RetireFacts, RetireRequest, RunFacts } from './facts.js';
 import { movedFrom, planCallingOff, planRetirement } from './plan-retirement.js';
 import { evict, inventory } from './requests.js';
 import type { RetireActions } from './steps.js';
+import type { Inventory } from './volumes.js';
 import { canCopy, heldVolume, isStandard, nodeOf, releasedVolume, type Volume } from './volumes.js';
 
 /** Access to the directories of `standard` volumes, and to the fields of PersistentVolumes that the API keeps immutable. */
@@ -90,7 +91,10 @@ export function retireController(request: RetireRequest, site: RetireSite): Cont
   };
 }
 
-/** The retirements that hold a volume or have stopped a machine. Release 0.5 kept their journal on one machine, and a backup has none. */
+/**
+ * Finds the retirements that hold a volume or have stopped a machine. The cluster's journal may lack them: release 0.5 kept
+ * its journal on one machine, and a restored backup has no journal.
+ */
 export async function retirementsUnderWay(client: Api): Promise<readonly UnfinishedOperation[]> {
   const { nodes, volumes } = await inventory(client);
   const entry = (node: string, step: string) => ({ name: `retire ${node}`, command: `flotilla retire ${node}`, step, title: '' });
@@ -108,23 +112,13 @@ async function observe(name: string, site: RetireSite, run: RunFacts, survey: Ro
 
   const node = nodes.find(({ metadata }) => metadata.name === name);
   const own = volumes.filter((volume) => isStandard(volume) && nodeOf(volume, nodes) === name);
-  const expected = [
-    ...own.flatMap((volume) => [name, moveOf(volume)?.to].map((at) => [volume.metadata.name, at] as const)),
-    ...movedFrom(name, { nodes, volumes }),
-  ];
-  const directories = new Set<string>();
-  for (const { metadata } of nodes.filter(canCopy)) {
-    const names = expected.flatMap(([volume, at]) => (at === metadata.name ? volume : []));
-    for (const found of names.length === 0 ? [] : await site.present(metadata.name, names))
-      directories.add(`${metadata.name}/${found}`);
-  }
+  const directories = await confirmedDirectories(site, name, own, { nodes, volumes });
 
-  if (
-    run.nodeUid === undefined ||
-    node?.spec?.unschedulable !== true ||
-    node.metadata.annotations?.[retirement.cordon] === undefined
-  )
+  const isFirstObservation = run.nodeUid === undefined;
+  const isCordoned = node?.spec?.unschedulable === true && node.metadata.annotations?.[retirement.cordon] !== undefined;
+  if (isFirstObservation || !isCordoned) {
     for (const { metadata } of pods) run.earlierPods.add(metadata.uid);
+  }
   run.nodeUid ??= node?.metadata.uid;
   run.hasBegun ||= node !== undefined || members.some((member) => member.name === name);
 
@@ -136,6 +130,30 @@ async function observe(name: string, site: RetireSite, run: RunFacts, survey: Ro
   });
 
   return { self, nodes, volumes, pods, directories, members, endpoint, apiServers, room, run };
+}
+
+/**
+ * Queries the kubelets for the directories of a node's volumes: the originals, the copies under way, and those of earlier moves.
+ * @returns `NODE/VOLUME` for each that exists
+ */
+async function confirmedDirectories(
+  site: RetireSite,
+  from: string,
+  own: readonly Volume[],
+  all: Inventory,
+): Promise<ReadonlySet<string>> {
+  const expected = [
+    ...own.flatMap((volume) => [from, moveOf(volume)?.to].map((at) => [volume.metadata.name, at] as const)),
+    ...movedFrom(from, all),
+  ];
+
+  const directories = new Set<string>();
+  for (const { metadata } of all.nodes.filter(canCopy)) {
+    const names = expected.filter(([, at]) => at === metadata.name).map(([volume]) => volume);
+    if (names.length === 0) continue;
+    for (const found of await site.present(metadata.name, names)) directories.add(`${metadata.name}/${found}`);
+  }
+  return directories;
 }
 
 function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
@@ -178,8 +196,10 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
         return undefined;
       },
 
-    evict: (pods) => async () =>
-      wait(`the pods of ${from} to stop: ${(await Promise.all(pods.map((pod) => evict(site.client, pod)))).join(', ')}`),
+    evict: (pods) => async () => {
+      const remaining = await Promise.all(pods.map((pod) => evict(site.client, pod)));
+      return wait(`the pods of ${from} to stop: ${remaining.join(', ')}`);
+    },
 
     hold: (volumes, to) => async (signal) => {
       if (site.callerMove !== undefined) return moveByCaller(site.client, site.callerMove, { volumes, from, to }, signal);
@@ -192,12 +212,8 @@ function actions(from: string, site: RetireSite, run: RunFacts): RetireActions {
       if (!(await change(volumes, (volume) => releasedVolume(volume)))) return undefined;
 
       // If the old node has failed during the move, the copies may be all that is left of its volumes.
-      const [originals] = await Promise.allSettled([
-        site.present(
-          from,
-          volumes.map(({ metadata }) => metadata.name),
-        ),
-      ]);
+      const names = volumes.map(({ metadata }) => metadata.name);
+      const [originals] = await Promise.allSettled([site.present(from, names)]);
       if (originals.status === 'rejected') return undefined;
 
       for (const volume of volumes.filter(({ metadata }) => originals.value.includes(metadata.name))) {

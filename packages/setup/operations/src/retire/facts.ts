@@ -14,7 +14,7 @@ export interface RetireRequest {
 export interface RetireFacts extends Inventory {
   /** The control plane that runs the command. */
   readonly self: string;
-  /** Those on the retiring node. */
+  /** The pods on the retiring node. */
   readonly pods: readonly Persisted<Pod>[];
   /** `NODE/VOLUME` for each directory that a kubelet has confirmed. */
   readonly directories: ReadonlySet<string>;
@@ -26,12 +26,12 @@ export interface RetireFacts extends Inventory {
   readonly run: RunFacts;
 }
 
-/** What cannot be observed. Only one run knows it, so the next one holds and copies the volumes again. */
+/** What this run has done that cannot be observed in the cluster. A later run lacks it, so it holds and copies the volumes again. */
 export interface RunFacts {
   readonly id: string;
   /** Whether this run or an unfinished one has seen the machine, so that its absence means success. */
   hasBegun: boolean;
-  /** Whether release 0.5 cordoned the node, which leaves no trace of that. */
+  /** Whether a retirement of release 0.5 cordoned the node. That release did not mark its cordons. */
   readonly ownsCordon: boolean;
   nodeUid?: string | undefined;
   /** The pods from before the cordon. Later ones tolerate it, and would return after each eviction. */

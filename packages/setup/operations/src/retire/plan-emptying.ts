@@ -14,7 +14,7 @@ import { firstWithRoom } from '../room.js';
 import { type Plan, type PlannedStep, type Refusal, refuse } from '../runner.js';
 import type { RetireFacts, RetireRequest } from './facts.js';
 import { lacksController, needsEviction, podName } from './pods.js';
-import { type RetireActions, step, when } from './steps.js';
+import { type RetireActions, step } from './steps.js';
 import { type Inventory, isStandard, nodeOf, possibleTargets, titles, usesVolume, type Volume, volumeTitle } from './volumes.js';
 
 /** The value of `retirement.cordon`. It keeps the target, because the pods that decided it are evicted before the move. */
@@ -108,7 +108,7 @@ function chooseNextMove(
   const targets = possibleTargets(node.metadata.name, { wanted, preferred: cordonOf(node)?.to }, followingPods, facts);
   const to = firstWithRoom(targets, facts.room, titles(movable));
 
-  if (typeof to === 'object') return to;
+  if (typeof to === 'object') return to; // None has room.
   if (volumes.length === 0) return { kind: 'none', to };
   return to === undefined ? refuseWithoutTarget(volumes, wanted) : { kind: 'move', to, volumes, isHeld: false };
 }
@@ -142,7 +142,7 @@ function precopySteps({ to, volumes, isHeld }: Move, facts: RetireFacts, act: Re
 
 function drainSteps(facts: RetireFacts, act: RetireActions): readonly PlannedStep[] {
   const pods = facts.pods.filter((pod) => leavesWithDrain(pod, facts));
-  return when(pods.length > 0, step('evict', 'Evict its pods', act.evict(pods)));
+  return pods.length === 0 ? [] : [step('evict', 'Evict its pods', act.evict(pods))];
 }
 
 function moveSteps({ to, volumes, isHeld }: Move, facts: RetireFacts, act: RetireActions): readonly PlannedStep[] {
@@ -151,19 +151,20 @@ function moveSteps({ to, volumes, isHeld }: Move, facts: RetireFacts, act: Retir
     isHeld && facts.run.copies.has(name) && facts.directories.has(`${to}/${name}`);
   const uncopied = volumes.filter((volume) => !isCopied(volume));
 
-  return [
-    ...when(!isHeld, step('hold', `Keep new pods off ${titles(volumes)}`, act.hold(volumes, to))),
-    ...when(remainingUsers.length > 0, step('evict-users', 'Evict the other pods of those volumes', act.evict(remainingUsers))),
-    ...uncopied.map((volume) => step('copy', `Move to ${to}: ${volumeTitle(volume)}`, act.copy(volume, to))),
-    step('switch', `Use the copies on ${to}`, act.switchOver(volumes)),
-  ];
+  const steps: PlannedStep[] = [];
+  if (!isHeld) steps.push(step('hold', `Keep new pods off ${titles(volumes)}`, act.hold(volumes, to)));
+  if (remainingUsers.length > 0)
+    steps.push(step('evict-users', 'Evict the other pods of those volumes', act.evict(remainingUsers)));
+  for (const volume of uncopied) steps.push(step('copy', `Move to ${to}: ${volumeTitle(volume)}`, act.copy(volume, to)));
+  steps.push(step('switch', `Use the copies on ${to}`, act.switchOver(volumes)));
+  return steps;
 }
 
 export function cordonOf(node: Node | undefined): Partial<Cordon> | undefined {
   return jsonAnnotation<Cordon>(node, retirement.cordon);
 }
 
-/** The bases that may have been sent ahead to the target that the node's cordon records. */
+/** A base is a copy that is sent while the volume's pods still run. These may be on the target that the node's cordon records. */
 export function basesOf(node: Node, inventory: Inventory): readonly (readonly [volume: string, node: string])[] {
   const to = cordonOf(node)?.to;
   return to === undefined ? [] : ownVolumes(node, inventory).map(({ metadata }) => [metadata.name, to]);

@@ -27,4 +27,3 @@ export interface RetireActions {
 }
 
 export const step = (id: string, title: string, run: Action): PlannedStep => ({ id, title, run, withinMs: drainWaitMs });
-export const when = (isDue: boolean, planned: PlannedStep): readonly PlannedStep[] => (isDue ? [planned] : []);
