@@ -43,7 +43,8 @@ function described() {
   const { status, stdout } = git('rev-parse', 'HEAD');
   const gitCommit = status === 0 ? stdout.trim() : (process.env.GIT_COMMIT ?? '');
   const isClean = status !== 0 || git('status', '--porcelain', '--untracked-files=no').stdout === '';
-  const gitTreeState = gitCommit === '' ? '' : isClean ? 'clean' : 'dirty';
+  const treeState = isClean ? 'clean' : 'dirty';
+  const gitTreeState = gitCommit === '' ? '' : treeState;
   return { gitCommit, gitTreeState, buildDate: `${new Date().toISOString().slice(0, 19)}Z` };
 }
 

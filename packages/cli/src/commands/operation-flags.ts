@@ -31,7 +31,10 @@ export function runInterruptibly<Input>(
 
 /** The flags to pass on to another machine. Those that are unset or false are left out. */
 export function forwardedFlags(flags: Readonly<Record<string, string | boolean | undefined>>): readonly string[] {
-  return Object.entries(flags).flatMap(([name, value]) =>
-    typeof value === 'string' ? `--${name}=${value}` : value ? `--${name}` : [],
-  );
+  const words: string[] = [];
+  for (const [name, value] of Object.entries(flags)) {
+    if (typeof value === 'string') words.push(`--${name}=${value}`);
+    else if (value) words.push(`--${name}`);
+  }
+  return words;
 }

@@ -48,10 +48,13 @@ export async function selectCluster(command: Command): Promise<Selected> {
   const path = pathOf(command);
   const options = command.opts<GivenFlags>();
   if (options.stateDir === undefined) return {};
+
   const isDirGiven = command.getOptionValueSource('stateDir') === 'cli';
   const givenName = options.name;
+  // In "image load", --name may also be the name of the image.
   const isImageName = path === 'image load' && givenName !== undefined && options.tag === undefined && !hasCluster(givenName);
   const name = isImageName ? undefined : givenName;
+
   const dirOfName = name === undefined ? undefined : namedStateDir(name);
   const stateDir = isDirGiven || dirOfName === undefined ? options.stateDir : dirOfName;
   if (name !== undefined) checkName(name, new StateDir(stateDir), path);
@@ -59,8 +62,14 @@ export async function selectCluster(command: Command): Promise<Selected> {
   const isChosen = isDirGiven || name !== undefined;
   const { notice, ...followed } = await follow(command, stateDir, isChosen);
   if (notice !== undefined) console.error(notice);
-  const flagDir = isDirGiven ? stateDir : followed.stateDir === stateDir ? undefined : followed.stateDir;
-  const selection = flagDir === undefined ? (name === undefined ? '' : ` --name ${name}`) : ` --state-dir ${shellQuote(flagDir)}`;
+
+  // The flag with which a command in a hint selects the same cluster.
+  const { stateDir: followedDir = stateDir } = followed;
+  let selection = '';
+  if (isDirGiven) selection = ` --state-dir ${shellQuote(stateDir)}`;
+  else if (followedDir !== stateDir) selection = ` --state-dir ${shellQuote(followedDir)}`;
+  else if (name !== undefined) selection = ` --name ${name}`;
+
   return { stateDir, ...followed, selection, ...(isImageName && { unselectedName: givenName }) };
 }
 
@@ -72,6 +81,7 @@ function checkName(name: string, state: StateDir, path: string): void {
   if (creating.includes(path) && path !== 'env') return;
   if (!existsSync(state.root) && !destructive.includes(path) && path !== 'status')
     throw new ConfigError(`--name: there is no cluster "${name}"; "flotilla clusters" lists them`);
+
   if (state.root === namedStateDir(name)) return;
   const saved = state.load();
   if (saved !== undefined && saved.cluster.instance?.name !== name)
@@ -83,15 +93,19 @@ async function follow(command: Command, stateDir: string, isChosen: boolean): Pr
   const { kubeconfig, local, imageDir } = command.opts<GivenFlags>();
   const paths = process.env['KUBECONFIG'];
   if ([...ofHost, ...creating, 'clusters'].includes(path) || imageDir !== undefined) return {};
+
   // Imported lazily, because most runs read no kubeconfig here.
   const load = () => import('../follow-kubeconfig.js');
   if (kubeconfig !== undefined) return (await load()).followKubeconfigFlag(kubeconfig, stateDir, isChosen);
   if (!paths) return {};
+
   const usesApi = local !== true && command.options.some(({ long }) => long === '--kubeconfig');
   if (isChosen) {
     const isMissing = usesApi && !existsSync(stateDir);
     return isMissing ? { notice: `Warning: there is no cluster in ${stateDir}; using KUBECONFIG` } : {};
   }
-  const use: ClusterUse = destructive.includes(path) ? 'destructive' : usesApi ? 'api' : 'state';
+
+  let use: ClusterUse = usesApi ? 'api' : 'state';
+  if (destructive.includes(path)) use = 'destructive';
   return (await load()).followKubeconfig(paths, stateDir, use);
 }

@@ -22,8 +22,15 @@ type Visit = (child: ESTree.Node | null | undefined, suffix?: string) => void;
 type FunctionNode = Extract<ESTree.Node, { params: unknown }>;
 type ObjectNode = ESTree.ClassBody | ESTree.TSInterfaceBody | ESTree.TSTypeLiteral | ESTree.ObjectExpression;
 
-const nameOf = (node: ESTree.Node): string =>
-  node.type === 'Identifier' ? node.name : node.type === 'Literal' ? String(node.value) : '[computed]';
+function nameOf(node: ESTree.Node): string {
+  if (node.type === 'Identifier') return node.name;
+  return node.type === 'Literal' ? String(node.value) : '[computed]';
+}
+
+function membersOf(node: ObjectNode) {
+  if ('members' in node) return node.members;
+  return 'properties' in node ? node.properties : node.body;
+}
 
 /** The top-level names of one source file. */
 class SourceModule {
@@ -172,7 +179,7 @@ function describeFunction(subject: string, node: FunctionNode, out: Signatures, 
 
 function describeMembers(subject: string, node: ObjectNode, out: Signatures, visit: Visit): void {
   const required = [...(out.required.get(subject) ?? [])];
-  for (const member of 'members' in node ? node.members : 'properties' in node ? node.properties : node.body) {
+  for (const member of membersOf(node)) {
     if (member.type === 'SpreadElement') visit(member.argument);
     if (!('key' in member) || member.key.type === 'PrivateIdentifier') continue;
     const suffix = `.${nameOf(member.key)}`;

@@ -69,7 +69,10 @@ type Usage = readonly [command: string, accepted: readonly string[]];
 
 export function usagesOf(command: Command, path: string): Usage[] {
   const accepted = command.options.flatMap(({ short, long, required, optional }) =>
-    [short ?? [], long ?? []].flat().flatMap((flag) => (optional ? [flag, `${flag}=`] : required ? `${flag}=` : flag)),
+    [short ?? [], long ?? []].flat().flatMap((flag) => {
+      if (optional) return [flag, `${flag}=`];
+      return required ? `${flag}=` : flag;
+    }),
   );
   const { registeredArguments: positional } = command;
   for (let count = positional.filter(({ required }) => required).length; count <= positional.length; count++)

@@ -20,6 +20,7 @@ export const cancel = defineCommand<Flags>({
       await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, ['cancel']));
       return 0;
     }
+
     const state = new StateDir(stateDir);
     const machine = state.load()?.machine;
     const count = await interruptible((signal) =>

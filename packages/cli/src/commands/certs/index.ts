@@ -69,6 +69,7 @@ const upload = defineCommand<UploadFlags>({
     const state = openState(options.stateDir);
     if (state.load()?.machine?.controlPlane !== true)
       throw new ConfigError('this machine is not a control plane; run this command on one that "flotilla init" or "join" set up');
+
     const text = options.certificateKey ?? randomBytes(32).toString('hex');
     const key = parseCertificateKey(text);
     return withClient(connectAsAdmin(state.pki), async (client) => {

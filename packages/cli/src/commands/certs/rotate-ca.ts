@@ -3,7 +3,7 @@ import { finishCaRotation, rotateCa } from '@flotilla/machine';
 import { ConfigError } from '@flotilla/process';
 import { withSelectedCluster } from '../../cluster-name.js';
 import { defineCommand } from '../command.js';
-import { addOperationFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
+import { addOperationFlags, forwardedFlags, type OperationFlags, runInterruptibly } from '../operation-flags.js';
 import { runOverSsh } from '../run-over-ssh.js';
 
 type Flags = OperationFlags & { readonly finish: boolean; readonly force: boolean };
@@ -21,14 +21,11 @@ export const rotateCaCommand = defineCommand<Flags>({
     const { finish, force, dryRun } = options;
     if (force && !finish) throw new ConfigError('--force needs --finish');
     if (options.filename !== undefined)
-      return runOverSsh(options.filename, options, [
-        'certs',
-        'rotate-ca',
-        ...(finish ? ['--finish'] : []),
-        ...(force ? ['--force'] : []),
-      ]);
+      return runOverSsh(options.filename, options, ['certs', 'rotate-ca', ...forwardedFlags({ finish, force })]);
+
     const state = new StateDir(options.stateDir);
     await runInterruptibly(state, finish ? finishCaRotation(state, force) : rotateCa(state), { dryRun });
+
     const nextSteps = finish
       ? `The previous keys are no longer trusted. Replace your copies of ${state.kubeconfig}, and create a backup.`
       : `The new keys are in use, and the previous ones are still trusted. Replace your copies of ${state.kubeconfig},\n` +

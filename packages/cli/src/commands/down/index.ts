@@ -25,14 +25,17 @@ export const down = defineCommand<Flags>({
         `cannot wipe ${state.root}: this machine is part of a cluster; run "flotilla reset" to remove it from the cluster and delete its data`,
       );
     if (options.wipe) refuseMissingDisks(state);
+
     const stopping = stopCluster(state, { force: options.force, remove: options.wipe });
     const stopped = await withProgress(() => 'Stopping pods and processes', stopping);
     if (!stopped && !onMachine && isWiped(state)) {
       console.log(`No cluster in ${state.root}.`);
       return 0;
     }
+
     const what = onMachine ? 'This machine' : 'The cluster';
     console.log(stopped ? `${what} is stopped.` : `${what} was not running.`);
+
     if (options.wipe && pathExists(state.root)) {
       await wipe(state);
       console.log(`${deletionReport(state)}.`);

@@ -77,7 +77,7 @@ interface JoinPlan {
   discover(ownAddress: string): Promise<Discovery>;
 }
 
-const nothing: KubeadmConfig = { cluster: {}, init: {}, join: {} };
+const noConfig: KubeadmConfig = { cluster: {}, init: {}, join: {} };
 const print = (line: string) => console.log(line);
 
 export const join = defineCommand<Flags>({
@@ -100,35 +100,29 @@ export const join = defineCommand<Flags>({
   },
   async run([endpoint], flags) {
     const state = new StateDir(flags.stateDir);
-    const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
+    const config = flags.config === undefined ? noConfig : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('join', { ...flags }, config.join);
-    const documents = {
-      Settings: config.settings,
-      KubeletConfiguration: config.kubelet,
-      KubeProxyConfiguration: config.proxy,
-      ClusterConfiguration: config.cluster['kind'],
-    };
-    const unused = Object.entries(documents).flatMap(([kind, document]) =>
-      document === undefined
-        ? []
-        : `the ${kind} is ignored: machines use the cluster's; apply it with "flotilla change settings"`,
-    );
-    for (const warning of [...warnings, ...unused]) console.error(`Warning: ${warning}`);
+    for (const warning of [...warnings, ...ignoredDocumentWarnings(config)]) console.error(`Warning: ${warning}`);
+
     const plan = await readPlan(endpoint, flags, config);
     const certificateKey = readCertificateKey(flags, config);
     if (flags.schedulable === false && certificateKey === undefined)
       throw new ConfigError('--no-schedulable applies only to a control plane; use "kubectl cordon" for a node');
+
     const earlier = state.load()?.machine;
     const options = readMachineOptions(flags, config.join, earlier?.host.name, earlier);
-    const check = (checks: readonly Check[]) => runChecks(skipped.includes('preflight') ? [] : checks, options.ignored, print);
+    const skipsPreflight = skipped.includes('preflight');
+    const check = (checks: readonly Check[]) => runChecks(skipsPreflight ? [] : checks, options.ignored, print);
 
-    if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
+    if (!skipsPreflight) print('[preflight] Running pre-flight checks');
     const { info: discovered, clusterMs } = await plan.discover(options.host.address);
     await check([clockCheck(systemClock.wallMs(), clusterMs)]);
+
     const { id, secret } = plan.token;
     const { settings, info: published, warning } = await readCluster(plan, discovered);
     if (warning !== undefined) console.error(warning);
     const info = plan.isByFile ? discovered : published;
+
     // Also try the API server used for discovery, so that joining works while the control plane endpoint is down.
     const servers = flags.addHostsEntry ? [plan.server] : [...new Set([info.server, plan.server])];
     return withClient(connect({ servers, ca: info.ca, token: `${id}.${secret}` }), async (client) => {
@@ -147,15 +141,18 @@ export const join = defineCommand<Flags>({
         taints,
         kubeletArgs,
       };
+
       const { machine: merged, kept } = keepSettings(planned, earlier, machineMentions(flags, options));
       if (kept.length > 0) print(keptText(kept));
       const machine = await withAddOnRuntime(merged, state.load()?.machine, print);
+
       const { pki, data } = state;
       const { before = [], after = [] } = flags.addHostsEntry ? hostsEntrySteps(state, machine, plan.server) : {};
       refusePreparedRestore(state);
       refuseOtherCluster(state, machine, await isRejoining(state, client, info));
       for (const warning of await checkSetupValues(earlier, machine, loadDaemon)) console.error(warning);
       await refuseTakenName(client, host, state);
+
       const specs = machineProcesses(machine, { pki, data });
       const isFirst = false;
       await check([
@@ -165,16 +162,19 @@ export const join = defineCommand<Flags>({
         joinVersionCheck(client, machine),
         { name: 'PublicAddress', warning: true, problem: () => wireguardAdvice(machine, isFirst) },
       ]);
+
       if (dryRun) {
         print(dryRunReport(state, specs));
         return 0;
       }
-      const ignored = skipped.includes('preflight') ? ['all'] : options.ignored;
+
+      const ignored = skipsPreflight ? ['all'] : options.ignored;
       const steps =
         certificateKey === undefined
           ? joinNodeSteps(state, machine, { info, bootstrap: client }, print)
           : joinControlPlaneSteps(state, machine, { bootstrap: client, key: certificateKey, ignored }, print);
       await runSteps(state, 'join', [...before, ...steps, ...after], { print });
+
       await waitForWireguard(state, machine);
       if (lackingText(merged, settings) !== undefined) await catchUp(state, settings);
       await printWarnings(state, print);
@@ -182,6 +182,18 @@ export const join = defineCommand<Flags>({
     });
   },
 });
+
+function ignoredDocumentWarnings(config: KubeadmConfig): readonly string[] {
+  const documents = {
+    Settings: config.settings,
+    KubeletConfiguration: config.kubelet,
+    KubeProxyConfiguration: config.proxy,
+    ClusterConfiguration: config.cluster['kind'],
+  };
+  return Object.entries(documents)
+    .filter(([, document]) => document !== undefined)
+    .map(([kind]) => `the ${kind} is ignored: machines use the cluster's; apply it with "flotilla change settings"`);
+}
 
 /** Applies the cluster's changes that this machine lacks, and names the settings that still differ. */
 async function catchUp(state: StateDir, published: Machine['settings']): Promise<void> {
@@ -197,8 +209,9 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
   if (file !== undefined) {
     const byToken =
       argument ?? flags.discoveryToken ?? flags.discoveryTokenCaCertHash[0] ?? valueAt(fields, 'discovery.bootstrapToken');
-    if ((byToken ?? undefined) !== undefined)
+    if (byToken !== undefined && byToken !== null)
       throw new ConfigError('--discovery-file replaces the endpoint, the discovery token and the CA hash; give one or the other');
+
     const { info, token: inFile } = await discoverByFile(file);
     const token = bootstrapToken ?? inFile;
     if (token === undefined) throw new ConfigError(`--tls-bootstrap-token is required, because ${file} has no token`);
@@ -246,10 +259,12 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
  */
 function readCertificateKey(flags: Flags, { join: fields }: KubeadmConfig): Buffer | undefined {
   const keyText = flags.certificateKey ?? textAt(fields, 'controlPlane.certificateKey');
-  const controlPlane = flags.controlPlane || (fields['controlPlane'] ?? undefined) !== undefined;
-  if (controlPlane && keyText === undefined)
+  const isInConfig = fields['controlPlane'] !== undefined && fields['controlPlane'] !== null;
+  if (!flags.controlPlane && !isInConfig) return undefined;
+
+  if (keyText === undefined)
     throw new ConfigError('--control-plane needs --certificate-key; "flotilla certs upload" on a control plane prints one');
-  return controlPlane && keyText !== undefined ? parseCertificateKey(keyText) : undefined;
+  return parseCertificateKey(keyText);
 }
 
 async function readCluster({ server, token }: JoinPlan, info: Discovery['info']) {

@@ -64,10 +64,8 @@ const hosts = defineCommand<SelectionFlags>({
   name: 'hosts',
   description: 'List the hosts that have their own network namespace',
   async run(_, options) {
-    const rows = ((await control(options).hosts()) ?? []).map(({ name, cut, slow: isSlow }) => ({
-      HOST: name,
-      NETWORK: cut ? 'cut' : isSlow ? 'slow' : 'joined',
-    }));
+    const hosts = (await control(options).hosts()) ?? [];
+    const rows = hosts.map((host) => ({ HOST: host.name, NETWORK: networkState(host) }));
     console.log(rows.length === 0 ? 'No host of this cluster has its own network namespace.' : renderColumns(rows));
     return 0;
   },
@@ -79,3 +77,8 @@ export const lab: SubcommandGroup = {
   description: 'Inject faults into a local or Compose cluster',
   subcommands: [...ofProcesses, ...ofHosts, slow, hosts, undo],
 };
+
+function networkState({ cut, slow }: { readonly cut: boolean; readonly slow: boolean }): string {
+  if (cut) return 'cut';
+  return slow ? 'slow' : 'joined';
+}

@@ -18,7 +18,10 @@ export const recover = defineCommand<Flags>({
       recoverStore(new StateDir(stateDir), {
         signal,
         print: console.log,
-        confirm: async () => !dryRun && (force || confirm('[recover] Continue?', 'nothing was changed')),
+        async confirm() {
+          if (dryRun) return false;
+          return force || confirm('[recover] Continue?', 'nothing was changed');
+        },
       }),
     );
     return isDone || dryRun ? 0 : 1;

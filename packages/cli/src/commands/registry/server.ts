@@ -73,11 +73,16 @@ async function respond(message: IncomingMessage, { host, storage, isReady }: Reg
   throw new RegistryError(404, 'UNSUPPORTED', 'there is no such endpoint');
 }
 
-function errorResponse(error: unknown, log: Logger): RegistryResponse {
+function statusOf(error: unknown): { readonly status: number; readonly code: string } {
+  if (error instanceof RegistryError) return error;
+
   // Clients retry after a status of 500 or more without showing the message, so these get one that they show.
   const isFinal = error instanceof ConfigError || (error instanceof StatusError && [400, 507].includes(error.code));
-  const { status, code } =
-    error instanceof RegistryError ? error : isFinal ? { status: 403, code: 'DENIED' } : { status: 503, code: 'UNAVAILABLE' };
+  return isFinal ? { status: 403, code: 'DENIED' } : { status: 503, code: 'UNAVAILABLE' };
+}
+
+function errorResponse(error: unknown, log: Logger): RegistryResponse {
+  const { status, code } = statusOf(error);
   if (status === 403 || status === 503) log.warn({ status, error: errorMessage(error) }, 'rejected a request');
   const body = Buffer.from(JSON.stringify({ errors: [{ code, message: errorMessage(error) }] }));
   return { status, headers: { 'content-type': 'application/json' }, body };

@@ -34,6 +34,7 @@ export const replace = defineCommand<Flags>({
       throw new ConfigError('--backup needs a file, and cannot be combined with --repository');
     if (backup === undefined && flags.repository === undefined && (passwordFile ?? identity) !== undefined)
       throw new ConfigError('--password-file and --identity need --backup or --repository');
+
     const state = stateOf(flags);
     const step = (text: string) => console.log(`[replace] ${text}`);
     const reporter = { ...consoleReporter(), step, warn: (text: string) => step(`Warning: ${text}`) };
@@ -43,11 +44,15 @@ export const replace = defineCommand<Flags>({
       file: backup === undefined ? undefined : { name: backup, read },
     };
     const sourceFlags = resumingFlags(flags);
+
     return withControlPlane(state, async (plane) => {
       const operation = replaceNode(state, { node, to, withoutBackup }, lostVolumeAccess(plane, sources, reporter), sourceFlags);
+
+      // The prompt follows a dry run, which shows what will be lost.
       if (dryRun || !force) await runInterruptibly(state, operation, { dryRun: true });
       if (dryRun) return 0;
       if (!force && !(await confirm('[replace] Continue?', 'nothing was changed'))) return 1;
+
       await runInterruptibly(state, operation, { dryRun: false });
       await restoreLostImages(plane, sources, reporter);
       return 0;

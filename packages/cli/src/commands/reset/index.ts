@@ -33,23 +33,30 @@ export const reset = defineCommand<Flags>({
       throw new ConfigError(
         `${state.root} contains a local cluster created by "flotilla up"; delete it with "flotilla down --wipe"`,
       );
-    const deletesVolumes = options.deleteVolumes;
-    const { dryRun } = options;
+
+    const { deleteVolumes: deletesVolumes, dryRun, force } = options;
     const hasCluster = saved !== undefined || pathExists(state.pki) || hasDataOnOwnDisk(state);
-    if (!hasCluster && !(deletesVolumes && keptDirectories(state).length > 0)) {
-      print(`[reset] Nothing to do: ${state.root} contains no cluster`);
-    } else {
-      if (dryRun || !options.force) await printVolumes(state, saved?.machine, deletesVolumes);
-      if (!dryRun && !options.force && !(await confirmed(state))) return 1;
+    const hasWork = hasCluster || (deletesVolumes && keptDirectories(state).length > 0);
+    if (hasWork) {
+      const prompts = !dryRun && !force;
+      if (dryRun || prompts) await printVolumes(state, saved?.machine, deletesVolumes);
+      if (prompts && !(await confirmed(state))) return 1;
       await runSteps(state, 'reset', resetSteps(state, saved, print, deletesVolumes), { print, dryRun });
+    } else {
+      print(`[reset] Nothing to do: ${state.root} contains no cluster`);
     }
-    for (const kept of deletesVolumes ? [] : keptDirectories(state))
-      print(
-        `[reset] Warning: ${kept} has the only copy of ${readdirSync(kept).join(', ')}; delete it with "flotilla reset --delete-volumes"`,
-      );
+
+    if (!deletesVolumes) warnOfKeptVolumes(state);
     return 0;
   },
 });
+
+function warnOfKeptVolumes(state: StateDir): void {
+  for (const kept of keptDirectories(state)) {
+    const names = readdirSync(kept).join(', ');
+    print(`[reset] Warning: ${kept} has the only copy of ${names}; delete it with "flotilla reset --delete-volumes"`);
+  }
+}
 
 function confirmed({ root }: StateDir): Promise<boolean> {
   const question = `[reset] The data in ${root} will be deleted, and this machine's pods stopped. Continue?`;
@@ -57,18 +64,24 @@ function confirmed({ root }: StateDir): Promise<boolean> {
 }
 
 async function printVolumes(state: StateDir, machine: Machine | undefined, deletesVolumes: boolean): Promise<void> {
-  const list = (heading: string, lines: readonly string[]) =>
-    lines.length > 0 && print([`[reset] ${heading}:`, ...lines].join('\n  '));
+  const list = (heading: string, lines: readonly string[]) => {
+    if (lines.length > 0) print([`[reset] ${heading}:`, ...lines].join('\n  '));
+  };
+
   const volumes = localVolumes(state);
   const only = onlyCopies(volumes, machine);
   list(
     'These volumes have moved, and their old copies will be deleted',
     volumes.filter((path) => !only.includes(path)).map((path) => `${path} (to ${machine?.movedVolumes?.[basename(path)]})`),
   );
+
   const kept = keptVolumesOf(state);
   if (deletesVolumes)
     list('These may be the only copies of their volumes, and will be DELETED', [...only, ...keptDirectories(state)]);
   else list(`These may be the only copies of their volumes, and will be kept in ${kept}`, only);
-  if (only.length > 0 && machine !== undefined && machine.isRetired !== true && (await replacedProblem(state)) === undefined)
+
+  if (only.length === 0 || machine === undefined || machine.isRetired === true) return;
+  const isReplaced = (await replacedProblem(state)) !== undefined;
+  if (!isReplaced)
     print(`[reset] To move them to another node first, run "flotilla retire ${machine.host.name}" on a control plane`);
 }

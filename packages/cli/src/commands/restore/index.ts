@@ -35,15 +35,18 @@ export const restore = defineCommand<Flags>({
     const state = new StateDir(options.stateDir);
     const print = console.log;
     const { dryRun } = options;
+
     const steps = await restoreSteps(state, resolve(file), options.force, print);
     await runSteps(state, 'restore', withRecord(steps, state, options.restoreAccess), { print, dryRun });
     if (dryRun) return 0;
+
     print(
       '[restore] A snapshot has only the store: volumes keep their current data, and images that were loaded or removed since must be loaded again',
     );
     const { beforeRestore, restoreReport } = backupFiles(state);
     if (existsSync(restoreReport)) process.stdout.write(readFileSync(restoreReport, 'utf8').replace(/^(?=.)/gm, '[restore] '));
     if (existsSync(beforeRestore)) print(`[restore] Once the cluster runs, ${restoreReport} lists what has come back`);
+
     const saved = state.load();
     if (saved !== undefined) {
       const text = nextSteps[saved.kind];

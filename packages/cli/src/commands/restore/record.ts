@@ -9,7 +9,10 @@ import { pathExists } from '@flotilla/system';
 
 type Steps = Awaited<ReturnType<typeof restoreSteps>>;
 
-/** Has a restore record the cluster that it replaces: from the running store, or else from its data directory once it has stopped. */
+/**
+ * Adds steps to a restore that record the cluster that it replaces. They read the running store or, if that fails, its
+ * data directory once it has stopped.
+ */
 export function withRecord(steps: Steps, state: StateDir, restoresAccess: boolean): Steps {
   const first = {
     id: 'record',

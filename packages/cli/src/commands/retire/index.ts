@@ -24,6 +24,7 @@ export const retire = defineCommand<Flags>({
       await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, args, node));
       return 0;
     }
+
     const state = new StateDir(stateDir);
     const step = (text: string) => print(`[retire] ${text}`);
     const reporter = { ...consoleReporter(), step, warn: (text: string) => step(`Warning: ${text}`) };

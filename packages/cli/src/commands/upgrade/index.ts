@@ -26,17 +26,7 @@ const plan = defineCommand<SelectionFlags>({
     const { state, saved } = openMachine(options.stateDir);
     console.log(`This release: ${flotillaVersion}, built ${buildInfo.buildDate || 'from a checkout'}\n`);
 
-    const machines =
-      saved.machine === undefined
-        ? [
-            {
-              name: saved.storeHost?.host.name ?? '',
-              role: 'store host' as const,
-              version: saved.version ?? unnumberedVersion,
-              note: '',
-            },
-          ]
-        : await machineVersions(state, saved.machine);
+    const machines = saved.machine === undefined ? [storeHostVersion(saved)] : await machineVersions(state, saved.machine);
     const rows = machines.map(({ name, role, version = '-', note }) => ({
       NAME: name,
       ROLE: role,
@@ -93,6 +83,7 @@ const apply = defineCommand<ApplyFlags>({
     const ignored = options.ignorePreflightErrors;
     const savesSnapshot = options.snapshot;
     const archive = options.archive === undefined ? undefined : verifiedArchive(options.archive);
+
     // The new version repeats these checks, also for an archive whose name has no version.
     const target = archive === undefined ? flotillaVersion : archive.version;
     if (target !== undefined) refuseDowngrade(state.root, saved, target);
@@ -101,22 +92,30 @@ const apply = defineCommand<ApplyFlags>({
       // Check for kubeadm's static pod manifests, which the old kubelet may have ignored but the new one would run.
       await runChecks([...kubeadmManifestChecks, ...order], ignored, console.log);
     }
+
     if (options.dryRun) {
       const warning = await outageWarning(state);
       if (warning !== undefined) console.log(`[upgrade] Warning: ${warning}`);
       console.log('[upgrade] The checks have passed');
       return 0;
     }
-    if (archive !== undefined)
-      return upgradeToArchive(archive, state.root, [
-        ...ignored.map((name) => `--ignore-preflight-errors=${name}`),
-        ...(savesSnapshot ? [] : ['--no-snapshot']),
-      ]);
+
+    if (archive !== undefined) {
+      const flags = ignored.map((name) => `--ignore-preflight-errors=${name}`);
+      if (!savesSnapshot) flags.push('--no-snapshot');
+      return upgradeToArchive(archive, state.root, flags);
+    }
+
     await runSteps(state, 'upgrade apply', upgradeSteps(state, saved, console.log, savesSnapshot), { print: console.log });
     console.log(`[upgrade] ${placeOf(saved)?.host.name} runs ${flotillaVersion}`);
     return 0;
   },
 });
+
+/** A store host cannot reach the API, so it lists only itself. */
+function storeHostVersion({ storeHost, version = unnumberedVersion }: SavedCluster) {
+  return { name: storeHost?.host.name ?? '', role: 'store host' as const, version, note: '' };
+}
 
 function openMachine(stateDir: string): { readonly state: StateDir; readonly saved: SavedCluster } {
   const state = new StateDir(stateDir);

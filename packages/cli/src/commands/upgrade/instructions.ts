@@ -21,6 +21,7 @@ export function upgradeInstructions({ stateDir, installCommand, ownVersion, vers
       'Every listed machine runs this release. To plan for a newer one, run this beside its files:',
       '  sh install.sh upgrade plan',
     ];
+
   // install.sh has no --state-dir.
   const environment = stateDir === machineStateDir ? '' : `FLOTILLA_STATE_DIR=${shellQuote(stateDir)} `;
   const here = ['On this machine, run as root:', `  ${environment}${installCommand ?? 'flotilla upgrade apply'}`];
