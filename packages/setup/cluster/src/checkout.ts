@@ -14,11 +14,11 @@ const isInstalled = !existsSync(join(checkoutRoot, 'pnpm-workspace.yaml'));
 /**
  * The state directory unless `--state-dir` or `FLOTILLA_STATE_DIR` is set. Root's is system-wide.
  */
-export const defaultStateDir = !isInstalled
-  ? join(checkoutRoot, '.flotilla')
-  : process.getuid?.() === 0
-    ? '/var/lib/flotilla'
-    : join(homedir(), '.flotilla');
+export const defaultStateDir = isInstalled ? installedStateDir() : join(checkoutRoot, '.flotilla');
+
+function installedStateDir(): string {
+  return process.getuid?.() === 0 ? '/var/lib/flotilla' : join(homedir(), '.flotilla');
+}
 
 /**
  * The command name to show in hints: `flotilla` if installed, otherwise a path relative to `cwd`.

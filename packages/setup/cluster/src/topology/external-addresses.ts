@@ -30,8 +30,11 @@ export function forwardedAddresses(cluster: Cluster, specs: readonly ProcessSpec
   );
   const doors = new Set<string>();
   const dashboard = specs.find(({ component }) => component === 'dashboard')?.address.split(':')[1];
-  const portOf = (port: string): number | undefined =>
-    port === String(cluster.apiPort) ? ports.api : port === dashboard ? ports.dashboard : ports.stats;
+  const portOf = (port: string): number | undefined => {
+    if (port === String(cluster.apiPort)) return ports.api;
+    return port === dashboard ? ports.dashboard : ports.stats;
+  };
+
   /**
    * Records a port forward and returns its loopback `host:port`.
    * @param inside the target `host:port` in the cluster's network

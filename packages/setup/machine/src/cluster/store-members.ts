@@ -112,12 +112,14 @@ export class StoreMembers {
     const blocked = new BlockedJoin(role, systemClock);
     const own = storePeerUrl(host.address);
     const isExpected = (members: readonly Member[]) => members.some(({ peerURLs }) => peerURLs.includes(own));
+
     const members = await waitFor('the store to accept a new member', promotionWaitMs, async () => {
       if (!isExpected(await this.list())) await this.#refuseNamesake(host, role);
       if (isReinstalled && (await this.hosts()).some(({ address }) => address === host.address)) await this.remove(host);
       if (!isExpected(await this.list())) await this.#add(own, blocked);
       return this.list();
     });
+
     const others = members.filter(({ name = '', peerURLs }) => name !== '' && !peerURLs.includes(own));
     return [...others, { name: host.name, peerURLs: [own] }]
       .flatMap(({ name, peerURLs }) => peerURLs.map((url) => `${name}=${url}`))
@@ -171,6 +173,7 @@ export class StoreMembers {
       id === undefined ? other.peerURLs.includes(storePeerUrl(address)) : idOf(other) === id,
     );
     if (member === undefined || members.length === 1) return false;
+
     await this.#call('cluster/member/remove', { ID: member.ID }).catch((error: unknown) => {
       // A member that removes itself may exit before it responds. The request then goes to the next one, which no longer knows it.
       if (!(error instanceof StoreRejection && error.grpcCode === grpcNotFound)) throw error;
@@ -183,6 +186,7 @@ export class StoreMembers {
     const named = (await this.list()).filter((member) => member.name === name);
     if (named.length === 0) throw new Error(`the store has no member ${name}`);
     if (named.some(({ peerURLs }) => peerURLs.includes(storePeerUrl(address)))) return;
+
     const own = named.find((member) => id === undefined || idOf(member) === id);
     if (own === undefined)
       throw new ConfigError(

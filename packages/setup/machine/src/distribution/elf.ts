@@ -41,7 +41,8 @@ export function checkBinaries(directory: string): void {
 function binariesIn(directory: string): readonly string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
-    return entry.isDirectory() ? binariesIn(path) : isElf(path) ? [path] : [];
+    if (entry.isDirectory()) return binariesIn(path);
+    return isElf(path) ? [path] : [];
   });
 }
 

@@ -94,11 +94,7 @@ export function readMachineOptions(
     externalIp: readExternalIp(flags),
     bindPort: readBindPort(flags, config) ?? before?.bindPort,
     runtime: readRuntime(flags.criSocket ?? textAt(config, 'nodeRegistration.criSocket')),
-    taints: flags.schedulable
-      ? []
-      : (valueAt(config, 'nodeRegistration.taints') ?? undefined) === undefined
-        ? undefined
-        : readTaints(config),
+    taints: flags.schedulable ? [] : readTaints(config),
     kubeletArgs: argsAt(config, 'nodeRegistration.kubeletExtraArgs'),
     ignored: [...flags.ignorePreflightErrors, ...textsAt(config, 'nodeRegistration.ignorePreflightErrors')],
   };
@@ -130,7 +126,10 @@ export function readRuntime(text: string | undefined): Plan['runtime'] {
   return `unix://${path}`;
 }
 
-function readTaints(config: Readonly<Record<string, unknown>>): readonly string[] {
+function readTaints(config: Readonly<Record<string, unknown>>): readonly string[] | undefined {
+  const given = valueAt(config, 'nodeRegistration.taints');
+  if (given === undefined || given === null) return undefined;
+
   return listAt(config, 'nodeRegistration.taints')
     .filter(isRecord)
     .map(

@@ -66,14 +66,16 @@ export async function detectNodeSetup(saved: SavedCluster, warn?: (line: string)
 export function nodeSetup(saved: SavedCluster): Omit<CheckContext, 'proxyReports'> | undefined {
   const kubelet = saved.specs.find(({ component }) => component === 'kubelet');
   if (kubelet === undefined) return undefined;
-  const hosts =
-    saved.cluster.bridge !== undefined ? 'namespaces' : flagOf(kubelet, 'pod-network') === 'loopback' ? 'loopback' : 'machine';
-  return { saved, hosts, runtime: runtimeOf(kubelet?.podsRootDir ?? '', flagOf(kubelet, 'container-runtime-endpoint')) };
+
+  const runtime = runtimeOf(kubelet.podsRootDir ?? '', flagOf(kubelet, 'container-runtime-endpoint'));
+  if (saved.cluster.bridge !== undefined) return { saved, hosts: 'namespaces', runtime };
+  return { saved, hosts: flagOf(kubelet, 'pod-network') === 'loopback' ? 'loopback' : 'machine', runtime };
 }
 
 function runtimeOf(rootDir: string, endpoint = 'process://'): CheckContext['runtime'] {
   const choice = join(rootDir, 'runtime');
   if (endpoint === 'auto' && existsSync(choice)) return readFileSync(choice, 'utf8').trim() === 'cri' ? 'cri' : 'builtin';
   if (endpoint === 'auto') return existsSync(containerdSocket) ? 'cri' : 'builtin';
-  return endpoint === 'process://' ? 'process' : endpoint === 'builtin://' ? 'builtin' : 'cri';
+  if (endpoint === 'process://') return 'process';
+  return endpoint === 'builtin://' ? 'builtin' : 'cri';
 }

@@ -39,10 +39,14 @@ export class EtcdRelay {
   constructor(endpoints: readonly string[], clock: Clock) {
     const urls = [...new Set(endpoints)].map((endpoint) => new URL(endpoint));
     const hosts = urls.map(urlHost);
+    const insideAddress = (host: string) => {
+      if (isIP(host) !== 0) return host;
+      return host === 'localhost' ? '127.0.0.1' : `127.255.0.${hosts.indexOf(host) + 1}`;
+    };
+
     this.#targets = urls.map((url) => {
       const host = urlHost(url);
-      const inside = isIP(host) !== 0 ? host : host === 'localhost' ? '127.0.0.1' : `127.255.0.${hosts.indexOf(host) + 1}`;
-      return { host, inside, port: Number(url.port || (url.protocol === 'https:' ? 443 : 80)) };
+      return { host, inside: insideAddress(host), port: Number(url.port || (url.protocol === 'https:' ? 443 : 80)) };
     });
     this.#clock = clock;
   }

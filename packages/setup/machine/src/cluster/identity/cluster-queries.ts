@@ -35,6 +35,7 @@ export async function readStore(
       return store.identified();
     }),
   );
+
   const namesakes = members.filter((member) => member.name === name && member.id !== memberId && !hasAddress(member.address));
   const addresses = namesakes.map(({ address }) => address);
   return { members, workingElsewhere: await readyMembers(addresses, pki) };

@@ -10,12 +10,16 @@ export function identityOf(saved: SavedCluster, host: Host): MachineIdentity {
   return { ...host, machineId: saved.machine?.id, memberId: ownMemberId(saved, host) };
 }
 
-/** A member that was removed while it ran beside its successor has recorded only the successor under its name. */
+/**
+ * The ID in this host's members file, unless that entry is another machine's. This happens if a member was removed while
+ * it ran beside its successor: its file then has the successor under its name.
+ */
 function ownMemberId(saved: SavedCluster, host: Host): string | undefined {
   const record = storeMemberOf(saved)?.record;
   if (record === undefined) return undefined;
   const address = addressOf(record);
-  return address === host.address || placeOf(saved)?.move !== undefined || hasAddress(address) ? record.id : undefined;
+  const isOwn = address === host.address || placeOf(saved)?.move !== undefined || hasAddress(address);
+  return isOwn ? record.id : undefined;
 }
 
 /**
@@ -30,13 +34,16 @@ export async function findSuccessor(
 ): Promise<Host | undefined> {
   const { machine } = saved;
   const host = placeOf(saved)?.host;
-  if (host === undefined || machine?.successor !== undefined) return machine?.successor;
+  if (machine?.successor !== undefined) return machine.successor;
+  if (host === undefined) return undefined;
+
   const self = identityOf(saved, host);
   const peers = storeMemberOf(saved)?.peerAddresses ?? [];
   const [node, store] = await Promise.allSettled([
     machine && readNode(state, saved, machine, withinMs),
     readStore(state, self, peers, withinMs),
   ]);
+
   return successorOf(self, {
     node: node.status === 'fulfilled' ? node.value : undefined,
     ...(store.status === 'fulfilled' ? store.value : { members: [], workingElsewhere: [] }),

@@ -101,6 +101,7 @@ export class LocalMember {
   setAside(): string | undefined {
     const aside = this.#sibling(`before-${systemClock.wallMs()}`);
     if (!pathExists(this.#movable(this.#dataDir))) return undefined;
+
     if (isOnOwnDisk(this.#dataDir)) {
       mkdirSync(aside, { mode: 0o700 });
       rmSync(join(this.#dataDir, 'disk-alarm'), { force: true });
@@ -136,28 +137,37 @@ export class LocalMember {
    */
   restore(snapshot: string, members: 'alone' | 'initial'): string | undefined {
     const staged = this.#sibling('restored');
-    // Other members may have moved since the flags were written.
-    const recorded = new Map((members === 'alone' ? [] : this.#recorded()).map(({ name, peerURLs }) => [name, peerURLs[0]]));
-    const names = ['name', 'initial-cluster-token', 'initial-advertise-peer-urls', 'members-file'];
-    const flags = {
-      ...Object.fromEntries(names.map((name) => [name, flagOf(this.spec, name)])),
-      'initial-cluster': this.#initial()
-        .map(({ name, peerURLs }) => `${name}=${(name !== this.name && recorded.get(name)) || peerURLs[0]}`)
-        .join(),
-      ...(members === 'alone' && {
-        'initial-cluster': `${this.name}=${this.#flag('initial-advertise-peer-urls')}`,
-        'initial-cluster-token': `restored-${systemClock.wallMs()}`,
-      }),
-      'data-dir': staged,
-      'bump-revision': revisionsBetween,
-    };
     rmSync(staged, { recursive: true, force: true });
-    const args = Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
-    runStoreCommand('snapshot', 'restore', snapshot, '--mark-compacted', ...args);
+    runStoreCommand('snapshot', 'restore', snapshot, '--mark-compacted', ...this.#restoreFlags(members, staged));
+
     const aside = this.setAside();
     renameSync(this.#movable(staged), this.#movable(this.#dataDir));
     rmSync(staged, { recursive: true, force: true });
     return aside;
+  }
+
+  #restoreFlags(members: 'alone' | 'initial', dataDir: string): readonly string[] {
+    const peerUrl = this.#flag('initial-advertise-peer-urls');
+    const isAlone = members === 'alone';
+    const flags = {
+      name: this.name,
+      'initial-cluster-token': isAlone ? `restored-${systemClock.wallMs()}` : flagOf(this.spec, 'initial-cluster-token'),
+      'initial-advertise-peer-urls': peerUrl,
+      'members-file': flagOf(this.spec, 'members-file'),
+      'initial-cluster': isAlone ? `${this.name}=${peerUrl}` : this.#currentInitialCluster(),
+      'data-dir': dataDir,
+      'bump-revision': revisionsBetween,
+    };
+    return Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
+  }
+
+  /** The members in the flags. The others get their recorded addresses, because they may have moved since the flags were written. */
+  #currentInitialCluster(): string {
+    const recordedUrls = new Map(this.#recorded().map(({ name, peerURLs }) => [name, peerURLs[0]]));
+    recordedUrls.delete(this.name);
+    return this.#initial()
+      .map(({ name, peerURLs }) => `${name}=${recordedUrls.get(name) || peerURLs[0]}`)
+      .join();
   }
 
   #flag(name: string): string {
@@ -176,6 +186,7 @@ export function localMembers(state: StateDir, command: string): { saved: SavedCl
   refuseMissingDisks(state);
   const saved = state.loadToChange();
   if (saved === undefined) throw new ConfigError(`${state.root} contains no cluster; check --state-dir`);
+
   const members = saved.specs.filter(({ component }) => component === 'store').map((spec) => new LocalMember(spec));
   if (members.length === 0)
     throw new ConfigError(`this machine runs no store member; run "flotilla ${command}" on a machine that does`);

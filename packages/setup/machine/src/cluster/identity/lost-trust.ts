@@ -23,7 +23,8 @@ export async function lostTrustText(state: StateDir): Promise<string | undefined
       : readNode(state, saved, machine, successorCheckMs),
   ]);
   const errors = outcome.status === 'rejected' && outcome.reason instanceof AggregateError ? outcome.reason.errors : [];
-  if (!errors.some(machine === undefined ? looksLikeRejectedCertificate : isApiRejection)) return undefined;
+  const isRejection = machine === undefined ? looksLikeRejectedCertificate : isApiRejection;
+  if (!errors.some(isRejection)) return undefined;
 
   return (
     'this machine cannot connect to its cluster, probably because a certificate was rejected. The CAs may have been rotated while it was off, or its clock may be wrong. ' +

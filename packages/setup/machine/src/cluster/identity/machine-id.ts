@@ -8,7 +8,8 @@ import type { Machine } from '@flotilla/cluster';
  * @param nowMs by the cluster's clock, from before the check that the name is free
  */
 export function chooseMachineId(before: Machine | undefined, nowMs: number): string | undefined {
-  return before === undefined || before.isRetired === true ? machineId(nowMs, randomBytes(8).toString('hex')) : before.id;
+  if (before !== undefined && before.isRetired !== true) return before.id;
+  return machineId(nowMs, randomBytes(8).toString('hex'));
 }
 
 /**

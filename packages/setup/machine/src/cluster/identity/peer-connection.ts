@@ -12,6 +12,8 @@ export async function kubeletConnectionWithPeers(
   const connection = await kubeletConnection(state, machine);
   const peers = storeMemberOf(saved)?.peerAddresses ?? [];
   const servers = [...connection.servers, ...peers.map((address) => `https://${address}:${saved.cluster.apiPort}`)];
+  if (connection.source === undefined) return { ...connection, servers };
+
   // A client reloads its connection from `source` every minute, and would otherwise lose the peers.
-  return { ...connection, servers, ...(connection.source && { source: { ...connection.source, servers } }) };
+  return { ...connection, servers, source: { ...connection.source, servers } };
 }

@@ -21,10 +21,12 @@ export async function refuseReplaced(state: StateDir, withinMs?: number): Promis
 export async function yieldToSuccessor(state: StateDir, saved: SavedCluster, successor: Host): Promise<void> {
   const { machine, specs } = saved;
   if (machine === undefined) return;
+
   const control = new ControlClient(state);
   await control.terminatePods();
   // A kubelet that the API has rejected since its start does not know the pods that an earlier one left running.
   for (const { podsRootDir } of specs) if (podsRootDir !== undefined) await stopPods(flotillaCommand, podsRootDir);
+
   const store = specs.filter(({ component }) => component === 'store');
   state.save({ ...saved, specs: store, machine: { ...machine, isRetired: true, successor } });
   await control.reload();

@@ -38,8 +38,9 @@ export function changeAddress(
     throw new ConfigError(`${state.root} was not created by "flotilla init", "join" or "init-store"; check --state-dir`);
   refuseRetired(saved.machine);
 
-  const address = wanted ?? (hasAddress(host.address) ? host.address : primaryAddress(readNetworkInfo())) ?? '';
-  if (!isIPv4(address) || address.startsWith('127.') || !hasAddress(address) || address === saved.machine?.settings.virtualIp)
+  const address = wanted ?? defaultAddress(host);
+  const isOwnAddress = isIPv4(address) && !address.startsWith('127.') && hasAddress(address);
+  if (!isOwnAddress || address === saved.machine?.settings.virtualIp)
     throw new ConfigError(
       `"${address}" is not an IPv4 address that belongs to this machine; add it to a network interface first`,
     );
@@ -55,6 +56,7 @@ export function changeAddress(
     command: `flotilla change address ${address}${peersFlag}`,
     async prepare(unfinished) {
       if (!hasAddress(host.address)) await refuseClonedMachine(state, saved);
+
       const others = peers.filter(({ name }) => name !== member?.name);
       const moved = others.length > 0 && (await readyPeers()).length === 0 ? others : [];
       return { isNeeded: address !== host.address || moved.length > 0 || unfinished !== undefined, moved };
@@ -95,7 +97,12 @@ export function changeAddress(
   };
 }
 
-/** Tells a control plane where the store is, when it reaches no member that could. */
+function defaultAddress({ address }: Host): string {
+  if (hasAddress(address)) return address;
+  return primaryAddress(readNetworkInfo()) ?? '';
+}
+
+/** Gives a control plane the addresses of the store hosts, when it reaches none from which it could learn them. */
 export function changeStoreHosts(state: StateDir, storeHosts: readonly string[]): Operation {
   const machine = loadMachine(state);
   return {

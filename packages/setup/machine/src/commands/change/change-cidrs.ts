@@ -12,6 +12,7 @@ import {
   restartWarnings,
   waitStep,
 } from '@flotilla/operations';
+import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { ConfigError } from '@flotilla/process';
 import { ipv6Problem } from '@flotilla/system';
 import { checkSubnets } from '../../config/cluster-settings.js';
@@ -40,16 +41,18 @@ function planCidrs(wanted: Cidrs, { nodes, settings, nowMs }: RolloutFacts, publ
       `pods and Services have addresses in ${settings.podSubnet} and ${settings.serviceSubnet}, so those cannot change`,
       'an IPv6 CIDR can only be added after each',
     );
+
   const isPublished = settings.podSubnet === wanted.podSubnet;
   const next = isPublished ? settings : { ...settings, ...wanted, endpointRevision: nextRevision(settings, nowMs) };
   const behind = nodes.filter((node) => adoptedRevision(node) < (next.endpointRevision ?? 0));
   const followers = awaitFollowers('Wait for every machine to adopt them, one control plane at a time', behind);
-  const hasAll = nodes.every(({ spec }) => spec?.podCIDRs?.length === splitCidrs(next.podSubnet).length);
-  const steps = [
-    ...(isPublished ? [] : [{ id: 'publish', title: 'Publish the CIDRs', run: () => publish(next) }]),
-    ...followers.steps,
-    ...waitStep('await-cidrs', 'Wait for every node to get its pod CIDRs', hasAll ? undefined : 'the pod CIDRs'),
-  ];
+  const allHavePodCidrs = nodes.every(({ spec }) => spec?.podCIDRs?.length === splitCidrs(next.podSubnet).length);
+
+  const steps: PlannedStep[] = [];
+  if (!isPublished) steps.push({ id: 'publish', title: 'Publish the CIDRs', run: () => publish(next) });
+  steps.push(...followers.steps);
+  if (!allHavePodCidrs) steps.push(...waitStep('await-cidrs', 'Wait for every node to get its pod CIDRs', 'the pod CIDRs'));
+
   const notes = [...followers.notes, 'Running pods keep their addresses; replace them with "kubectl rollout restart"'];
   return olderMachine(nodes) ?? { kind: 'steps', steps, notes, warnings: isPublished ? [] : restartWarnings(nodes) };
 }
@@ -58,6 +61,7 @@ function planCidrs(wanted: Cidrs, { nodes, settings, nowMs }: RolloutFacts, publ
 function checkHost({ podSubnet, serviceSubnet }: Cidrs): void {
   const problem = ipv6Problem();
   if (problem !== undefined) throw new ConfigError(problem);
+
   const networks = Object.values(networkInterfaces()).flatMap((entries = []) => entries.flatMap(({ cidr }) => cidr ?? []));
   for (const added of [podSubnet, serviceSubnet].flatMap((cidrs) => splitCidrs(cidrs).slice(1))) {
     const clash = networks.find((network) => cidrsOverlap(cidrOf(network), cidrOf(added)));

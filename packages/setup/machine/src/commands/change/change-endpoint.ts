@@ -39,6 +39,7 @@ export function changeEndpoint(
   const given = text ?? virtualIp;
   if (given === undefined) throw new ConfigError('give the new endpoint as HOST[:PORT], or --virtual-ip');
   if (virtualIp !== undefined && !isIPv4(virtualIp)) throw new ConfigError(`--virtual-ip: "${virtualIp}" is not an IPv4 address`);
+
   const machine = loadMachine(state);
   const endpoint = checkEndpoint(given, 'endpoint', machine.bindPort);
   if (machine.controlPlane) return runOperation(state, ofCluster(state, machine, { endpoint, virtualIp }), options);
@@ -50,6 +51,7 @@ export function changeEndpoint(
 function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest): Operation {
   const { endpoint, virtualIp } = request;
   const { host } = splitEndpoint(endpoint);
+
   async function observe(): Promise<EndpointFacts> {
     const facts = await observeRollout(state);
     const current = facts.settings;
@@ -62,9 +64,12 @@ function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest):
     if (virtualIp === undefined && addresses.includes(current.virtualIp ?? ''))
       throw new ConfigError(`${endpoint} leads to the virtual IP, which would be removed; add --virtual-ip ${current.virtualIp}`);
     if (virtualIp !== undefined && virtualIp !== current.virtualIp) await checkVirtualIp(virtualIp, facts.nodes);
-    if (!addresses.includes(virtualIp ?? '')) await checkApiAt(state, server, 'point it at the control planes first');
+    // A virtual IP cannot respond before the change.
+    const leadsToVirtualIp = addresses.includes(virtualIp ?? '');
+    if (!leadsToVirtualIp) await checkApiAt(state, server, 'point it at the control planes first');
     return { ...facts, problem: 'it is not published' };
   }
+
   return {
     ...rollout,
     name: 'endpoint',
@@ -79,12 +84,14 @@ function ofCluster(state: StateDir, machine: Machine, request: EndpointRequest):
 async function checkVirtualIp(virtualIp: string, nodes: readonly Node[]): Promise<void> {
   const inUse = new ConfigError(`--virtual-ip: ${virtualIp} is in use; choose a free address`);
   if (nodes.map(internalAddress).includes(virtualIp)) throw inUse;
+
   const own = findInterface(virtualIp, undefined)?.address;
   const isOutside = (address: string) => address !== own && findInterface(address, undefined)?.address !== own;
   if (own === undefined || nodes.filter(isControlPlane).map(internalAddress).some(isOutside))
     throw new ConfigError(
       `--virtual-ip: ${virtualIp} and all control planes must be in one subnet; choose another address, or use a load balancer`,
     );
+
   if ((await probePort(virtualIp, splitEndpoint(virtualIp).port)) !== 'unreachable') throw inUse;
 }
 

@@ -1,6 +1,7 @@
 import { isReady } from '@flotilla/api';
 import type { StateDir } from '@flotilla/cluster';
 import { awaitFollowers, olderMachine, type Plan, type RolloutFacts } from '@flotilla/operations';
+import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { formerNetwork, type NetworkSettings, networkKey, networkOfNode, networkSettingsText, vxlan } from '@flotilla/system';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { patchSettings } from '../../cluster/publish-cluster-config.js';
@@ -39,11 +40,15 @@ function planNetwork(
     nodes.filter((node) => !hasFollowed(node)),
   );
 
+  const steps: PlannedStep[] = [];
   const title = `Use ${next.podRouting} routes to pods, and port ${next.dnsPort} for cluster DNS`;
-  const ports = [
-    ...(next.podRouting === 'vxlan' && current.podRouting !== 'vxlan' ? [`${vxlan.port}/UDP`] : []),
-    ...(next.dnsPort === current.dnsPort ? [] : [`${next.dnsPort}/UDP`, `${next.dnsPort}/TCP`]),
-  ];
+  if (!isPublished) steps.push({ id: 'publish', title, run: () => publish(next) });
+  steps.push(...followers.steps);
+
+  const ports: string[] = [];
+  if (next.podRouting === 'vxlan' && current.podRouting !== 'vxlan') ports.push(`${vxlan.port}/UDP`);
+  if (next.dnsPort !== current.dnsPort) ports.push(`${next.dnsPort}/UDP`, `${next.dnsPort}/TCP`);
+
   const direct = nodes
     .filter((node) => isReady(node) && hasFollowed(node) && networkOfNode(node).podRouting !== next.podRouting)
     .map(({ metadata }) => `Warning: ${metadata.name} keeps its direct routes; "flotilla doctor" there says why`);
@@ -51,7 +56,7 @@ function planNetwork(
   return (
     olderMachine(nodes) ?? {
       kind: 'steps',
-      steps: [...(isPublished ? [] : [{ id: 'publish', title, run: () => publish(next) }]), ...followers.steps],
+      steps,
       notes: [...followers.notes, ...direct],
       warnings: ports.length === 0 ? [] : [`firewalls between the machines must allow ${ports.join(', ')}`],
     }

@@ -42,6 +42,7 @@ export function changeSettings(
         plannerOf(state, change),
       );
 
+      // The changes run one after another. A change whose plan has no steps is finished.
       for (;;) {
         const plan = await defined(planners[0], 'a request has a change')(facts);
         if (planners.length === 1 || plan.kind === 'refuse' || plan.steps.length > 0) return plan;

@@ -12,6 +12,7 @@ import {
   wait,
   waitStep,
 } from '@flotilla/operations';
+import type { PlannedStep } from '@flotilla/operations/internal/runner.js';
 import { connectAsAdmin, withClient } from '../../cluster/api-clients.js';
 import { patchSettings } from '../../cluster/publish-cluster-config.js';
 import { wireguardKeys, wireguardProgress, wireguardSettingsText } from '../../config/wireguard-settings.js';
@@ -49,11 +50,8 @@ export function planWireguard(
   facts: RolloutFacts,
   publish: Publish,
 ): Plan {
-  const {
-    nodes,
-    settings: { wireguard: current },
-    nowMs,
-  } = facts;
+  const { nodes, nowMs } = facts;
+  const current = facts.settings.wireguard;
   const isPublished = current?.enabled === wanted.enabled && current.apiPort === wanted.apiPort && current.mtu === wanted.mtu;
   const revision = isPublished ? current.revision : Math.max((current?.revision ?? 0) + 1, Math.floor(nowMs));
 
@@ -63,16 +61,15 @@ export function planWireguard(
   if (check.kind === 'refuse') return check;
 
   const data = { [wireguardKeys.settings]: wireguardSettingsText({ ...wanted, revision }), ...noCheckRequest };
-  const behind = nodes.filter(({ metadata }) => !(Number(metadata.annotations?.[wireguardProgress.revision]) >= revision));
+  const hasFollowed = ({ metadata }: Node) => Number(metadata.annotations?.[wireguardProgress.revision]) >= revision;
+  const behind = nodes.filter((node) => !hasFollowed(node));
   const { steps: followers, notes } = awaitFollowers('Wait for every machine to restart its proxy', behind);
-  const steps = [
-    ...check.steps,
-    ...(isPublished
-      ? []
-      : [{ id: 'publish', title: `Turn WireGuard ${wanted.enabled ? 'on' : 'off'}`, run: () => publish(data) }]),
-    ...followers,
-    ...waitStep('await-tunnels', 'Wait for a path between every two nodes', wanted.enabled ? missingTunnel(nodes) : undefined),
-  ];
+
+  const steps: PlannedStep[] = [...check.steps];
+  if (!isPublished)
+    steps.push({ id: 'publish', title: `Turn WireGuard ${wanted.enabled ? 'on' : 'off'}`, run: () => publish(data) });
+  steps.push(...followers);
+  if (wanted.enabled) steps.push(...waitStep('await-tunnels', 'Wait for a path between every two nodes', missingTunnel(nodes)));
   return { ...check, steps, notes };
 }
 
@@ -97,6 +94,7 @@ function checkTurningOff(nodes: readonly Node[], id: string, publish: Publish): 
 
 /** @param ability completes "every machine can" */
 function askMachines(nodes: readonly Node[], id: string, ability: string, request: () => Promise<undefined>): Plan {
+  // A machine responds with the ID of the check and its problem, which is empty if it has none.
   const answerOf = ({ metadata }: Node) => metadata.annotations?.[wireguardProgress.check]?.split(`${id} `)[1];
   const silent = nodes.filter((node) => isReady(node) && answerOf(node) === undefined).map(({ metadata }) => metadata.name);
   if (silent.length > 0) {

@@ -35,13 +35,18 @@ export function readTokens(
     const expires = textAt(fields, 'expires');
     if (expires !== undefined && (ttlMs !== undefined || Number.isNaN(Date.parse(expires))))
       throw new ConfigError(`bootstrapTokens: expires must be a time such as 2030-01-01T00:00:00Z, and excludes ttl`);
-    const byTtl = ttlMs === undefined ? defaults.expiresMs : ttlMs === 0 ? undefined : nowMs + ttlMs;
+
+    let { expiresMs } = defaults;
+    if (expires !== undefined) expiresMs = Date.parse(expires);
+    else if (ttlMs === 0)
+      expiresMs = undefined; // It never expires.
+    else if (ttlMs !== undefined) expiresMs = nowMs + ttlMs;
 
     const options = {
       description: textAt(fields, 'description') ?? defaults.description,
       usages: list('usages'),
       groups: list('groups'),
-      expiresMs: expires === undefined ? byTtl : Date.parse(expires),
+      expiresMs,
     };
     checkTokenOptions(options);
     return { token, options };
