@@ -30,24 +30,20 @@ export function withdrawnAccess<T extends Item>(
   namespace: string,
   bindings: readonly RoleBinding[],
 ): readonly T[] {
-  const isRestoredToo = ({ kind, name, namespace: home = namespace }: Subject) =>
-    kind === 'ServiceAccount' &&
-    home === namespace &&
-    !items.some(
-      ({ saved, existing }) =>
-        saved.kind === kind && saved.metadata.name === name && existing?.metadata.uid === saved.metadata.uid,
-    );
+  const hasSurvived = ({ saved, existing }: Item) => existing?.metadata.uid === saved.metadata.uid;
+  const isRestoredToo = ({ kind, name, namespace: home = namespace }: Subject) => {
+    if (kind !== 'ServiceAccount' || home !== namespace) return false;
+    return !items.some((item) => item.saved.kind === kind && item.saved.metadata.name === name && hasSurvived(item));
+  };
   const grantsToOthers = (binding: KubernetesObject) => !subjectsOf(binding).every(isRestoredToo);
   const isBound = (role: Persisted) =>
     bindings.filter(grantsToOthers).some(({ roleRef }) => roleRef.kind === 'Role' && roleRef.name === role.metadata.name);
 
-  return items.filter(
-    ({ saved, existing }) =>
-      existing === undefined &&
-      (saved.kind === 'Role'
-        ? isBound(saved)
-        : grantsToOthers(saved) || isCredential(`${saved.kind.toLowerCase()}s/${namespace}/${saved.metadata.name}`)),
-  );
+  const givesAccess = (saved: Persisted) => {
+    if (saved.kind === 'Role') return isBound(saved);
+    return grantsToOthers(saved) || isCredential(`${saved.kind.toLowerCase()}s/${namespace}/${saved.metadata.name}`);
+  };
+  return items.filter(({ saved, existing }) => existing === undefined && givesAccess(saved));
 }
 
 /** Whether a store key is that of a user or a join token. */

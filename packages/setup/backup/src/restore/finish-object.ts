@@ -28,7 +28,7 @@ function isRestoreEntry({ manager, operation }: ManagedFieldsEntry): boolean {
   return operation === 'Update' && isRestoreManager(manager);
 }
 
-/** Whether an earlier restore has created the object, and still manages fields of it that the backup knows the managers of. */
+/** Whether an earlier restore has created the object, and has not yet handed its fields back to their saved managers. */
 export function isUnfinished({ saved, existing }: Pick<RestoreItem, 'saved' | 'existing'>): boolean {
   const savedManagers = saved.metadata.managedFields?.map(({ manager }) => manager) ?? [];
   const entries = existing?.metadata.managedFields ?? [];
@@ -42,6 +42,8 @@ export function isUnfinished({ saved, existing }: Pick<RestoreItem, 'saved' | 'e
 export async function finishObject(item: RestoreItem, known: Persisted, uids: Uids): Promise<void> {
   const { name, namespace } = item.saved.metadata;
   let live: Persisted | undefined = known;
+
+  // Ends without an error if the object is deleted or replaced meanwhile.
   for (let attempt = 1; live?.metadata.uid === known.metadata.uid; attempt++) {
     try {
       const isOwn = live.metadata.managedFields?.some(({ manager }) => manager === fieldManager);

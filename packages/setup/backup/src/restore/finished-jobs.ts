@@ -1,4 +1,4 @@
-// A finished Job must not run again. If it were left out, the next apply or its operator would create it, and it would.
+// A finished Job must not run again. If it were left out, the next apply or its operator would create it, and so run it.
 // So it is created suspended, gets its saved status, and only then its saved `suspend`.
 import type { Job, KubernetesObject, Persisted } from '@flotilla/api';
 import type { WriteOptions } from '@flotilla/client';
@@ -19,9 +19,11 @@ export async function restoreJobResult(
   // The cast is safe, because the object is of the saved one's kind.
   if (!isFinishedJob(saved) || (live as Job).spec?.suspend !== true) return live;
 
+  // An interrupted run may have written the status already.
   const withStatus = { ...live, status: saved.status };
-  const { name, namespace, resourceVersion } = (isFinishedJob(live) ? live : await resource.updateStatus(withStatus, options))
-    .metadata;
+  const finished = isFinishedJob(live) ? live : await resource.updateStatus(withStatus, options);
+
+  const { name, namespace, resourceVersion } = finished.metadata;
   const patch = { metadata: { resourceVersion }, spec: { suspend: saved.spec?.suspend ?? false } };
   return resource.patch(name, patch, { ...options, namespace, type: 'merge' });
 }

@@ -35,6 +35,7 @@ export async function unavailableImages(
   images: readonly LoadedImage[],
 ): Promise<readonly LoadedImage[]> {
   if (images.length === 0) return [];
+
   const digests = [...new Set(images.flatMap(({ blobs }) => Object.keys(blobs)))];
   const results = await Promise.allSettled(stores.map((store) => store.sizes(digests, AbortSignal.timeout(nodeSilenceMs))));
   const isAvailable = (digest: string) =>
@@ -65,6 +66,7 @@ export async function sendBlobs(
     try {
       const present = await store.sizes([...files.keys()]);
       const missing = [...files].filter(([digest]) => present[digest] === undefined);
+
       let unsentBytes = missing.reduce((sum, [, file]) => sum + statSync(file).size, 0);
       for (const [digest, file] of missing) {
         const content = createReadStream(file, { highWaterMark: uploadChunkBytes });

@@ -38,15 +38,18 @@ export async function importStore({ state, saved, registry }: Pick<ControlPlane,
   const plan = defined(loadPlan(state), 'the prepared backup');
   const { storeToImport } = backupFiles(state);
   const progressKey = Buffer.from(`flotilla-restore/${plan.digest}${registry.fullKey('')}`);
+
   const isEmpty = (await registry.status()).count === 0;
   const hasBegun = (await registry.store.range({ key: progressKey })).kvs.length > 0;
   if (!isEmpty && !hasBegun) throw new ConfigError('the store already contains a cluster; restore into an empty store');
+
   let version = 0;
   for await (const batch of batchesOf(storeToImport, plan, registry)) {
     await importOnce(registry, batch, progressKey, version++).catch((error: unknown) => {
       throw isStoreError(error, 'no-space') ? noSpaceError(plan) : error;
     });
   }
+
   if ((await registry.status()).count === 0)
     throw new ConfigError(`the store was emptied after an earlier restore; also delete its key ${progressKey}`);
   rmSync(storeToImport);
@@ -54,9 +57,10 @@ export async function importStore({ state, saved, registry }: Pick<ControlPlane,
 
 /** @param version the version that the progress key has until this batch is applied */
 async function importOnce(registry: Registry, batch: readonly Entry[], progressKey: Buffer, version: number): Promise<void> {
-  // The backup may be of a store that had gone on into its reserve.
+  // The backed-up store may have been over its quota, and using its reserve, so the import may use the reserve too.
   const write = (condition: Compare, success: readonly RequestOp[]) =>
     registry.store.txn(usingReserve({ compare: [condition], success, failure: [] }, 100));
+
   const isDue = { key: progressKey, result: 'equal', target: { version } } as const;
   const advance = { put: { key: progressKey, value: Buffer.alloc(0) } };
   const puts = batch.map(({ key, value }) => ({ put: { key: registry.fullKey(key), value } }));
@@ -64,8 +68,10 @@ async function importOnce(registry: Registry, batch: readonly Entry[], progressK
     await write(isDue, [...puts, advance]);
   } catch (error) {
     if (!isStoreError(error, 'too-large')) throw error;
-    // An object that just fitted into a request leaves no room for the progress key.
-    if (!(await write(isDue, [])).succeeded) return;
+
+    // An object that just fitted into a request leaves no room for the progress key. So each is written alone, and only if it is missing.
+    const { succeeded: isStillDue } = await write(isDue, []);
+    if (!isStillDue) return;
     for (const { put } of puts) await write({ key: put.key, result: 'equal', target: { version: 0 } }, [{ put }]);
     await write(isDue, [advance]);
   }
@@ -91,6 +97,7 @@ async function* batchesOf(path: string, plan: RestorePlan, registry: Registry): 
       batch = [];
       bytes = 0;
     }
+
     batch.push({ key, value: Buffer.isBuffer(restored) ? restored : await registry.encode(key, restored) });
     bytes += size;
   }
@@ -104,10 +111,12 @@ async function restoredValue(
   registry: Registry,
 ): Promise<Buffer | KubernetesObject | undefined> {
   if (machineKeys.some((pattern) => pattern.test(entry.key))) return undefined;
+
   const [resource, name = ''] = entry.key.split('/');
   const isOfEntry = ({ name: volume, claim }: BackupVolume) =>
     [`persistentvolumes/${volume}`, `persistentvolumeclaims/${claim?.namespace}/${claim?.name}`].includes(entry.key);
   if (resource?.startsWith('persistentvolume') && replicatedVolumes(notes).some(isOfEntry)) return undefined;
+
   if (resource === 'persistentvolumes') {
     if (manifest.volumes.some((volume) => volume.name === name))
       return pendingVolume(await registry.decode<PersistentVolume>(entry), 'Waiting for its turn.');
@@ -115,12 +124,15 @@ async function restoredValue(
     const errors = errorsOfVolume(notes, name);
     return errors.length === 0 ? entry.value : withChanges(await registry.decode<PersistentVolume>(entry), errors);
   }
+
   if (entry.key.startsWith('configmaps/kube-system/flotilla-backup-'))
     return resumedSchedule === undefined ? withoutSchedule(await registry.decode(entry)) : undefined;
+
   if (resource !== 'pods') return entry.value;
   const pod = await registry.decode<Pod>(entry);
   if (podIsTerminal(pod)) return entry.value; // Keep a finished pod, because its Job may not have counted it yet.
-  return isRecreated(pod) || pod.metadata.deletionTimestamp !== undefined ? undefined : unscheduled(pod);
+  if (isRecreated(pod) || pod.metadata.deletionTimestamp !== undefined) return undefined;
+  return unscheduled(pod);
 }
 
 /** The status of a schedule that does not continue stays, so that `flotilla status` asks for a new one. */

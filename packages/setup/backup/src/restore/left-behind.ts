@@ -29,11 +29,18 @@ export async function leftBehind(store: string, manifest: Manifest, setup: Setup
   for (const { name } of manifest.nodes) {
     const node = nodes.get(name);
     const values = node && settingsReportOf(node)?.values;
-    const isKnown = values !== undefined && restored !== undefined;
-    const parts = isKnown ? ownSettings(name, values, { ...restored, ...(name === source ? firstDefaults : joinDefaults) }) : [];
-    if (!isKnown && source !== undefined && name !== source) parts.push(`any settings under machines.${name}`);
 
-    parts.push(...(node === undefined ? ['any labels and taints'] : ownLabelsAndTaints(node)));
+    const parts: string[] = [];
+    if (values !== undefined && restored !== undefined) {
+      const defaults = name === source ? firstDefaults : joinDefaults;
+      parts.push(...ownSettings(name, values, { ...restored, ...defaults }));
+    } else if (source !== undefined && name !== source) {
+      parts.push(`any settings under machines.${name}`);
+    }
+
+    if (node === undefined) parts.push('any labels and taints');
+    else parts.push(...ownLabelsAndTaints(node));
+
     if (parts.length > 0) lines.push(printable(`${name}: ${parts.join(', ')}`));
   }
   return lines;
@@ -43,7 +50,9 @@ export async function leftBehind(store: string, manifest: Manifest, setup: Setup
 async function savedNodes(store: string): Promise<ReadonlyMap<string, Node>> {
   const nodes = new Map<string, Node>();
   for await (const { key, base64 } of readJsonLines<SavedEntry>(store)) {
-    const text = key.startsWith('minions/') ? Buffer.from(base64, 'base64').toString() : '';
+    if (!key.startsWith('minions/')) continue;
+
+    const text = Buffer.from(base64, 'base64').toString();
     // The cast is safe, because the key determines the type.
     const node = text.startsWith('{') ? (parseJson(text) as Node) : undefined;
     if (node?.metadata !== undefined) nodes.set(key.slice('minions/'.length), node);

@@ -30,6 +30,7 @@ export async function findLiveObjects(
       errors.push(`${titleOf(saved)}: ${errorMessage(error)}`);
     });
     if (type === undefined) continue;
+
     const resource = client.resource(type);
     const { name, namespace } = saved.metadata;
     const existing = await resource.get(name, { namespace }).catch(ignoreNotFound);
@@ -57,6 +58,7 @@ export async function findOtherOwners(client: ApiClient, objects: readonly Persi
         if (!(error instanceof ConfigError)) throw error;
       });
       if (type === undefined) continue;
+
       const namespace = type.namespaced ? metadata.namespace : undefined;
       const live = await client.resource(type).get(owner.name, { namespace }).catch(ignoreNotFound);
       // The garbage collector would delete the dependents of an owner that is being deleted.

@@ -30,9 +30,13 @@ export async function savedImagesOf(directory: string, namespace: string): Promi
   let catalog = parseImageCatalog();
   const references = new Set<string>();
   for await (const object of readJsonLines<KubernetesObject>(join(directory, sections.objects))) {
-    if (isImageCatalog(object)) catalog = parseImageCatalog(object.data);
-    else if (object.metadata.namespace === namespace) for (const reference of workloadImages(object)) references.add(reference);
+    if (isImageCatalog(object)) {
+      catalog = parseImageCatalog(object.data);
+    } else if (object.metadata.namespace === namespace) {
+      for (const reference of workloadImages(object)) references.add(reference);
+    }
   }
+
   const images = new Map<string, LoadedImage>();
   for (const reference of references) {
     const image = findLoadedImage(catalog, reference);
@@ -51,9 +55,11 @@ export async function restoreNamespaceImages(backup: ExtractedBackup, namespace:
   const { client, directory, reporter } = backup;
   const images = await savedImagesOf(directory, namespace);
   if (images.length === 0) return [];
+
   const catalog = await readImageCatalog(client);
   const stores = await readyImageStores(client);
   const unavailable = await unavailableImages(stores, images);
+
   const restore = async (image: LoadedImage) => {
     const { name, digest } = image;
     const current = findLoadedImage(catalog, name);
@@ -61,14 +67,19 @@ export async function restoreNamespaceImages(backup: ExtractedBackup, namespace:
       return reporter.warn(
         `the backup's image ${name} is left out, because the cluster has another of that name; to get it, run "flotilla image remove --all-nodes ${name}" and restore again`,
       );
+
     if (unavailable.includes(image)) {
       const files = filesOfImage(blobFiles(backup, directory), image);
       if (files === undefined) return reporter.warn(`the backup has no data for image ${name}; load or push it again`);
       await sendBlobs(client, stores, files);
-    } else if (current !== undefined) return;
+    } else if (current !== undefined) {
+      return; // The cluster has both its name and its data.
+    }
+
     await updateImageCatalog(client, (now) => (findLoadedImage(now, name) === undefined ? withLoadedImages(now, [image]) : now));
     reporter.step(`Restored image ${name}`);
   };
+
   const errors: string[] = [];
   for (const image of images)
     await restore(image).catch((error: unknown) => errors.push(`image ${image.name}: ${errorMessage(error)}`));

@@ -68,7 +68,21 @@ export function objectsToRestore(
   objects: readonly Persisted[],
   skip: (object: Persisted, reason: string) => void,
 ): readonly Persisted[] {
+  const isGenerated = generatedAmong(objects);
+  const wanted: Persisted[] = [];
+  for (const object of objects) {
+    if (object.metadata.deletionTimestamp !== undefined) skip(object, 'they were being deleted');
+    else if (hasFinished(object)) skip(object, 'finished work must not run again');
+    else if (isGenerated(object)) skip(object, 'controllers create them');
+    else wanted.push(object);
+  }
+
   const rank = ({ kind }: Persisted) => creationOrder.indexOf(creationOrder.includes(kind) ? kind : '*');
+  return dependentsFirst(wanted).sort((a, b) => rank(a) - rank(b));
+}
+
+/** @returns a function that says whether a controller creates one of the objects again */
+function generatedAmong(objects: readonly Persisted[]): (object: KubernetesObject) => boolean {
   const byUid = new Map(objects.map((object) => [object.metadata.uid, object]));
   const isRestoredPod = (uid: string) => {
     const pod = byUid.get(uid);
@@ -80,26 +94,20 @@ export function objectsToRestore(
       (candidate) =>
         isKind(candidate, 'v1/Service') && candidate.metadata.name === name && candidate.spec?.selector !== undefined,
     );
-  const isGenerated = (object: KubernetesObject) => {
+
+  return (object) => {
     const { name, labels, ownerReferences = [] } = object.metadata;
     const pod = ownerReferences.find(({ kind }) => kind === 'Pod');
     const isFromTemplate = ['PersistentVolumeClaim', 'ResourceClaim'].includes(object.kind ?? '');
     if (pod !== undefined && (isFromTemplate || !isRestoredPod(pod.uid))) return true;
+
     if (object.kind === 'Endpoints') return hasSelector(name);
     if (object.kind === 'EndpointSlice')
-      return labels?.['endpointslice.kubernetes.io/managed-by']?.endsWith('-controller.k8s.io');
+      return labels?.['endpointslice.kubernetes.io/managed-by']?.endsWith('-controller.k8s.io') === true;
     if (object.kind === 'Role' || object.kind === 'RoleBinding') return name === gatewayIdentity.role;
     if (object.kind === 'ConfigMap') return name === rootCaConfigMapName;
     return isKind(object, 'v1/Pod') && isRecreated(object);
   };
-  const isWanted = (object: Persisted) => {
-    if (object.metadata.deletionTimestamp !== undefined) skip(object, 'they were being deleted');
-    else if (hasFinished(object)) skip(object, 'finished work must not run again');
-    else if (isGenerated(object)) skip(object, 'controllers create them');
-    else return true;
-    return false;
-  };
-  return dependentsFirst(objects.filter(isWanted)).sort((a, b) => rank(a) - rank(b));
 }
 
 /** Orders objects so that each precedes its owners, except within a cycle. */

@@ -39,7 +39,7 @@ type Claim = Persisted<PersistentVolumeClaim>;
 /** The backup's data for a claim. */
 interface DataPlan {
   readonly volume: SavedVolume;
-  /** That of the new PersistentVolume. */
+  /** The name of the new PersistentVolume. */
   readonly name: string;
   /** The name of its directory on the node, or undefined if an earlier run has created the PersistentVolume. */
   readonly directory: string | undefined;
@@ -60,6 +60,7 @@ export async function restoreClaimedVolumes(
 ): Promise<{ readonly items: readonly RestoreItem[]; readonly retained: readonly Claim[] }> {
   const { client, manifest, nodePairs } = backup;
   const present = (await client.resource(resourceTypes.persistentVolumes).list()).items;
+
   const plans = new Map<RestoreItem, DataPlan>();
   const retained: Claim[] = [];
   for (const item of items) {
@@ -69,6 +70,7 @@ export async function restoreClaimedVolumes(
     if (plan === 'retained') retained.push(saved);
     else if (plan !== undefined) plans.set(item, plan);
   }
+
   const toCreate = [...plans.values()].flatMap(({ directory, ...plan }) =>
     directory === undefined ? [] : { ...plan, directory },
   );
@@ -76,6 +78,7 @@ export async function restoreClaimedVolumes(
   const nodes = (await client.resource(resourceTypes.nodes).list()).items.filter(isReady);
   const volumes = toCreate.map(({ volume, directory }) => ({ ...volume, name: directory }));
   const extracted = new ExtractedVolumes(client, backup.directory);
+
   const chosen = parseNodeMap(nodePairs, manifest);
   const nodeNames = nodes.map(({ metadata }) => metadata.name);
   const isPlaced = volumes.every(({ node }) => chosen.has(node) || nodeNames.includes(node));
@@ -130,6 +133,8 @@ function planFor(
   const awaited = existing && awaitedVolume(existing);
   const original = present.find((candidate) => candidate.metadata.name === spec.volumeName);
   const isRetained = original !== undefined && isRetainedFor(original, saved);
+
+  // The claim gets its retained volume if it already waits for that, if the backup has no data, or if its author chose the volume.
   if (isRetained && awaited === spec.volumeName) return 'retained';
   if (isRetained && existing === undefined && volume === undefined) return 'retained';
   if (isRetained && existing === undefined && namesItsVolume(saved)) {
@@ -139,7 +144,8 @@ function planFor(
     return 'retained';
   }
 
-  if (existing !== undefined && (awaited === undefined || present.some((candidate) => candidate.metadata.name === awaited))) {
+  const awaitsMissingVolume = awaited !== undefined && !present.some((candidate) => candidate.metadata.name === awaited);
+  if (existing !== undefined && !awaitsMissingVolume) {
     reporter.warn(`claim ${metadata.name} exists and keeps its current data; delete it first to restore it`);
     return undefined;
   }
@@ -179,7 +185,8 @@ function planFor(
 
 /** The volume that a claim names, but has never been bound to. */
 function awaitedVolume(claim: KubernetesObject): string | undefined {
-  return (isKind(claim, 'v1/PersistentVolumeClaim') && claim.status?.phase === 'Pending' && claim.spec.volumeName) || undefined;
+  if (!isKind(claim, 'v1/PersistentVolumeClaim') || claim.status?.phase !== 'Pending') return undefined;
+  return claim.spec.volumeName || undefined;
 }
 
 async function createVolume(
@@ -193,10 +200,12 @@ async function createVolume(
   const upload = { node: node.metadata.name, name: directory, file: join(extracted, volume.section), sha256, size: volume.size };
   const { path, changes } = await uploadVolume(client, upload, reporter);
   for (const change of changes) reporter.warn(`volume ${volumeTitle(volume)}: ${change}`);
+
   const placed = placedVolume(withNewIdentity(saved), node, path);
   const { metadata, spec, ...type } = withChanges(placed, [...errorsOfVolume(notes, volume.name), ...changes]);
   const annotations = { ...metadata.annotations, [sourceAnnotation]: sha256 };
   const claimRef = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', ...volume.claim };
+
   releaseVolumeName(state, directory);
   await client
     .resource(resourceTypes.persistentVolumes)

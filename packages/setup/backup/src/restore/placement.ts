@@ -40,10 +40,15 @@ export function assignNodes(
   const map = new Map(known);
   const unassigned = () =>
     manifest.nodes.filter(({ name }) => !map.has(name) && manifest.volumes.some(({ node }) => node === name));
-  for (const { name } of unassigned()) if (nodes.some(({ metadata }) => metadata.name === name)) map.set(name, name);
+
+  for (const { name } of unassigned()) {
+    if (nodes.some(({ metadata }) => metadata.name === name)) map.set(name, name);
+  }
+
   const assignedTo = (name: string) => [...map.keys()].filter((old) => map.get(old) === name);
   const load = (name: string) => assignedTo(name).length;
   const isFree = (name: string) => load(name) === 0 && !manifest.nodes.some((old) => old.name === name);
+
   for (const old of unassigned()) {
     const [best] = nodes
       .filter((node) => isReady(node) && taintsOf(node).every((key) => old.taints.includes(key)))

@@ -114,7 +114,8 @@ export async function prepareRestore(
 function hasData(state: StateDir): boolean {
   const all = surveyState(state);
   const inData = all.filter(({ path }) => path.startsWith(`${state.data}/`) && basename(path) !== scratchName);
-  if (!all.some(({ isOnOwnDisk }) => isOnOwnDisk)) return inData.length > 0;
+  const usesOwnDisks = all.some(({ isOnOwnDisk }) => isOnOwnDisk);
+  if (!usesOwnDisks) return inData.length > 0;
   return inData.some(({ kind }) => kind === 'own' || kind === 'volume');
 }
 
@@ -132,6 +133,7 @@ function staged<T>(state: StateDir, fill: (directory: string) => Promise<T>): Pr
   const directory = `${restore}.partial`;
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true, mode: 0o700 });
+
   return withTemporary(directory, async () => {
     const result = await fill(directory);
     rmSync(restore, { recursive: true, force: true });

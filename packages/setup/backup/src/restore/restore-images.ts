@@ -16,12 +16,14 @@ export async function restoreImages(
 ): Promise<void> {
   const files = blobFiles(contents, backupFiles(state).restore);
   if (files.size === 0) return;
+
   for (;;) {
     // Read the store, because the API server may not have started yet.
     const nodes = (await registry.list<Node>('minions')).filter(isReady);
     const stores = nodes.map(({ metadata }) => new NodeImageStore(client, metadata.name));
     try {
-      reporter.step(`Restored the loaded images to ${await sendBlobs(client, stores, files)}`);
+      const node = await sendBlobs(client, stores, files);
+      reporter.step(`Restored the loaded images to ${node}`);
       return await startWaitingPods(stores);
     } catch (error) {
       if (nodes.length > 0) reporter.warn(`the restore of the loaded images will be retried: ${errorMessage(error)}`);

@@ -68,10 +68,12 @@ async function restoreExtracted(restore: Restore): Promise<void> {
   const report = new NamespaceReport();
   const errors: string[] = [];
   const { objects, volumes } = await readSaved(restore);
-  if (objects.some(({ kind, metadata }) => kind === 'Namespace' && metadata.deletionTimestamp !== undefined))
-    await requireNamespace(restore);
+  const wasBeingDeleted = objects.some(({ kind, metadata }) => kind === 'Namespace' && metadata.deletionTimestamp !== undefined);
+  if (wasBeingDeleted) await requireNamespace(restore);
+
   const chosen = chooseObjects(restore, objects, report);
   const found = await findLiveObjects(client, chosen, errors);
+  // What `findLiveObjects` has omitted is of a kind that the cluster does not serve.
   const unserved = new Set(chosen.map(({ metadata }) => metadata.uid));
   for (const { saved } of found) unserved.delete(saved.metadata.uid);
   const otherOwners = await findOtherOwners(client, chosen);

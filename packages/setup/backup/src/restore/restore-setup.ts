@@ -10,7 +10,8 @@ import type { Settings } from '../schedule-state/schedule.js';
 /** The schedule that continues in the restored cluster. A restore has the credentials of only the repository that it reads. */
 export function resumedSchedule(setup: Setup | undefined, repository: RepositorySettings | undefined): Settings | undefined {
   const saved = setup?.schedules.find(({ location }) => location === repository?.['RESTIC_REPOSITORY']);
-  return saved && repository && { repository, everyMs: saved.everyMs, keep: saved.keep };
+  if (saved === undefined || repository === undefined) return undefined;
+  return { repository, everyMs: saved.everyMs, keep: saved.keep };
 }
 
 /** Its first backup is due after a whole interval, by when the volumes are on their nodes. */
@@ -32,10 +33,12 @@ export function writeManifests(state: StateDir, { manifests }: Setup): boolean {
   if (files.some(([path]) => path.split('/').some((name) => name === '' || name.startsWith('.'))))
     throw new ConfigError('the backup is damaged: a manifest has an invalid path; use another backup');
   if (files.length === 0) return false;
+
   if (pathExists(directory))
     return files.every(
       ([path, base64]) => pathExists(join(directory, path)) && readFileSync(join(directory, path), 'base64') === base64,
     );
+
   // The directory appears whole, because the next attempt would keep what an interrupted one has left.
   const partial = `${directory}.partial`;
   rmSync(partial, { recursive: true, force: true });

@@ -61,25 +61,29 @@ async function deliverAll(plane: ControlPlane, plan: RestorePlan, reporter: Repo
       candidates.map(({ metadata }) => metadata.name),
       volumes,
     );
+
     const assigned = assignNodes(plan.manifest, nodeMap, nodes, isComplete, hasRoom);
     if (assigned.size > nodeMap.size) savePlan(backupFiles(state).restore, { ...plan, nodeMap: [...assigned] });
     nodeMap = assigned;
 
     for (const { volume, chosenNode } of pending) {
-      if ((retryAtMs.get(volume.name) ?? 0) > client.clock.monotonicMs()) continue;
+      const isBackingOff = (retryAtMs.get(volume.name) ?? 0) > client.clock.monotonicMs();
+      if (isBackingOff) continue;
 
       const target = chosenNode ?? nodeMap.get(volume.node);
       const node = nodes.find((candidate) => candidate.metadata.name === target && isReady(candidate));
       // Only volumes of one namespace can share a pod.
       const together = pending
         .filter((other) => (other.chosenNode ?? nodeMap.get(other.volume.node)) === target)
-        .flatMap((other) => (other.volume.claim?.namespace === volume.claim?.namespace ? other.volume : []));
+        .map((other) => other.volume)
+        .filter((other) => other.claim?.namespace === volume.claim?.namespace);
       const awaited =
         target === undefined ? `a node that replaces ${volume.node} and has room for its volumes` : `node ${target} to be ready`;
 
       try {
-        if (node === undefined) await setReason(plane, volume, `Waiting for ${awaited}.`);
-        else {
+        if (node === undefined) {
+          await setReason(plane, volume, `Waiting for ${awaited}.`);
+        } else {
           await extracted.requireRoom(node.metadata.name, together);
           await deliver(plane, { ...volume, size: await extracted.sizeOf(volume) }, node, plan, reporter);
         }
@@ -117,8 +121,10 @@ async function deliver(
   const { name, section, size } = volume;
   const file = join(backupFiles(plane.state).restore, section);
   const { sha256 } = defined(index[section], section);
+
   await setReason(plane, volume, `Copying to node ${node.metadata.name}.`);
   const { path, changes } = await uploadVolume(plane.client, { node: node.metadata.name, name, file, sha256, size }, reporter);
+
   // Write directly to the store: the API rejects changes to a PV's path and node affinity, and an admission
   // webhook may itself be waiting for this volume.
   await plane.registry.update<PersistentVolume>(`persistentvolumes/${name}`, (stored) =>

@@ -66,7 +66,8 @@ export async function bindRetainedVolumes(
   for (const saved of claims) {
     const { name } = saved.metadata;
     try {
-      if (await bind(client, saved))
+      const isBound = await bind(client, saved);
+      if (isBound)
         reporter.step(`Claim ${name} gets its retained volume ${saved.spec.volumeName}, whose data is not from the backup`);
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;

@@ -1,6 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { alertNames, type KubernetesObject, type Lease, type Persisted, type RoleBinding } from '@flotilla/api';
-import { ConfigError } from '@flotilla/base';
 import { backupFiles, writePrivate } from '@flotilla/cluster';
 import type { ControlPlane } from '../access/control-plane.js';
 import type { Registry, RegistryReader } from '../access/registry.js';
@@ -35,7 +34,7 @@ interface Comparison {
 interface LostAccess {
   readonly key: string;
   readonly descriptions: readonly string[];
-  /** Without any, the object has no other purpose. */
+  /** The subjects that keep their role. If there are none, the whole object is deleted. */
   readonly remainingSubjects: readonly Subject[];
 }
 
@@ -58,16 +57,9 @@ function grantId(binding: KubernetesObject, subject: Subject): string {
 async function* objectsIn(registry: RegistryReader): AsyncGenerator<{ readonly key: string; readonly object?: Persisted }> {
   const serializable = true;
   for await (const entry of registry.entries('', 0, serializable)) {
-    if (!mattersForAccess(entry.key)) yield entry;
-    else
-      yield await registry.decode(entry).then(
-        (object) => ({ key: entry.key, object }),
-        (error: unknown) => {
-          // The review reports an object that is damaged or cannot be decrypted.
-          if (!(error instanceof ConfigError)) throw error;
-          return entry;
-        },
-      );
+    // The review reports an object that is damaged or cannot be decrypted.
+    const object = mattersForAccess(entry.key) ? await registry.decode(entry).catch(ignoreUnreadable) : undefined;
+    yield object === undefined ? entry : { key: entry.key, object };
   }
 }
 
@@ -93,9 +85,11 @@ export async function recordBeforeRestore(
   const grants: string[] = [];
   const grantIds: string[] = [];
   let timeMs = store === 'running' ? nowMs : ((await lastHeartbeatMs(reader)) ?? nowMs);
+
   for await (const { key, object } of objectsIn(reader)) {
     // With a clock that is behind, everything in the snapshot would look too new to have been revoked.
     timeMs = Math.max(timeMs, Date.parse(object?.metadata.creationTimestamp ?? '') || 0);
+
     objects[key] = object?.metadata.uid ?? '';
     if (object === undefined) continue;
     for (const subject of subjectsOf(object)) {
@@ -103,6 +97,7 @@ export async function recordBeforeRestore(
       grantIds.push(grantId(object, subject));
     }
   }
+
   const volumes = await readLocalVolumes(reader);
   writePrivate(
     backupFiles(state).beforeRestore,
@@ -125,8 +120,11 @@ export async function reviewRestoredStore({ state, registry }: Plane): Promise<v
   const comparison = { before, formerGrants: new Set(before.grantIds ?? before.grants), restored };
 
   const lost = [...restored.keys()].flatMap((key) => findLostAccess(key, comparison) ?? []);
-  const withdraws = !before.restoresAccess && !isOtherObject(clusterKey, comparison);
-  if (withdraws) for (const access of lost) await withdraw(registry, access);
+  const isOtherCluster = isOtherObject(clusterKey, comparison);
+  const withdraws = !before.restoresAccess && !isOtherCluster;
+  if (withdraws) {
+    for (const access of lost) await withdraw(registry, access);
+  }
 
   const lines = [...reportLines(lost, withdraws, comparison), ...volumeLines, ...lostSettingsLines(comparison)];
   writePrivate(files.restoreReport, lines.map((line) => `${line}\n`).join(''));
@@ -185,14 +183,12 @@ function reportLines(lost: readonly LostAccess[], isWithdrawn: boolean, { before
   const returned = keys.filter((key) => !Object.hasOwn(before.objects, key) && !isUnchecked(key) && !withdrawn.has(key));
   const access = lost.flatMap(({ descriptions }) => descriptions);
 
-  return [
-    ...listByResource(returned).map((list) => `Brought back ${list}`),
-    ...access.map((text) => (isWithdrawn ? `Still withdrawn: ${text}` : `Brought back ${text}`)),
-    ...(withdrawn.size > 0 ? ['To bring that access back too, restore again with --restore-access'] : []),
-    ...keys
-      .filter(isUnchecked)
-      .map((key) => `Restored ${key} unchecked, because it could not be read; review the access that it gives`),
-  ];
+  const lines = listByResource(returned).map((list) => `Brought back ${list}`);
+  for (const text of access) lines.push(isWithdrawn ? `Still withdrawn: ${text}` : `Brought back ${text}`);
+  if (withdrawn.size > 0) lines.push('To bring that access back too, restore again with --restore-access');
+  for (const key of keys.filter(isUnchecked))
+    lines.push(`Restored ${key} unchecked, because it could not be read; review the access that it gives`);
+  return lines;
 }
 
 /** Backups and alerts that were turned on after the snapshot would otherwise stop unnoticed. */

@@ -63,6 +63,7 @@ export async function keepCurrentData(registry: Registry, before: readonly Store
   const lines: string[] = [];
   const restored = await readLocalVolumes(registry);
   const keptKeys = new Set(restored.map(({ volume }) => keyOf(volume)));
+
   for (const saved of restored) {
     const old = saved.volume;
     const same = before.find(({ volume }) => keyOf(volume) === keyOf(old));
@@ -88,7 +89,10 @@ export async function keepCurrentData(registry: Registry, before: readonly Store
   return lines;
 }
 
-/** A snapshot may be newer than the member that it replaces. The revisions of a cluster that was restored from a backup start over. */
+/**
+ * Whether the replaced store's object is at least as new as the snapshot's; a snapshot can be newer than a member that was
+ * behind. Revisions start over in a cluster that was restored from a backup, so another restore ID also counts as newer.
+ */
 function isUpToDate(current: StoredVolume, saved: StoredVolume): boolean {
   const restoreId = restoreIdOf(current.volume);
   return current.revision >= saved.revision || (restoreId !== undefined && restoreId !== restoreIdOf(saved.volume));
@@ -107,7 +111,7 @@ function isSuccessor(current: StoredVolume, saved: StoredVolume): boolean {
   return isRestored && isDataGone && isUpToDate(current, saved) && claimKeyOf(current.volume) === claimKeyOf(saved.volume);
 }
 
-/** A successor that was bound to a claim which is gone, or about to go, would be deleted with its data. */
+/** Whether the volume's claim exists and stays. Otherwise, a successor that is bound to it would be deleted with its data. */
 async function isBound(registry: Registry, volume: Volume): Promise<boolean> {
   const claim = await registry.get(claimKeyOf(volume)).catch(ignoreUnreadable);
   if (claim === undefined || claim.metadata.uid !== volume.spec?.claimRef?.uid) return false;
@@ -142,6 +146,7 @@ async function rebindClaim(registry: Registry, old: Volume, successor: Volume): 
 async function reschedulePods(registry: Registry, { spec }: Volume, nodes: readonly string[]): Promise<void> {
   if (spec?.claimRef === undefined) return;
   const { namespace, name } = spec.claimRef;
+
   for (const pod of await registry.list<Pod>(`pods/${namespace}`)) {
     const { nodeName, volumes = [] } = pod.spec;
     const isElsewhere = nodeName !== undefined && !nodes.includes(nodeName) && !podIsTerminal(pod);

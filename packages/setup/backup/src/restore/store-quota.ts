@@ -20,5 +20,6 @@ export function raisedQuotaBytes(backup: Pick<Contents, 'index'>, storeArgs: rea
   const quotaBytes = Number(flag?.split('=')[1]) || restoredQuota.defaultBytes;
   const objectBytes = ((backup.index[sections.store]?.bytes ?? 0) * 3) / 4;
   const isUnlimited = quotaBytes < 0;
-  return isUnlimited || objectBytes <= quotaBytes * restoredQuota.fullShare ? undefined : sufficientQuotaBytes(backup);
+  const suffices = isUnlimited || objectBytes <= quotaBytes * restoredQuota.fullShare;
+  return suffices ? undefined : sufficientQuotaBytes(backup);
 }

@@ -57,13 +57,16 @@ async function send(client: ApiClient, upload: Upload, reporter: Reporter): Prom
   const { node, name, file, sha256, size, existing, part, signal, confirmLock } = upload;
   const post = (step: string, body: unknown, contentType = 'application/json') =>
     client.request<Partial<RestoredVolume>>({ method: 'POST', path: pathOf(upload, step), body, contentType, signal });
+
   const { isOldKubelet, volumes: disk } = await nodeRoom(client, node);
   await confirmLock?.();
   if (isOldKubelet && existing !== undefined) {
-    // It cannot replace a directory. The successor is whole by now, but only as the archive on this machine.
+    // An old kubelet cannot replace a directory, so that is deleted first. The new data is then only in the archive on this machine.
     requireSpare(node, size, disk.spare);
     await discardVolume(client, node, name);
   }
+
+  // The kubelet responds with the path once the directory is complete, which it may be from an earlier run.
   let response = await post('begin', { sha256, size, existing, ...(part === 'rest' && { isIncremental: true }) });
   if (response.path === undefined) {
     const content = createReadStream(file, { highWaterMark: uploadChunkBytes });
@@ -73,6 +76,7 @@ async function send(client: ApiClient, upload: Upload, reporter: Reporter): Prom
     // While this command was suspended, another may have moved the volume here and started its pods.
     await confirmLock?.();
   }
+
   while (response.path === undefined) response = await post('commit', {});
   return { path: response.path, changes: (response.changes ?? []).map(printable) };
 }
