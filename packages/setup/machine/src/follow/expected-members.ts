@@ -35,6 +35,7 @@ async function update(
     const members = await listMembers();
     const isMember = members.some(({ name, address }) => name === self.name && address === self.address);
     if (!isMember) return;
+
     const memberNames = members.map(({ name }) => name);
     const annotations = { [expectedMembersAnnotation]: change(expectedMembersOf(settings), memberNames).join(',') };
     const metadata = { resourceVersion: settings.metadata.resourceVersion, annotations };

@@ -44,18 +44,23 @@ export async function followCluster(state: StateDir, log: Logger, signal: AbortS
   const follower = new SettingsFollower(state, log, (next, skippedChecks) =>
     skippedChecks === undefined ? restartDaemons(state, next, signal) : trySettings(state, next, skippedChecks, signal),
   );
+
   let hasFollowed = false;
   while (!signal.aborted) {
     try {
       await sleep(systemClock, follower.isChangeUnderWay ? followTrialMs : followMs, signal);
       if (isBeingConfigured(state)) continue;
+
       await follower.fallBack();
       const saved = state.load();
       if (saved === undefined) continue;
-      // A round fails on a replaced control plane before it sees the Node, because its own API server has no store.
+
+      // On a replaced control plane, `followOnce` fails before it reads the Node, because the local API server has no store.
+      // So a control plane searches for its successor at the start, and after each failure.
       const isInDoubt = !hasFollowed && saved.machine?.controlPlane === true && saved.machine.isRetired !== true;
       const successor = isInDoubt ? await findSuccessor(state, saved) : undefined;
-      await (successor === undefined ? followOnce(state, saved, kept, follower, log) : yieldToSuccessor(state, saved, successor));
+      if (successor === undefined) await followOnce(state, saved, kept, follower, log);
+      else await yieldToSuccessor(state, saved, successor);
       hasFollowed = true;
     } catch (err) {
       hasFollowed = false;
@@ -82,7 +87,10 @@ async function followOnce(
   const { machine } = saved;
   if (machine?.isRetired === true) return stopRemovedMember(state, saved);
   if (placeOf(saved)?.move !== undefined) return recordMove(state);
-  if (machine === undefined || (await followStoreHosts(state, machine))) return;
+  if (machine === undefined) return;
+
+  const hasStoreMoved = await followStoreHosts(state, machine);
+  if (hasStoreMoved) return;
 
   const connection = await (machine.controlPlane ? adminConnection(state.pki) : kubeletConnection(state, machine));
   await kept.use(connection, async (client) => {
@@ -104,6 +112,7 @@ async function followOnce(
     // A Node that was deleted and has registered again has its taints, but a kubelet may not set these labels.
     if (node !== undefined && machine.controlPlane && !isControlPlane(node))
       await markControlPlane(client, machine.host.name, []);
+
     if (machine.controlPlane) await republishCa(state, client);
     else if (node !== undefined) await followPublishedCa(state, client, node);
     if (node === undefined) return;
@@ -125,6 +134,7 @@ async function stopForGood(state: StateDir, saved: SavedCluster, machine: Machin
   const movedVolumes = jsonAnnotation<Record<string, string>>(node, retirement.moved);
   state.save({ ...saved, specs, machine: { ...machine, isRetired: true, movedVolumes } });
   await control.terminatePods();
+
   const metadata = { annotations: { [retirement.state]: 'stopped' } };
   await client
     .resource(resourceTypes.nodes)
@@ -135,8 +145,11 @@ async function stopForGood(state: StateDir, saved: SavedCluster, machine: Machin
 async function stopRemovedMember(state: StateDir, saved: SavedCluster): Promise<void> {
   const member = storeMemberOf(saved);
   if (member === undefined) return;
+
   const members = await withStore(member.peerAddresses, state.pki, (store) => store.identified());
-  if (members.some(({ id, address }) => (member.id === undefined ? address === member.address : id === member.id))) return;
+  const isListed = members.some(({ id, address }) => (member.id === undefined ? address === member.address : id === member.id));
+  if (isListed) return;
+
   state.save({ ...saved, specs: [] });
   await new ControlClient(state).reload();
 }

@@ -31,18 +31,22 @@ export async function followEndpoint(
   const published = Number(data?.['EndpointRevision'] ?? 0);
   const own = machine.settings.endpointRevision ?? 0;
   if (own > published && controlPlane) await publishEndpoint(client, state.pki, machine.settings);
+
   const isBehind = published > own;
   if (!isBehind && adoptedRevision(node) >= own) return;
   if (isBehind && controlPlane && !(await hasTurn(client, host.name, published))) return;
+
   const settings = isBehind ? withEndpoint(machine.settings, await downloadSettings(client, state.pki)) : machine.settings;
   await new HostsEntryKeeper(state, machine).adopt(settings, log);
   // A lookup can take seconds. If a command has saved this machine meanwhile, the next round starts from that.
   if (!isDeepStrictEqual(state.load()?.machine, machine)) return;
+
   saveMachine(state, { ...machine, settings });
   if (controlPlane) await runRenewal(state);
   else pointNodeAt(state, settings.controlPlaneEndpoint);
   await new ControlClient(state).reload();
   if (controlPlane) await waitForControlPlane(state, client);
+
   const metadata = { annotations: { [revisionAnnotation]: String(settings.endpointRevision) } };
   await retryWhileBusy('annotate this node', () => client.resource(resourceTypes.nodes).patch(host.name, { metadata }));
 }

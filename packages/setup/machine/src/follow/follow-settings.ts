@@ -54,7 +54,7 @@ export class SettingsFollower {
     const { fallback, ...settingsProgress } = machine.settingsProgress;
     if (fallback !== undefined) return this.#settle({ ...withAssignments(machine, fallback), settingsProgress });
 
-    // As in the `try` mode of Talos, a change that nobody can confirm ends by itself.
+    // As in the `try` mode of Talos, a change that the cluster cannot confirm is undone after a while.
     const { revision, sequence, trial } = settingsProgress;
     if (trial === undefined) return true;
     this.#cutOffSinceMs ??= this.#clock.monotonicMs();
@@ -81,10 +81,16 @@ export class SettingsFollower {
     };
     const isDue = move !== undefined && failure() === undefined && (await hasTurn(client, move, record));
 
-    if (isDue && move.undo.length === 0) saveMachine(this.#state, move.machine);
-    else if (isDue) await (move.kind === 'settle' ? this.#settle(move.machine) : this.#try(client, move, record));
+    if (isDue) await this.#make(client, move, record);
     if (isRetry && (isDue || move === undefined)) endRetry(this.#state);
     await sendReport(client, loadMachine(this.#state), { failure: failure() }, isDue ? undefined : node);
+  }
+
+  async #make(client: ApiClient, move: Move, record: SettingsRecord): Promise<void> {
+    const changesSettings = move.undo.length > 0;
+    if (!changesSettings) saveMachine(this.#state, move.machine);
+    else if (move.kind === 'settle') await this.#settle(move.machine);
+    else await this.#try(client, move, record);
   }
 
   async #try(client: ApiClient, { kind, machine, revision, undo }: Move, record: SettingsRecord): Promise<void> {
@@ -100,10 +106,11 @@ export class SettingsFollower {
       saveMachine(this.#state, { ...saved, setup: setup && { ...setup, undo: [] }, settingsProgress: machine.settingsProgress });
       return removeUnusedFiles(this.#state, saved);
     }
+
     this.#log.warn({ problem }, 'the changed settings do not work; returning to the earlier ones');
-    const isCause = await this.fallBack();
+    const earlierSettingsWork = await this.fallBack();
     // If the earlier settings fail too, something else is down, and a machine that catches up tries again.
-    if (isCause || kind === 'try') this.#failed.set(revision, { revision, message: publicText(problem, undo) });
+    if (earlierSettingsWork || kind === 'try') this.#failed.set(revision, { revision, message: publicText(problem, undo) });
   }
 
   async #settle(machine: Machine): Promise<boolean> {
@@ -120,6 +127,7 @@ export class SettingsFollower {
     const known = this.#known;
     const caBundle = readCaBundle(state.pki);
     const readMs = systemClock.monotonicMs();
+
     const isDue = controlPlane && (caBundle !== known.caBundle || readMs - known.readMs > recordCheckMs);
     const needsCheck = isDue || known.record.trial?.machines.includes(loadMachine(state).host.name) === true;
     const latest = Math.max(known.record.sequence, readCopy(state).sequence);
@@ -130,11 +138,13 @@ export class SettingsFollower {
     const { record, isPublished, isOutdated } = stored;
     if (!isPublished)
       this.#log.warn({}, "the Secret flotilla-settings is missing, outdated or not signed by the cluster's CA; ignoring it");
+
     if (controlPlane && !isOutdated && record.sequence > 0) {
       saveCopy(state, record);
       if (!isPublished) await publishRecord(state, client, stored);
       else if (announced !== record.sequence) await announceRecord(state, client, record);
     }
+
     this.#known = { record, caBundle, readMs };
     return record;
   }
@@ -150,7 +160,8 @@ function skippedChecksOf({ host, id, controlPlane, settingsProgress }: Machine, 
 async function hasTurn(client: ApiClient, { kind, machine }: Move, { revision, trial }: SettingsRecord): Promise<boolean> {
   if (kind !== 'catch up' || !machine.controlPlane) return true;
   const { items } = await client.resource(resourceTypes.nodes).list({ labelSelector: controlPlaneLabel });
-  return !items.filter(isReady).some((node) => {
+
+  const goesFirst = (node: (typeof items)[number]) => {
     const { name } = node.metadata;
     const report = settingsReportOf(node);
     if (name === machine.host.name || report === undefined) return false;
@@ -158,7 +169,8 @@ async function hasTurn(client: ApiClient, { kind, machine }: Move, { revision, t
     if (report.failure !== undefined) return false;
     if (trial?.machines.includes(name)) return report.trial !== trial.revision;
     return name < machine.host.name && report.revision < revision;
-  });
+  };
+  return !items.filter(isReady).some(goesFirst);
 }
 
 /** A daemon's error may quote its file, and everyone who can read Nodes sees the report. */

@@ -16,7 +16,9 @@ export async function recordMove(state: StateDir): Promise<void> {
   const move = placeOf(saved)?.move;
   const member = saved && storeMemberOf(saved);
   if (saved === undefined || move === undefined || member === undefined) return;
-  // Members that have recorded their own moves may still look for this one at its old address, so it cannot learn theirs from the log.
+
+  // The peers of the move are tried too. Members that have moved may still send to this one's old address, so it cannot
+  // learn their new addresses from the store's log.
   const addresses = new Set([member.address, ...member.peerAddresses, ...move.peers.map(({ address }) => address)]);
   const attempts = [...addresses].map((address) =>
     withStore([address], state.pki, async (store) => {
@@ -24,10 +26,12 @@ export async function recordMove(state: StateDir): Promise<void> {
       return address;
     }),
   );
+
   const working = await Promise.any(attempts).catch((cause: unknown) => {
     throw new Error('the store has no quorum; if other members have moved too, run "flotilla change address --peers"', { cause });
   });
   await withStore([working], state.pki, (store) => store.move(member));
+
   const { machine, storeHost } = saved;
   if (machine !== undefined) saveMachine(state, { ...machine, move: undefined });
   if (storeHost !== undefined) saveStoreHost(state, { ...storeHost, move: undefined });
@@ -40,9 +44,13 @@ export async function recordMove(state: StateDir): Promise<void> {
 export async function followStoreHosts(state: StateDir, machine: Machine): Promise<boolean> {
   const known = machine.settings.storeHosts;
   if (!machine.controlPlane || known === undefined) return false;
+
   const current = (await withStore(known, state.pki, (store) => store.hosts())).map(({ address }) => address);
   // A member that is only being replaced leaves the list for a moment, which is not worth a restart.
-  if (current.every((address) => known.includes(address)) || known.every((address) => current.includes(address))) return false;
+  const hasNewAddress = current.some((address) => !known.includes(address));
+  const hasLostAddress = known.some((address) => !current.includes(address));
+  if (!hasNewAddress || !hasLostAddress) return false;
+
   await publishStoreHosts(state, current);
   saveMachine(state, { ...machine, settings: { ...machine.settings, storeHosts: current } });
   await new ControlClient(state).reload();

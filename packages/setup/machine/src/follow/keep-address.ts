@@ -23,17 +23,22 @@ export function keepAddress(
 ): Promise<void> {
   const address = placeOf(saved)?.host.address;
   if (address === undefined || saved.machine?.isRetired === true) return Promise.resolve();
+
   let own: OwnInterface | undefined;
   let isMissing = false;
+  /** How many checks in a row have found a replacement for the address. */
   let sightings = 0;
 
   const whilePresent = () => {
     if (isMissing) log.info({ address }, 'this machine has its address');
-    [isMissing, sightings] = [false, 0];
+    isMissing = false;
+    sightings = 0;
+
     if (saved.machine !== undefined) {
       allowForwarding();
       allowLinkForwarding(own?.name);
     }
+
     if (own !== undefined) return;
     own = observeInterface(address, readNetworkInfo());
     if (own !== undefined) saveInterface(state, own);
@@ -41,7 +46,9 @@ export function keepAddress(
 
   const whileMissing = () => {
     if (!isMissing) log.warn({}, missingAddressText(state, address));
-    [isMissing, own] = [true, undefined];
+    isMissing = true;
+    own = undefined;
+
     const hasMoved = movedTo(state, saved) !== undefined && !readEntries(state).some(isRunningElsewhere);
     sightings = hasMoved ? sightings + 1 : 0;
     if (sightings === addressPoll.sightings) onMoved();
@@ -58,6 +65,7 @@ export function keepAddress(
         } catch (err) {
           log.warn({ err }, "failed to check this machine's interface");
         }
+
         if (isPresent) resolve();
         await sleep(systemClock, isPresent ? addressPoll.presentMs : addressPoll.missingMs, signal);
       }

@@ -38,6 +38,7 @@ export async function followAddress(state: StateDir, saved: SavedCluster, print:
   const host = placeOf(saved)?.host;
   const address = movedTo(state, saved);
   if (address === undefined) return saved;
+
   await refuseClonedMachine(state, saved);
   print(`The address of this machine has changed from ${host?.address} to ${address}.`);
   await saveAddress(state, saved, address, [], print);
@@ -52,6 +53,7 @@ export function movedTo(state: StateDir, saved: SavedCluster, facts: NetworkInfo
   const { machine } = saved;
   const host = placeOf(saved)?.host;
   if (host === undefined || machine?.isRetired === true || hasAddress(host.address, facts)) return undefined;
+
   const own = loadInterface(state, host.address);
   if (own === undefined) return findInterface(host.address, undefined)?.address;
   return replacementOn(own, facts, machine?.controlPlane ?? true, machine?.settings.virtualIp);
@@ -66,8 +68,10 @@ export function missingAddressText(state: StateDir, address: string): string {
 /** @throws ConfigError on a cloned VM, whose store member would otherwise vote under the original's identity */
 export async function refuseClonedMachine(state: StateDir, { machine, storeHost }: SavedCluster): Promise<void> {
   const host = machine !== undefined && hasStoreMember(machine) ? machine.host : storeHost?.host;
-  if (host === undefined || (await identityProblem(`${host.address}:2379`, host.name, cert(state, certificateNames.storeCa))))
-    return;
+  if (host === undefined) return;
+
+  const problem = await identityProblem(`${host.address}:2379`, host.name, cert(state, certificateNames.storeCa));
+  if (problem) return; // No member with this machine's name runs at the old address.
   throw new ConfigError(`this machine is a copy of ${host.name}, which still runs at ${host.address}; shut down one of the two`);
 }
 
@@ -84,6 +88,7 @@ export async function saveAddress(
     const others = storeHost.members.filter((member) => member.name !== host.name && member.address !== address);
     saveStoreHost(state, { ...storeHost, host, members: [...others, host], state: 'existing', move: { peers } });
   }
+
   if (machine !== undefined) {
     const moved = movedMachine(machine, address, peers, systemClock.wallMs());
     moveHostsEntry(machine.host.address, address);
@@ -94,33 +99,30 @@ export async function saveAddress(
         `The API endpoint moves too. On each node that reaches no control plane, run "flotilla change endpoint ${endpoint}".`,
       );
   }
-  if (machine?.controlPlane !== false) await runRenewal(state);
+
+  const hasCaKeys = machine === undefined || machine.controlPlane;
+  if (hasCaKeys) await runRenewal(state);
 }
 
 export function movedMachine(machine: Machine, address: string, peers: readonly Host[], nowMs: number): Machine {
   const { host, settings, member } = machine;
+  let moved: Machine = { ...machine, host: { ...host, address } };
+
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint);
-  const isEndpoint = machine.controlPlane && endpoint.host === host.address && address !== host.address;
-  const own = storePeerUrl(address);
+  const isEndpoint = machine.controlPlane && endpoint.host === host.address;
+  if (isEndpoint && address !== host.address) {
+    const controlPlaneEndpoint = `${address}:${endpoint.port}`;
+    moved = { ...moved, settings: { ...settings, controlPlaneEndpoint, endpointRevision: nextRevision(settings, nowMs) } };
+  }
+  if (!hasStoreMember(machine)) return moved;
+
+  const ownUrl = storePeerUrl(address);
   const others = member?.initialCluster
     .split(',')
-    .filter((entry) => !entry.startsWith(`${member.name}=`) && !entry.endsWith(own));
-  return {
-    ...machine,
-    host: { ...host, address },
-    ...(isEndpoint && {
-      settings: {
-        ...settings,
-        controlPlaneEndpoint: `${address}:${endpoint.port}`,
-        endpointRevision: nextRevision(settings, nowMs),
-      },
-    }),
-    // A founder's identity is derived from its address. That of an existing member comes from its data.
-    ...(hasStoreMember(machine) && {
-      move: { peers },
-      member: { name: host.name, initialCluster: [...(others ?? []), `${host.name}=${own}`].join(), state: 'existing' },
-    }),
-  };
+    .filter((entry) => !entry.startsWith(`${member.name}=`) && !entry.endsWith(ownUrl));
+  const initialCluster = [...(others ?? []), `${host.name}=${ownUrl}`].join();
+  // The state is "existing", so that the member takes its identity from its data. A founder would derive it from its address.
+  return { ...moved, move: { peers }, member: { name: host.name, initialCluster, state: 'existing' } };
 }
 
 export function saveStoreHost(state: StateDir, storeHost: StoreHost): void {

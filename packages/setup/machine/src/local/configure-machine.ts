@@ -33,18 +33,22 @@ export function saveMachine(state: StateDir, machine: Machine): void {
   writeIfChanged(kubeletConfigFile(state), kubeletConfiguration);
   writeIfChanged(proxyConfigFile(state), proxyConfiguration);
   for (const file of Object.values(machine.files ?? {})) writeIfChanged(copiedFilePath(state, file), file.content);
+
   state.save({ cluster: clusterOf(machine), specs: machineProcesses(machine, { pki, data }), machine });
 }
 
 /** An unchanged file is not written, so that a machine with a full disk can start. */
 function writeIfChanged(path: string, text: string | undefined): void {
-  if (text !== undefined && !(pathExists(path) && readFileSync(path, 'utf8') === text)) writePrivate(path, text);
+  if (text === undefined) return;
+  const isUnchanged = pathExists(path) && readFileSync(path, 'utf8') === text;
+  if (!isUnchanged) writePrivate(path, text);
 }
 
 /** Deletes the copies of files that the settings no longer name. No running daemon may use them. */
 export function removeUnusedFiles(state: StateDir, { files = {} }: Machine): void {
   const directory = copiedFilesDirectory(state);
   if (!pathExists(directory)) return;
+
   const used = Object.values(files).map((file) => copiedFilePath(state, file));
   for (const name of readdirSync(directory)) if (!used.includes(join(directory, name))) rmSync(join(directory, name));
 }

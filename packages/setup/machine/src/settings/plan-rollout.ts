@@ -31,6 +31,7 @@ export function planRollout(proposal: ProposedChange, facts: SettingsFacts, act:
       `${failed.name} has returned to its earlier settings: ${failed.report?.failure?.message}`,
       'correct the setting, and run the command again',
     );
+
   const lost = members.find(({ isReady, report }) => !isReady && report?.trial === revision);
   if (lost !== undefined)
     return refuse(
@@ -46,14 +47,8 @@ export function planRollout(proposal: ProposedChange, facts: SettingsFacts, act:
     return { kind: 'steps', steps: [{ id: 'check', title: `Check ${failedCheck.machine}`, run }] };
   }
 
-  // A machine that stops being ready while it restarts is not off: the new setting may be the cause.
-  const isPresent = ({ isReady, report }: Member) => isReady || report?.trying === revision;
   const turns = record.trial?.machines ?? [];
-  const hasTried = (member: Member) => member.report?.trial === revision || hasFailed(member);
-  const pending = members.filter((member) => proposal.machines.includes(member.name) && isPresent(member) && !hasTried(member));
-  pending.sort((a, b) => Number(b.name === decidedBy) - Number(a.name === decidedBy));
-  // A machine that returns meanwhile waits for the one whose turn it is.
-  pending.sort((a, b) => Number(turns.includes(b.name)) - Number(turns.includes(a.name)));
+  const pending = pendingMembers(proposal, members, turns);
   const [next] = pending;
   const refusal = next === undefined || turns.includes(next.name) ? undefined : refuseToLoseQuorum(next, facts);
   if (refusal !== undefined) return refusal;
@@ -74,6 +69,7 @@ export function planRollout(proposal: ProposedChange, facts: SettingsFacts, act:
       return wait(`${name} to restart the daemons whose settings change`);
     },
   });
+
   const commit: PlannedStep = {
     id: 'commit',
     title: "Save the cluster's settings",
@@ -89,12 +85,33 @@ export function planRollout(proposal: ProposedChange, facts: SettingsFacts, act:
   };
 }
 
+/** The running machines that have yet to try the change, in the order of their turns. */
+function pendingMembers(
+  { revision, machines, decidedBy }: ProposedChange,
+  members: readonly Member[],
+  turns: readonly string[],
+): readonly Member[] {
+  // A machine that stops being ready while it restarts is not off: the new setting may be the cause.
+  const isPresent = ({ isReady, report }: Member) => isReady || report?.trying === revision;
+  const hasTried = ({ report }: Member) => report?.trial === revision || report?.failure?.revision === revision;
+  const pending = members.filter((member) => machines.includes(member.name) && isPresent(member) && !hasTried(member));
+
+  // Those whose turn has come go first, so a machine that returns meanwhile waits for them. Next is the one that decides.
+  const turnRank = ({ name }: Member) => (turns.includes(name) ? 0 : 1);
+  const deciderRank = ({ name }: Member) => (name === decidedBy ? 0 : 1);
+  return pending.sort((a, b) => turnRank(a) - turnRank(b) || deciderRank(a) - deciderRank(b));
+}
+
 /** A store of one or two members cannot restart one without a pause, so it only gets a warning. */
 function refuseToLoseQuorum(next: Member, { members, servingStores }: SettingsFacts): Plan | undefined {
   const stores = members.filter(({ controlPlane }) => controlPlane);
   if (servingStores === undefined || !next.controlPlane || stores.length < 3) return undefined;
+
   const down = stores.filter((member) => member !== next && !servingStores.includes(member.address)).map(({ name }) => name);
-  if (2 * (stores.length - down.length - 1) > stores.length) return undefined;
+  const servingDuringRestart = stores.length - down.length - 1;
+  const keepsQuorum = 2 * servingDuringRestart > stores.length;
+  if (keepsQuorum) return undefined;
+
   return refuse(
     `the store would lose its quorum while ${next.name} restarts, because it is down on ${down.join(', ')}`,
     'start or replace those machines first',
@@ -110,6 +127,7 @@ function planEnd({ changesValues, entries }: ProposedChange, { members, record }
       title: isSchedulable ? `Keep new pods off ${name}` : `Let ${name} take pods`,
       run: () => act.setSchedulable(name, !isSchedulable).then(() => undefined),
     }));
+
   const isFollowing = ({ isReady, report }: Member) =>
     isReady && report !== undefined && report.failure === undefined && report.revision < record.required;
   const names = changesValues ? members.filter(isFollowing).map(({ name }) => name) : [];
@@ -153,11 +171,12 @@ export function planWithdrawal({ record, members }: SettingsFacts, act: RolloutA
 
   const hasTrial = ({ isReady, report }: Member) => isReady && [report?.trial, report?.trying].includes(trial.revision);
   const changed = members.filter(hasTrial).map(({ name }) => name);
-  // The latest turn goes first, and one that has been taken away already is still under way.
+  // A machine whose turn has already been taken away is still undoing, so it comes first. The others go in reverse order.
   const order = [
     ...changed.filter((name) => !trial.machines.includes(name)),
     ...trial.machines.filter((name) => changed.includes(name)).reverse(),
   ];
+
   const restore = (name: string): PlannedStep => ({
     id: 'restore',
     title: `Undo: return ${name} to its earlier settings`,
@@ -168,6 +187,7 @@ export function planWithdrawal({ record, members }: SettingsFacts, act: RolloutA
       return wait(`${name} to restart its daemons`);
     },
   });
+
   const drop = {
     id: 'withdraw',
     title: 'Undo: withdraw the change',

@@ -34,11 +34,13 @@ export function propose(request: SettingsRequest, facts: SettingsFacts, revision
   const assignments = assignmentsToMake(request, facts);
   const candidates = assignments.map((assignment) => ({ ...entryOf(assignment, assignments, facts), revision, origin }));
   const effective = candidates.filter((entry) => replacedValues(entry, facts).length > 0);
+
   // A machine of an earlier release may have any value, so it needs an entry even where all others have the wanted one.
   const unknown = facts.members.filter(({ report }) => report === undefined);
   const mayDiffer = (entry: Entry) =>
     !recorded.some(({ key, machine }) => key === entry.key && machine === undefined) &&
     unknown.some((member) => entriesFor(member, [entry]).length > 0);
+
   const confirming = candidates.filter((entry) => !effective.includes(entry) && confirmsClaim(entry, facts));
   const entries = candidates.filter(
     (entry) => effective.includes(entry) || confirming.includes(entry) || mayDiffer(entry) || changesRecord(entry, recorded),
@@ -73,13 +75,16 @@ function assignmentsToMake(
   const contradicted = set.find((assignment) => unset.includes(nameOf(assignment)));
   if (contradicted !== undefined)
     throw new ConfigError(`${nameOf(contradicted)} is both set and unset; remove it from one of the two`);
+
   const all: readonly RequestedAssignment[] = [
     ...unset.flatMap((name) => removals(name, facts)),
     ...names,
     ...set.map((assignment) => ({ ...assignment, value: chooseFile(assignment, facts) })),
   ];
   const last = [...new Map(all.map((assignment) => [nameOf(assignment), assignment])).values()];
-  return last.sort((a, b) => Number(a.machine !== undefined) - Number(b.machine !== undefined));
+  const forAll = last.filter(({ machine }) => machine === undefined);
+  const forOne = last.filter(({ machine }) => machine !== undefined);
+  return [...forAll, ...forOne];
 }
 
 /** An earlier removal counts as known, so that a command can be repeated. */
@@ -90,6 +95,7 @@ function removals(name: string, facts: SettingsFacts): readonly RequestedAssignm
   const own = facts.members.flatMap((member) =>
     keys.filter((key) => appliesTo(key, member)).map((key) => ({ key, machine: member.name })),
   );
+
   const namesWholeMachine = name === 'machines' || facts.members.some((member) => name === `machines.${member.name}`);
   if (namesWholeMachine) throw new ConfigError(`--unset: name a setting or a section below "${name}"`);
 
@@ -102,9 +108,9 @@ function removals(name: string, facts: SettingsFacts): readonly RequestedAssignm
 function chooseFile(assignment: RequestedAssignment, facts: SettingsFacts): unknown {
   const { key, value, machine } = assignment;
   if (!takesFile(key)) return value;
-  const current = (machine === undefined ? sharedValues(facts) : eventualValues(findMember(assignment, facts), facts.record))[
-    key
-  ];
+
+  const values = machine === undefined ? sharedValues(facts) : eventualValues(findMember(assignment, facts), facts.record);
+  const current = values[key];
   // Only the record has contents.
   const stored = facts.record.entries.find(
     (entry) => entry.key === key && isCopiedFile(current) && isSameValue(entry.value, current),
@@ -161,10 +167,11 @@ function entryOf(
 /** A kubelet's flags may also come from its `join`. Any other difference without an entry is a change that never reached the machine. */
 function hasOwnValue(member: Member, { key, value }: RequestedAssignment, facts: SettingsFacts): boolean {
   if (facts.record.entries.some((old) => old.key === key && old.isOwn && isSameTarget(old.machine, member))) return true;
+  if (sectionOf(key) !== 'kubeletArgs') return false;
+
   const own = eventualValues(member, facts.record)[key];
-  return (
-    sectionOf(key) === 'kubeletArgs' && ![undefined, value, sharedValues(facts)[key]].some((other) => isSameValue(own, other))
-  );
+  const commonValues = [undefined, value, sharedValues(facts)[key]];
+  return !commonValues.some((other) => isSameValue(own, other));
 }
 
 /** Whether an entry that changes no value still changes who decides on that value. */

@@ -33,7 +33,7 @@ export interface Change {
 
 /** What the owner has decided. A setting without an entry stays as each machine has it. */
 export interface SettingsRecord {
-  /** That of the last finished change. A machine applies the entries that are newer than its own revision. */
+  /** The revision of the last finished change. A machine applies the entries that are newer than its own revision. */
   readonly revision: number;
   readonly entries: readonly Entry[];
   /** Orders the writes of the record, of which a change has several: each turn, and its end. It keeps a machine from acting on an older record. */

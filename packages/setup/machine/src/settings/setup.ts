@@ -59,6 +59,7 @@ export function withDocument(
     throw new ConfigError(
       `${path}: "init" does not take "machines"; apply that part with "flotilla change settings" once they have joined`,
     );
+
   const copied = (list: readonly Assignment[]) => withFiles(list, dirname(path));
   return [...mentioned.flatMap((given) => (isAbsolute(String(given.value)) ? given : copied([given]))), ...copied(assignments)];
 }
@@ -92,6 +93,7 @@ export async function publishInitSettings(
   const { settings, setup } = machine;
   const { pki } = state;
   if (setup?.isFirst) forgetSignedConfig(pki);
+
   const isForeign = await hasForeignConfig(client, pki);
   const published = isForeign ? undefined : await downloadSettings(client, pki).catch(ignoreNotFound);
   // A cluster that has only an unsigned `kubeadm-config` keeps it, until its owner opts in.
@@ -112,12 +114,13 @@ export async function publishInitSettings(
         ownKeys.map(({ key }) => ({ key })),
       );
       const values = published === undefined ? withoutOwn : clusterValues(published);
-      // The revision 0 has the record's entries added when the record is next published.
+      // With the revision 0, the record's entries are added to these settings when the record is next published.
       await upload(setup === undefined ? settings : withClusterValues(settings, values), 0);
       // After a replacement of the CA, machines can join only once the record is signed again.
       if (!stored.isPublished && !stored.isOutdated && stored.record.sequence > 0) await publishRecord(state, client, stored);
       return;
     }
+
     const record = firstRecord(
       machine,
       shared,
@@ -126,6 +129,7 @@ export async function publishInitSettings(
       nextNumber(stored.record),
     );
     for (const line of inheritedLines(record, shared)) print(`[settings] ${line}`);
+
     await upload(withClusterValues(settings, assign(clusterValues(settings), sharedAssignments(record))), record.revision);
     await writeRecord(state, client, stored, record);
     saveMachine(state, { ...loadMachine(state), settingsProgress: { revision: record.revision, sequence: record.revision } });
@@ -144,6 +148,7 @@ export async function withRecordedSettings(state: StateDir, client: ApiClient, m
 
   const config = await client.resource(resourceTypes.configMaps).get(settingsMap.name, settingsMap);
   if (signed === undefined && announcedSequence(config) === 0) return machine;
+
   const { record, isPublished } = await readRecord(state, client, machine.controlPlane);
   if (!isPublished || record.revision < (signed?.revision ?? 0)) throw unreadableRecord();
 

@@ -21,11 +21,13 @@ const times = {
 export async function withHeartbeats(state: StateDir, saved: SavedCluster, restart: () => Promise<void>): Promise<void> {
   const { machine } = saved;
   if (machine === undefined) return restart();
+
   const done = new AbortController();
   const opening = kubeletConnectionWithPeers(state, saved, machine).then(connect);
   const renewing = withClient(opening, (client) => renewOverdueLease(client, machine.host.name, systemClock, done.signal)).catch(
     (error: unknown) => console.error(`[upgrade] Warning: cannot send heartbeats, so the node may be NotReady briefly: ${error}`),
   );
+
   try {
     await restart();
   } finally {
@@ -40,7 +42,8 @@ export async function renewOverdueLease(client: ApiClient, node: string, clock: 
   while (!signal.aborted) {
     await withDeadline(clock, times.timeoutMs, signal, async (deadline) => {
       const lease = await leases.get(node, { namespace: nodeLeaseNamespace, signal: deadline });
-      if (clock.wallMs() - Date.parse(lease.spec?.renewTime ?? '') < times.overdueMs) return;
+      const ageMs = clock.wallMs() - Date.parse(lease.spec?.renewTime ?? '');
+      if (ageMs < times.overdueMs) return;
       await leases.update({ ...lease, spec: { ...lease.spec, renewTime: microTimeText(clock.wallMs()) } }, { signal: deadline });
     }).catch(() => {
       // The upgrade may be restarting the only API server, or repairing it. The next check tries again.

@@ -38,10 +38,11 @@ export function upgradeOrderCheck(state: StateDir, machine: Machine, version: st
     async problem() {
       let others: readonly MachineVersion[];
       try {
-        others = await (machine.controlPlane ? storeHostVersions : nodeVersions)(state, machine);
+        others = machine.controlPlane ? await storeHostVersions(state, machine) : await nodeVersions(state, machine);
       } catch (error) {
         return `cannot read the control planes' versions: ${errorMessage(error)}; make the API reachable first`;
       }
+
       const behind = machinesToUpgradeFirst(others, machine.controlPlane ? 'control plane' : 'node', version);
       if (behind.length === 0) return undefined;
       const described = behind.map(
@@ -60,11 +61,12 @@ export function joinVersionCheck(client: ApiClient, { controlPlane }: Machine): 
     async problem() {
       const { gitVersion } = await client.request<{ readonly gitVersion: string }>({ method: 'GET', path: '/version' });
       const theirs = flotillaVersionIn(gitVersion) ?? flotillaVersion;
+
       if (isOlderVersion(theirs, flotillaVersion))
         return `the control plane runs ${theirs}, which is older than this machine's ${flotillaVersion}; upgrade the control planes`;
-      return controlPlane && isOlderVersion(flotillaVersion, theirs)
-        ? `the control plane runs ${theirs}, which is newer than this machine's ${flotillaVersion}; upgrade this machine`
-        : undefined;
+      if (controlPlane && isOlderVersion(flotillaVersion, theirs))
+        return `the control plane runs ${theirs}, which is newer than this machine's ${flotillaVersion}; upgrade this machine`;
+      return undefined;
     },
   };
 }
@@ -97,16 +99,17 @@ async function storeHostVersions(state: StateDir, machine: Machine): Promise<rea
 async function nodeVersions(state: StateDir, machine: Machine): Promise<readonly MachineVersion[]> {
   const opening = machine.controlPlane ? openCluster({ stateDir: state.root }) : connectAsNode(state, machine);
   const { items } = await withClient(opening, (client) => client.resource<Node>(resourceTypes.nodes).list());
-  return items.flatMap(({ metadata, status }): readonly MachineVersion[] => {
+  return items.map(({ metadata, status }): MachineVersion => {
     const reported = status?.nodeInfo?.kubeletVersion ?? '';
     const version = flotillaVersionIn(reported);
     // Any Node can be given the label, but only a machine of Flotilla's runs a control plane.
     const isControlPlane = version !== undefined && metadata.labels?.[controlPlaneLabel] !== undefined;
     const isReady = status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
-    const notes = [version === undefined && reported !== '' && `Kubernetes ${reported}`, !isReady && 'NotReady'];
-    return [
-      { name: metadata.name, role: isControlPlane ? 'control plane' : 'node', version, note: notes.filter(Boolean).join(', ') },
-    ];
+
+    const notes: string[] = [];
+    if (version === undefined && reported !== '') notes.push(`Kubernetes ${reported}`);
+    if (!isReady) notes.push('NotReady');
+    return { name: metadata.name, role: isControlPlane ? 'control plane' : 'node', version, note: notes.join(', ') };
   });
 }
 

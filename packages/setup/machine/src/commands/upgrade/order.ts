@@ -19,8 +19,7 @@ export function machinesToUpgradeFirst(
   role: Role,
   version: string,
 ): readonly MachineVersion[] {
-  return machines.filter(
-    (other) =>
-      roles.indexOf(other.role) < roles.indexOf(role) && (other.version === undefined || isOlderVersion(other.version, version)),
-  );
+  const comesEarlier = (other: MachineVersion) => roles.indexOf(other.role) < roles.indexOf(role);
+  const mayBeOlder = (other: MachineVersion) => other.version === undefined || isOlderVersion(other.version, version);
+  return machines.filter(comesEarlier).filter(mayBeOlder);
 }

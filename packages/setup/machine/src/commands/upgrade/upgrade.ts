@@ -73,7 +73,7 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
           print(`[upgrade] Processes run by ${await startService(state)}`);
           await waitForHealthyProcesses(state);
         });
-        await predecessorsReplaced(state);
+        await waitForNewAddons(state);
       },
     },
     {
@@ -81,8 +81,9 @@ export function upgradeSteps(state: StateDir, saved: SavedCluster, print: Print,
       title: 'Update the add-ons',
       async run() {
         const machine = state.load()?.machine;
-        if (machine?.controlPlane === true) await finishControlPlane(machine, pki);
         if (machine === undefined) return;
+
+        if (machine.controlPlane) await finishControlPlane(machine, pki);
         await addonsServing(state, machine, console.error);
         // A change of the settings may follow at once. If the API is down, the supervisor reports later.
         await Promise.allSettled([withClient(connectAsKubelet(state, machine), (client) => sendReport(client, machine))]);
@@ -107,6 +108,7 @@ async function saveSnapshot(
   const isServing = async () => (await readyMembers([address], state.pki)).length > 0;
   if (!(await isServing()))
     return print('[upgrade] Warning: no snapshot was saved, because the store member of this machine does not serve');
+
   const file = join(state.root, `before-upgrade-from-${version}.snapshot`);
   const client = join(state.pki, certificateNames.storeClient);
   const tls = [`--cacert=${cert(state, certificateNames.storeCa)}`, `--cert=${client}.crt`, `--key=${client}.key`];
@@ -122,6 +124,7 @@ async function saveSnapshot(
       `failed to save a snapshot: ${errorMessage(error)}; fix that, or upgrade without one with --no-snapshot`,
     );
   }
+
   print(`[upgrade] Saved a snapshot of the store in ${file}`);
 }
 
@@ -130,11 +133,13 @@ async function stopForUpgrade(state: StateDir): Promise<void> {
   const { machine, specs = [] } = state.load() ?? {};
   const sole = machine === undefined || state.loadSupervisor() === undefined ? [] : await addonsWithoutFailover(state, machine);
   const kept = [...sole, ...specs.filter((spec) => hasPredecessor(state, spec))];
-  await (kept.length === 0 ? stopDaemons(state) : stopAllBut(state, kept, stopService, systemClock));
+
+  if (kept.length === 0) await stopDaemons(state);
+  else await stopAllBut(state, kept, stopService, systemClock);
 }
 
 /** An add-on starts only once it has its credentials and its placement, which may be after the other daemons are healthy. */
-async function predecessorsReplaced(state: StateDir): Promise<void> {
+async function waitForNewAddons(state: StateDir): Promise<void> {
   for (const spec of state.load()?.specs ?? [])
     await withProcessDiagnostics(state, () =>
       waitFor(`the new ${spec.name} to start`, nodeWaitMs, async () => (hasPredecessor(state, spec) ? undefined : true)),

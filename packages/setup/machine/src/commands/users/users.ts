@@ -54,6 +54,7 @@ export async function createUserSteps(
   const expirationSeconds = Math.floor(ttlMs / 1_000);
   if (!(expirationSeconds >= ttlSeconds.min && expirationSeconds <= ttlSeconds.max))
     throw new ConfigError('--ttl: want a duration between 10m and 1000000h');
+
   if (role === '' || !(await exists(client.resource(resourceTypes.clusterRoles).get(role))))
     throw new ConfigError(
       `--role: the cluster has no ClusterRole "${role}"; use view, edit, admin, cluster-admin or one of your own`,
@@ -143,9 +144,13 @@ async function listBindings(client: ApiClient, labelSelector: string): Promise<r
 
 async function setBindings(client: ApiClient, user: string, wanted: readonly KubernetesObject[]): Promise<void> {
   for (const binding of wanted) await applyObject(client, binding);
+
   for (const { metadata } of await listBindings(client, `${userLabel}=${user}`)) {
-    if (wanted.some((binding) => binding.metadata.name === metadata.name && binding.metadata.namespace === metadata.namespace))
-      continue;
+    const isWanted = wanted.some(
+      (binding) => binding.metadata.name === metadata.name && binding.metadata.namespace === metadata.namespace,
+    );
+    if (isWanted) continue;
+
     const type = metadata.namespace === undefined ? resourceTypes.clusterRoleBindings : resourceTypes.roleBindings;
     await client.resource(type).delete(metadata.name, { namespace: metadata.namespace }).catch(ignoreNotFound);
   }
@@ -157,9 +162,11 @@ async function issueToken(client: ApiClient, name: string, expirationSeconds: nu
     path: `/api/v1/namespaces/${namespace}/serviceaccounts/${name}/token`,
     body: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: { expirationSeconds } },
   });
+
   const accounts = client.resource(resourceTypes.serviceAccounts);
   const { annotations } = (await accounts.get(name, { namespace })).metadata;
-  if ((annotations?.[expiresAnnotation] ?? '') < status.expirationTimestamp)
+  const outlastsEarlierTokens = (annotations?.[expiresAnnotation] ?? '') < status.expirationTimestamp;
+  if (outlastsEarlierTokens)
     await accounts.patch(name, { metadata: { annotations: { [expiresAnnotation]: status.expirationTimestamp } } }, { namespace });
   return status;
 }
