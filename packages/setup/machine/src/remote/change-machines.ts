@@ -31,8 +31,10 @@ export async function chooseControlPlane({ file, machines }: RemoteCluster, exce
 
 /** Moves every machine to its `internalAddress` in the file. Those that have it already keep running. */
 export async function changeAddresses({ file, machines, flotilla }: RemoteCluster, dryRun: boolean): Promise<void> {
-  const change = async (host: RemoteHost, ...args: readonly string[]) =>
-    void (await flotilla(host, ['change', ...args, ...(dryRun ? ['--dry-run'] : [])]));
+  const change = async (host: RemoteHost, ...args: readonly string[]) => {
+    await flotilla(host, ['change', ...args, ...(dryRun ? ['--dry-run'] : [])]);
+  };
+
   const [first] = file.controlPlanes;
   const machine = first && (await machines.saved(first))?.machine;
   if (first === undefined || machine === undefined)
@@ -46,9 +48,11 @@ export async function changeAddresses({ file, machines, flotilla }: RemoteCluste
     dryRun ? machines.report(host.name, `[dry-run] flotilla change ${args.join(' ')}`) : change(host, ...args);
 
   const domain = dryRun ? undefined : localDomain(file, machine.settings.controlPlaneEndpoint);
-  for (const host of domain === undefined ? [] : [...file.controlPlanes, ...file.nodes]) {
-    const target = file.controlPlanes.includes(host) ? host : first;
-    await machines.run(host, hostsEntryScript(domain ?? '', file.endpoint.address ?? target.internalAddress));
+  if (domain !== undefined) {
+    for (const host of [...file.controlPlanes, ...file.nodes]) {
+      const target = file.controlPlanes.includes(host) ? host : first;
+      await machines.run(host, hostsEntryScript(domain, file.endpoint.address ?? target.internalAddress));
+    }
   }
 
   // Members that have lost each other regain their quorum only together.
@@ -56,9 +60,12 @@ export async function changeAddresses({ file, machines, flotilla }: RemoteCluste
 
   // A machine needs both its own address and that of what it depends on, so it is awaited only after the second.
   for (const host of file.controlPlanes.filter((candidate) => !members.includes(candidate))) {
-    await change(host, 'address', host.internalAddress, ...(file.stores.length > 0 ? ['--no-wait'] : []));
-    if (file.stores.length > 0)
-      await point(host, 'store-hosts', file.stores.map(({ internalAddress }) => internalAddress).join());
+    if (file.stores.length === 0) {
+      await change(host, 'address', host.internalAddress);
+      continue;
+    }
+    await change(host, 'address', host.internalAddress, '--no-wait');
+    await point(host, 'store-hosts', file.stores.map(({ internalAddress }) => internalAddress).join());
   }
   for (const host of file.nodes) {
     await change(host, 'address', host.internalAddress, '--no-wait');

@@ -35,6 +35,7 @@ export async function checkHosts(
   } finally {
     await Promise.allSettled([...agents.values()].map((agent) => agent?.close()));
   }
+
   if (errors.length > 0)
     throw new ConfigError(
       `no host was configured, because these checks failed:\n${errors.join('\n')}\nFix them, and run this command again. ${ignoreHint}`,
@@ -78,6 +79,7 @@ export async function findProblems(
     if (progress === 'member') return [];
     if (agent === undefined)
       return [{ name: 'Release', warning: true, problem: 'the installed release cannot check this host in advance' }];
+
     const hostMs = await agent.call('wallMs');
     const clock = clockCheck(hostMs, clusterAheadMs === undefined ? undefined : systemClock.wallMs() + clusterAheadMs);
     const request = { host: identityOf(host), machine, isNewCluster: existing === undefined };

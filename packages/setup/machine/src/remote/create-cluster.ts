@@ -53,43 +53,34 @@ export async function createCluster(
   const [first, ...others] = file.controlPlanes;
   if (first === undefined) throw new ConfigError('a cluster needs a control plane');
   const uploads = file.uploads.map(([local, remote]) => [remote, readUpload(local)] as const);
+
   const machines = new RemoteMachines([...file.stores, ...file.controlPlanes, ...file.nodes], report);
   try {
     const { states, settings } = await readCheckedFile(machines, file, archives, load);
     await installEverywhere(machines, file, archives, () => checkHosts(machines, file, states, ignored));
     await createStore(machines, file.stores, first, ignored);
+
+    // `init` needs a quorum, so members that are stopped start before it.
     const joined = states.filter(({ progress }) => progress === 'member').map(({ host }) => host);
     const members = [...others, ...file.nodes].filter((host) => joined.includes(host));
-    // `init` needs a quorum, so members that are stopped start before it.
     await allOrEveryError(members.map((host) => machines.run(host, `${flotilla} start --no-wait`)));
     for (const [path, text] of uploads) await machines.writePrivate(first, path, text);
+
     const current = (await machines.saved(first))?.machine?.settings;
-    const existing = current?.controlPlaneEndpoint;
-    const flags = endpointFlags(file.endpoint, existing);
+    const flags = endpointFlags(file.endpoint, current?.controlPlaneEndpoint);
     const followsChanges = await canChangeSettings(machines, first);
     const rollsOut = followsChanges && states.some(({ host, isSetUp }) => host === first && isSetUp);
-    const flagsOf = (host: RemoteHost, ...more: readonly string[]) =>
-      [
-        `--node-name=${host.name}`,
-        `--apiserver-advertise-address=${host.internalAddress}`,
-        ...(rollsOut && host === first ? [] : ownSettingFlags(file, host)),
-        ...ignored.map((name) => `--ignore-preflight-errors=${name}`),
-        ...more,
-      ]
-        .map(shellQuote)
-        .join(' ');
-    const domain = localDomain(file, existing);
-    const pointDomain = async (host: RemoteHost, controlPlane: RemoteHost) => {
-      if (domain !== undefined)
-        await machines.run(host, hostsEntryScript(domain, file.endpoint.address ?? controlPlane.internalAddress));
-    };
-    await pointDomain(first, first);
-    // `cat` makes standard input a pipe: /dev/stdin cannot be opened if it is a socket.
-    const init = (config: string, ...more: readonly string[]) =>
-      machines.run(first, `cat | ${flotilla} init ${flagsOf(first, ...more, ...flags)} --config=/dev/stdin`, config);
-    // In a cluster that exists, `init` keeps the settings, and they change afterwards on one machine at a time.
-    if (rollsOut) await init(fixedConfig(file, current?.externalStore), ...file.initFlags.filter(isFixedFlag));
-    else await init(followsChanges ? initConfigWithFiles(file, settings) : file.initConfig, ...file.initFlags);
+    const site: Site = { machines, file, first, ignored, domain: localDomain(file, current?.controlPlaneEndpoint) };
+
+    await pointDomain(site, first, first);
+    if (rollsOut) {
+      // In a cluster that exists, `init` keeps the settings, and they change afterwards on one machine at a time.
+      const fixedFlags = file.initFlags.filter(isFixedFlag);
+      await setUp(site, first, 'init', [...fixedFlags, ...flags], fixedConfig(file, current?.externalStore));
+    } else {
+      const config = followsChanges ? initConfigWithFiles(file, settings) : file.initConfig;
+      await setUp(site, first, 'init', [...ownSettingFlags(file, first), ...file.initFlags, ...flags], config);
+    }
     if (!followsChanges && members.length > 0)
       report(
         first.name,
@@ -99,52 +90,100 @@ export async function createCluster(
     const unfinished = members.length > 0 ? await unfinishedJoins(machines, file, first) : [];
     const settled = [first, ...members.filter((host) => !unfinished.includes(host))];
     if (rollsOut) await applyFileSettings(machines, first, settings, settled);
+
+    const mustJoin = (host: RemoteHost) => !settled.includes(host);
     const bindPort = flags.filter((flag) => flag.startsWith('--apiserver-bind-port='));
-    const join = async (hosts: readonly RemoteHost[], printer: string, ...more: readonly string[]) => {
-      const missing = hosts.filter((host) => !members.includes(host) || unfinished.includes(host));
-      if (missing.length === 0) return;
-      const printed = await machines.run(first, `${flotilla} ${printer}`);
-      const config = joinConfiguration(printed);
-      // A replaced control plane may have run pods without being listed as a worker.
-      const lacksSuccessor = / --schedulable$/m.test(printed) && !missing.some((host) => file.both.includes(host));
-      const roleOf = (host: RemoteHost) => (lacksSuccessor && host === missing[0] ? ['--schedulable'] : []);
-      await allOrEveryError(
-        missing.map(async (host) => {
-          await pointDomain(host, first);
-          await machines.run(
-            host,
-            `cat | ${flotilla} join ${flagsOf(host, ...more, ...roleOf(host))} --config=/dev/stdin`,
-            config,
-          );
-          // If the run ended before the update below, `retire` and `replace` would take the first control plane for the endpoint.
-          if (others.includes(host)) await pointDomain(host, host);
-        }),
-      );
-    };
     await allOrEveryError([
-      join(others, 'certs upload', ...bindPort),
-      join(file.nodes, 'token create --ttl 1h --print-join-command'),
+      joinHosts(site, others.filter(mustJoin), 'certs upload', bindPort),
+      joinHosts(site, file.nodes.filter(mustJoin), 'token create --ttl 1h --print-join-command', []),
     ]);
-    // Update the API endpoint's domain in each /etc/hosts. Without a load balancer, a control plane resolves
-    // it to itself, and the nodes are spread over the control planes.
+
+    // Without a load balancer, a control plane resolves the domain to itself, and the nodes are spread over the control planes.
     const all = [...file.controlPlanes, ...file.nodes];
-    await allOrEveryError(all.map((host, i) => pointDomain(host, file.controlPlanes[i % file.controlPlanes.length] ?? first)));
+    await allOrEveryError(
+      all.map((host, i) => pointDomain(site, host, file.controlPlanes[i % file.controlPlanes.length] ?? first)),
+    );
     await allOrEveryError(members.map((host) => machines.run(host, `${flotilla} start`)));
+
     // This records that the file has decided on the new machines' settings.
-    if (followsChanges && (!rollsOut || settled.length < all.length)) await applyFileSettings(machines, first, settings, all);
+    const isAppliedEverywhere = rollsOut && settled.length === all.length;
+    if (followsChanges && !isAppliedEverywhere) await applyFileSettings(machines, first, settings, all);
+
     await verifyCluster(machines, file, first);
     const kubeconfig = await machines.read(first, `${stateDir}/kubeconfig`);
-    return forWorkstation(kubeconfig, first, domain, file.endpoint.address);
+    return forWorkstation(kubeconfig, first, site.domain, file.endpoint.address);
   } finally {
     machines.close();
   }
 }
 
-function ownSettingFlags({ both }: ClusterFile, host: RemoteHost): readonly string[] {
-  return [
-    ...(host.externalAddress === undefined ? [] : [`--node-external-ip=${host.externalAddress}`]),
-    ...(both.includes(host) ? ['--schedulable'] : []),
+/** What the steps of one run share. */
+interface Site {
+  readonly machines: RemoteMachines;
+  readonly file: ClusterFile;
+  /** The control plane that runs `init`. */
+  readonly first: RemoteHost;
+  readonly ignored: readonly string[];
+  /** The API endpoint's domain, if it needs an entry in each /etc/hosts. */
+  readonly domain: string | undefined;
+}
+
+/** Has a host resolve the API endpoint's domain to the file's address, or else to a control plane. */
+async function pointDomain({ machines, file, domain }: Site, host: RemoteHost, controlPlane: RemoteHost): Promise<void> {
+  if (domain === undefined) return;
+  await machines.run(host, hostsEntryScript(domain, file.endpoint.address ?? controlPlane.internalAddress));
+}
+
+/** Runs `init` or `join` on a host, with a kubeadm configuration on standard input. */
+async function setUp(
+  { machines, ignored }: Site,
+  host: RemoteHost,
+  command: 'init' | 'join',
+  flags: readonly string[],
+  config: string,
+): Promise<void> {
+  const words = [
+    `--node-name=${host.name}`,
+    `--apiserver-advertise-address=${host.internalAddress}`,
+    ...ignored.map((name) => `--ignore-preflight-errors=${name}`),
+    ...flags,
   ];
+  // `cat` makes standard input a pipe: /dev/stdin cannot be opened if it is a socket.
+  await machines.run(host, `cat | ${flotilla} ${command} ${words.map(shellQuote).join(' ')} --config=/dev/stdin`, config);
+}
+
+/** @param printer the command that prints their join command on the first control plane */
+async function joinHosts(
+  site: Site,
+  hosts: readonly RemoteHost[],
+  printer: string,
+  sharedFlags: readonly string[],
+): Promise<void> {
+  if (hosts.length === 0) return;
+
+  const { machines, file, first } = site;
+  const printed = await machines.run(first, `${flotilla} ${printer}`);
+  const config = joinConfiguration(printed);
+  // A replaced control plane may have run pods without being listed as a worker. The first new one then takes its role.
+  const lacksSuccessor = / --schedulable$/m.test(printed) && !hosts.some((host) => file.both.includes(host));
+
+  const joinHost = async (host: RemoteHost) => {
+    const flags = [...ownSettingFlags(file, host), ...sharedFlags];
+    if (lacksSuccessor && host === hosts[0]) flags.push('--schedulable');
+
+    await pointDomain(site, host, first);
+    await setUp(site, host, 'join', flags, config);
+    // If the run ended before its last update of /etc/hosts, `retire` and `replace` would take the first control plane for the endpoint.
+    if (file.controlPlanes.includes(host)) await pointDomain(site, host, host);
+  };
+  await allOrEveryError(hosts.map(joinHost));
+}
+
+function ownSettingFlags({ both }: ClusterFile, host: RemoteHost): readonly string[] {
+  const flags: string[] = [];
+  if (host.externalAddress !== undefined) flags.push(`--node-external-ip=${host.externalAddress}`);
+  if (both.includes(host)) flags.push('--schedulable');
+  return flags;
 }
 
 /**
@@ -159,6 +198,7 @@ export async function readCheckedFile(
 ): Promise<{ readonly states: readonly HostState[]; readonly settings: SettingsRequest }> {
   const states = await readHostStates(machines, file);
   const settings = await readFileSettings(machines, file, states);
+
   const isThisRelease = archives.every(({ version }) => version === flotillaVersion);
   for (const warning of await checkFile(file, states, settings, isThisRelease ? load : undefined))
     machines.warn(file.controlPlanes[0]?.name ?? '', warning);
@@ -175,7 +215,10 @@ export function localDomain(
   { endpoint: { domain, address, externalDns } }: ClusterFile,
   existing: string | undefined,
 ): string | undefined {
-  if (domain === undefined || externalDns || isIPv4(domain) || existing?.startsWith(`${domain}:`) === false) return undefined;
+  if (domain === undefined || externalDns || isIPv4(domain)) return undefined;
+
+  const hasOtherEndpoint = existing !== undefined && !existing.startsWith(`${domain}:`);
+  if (hasOtherEndpoint) return undefined;
   return address === undefined || isIPv4(address) ? domain : undefined;
 }
 
@@ -219,6 +262,7 @@ async function installEverywhere(
         if (isInstalled) machines.report(shell.host.name, '[install] flotilla is already installed');
         else if ((await machines.saved(shell.host)) === undefined) await installer.install(shell);
         else running.push(shell);
+
         if (!file.stores.includes(shell.host) && (await bringRunc(shell)))
           machines.report(shell.host.name, '[install] runc copied');
       }),

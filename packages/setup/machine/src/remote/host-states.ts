@@ -19,16 +19,19 @@ export async function readHostStates(machines: RemoteMachines, file: ClusterFile
   const read = async (host: RemoteHost, role: HostState['role']): Promise<HostState> => {
     const saved = await machines.saved(host);
     if (saved === undefined) return { host, role, saved, progress: 'new' };
+
     const files = (await machines.output(host, `ls ${stateDir}/`)).split('\n');
     const isJoining = files.includes('operation-join.json') || saved.machine?.isRetired === true;
     const isSetUp = !files.includes('operation-init.json') || hasBeenSetUp(saved.machine);
     return { host, role, saved, isSetUp, progress: isJoining ? 'joining' : 'member' };
   };
+
   const states = await allOrEveryError([
     ...file.stores.map((host) => read(host, 'store host')),
     ...file.controlPlanes.map((host) => read(host, 'control plane')),
     ...file.nodes.map((host) => read(host, 'node')),
   ]);
+
   const conflicts = conflictsOf(states);
   if (conflicts.length > 0) throw new ConfigError(conflicts.join('\n'));
   return states;
@@ -50,6 +53,7 @@ export function conflictsOf(states: readonly HostState[]): readonly string[] {
     return [
       `${first.host.name}: is not part of a cluster yet, but ${running.host.name} is already a control plane; list that one first in spec.roleGroups`,
     ];
+
   const endpoint = first?.saved?.machine?.settings.controlPlaneEndpoint;
   return states.flatMap((state) => {
     const conflict = conflictOf(state, endpoint);
@@ -62,11 +66,13 @@ function conflictOf({ host, role, saved }: HostState, endpoint: string | undefin
   const { machine, storeHost } = saved;
   const identity = (machine ?? storeHost)?.host;
   if (identity === undefined) return 'belongs to a local cluster created by "flotilla up"; run "flotilla reset" there';
+
   if (machine !== undefined && machine.settings.controlPlaneEndpoint !== endpoint) {
     const ifSame =
       endpoint === undefined ? 'list one of its control planes first' : `run "flotilla change endpoint ${endpoint}" there`;
     return `belongs to the cluster at ${machine.settings.controlPlaneEndpoint}; if that is this cluster, ${ifSame}, and otherwise correct the file, or take the machine out of that cluster with "flotilla retire"`;
   }
+
   const machineRole = machine?.controlPlane ? 'control plane' : 'node';
   const actualRole = machine === undefined ? 'store host' : machineRole;
   if (actualRole !== role)

@@ -48,9 +48,11 @@ export async function verifyCluster(machines: RemoteMachines, file: ClusterFile,
     const cluster = await observe(machines, first);
     const found = differences(file, cluster);
     if (found.length === 0) return cluster;
+
     const text = found.map((difference) => `${difference.host.name}: ${difference.text}`).join('\n');
     throw found.some(({ remedy }) => remedy === 'user') ? new ConfigError(text) : new Error(text);
   });
+
   const listed = [...file.controlPlanes, ...file.nodes].map(({ name }) => name);
   for (const name of nodes.map(({ metadata }) => metadata.name))
     if (!listed.includes(name))
@@ -60,7 +62,8 @@ export async function verifyCluster(machines: RemoteMachines, file: ClusterFile,
 export function differences(file: ClusterFile, { nodes, statuses }: ObservedCluster): readonly Difference[] {
   return [...file.stores, ...file.controlPlanes, ...file.nodes].flatMap((host) => {
     const node = nodes.find(({ metadata }) => metadata.name === host.name);
-    return memberDifference(host, statuses) ?? (file.stores.includes(host) ? undefined : nodeDifference(file, host, node)) ?? [];
+    const ofNode = file.stores.includes(host) ? undefined : nodeDifference(file, host, node);
+    return memberDifference(host, statuses) ?? ofNode ?? [];
   });
 }
 
@@ -69,6 +72,7 @@ function memberDifference(host: RemoteHost, statuses: ObservedCluster['statuses'
     const { annotations = {} } = metadata;
     if (storeLearnersOf(annotations).some(({ address }) => address === host.internalAddress))
       return { host, remedy: 'join', text: 'its store member does not vote; run "flotilla status" there' };
+
     const isHealthy = conditions.some(({ type, status }) => type === 'Healthy' && status === 'True');
     if (annotations['flotilla.local/store-member'] === host.name && !isHealthy)
       return { host, remedy: 'wait', text: 'its store member is not healthy; run "flotilla status" there' };
@@ -80,13 +84,13 @@ function nodeDifference(file: ClusterFile, host: RemoteHost, node: Persisted<Nod
   if (node === undefined) return { host, remedy: 'wait', text: 'has no Node; run "flotilla restart kubelet" there' };
   if (file.controlPlanes.includes(host) && node.metadata.labels?.[controlPlaneLabel] === undefined)
     return { host, remedy: 'join', text: `its Node lacks the label ${controlPlaneLabel}; run this command again` };
-  if (
-    file.both.includes(host) &&
-    node.spec?.taints?.some(({ key, effect }) => key === controlPlaneLabel && effect === 'NoSchedule')
-  ) {
+
+  const repelsPods = node.spec?.taints?.some(({ key, effect }) => key === controlPlaneLabel && effect === 'NoSchedule');
+  if (file.both.includes(host) && repelsPods) {
     const fix = `kubectl taint node ${host.name} ${controlPlaneLabel}-`;
     return { host, remedy: 'user', text: `is listed as a worker, but its taint keeps pods away; run "${fix}"` };
   }
+
   const isReady = node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
   return isReady ? undefined : { host, remedy: 'wait', text: `its Node is not Ready; run "flotilla why node/${host.name}"` };
 }
