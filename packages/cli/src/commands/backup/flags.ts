@@ -65,6 +65,7 @@ export function sourceOf(
   const repository = repositoryOf(flags, reporter);
   if (repository === undefined && name === undefined)
     throw new ConfigError('name a backup file, or "-" for standard input, or pass --repository');
+
   const keys = { passwordFile: flags.passwordFile, identityFile: flags.identity };
   const source = repository?.read(name ?? 'latest', isForRestore) ?? decrypted(fileSource(String(name)), keys);
   return reportBytes(source, 'Reading the backup', reporter);

@@ -58,13 +58,17 @@ const create = defineCommand<CreateFlags>({
     listFlag(command, 'recipient', 'encrypt the file with age, for these public keys');
   },
   async run([file], flags) {
-    if (!file === (flags.repository === undefined))
+    const hasFile = Boolean(file);
+    const hasRepository = flags.repository !== undefined;
+    if (hasFile === hasRepository)
       throw new ConfigError('name one destination: a file, "-" for standard output, or --repository');
-    if (flags.recreate && flags.repository === undefined) throw new ConfigError('--recreate needs --repository');
+    if (flags.recreate && !hasRepository) throw new ConfigError('--recreate needs --repository');
+
     const reporter = consoleReporter();
     warnOfUnsafePlace(flags.repository ?? String(file), flags.stateDir, reporter);
     const settings = repositorySettingsOf(flags);
     const encryption = settings ? undefined : encryptionFor({ passwordFile: flags.passwordFile, recipients: flags.recipient });
+
     const contents = await withControlPlane(stateOf(flags), (plane) => {
       if (settings === undefined) {
         exitOnSignals();
@@ -76,6 +80,7 @@ const create = defineCommand<CreateFlags>({
         return createBackup(plane, repository, reporter, signal);
       });
     });
+
     reporter.step(`Saved the backup: ${summaryOf(contents)}${partialText(contents)}`);
     if (!isPartial(contents)) await withControlPlane(stateOf(flags), (plane) => recordManualBackup(plane, reporter));
     if (settings === undefined && encryption === undefined)
@@ -95,9 +100,11 @@ const list = defineCommand<SourceFlags>({
     const reporter = consoleReporter();
     const repository = repositoryOf(flags, reporter);
     if (repository === undefined || name !== undefined) {
-      console.log(describeOutline(await (repository?.outline(String(name)) ?? readOutline(sourceOf(name, flags, reporter)))));
+      const reading = repository === undefined ? readOutline(sourceOf(name, flags, reporter)) : repository.outline(String(name));
+      console.log(describeOutline(await reading));
       return 0;
     }
+
     const rows = (await withProgress(openingRepositoryText, repository.list())).map((backup) => ({
       ID: backup.id.slice(0, 8),
       CREATED: new Date(backup.time).toISOString(),
@@ -168,19 +175,16 @@ const restore = defineCommand<RestoreFlags>({
       return 0;
     }
 
-    const contents = await prepareRestore(
-      state,
-      source,
-      nodePairs,
-      otherStateDirs.map((path) => new StateDir(path)),
-      flags.repository === undefined || flags.schedule === false
-        ? undefined
-        : repositorySettings(flags.repository, flags.passwordFile, process.env),
-    );
+    const others = otherStateDirs.map((path) => new StateDir(path));
+    const { repository, passwordFile } = flags;
+    const continuesSchedule = repository !== undefined && flags.schedule !== false;
+    const scheduled = continuesSchedule ? repositorySettings(repository, passwordFile, process.env) : undefined;
+    const contents = await prepareRestore(state, source, nodePairs, others, scheduled);
 
     for (const { kind, message } of contents.notes) if (kind === 'warning') reporter.warn(`the backup noted: ${message}`);
     const pressure = contents.setup?.machine === undefined ? undefined : await pressureWarning(volumesDisk(state) ?? state.root);
     if (pressure !== undefined) reporter.warn(pressure);
+
     const credentials = await preparedCredentials(state);
     if (credentials.length > 0)
       reporter.warn(

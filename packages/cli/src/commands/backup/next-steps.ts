@@ -30,6 +30,7 @@ export function startText(state: StateDir, prepared: PreparedRestore, isCompose:
   if (setup?.machine === undefined) return `${cause}. Start the cluster with "flotilla up --component-arg store:${flag}".`;
   if (setup.machine.settings.externalStore !== undefined)
     return `The backup needs an etcd with at least ${flag}.\n${commandText(state, setup, isCompose)}`;
+
   const raised = { ...setup, machine: withQuota(setup.machine, flag) };
   return `${cause}, so the configuration below raises it to ${quotaBytes / 2 ** 20} MiB.\n${commandText(state, raised, isCompose)}`;
 }
@@ -44,6 +45,7 @@ function commandText(state: StateDir, setup: PreparedRestore['setup'], isCompose
   if (isCompose) return 'Start the cluster with "docker compose up -d --wait".';
   if (setup?.machine === undefined)
     return 'Start the cluster with "flotilla up", or with "flotilla init" here and "flotilla join" on the other machines.';
+
   const { config, flags } = restoredInit(setup.machine, setup.addresses);
   const path = join(state.root, 'restored-init.yaml');
   writePrivate(path, config);
@@ -54,16 +56,21 @@ function commandText(state: StateDir, setup: PreparedRestore['setup'], isCompose
 /** Says what has become of the manifests and the backup schedules. */
 export function setupLines(state: StateDir, { setup, hasManifests, resumedSchedule }: PreparedRestore): readonly string[] {
   if (setup === undefined) return ['Then run "flotilla backup schedule" again, if the cluster had a schedule.'];
-  const directory = manifestsDirectory(state);
-  const manifests = hasManifests
-    ? `The manifests are in ${directory}.`
-    : `${directory} exists, so the backup's manifests are left out.`;
-  return [
-    ...(Object.keys(setup.manifests).length > 0 ? [manifests] : []),
-    ...setup.schedules.map(({ location, everyMs, keep }) =>
+
+  const lines: string[] = [];
+  if (Object.keys(setup.manifests).length > 0) {
+    const directory = manifestsDirectory(state);
+    lines.push(
+      hasManifests ? `The manifests are in ${directory}.` : `${directory} exists, so the backup's manifests are left out.`,
+    );
+  }
+
+  for (const { location, everyMs, keep } of setup.schedules) {
+    lines.push(
       location === resumedSchedule
         ? `Backups to ${location} continue, and delete old ones. If the original cluster still runs, restore again with --no-schedule.`
         : `To continue its backups: flotilla backup schedule --repository ${quoted(location)} --every ${everyMs / 60_000}m --keep ${keep}`,
-    ),
-  ];
+    );
+  }
+  return lines;
 }

@@ -39,15 +39,15 @@ const endpoint = defineCommand<EndpointFlags>({
       'a free address that fails over between the control planes; also the default endpoint',
     ),
   async run([text], { stateDir, filename, virtualIp, dryRun }) {
-    const args = [
-      'change',
-      'endpoint',
-      ...(text === undefined ? [] : [text]),
-      ...forwardedFlags({ 'virtual-ip': virtualIp, 'dry-run': dryRun }),
-    ];
-    if (filename === undefined)
+    if (filename === undefined) {
       await interruptible((signal) => changeEndpoint(new StateDir(stateDir), text, virtualIp, { print, dryRun, signal }));
-    else await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, args));
+      return 0;
+    }
+
+    const args = ['change', 'endpoint'];
+    if (text !== undefined) args.push(text);
+    args.push(...forwardedFlags({ 'virtual-ip': virtualIp, 'dry-run': dryRun }));
+    await connectOverSsh(filename, print, (cluster) => runOnControlPlane(cluster, args));
     return 0;
   },
 });
@@ -67,9 +67,12 @@ const address = defineCommand<AddressFlags>({
       const state = new StateDir(stateDir);
       const request = { wanted, peers: peers.length === 0 ? [] : readMembers(peers, '--peers'), waits: wait };
       await runOperation(state, changeAddress(state, request, print), { print, dryRun });
-    } else if (wanted !== undefined || peers.length > 0 || !wait)
+      return 0;
+    }
+
+    if (wanted !== undefined || peers.length > 0 || !wait)
       throw new ConfigError('--filename takes every address from the file; omit the address, --peers and --no-wait');
-    else await connectOverSsh(filename, print, (cluster) => changeAddresses(cluster, dryRun));
+    await connectOverSsh(filename, print, (cluster) => changeAddresses(cluster, dryRun));
     return 0;
   },
 });

@@ -52,8 +52,12 @@ export async function planImages(
       const stores = holders.filter(({ sizes }) => sizes?.[digest] === size).map(({ store }) => store);
       return { digest, size, images: [...(planned.get(digest)?.images ?? []), image], stores };
     });
-    if (found.every(({ stores }) => stores.length > 0)) for (const blob of found) planned.set(blob.digest, blob);
-    else note(lacking(image, failures[0] ?? 'no ready node has it'));
+    const isComplete = found.every(({ stores }) => stores.length > 0);
+    if (isComplete) {
+      for (const blob of found) planned.set(blob.digest, blob);
+    } else {
+      note(lacking(image, failures[0] ?? 'no ready node has it'));
+    }
   }
   return [...planned.values()];
 }
@@ -85,9 +89,12 @@ export async function downloadImages(blobs: readonly PlannedBlob[], download: Do
         }
       }
     }
+
     const { sha256 } = await archive.add(sections.blob(position), reportBytes(content(), `Copying image ${images[0]}`, reporter));
-    if (`sha256:${sha256}` !== digest) for (const image of images) notes.set(image, lacking(image, failure));
+    if (`sha256:${sha256}` === digest) continue;
+    for (const image of images) notes.set(image, lacking(image, failure));
   }
+
   if (blobs.length > 0) reporter.step(`Copied the loaded images (${sizeText(blobs.reduce((sum, { size }) => sum + size, 0))})`);
   return [...notes.values()];
 }

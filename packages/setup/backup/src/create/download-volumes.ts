@@ -75,7 +75,7 @@ async function* responseTo({ node, volumes }: CopyGroup, { client, part, signal 
       query: part === undefined ? { notes: 'true' } : { id: part.id },
       body: volumes,
       streaming: true,
-      signal: AbortSignal.any([silence.signal, ...(signal === undefined ? [] : [signal])]),
+      signal: signal === undefined ? silence.signal : AbortSignal.any([silence.signal, signal]),
     })
     .finally(client.clock.after(nodeSilenceMs, () => silence.abort(new Error('the node did not respond'))));
   yield* untilSilent(body, client.clock);
@@ -102,6 +102,7 @@ async function* dataUntil(reader: ByteReader, lastType: number, notes: VolumeNot
     const type = header.readUInt8(0);
     const bytes = header.readUInt32BE(1);
     const text = async () => String(await reader.read(Math.min(bytes, noteBytesMax)));
+
     if (type === lastType) return;
     if (type === volumeFrames.error) throw new Error(await text());
     if (type === volumeFrames.note) notes.push({ ...JSON.parse(await text()) });

@@ -23,6 +23,7 @@ export async function* exportObjects(client: ApiClient, note: (note: BackupOmiss
   const lacks = (kind: BackupOmission['kind'], what: string, error: Error) =>
     note({ kind, message: printable(`a restore with --namespace lacks ${what}: ${error.message}`) });
   for (const [version, error] of failed) if (!version.startsWith('metrics.k8s.io/')) lacks(severityOf(version), version, error);
+
   for (const type of resources.filter(isExported)) {
     try {
       let next: string | undefined;

@@ -130,14 +130,19 @@ function nodeOf(volume: Volume, nodes: readonly Persisted<Node>[], usedOn: strin
   if (volume.spec?.local === undefined) return skippedVolume(reference, 'it is not a local volume');
   if (volume.metadata.annotations?.[backupAnnotations.restorePending] !== undefined)
     return missingVolume(reference, 'it is still being restored; see "flotilla why"');
+
   const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   const allowed = nodes.filter((node) => terms.some((term) => matchesTerm(term, node)));
   // If the affinity allows several nodes, the data is where the pod runs.
   const podsNode = allowed.find(({ metadata }) => metadata.name === usedOn);
   const matching = podsNode === undefined ? allowed : [podsNode];
+
+  const ready = matching.find(isReady);
+  if (ready !== undefined) return ready.metadata.name;
+
   const state = matching[0] === undefined ? 'no longer exists' : `${matching[0].metadata.name} is not ready`;
   const why = `its node ${state}; bring the node back, or run "flotilla why" for how to restore the volume on another`;
-  return matching.find(isReady)?.metadata.name ?? missingVolume(reference, why);
+  return missingVolume(reference, why);
 }
 
 /** @returns the groups of volume names, or the reason why the node failed */

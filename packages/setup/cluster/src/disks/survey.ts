@@ -51,8 +51,11 @@ export function surveyState({ root }: State, { assumesShared = false } = {}): re
 function kindOf(directory: string, name: string, { names }: Layout, isShared: boolean): StateEntry['kind'] {
   if (name === keptName) return 'kept';
   if (name === scratchName) return 'own';
-  if (names === 'volumes') return !isShared || isOwnVolume(dirname(directory), name) ? 'volume' : 'foreign';
-  return !isShared || names.test(name) ? 'own' : 'foreign';
+  if (!isShared) return names === 'volumes' ? 'volume' : 'own';
+
+  // The owner may have files here too.
+  if (names === 'volumes') return isOwnVolume(dirname(directory), name) ? 'volume' : 'foreign';
+  return names.test(name) ? 'own' : 'foreign';
 }
 
 /** The directory at which the disk of a machine's volumes begins, unless that is the disk of the state directory. */

@@ -36,23 +36,28 @@ const dayMs = 86_400_000;
 export async function ensureClusterPki(folder: string, cluster: Cluster, nowMs: number, all = false): Promise<number> {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const writer = new Writer(folder, nowMs, all, cluster);
+
   const ca = await writer.authority(certificateNames.ca, 'flotilla-ca');
   const storeCa = await writer.authority(certificateNames.storeCa, 'flotilla-store-ca');
   for (const [name, request] of storeCertificates(cluster.controlPlanes)) await writer.certificate(storeCa, name, request);
   for (const [name, request] of clusterCertificates(cluster)) await writer.certificate(ca, name, request);
+
   if (cluster.dnsAddress !== undefined) {
     const frontProxyCa = await writer.authority(certificateNames.frontProxyCa, 'flotilla-front-proxy-ca');
     await writer.certificate(frontProxyCa, certificateNames.frontProxyClient, client('front-proxy-client'));
   }
+
   for (const [name, request] of [...kubeconfigs(cluster), ...formerKubeconfigs(folder)])
     await writer.kubeconfig(ca, name, request, apiUrl(cluster));
   if (cluster.adminUrl !== undefined) await writer.kubeconfig(ca, kubeconfigNames.adminExternal, administrator, cluster.adminUrl);
+
   if (cluster.compose !== undefined) {
     const supervisorCa = await writer.authority(certificateNames.supervisorCa, 'flotilla-supervisor-ca');
     await writer.certificate(supervisorCa, certificateNames.supervisorClient, client('flotilla-supervisor'));
     for (const { name, address } of allHosts(cluster))
       await writer.certificate(supervisorCa, certificateNames.supervisor(name), server(name, [address]));
   }
+
   ensureSharedSecrets(folder);
   await writer.signingKey('sa');
   return writer.written + convertKubeconfigKeys(folder);
@@ -134,19 +139,23 @@ function clusterCertificates(cluster: Cluster): Named[] {
 }
 
 function kubeconfigs(cluster: Cluster): Named[] {
-  return [
+  const named: Named[] = [
     [kubeconfigNames.admin, administrator],
     [kubeconfigNames.dashboard, client('system:flotilla-dashboard')],
     [kubeconfigNames.scheduler, client('system:kube-scheduler')],
     [kubeconfigNames.controllerManager, client('system:kube-controller-manager')],
-    ...(cluster.hasCloudController === true ? [cloudControllerKubeconfig] : []),
-    ...(cluster.dnsAddress === undefined ? [] : addonKubeconfigs(cluster)),
-    ...(cluster.compose === undefined ? [] : [portForwarderKubeconfig]),
-    ...cluster.nodes.flatMap(({ name }): Named[] => [
+  ];
+  if (cluster.hasCloudController === true) named.push(cloudControllerKubeconfig);
+  if (cluster.dnsAddress !== undefined) named.push(...addonKubeconfigs(cluster));
+  if (cluster.compose !== undefined) named.push(portForwarderKubeconfig);
+
+  for (const { name } of cluster.nodes) {
+    named.push(
       [kubeconfigNames.kubelet(name), { ...client(`system:node:${name}`, 'system:nodes'), uid: cluster.machineId }],
       [kubeconfigNames.proxy(name), client(proxyIdentity.user(name), proxyIdentity.group)],
-    ]),
-  ];
+    );
+  }
+  return named;
 }
 
 const metricsServiceNames = ['metrics-server.kube-system.svc', 'metrics-server.kube-system.svc.cluster.local'] as const;
@@ -224,26 +233,27 @@ class Writer {
       throw new ConfigError(
         `${join(this.#folder, name)}.crt exists, but ${name}.key is missing; the CA key is needed to sign certificates, so copy it to the same directory`,
       );
-    const known =
-      existing === undefined
-        ? undefined
-        : await CertificateAuthority.load(existing).catch((error: unknown) => {
-            throw new ConfigError(
-              `cannot load ${join(this.#folder, name)}.crt and its key: ${errorMessage(error)}; restore both from a backup`,
-            );
-          });
-    if (known === undefined) {
+
+    if (existing === undefined) {
       const { authority, pair } = await CertificateAuthority.create(commonName, caValidityDays, this.#nowMs);
       this.#writePair(name, pair);
       return authority;
     }
+
+    const known = await CertificateAuthority.load(existing).catch((error: unknown) => {
+      throw new ConfigError(
+        `cannot load ${join(this.#folder, name)}.crt and its key: ${errorMessage(error)}; restore both from a backup`,
+      );
+    });
     this.#crossCertificates.set(known.commonName, this.#read(keyFileNames.crossCertificate(name)));
+
     // An external CA is never renewed.
     const isOurs = known.commonName.split('@')[0] === commonName;
     const lasts = known.validFromMs <= this.#nowMs && known.validToMs - this.#nowMs > authorityRenewWithinDays * dayMs;
     if (!isOurs || lasts) return known;
+
     const { authority, pair } = await known.renew(caValidityDays, this.#nowMs);
-    const alsoTrusted = certificatesIn(existing?.cert ?? '').slice(1);
+    const alsoTrusted = certificatesIn(existing.cert).slice(1);
     this.#writePair(name, { ...pair, cert: [pair.cert, ...alsoTrusted].join('') });
     return authority;
   }
@@ -259,6 +269,7 @@ class Writer {
     const isForPeople = name.startsWith('admin');
     const userName = isForPeople ? `${administrator.commonName}${this.#suffix}` : name.replace(/\.conf$/, '');
     const caCert = readFileSync(join(this.#folder, `${certificateNames.ca}.crt`), 'utf8');
+
     const existing = this.#read(name) ?? '';
     const cert = certificateInKubeconfig(existing);
     const cluster = this.#clusterName;
@@ -270,6 +281,7 @@ class Writer {
       valueInKubeconfig(existing, 'server') === serverUrl &&
       valueInKubeconfig(existing, 'certificate-authority-data') === Buffer.from(caCert).toString('base64');
     if (cert !== '' && isCurrent && (await this.#lasts(authority, cert))) return;
+
     const pair = await authority.issue(request, this.#nowMs, await this.#keptPeriod(authority, cert));
     this.#write(name, kubeconfig({ serverUrl, userName, context, cluster, caCert, pair, json: !isForPeople }));
   }
@@ -282,6 +294,7 @@ class Writer {
         this.#write(`${name}.pub`, createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString());
       return;
     }
+
     const pair = await createSigningKey();
     this.#write(`${name}.key`, pair.privateKey);
     this.#write(`${name}.pub`, pair.publicKey);
@@ -290,6 +303,7 @@ class Writer {
   async #lasts(authority: CertificateAuthority, cert: string): Promise<boolean> {
     // A certificate that cannot be parsed is replaced.
     if (this.#all || (await authority.validUntilMs(cert, this.#nowMs).catch(() => undefined)) === undefined) return false;
+
     const { validFrom, validTo } = new X509Certificate(cert);
     return !needsRenewal({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }, this.#nowMs);
   }
@@ -298,8 +312,10 @@ class Writer {
   async #keptPeriod(authority: CertificateAuthority, cert: string): Promise<Period | undefined> {
     const untilMs = await authority.validUntilMs(cert).catch(() => undefined);
     if (untilMs === undefined) return undefined;
+
     const validFromMs = Date.parse(new X509Certificate(cert).validFrom);
-    if (this.#all && validFromMs <= this.#nowMs && this.#nowMs < untilMs) return undefined;
+    const isValidNow = validFromMs <= this.#nowMs && this.#nowMs < untilMs;
+    if (this.#all && isValidNow) return undefined;
     // One day more than a lifetime covers the backdating of its start.
     return { fromMs: Math.max(validFromMs, untilMs - (certificateDays + 1) * dayMs), untilMs };
   }

@@ -23,7 +23,8 @@ export function createEncryptionKey(): EncryptionKey {
  * enough for any number of writes. Unencrypted values stay readable, for snapshots from before the first key.
  */
 export function encryptionConfigText({ keys, active }: EncryptionKeys): string {
-  const ordered = keys.toSorted((a, b) => Number(b.name === active) - Number(a.name === active));
+  // The first key of the first provider encrypts.
+  const ordered = [...keys.filter(({ name }) => name === active), ...keys.filter(({ name }) => name !== active)];
   const secretbox = keys.length === 0 ? [] : [{ secretbox: { keys: ordered.map(({ name, secret }) => ({ name, secret })) } }];
   const providers = active === undefined ? [{ identity: {} }, ...secretbox] : [...secretbox, { identity: {} }];
   const resources = [{ resources: ['secrets'], providers }];
@@ -39,6 +40,7 @@ export function parseEncryptionKeys(text: string): EncryptionKeys | undefined {
       keys: (first.secretbox ?? second?.secretbox)?.keys ?? [],
       active: first.secretbox?.keys[0].name,
     };
+
     const isValid = parsed.keys.every(
       ({ name, secret }) => name.match(/^flotilla-[0-9a-f]{16}$/) && secret.match(/^[A-Za-z0-9+/]{43}=$/),
     );
