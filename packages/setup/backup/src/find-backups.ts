@@ -54,20 +54,31 @@ export async function listBackups(
     unread.push(what);
     reporter.warn(`cannot read ${what}: ${errorMessage(error)}`);
   };
-  const candidates = repository === undefined ? [] : await candidatesIn(repository, clusterId, skip);
-  for (const { owner, settings } of repository === undefined ? await new SharedSchedules(plane).list() : []) {
-    if (settings === undefined) continue;
-    try {
-      candidates.push(...(await candidatesIn(await scheduledRepository(settings.repository, reporter), clusterId, skip)));
-    } catch (error) {
-      skip(`the backups of the schedule of ${owner}`, error);
-    }
-  }
+
+  const candidates =
+    repository === undefined
+      ? await scheduledCandidates(plane, clusterId, skip, reporter)
+      : await candidatesIn(repository, clusterId, skip);
   candidates.sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || b.timeMs - a.timeMs);
   return { candidates, unread };
 }
 
 type Skip = (what: string, error: unknown) => undefined;
+
+/** The backups in the repositories of the cluster's schedules. */
+async function scheduledCandidates(plane: ControlPlane, clusterId: string, skip: Skip, reporter: Reporter): Promise<Candidate[]> {
+  const candidates: Candidate[] = [];
+  for (const { owner, settings } of await new SharedSchedules(plane).list()) {
+    if (settings === undefined) continue;
+    try {
+      const repository = await scheduledRepository(settings.repository, reporter);
+      candidates.push(...(await candidatesIn(repository, clusterId, skip)));
+    } catch (error) {
+      skip(`the backups of the schedule of ${owner}`, error);
+    }
+  }
+  return candidates;
+}
 
 async function candidatesIn(repository: Repository, clusterId: string, skip: Skip): Promise<Candidate[]> {
   return (await repository.list()).map(({ id, time, hostname }) => {
@@ -107,9 +118,11 @@ export async function findLastCopy(
   const restoreId = restoreIdOf({ metadata });
   const isSinceRestore = (saved: SavedVolume) => restoreId === undefined || saved.restoreId === restoreId;
   const byName = await firstCopy(own, (saved) => saved.name === metadata.name && isSinceRestore(saved));
+  if (byName !== undefined) return byName;
+
   const checksum = metadata.annotations?.[sourceAnnotation];
   // A volume that was created empty has nothing in common with a deleted claim of the same name.
-  if (byName !== undefined || checksum === undefined) return byName;
+  if (checksum === undefined) return undefined;
 
   const source = await firstCopy(candidates, ({ section }, { index }) => index?.[section]?.sha256 === checksum);
   if (source !== undefined) return source;

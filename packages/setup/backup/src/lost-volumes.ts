@@ -32,6 +32,7 @@ export function lostVolumeAccess(plane: ControlPlane, sources: BackupSources, re
   // The result of the search is kept, so that what is restored is what the user has confirmed.
   let listing: Listing | undefined;
   const copies = new Map<string, SavedCopy>();
+
   return {
     ...access,
     unreadBackups: (): readonly string[] => listing?.unread ?? [],
@@ -68,14 +69,17 @@ export function lostVolumeAccess(plane: ControlPlane, sources: BackupSources, re
         const { saved } = defined(copies.get(name), 'a volume that was found');
         return { ...saved, name, savedName: saved.name };
       });
+
       return withTransit(plane, async (directory, beforeWrite) => {
         const source = reportBytes(untilAborted(backup.read(), signal), `Reading backup ${id}`, reporter);
         const select = () => wanted.map(({ section }) => section);
         const { index, notes } = await readArchive(source, { directory, beforeWrite, select });
+
         const extracted = new ExtractedVolumes(plane.client, directory);
         await extracted.requireRoom(to, wanted).catch((error: unknown) => {
           throw error instanceof NoRoomError ? new NoRoomError(`${error.message}, or choose another node with --to`) : error;
         });
+
         const target = await plane.client.resource(resourceTypes.nodes).get(to);
         const placements = new Map<string, (volume: Volume) => Volume>();
         for (const { name, savedName, section } of wanted) {
@@ -89,14 +93,13 @@ export function lostVolumeAccess(plane: ControlPlane, sources: BackupSources, re
             signal,
             confirmLock,
           } as const;
+
           const { path, changes } = await uploadVolume(plane.client, upload, reporter);
           for (const change of changes) reporter.warn(`volume ${name}: ${change}`);
+
+          const losses = [...errorsOfVolume(notes, savedName), ...changes];
           // The cast is safe, because both functions keep the identity in the metadata.
-          placements.set(
-            name,
-            (volume) =>
-              withChanges(placedVolume(volume, target, path), [...errorsOfVolume(notes, savedName), ...changes]) as Volume,
-          );
+          placements.set(name, (volume) => withChanges(placedVolume(volume, target, path), losses) as Volume);
         }
         return placements;
       });

@@ -115,13 +115,20 @@ export class Supervisor {
   /** Stops a previous supervisor's leftover processes, then starts the stages in order. */
   async start(signal: AbortSignal, beforeApiServers?: () => Promise<void>, beforeAddons?: () => unknown): Promise<void> {
     await stopOrphanedProcesses(this.#options.state.pids, this.#options.clock, (name) => !isPredecessor(name));
+
     // A worker's add-ons wait for no stage, because the earlier ones are not healthy while the API is down.
-    if (!this.#options.specs.some(({ component }) => component === 'apiserver'))
-      for (const managed of this.#processes.values()) if (managed.spec.placement !== undefined) managed.start();
+    const isWorker = !this.#options.specs.some(({ component }) => component === 'apiserver');
+    if (isWorker) {
+      const addons = [...this.#processes.values()].filter(({ spec }) => spec.placement !== undefined);
+      for (const managed of addons) managed.start();
+    }
+
     for (const stage of this.#stages()) {
       if (stage.some(({ spec }) => spec.component === 'apiserver')) await beforeApiServers?.();
       if (stage.some(({ spec }) => spec.stage >= stages.helpers)) beforeAddons?.();
-      for (const managed of stage) if (this.#processes.has(managed.spec.name)) managed.start();
+      for (const managed of stage) {
+        if (this.#processes.has(managed.spec.name)) managed.start();
+      }
       await this.#whenHealthy(stage, signal);
     }
     this.#hasStarted = true;
@@ -132,13 +139,16 @@ export class Supervisor {
     const saved = this.#options.state.load();
     if (saved === undefined) return;
     while (!this.#hasStarted && !this.#stopping) await sleep(this.#options.clock, stageProbeIntervalMs);
+
     for (const managed of this.#stages().flat().reverse()) {
-      if (saved.specs.some((spec) => isSameProcess(spec, managed.spec, saved.cluster))) continue;
+      const isUnchanged = saved.specs.some((spec) => isSameProcess(spec, managed.spec, saved.cluster));
+      if (isUnchanged) continue;
       await managed.stop();
       this.#all.delete(managed.spec.name);
       this.#processes.delete(managed.spec.name);
     }
     if (this.#stopping) return;
+
     for (const spec of saved.specs.filter(({ name }) => !this.#all.has(name))) {
       const managed = this.#manage(spec);
       this.#all.set(spec.name, managed);
@@ -146,6 +156,7 @@ export class Supervisor {
       this.#processes.set(spec.name, managed);
       managed.start();
     }
+
     await this.onReload?.(saved);
   }
 
@@ -153,11 +164,15 @@ export class Supervisor {
   async place(spec: ProcessSpec, isPlaced: boolean): Promise<void> {
     const managed = this.#all.get(spec.name);
     if (managed === undefined || this.#stopping) return;
+
     if (isPlaced && !this.#processes.has(spec.name)) {
       managed.start();
       this.#processes.set(spec.name, managed);
-    } else if (!isPlaced && this.#processes.delete(spec.name)) await managed.stop();
-    if (!isPlaced) await stopPredecessor(this.#options.state, spec, this.#options.clock);
+    } else if (!isPlaced) {
+      const wasPlacedHere = this.#processes.delete(spec.name);
+      if (wasPlacedHere) await managed.stop();
+      await stopPredecessor(this.#options.state, spec, this.#options.clock);
+    }
     recordPlaced(this.#options.state, spec, isPlaced);
   }
 
@@ -166,6 +181,7 @@ export class Supervisor {
     const { clock, specs } = this.#options;
     const kubelets = [...this.#processes.values()].filter(({ spec }) => spec.podsRootDir !== undefined);
     await Promise.all(kubelets.map((kubelet) => kubelet.requestExit('SIGUSR2')));
+
     const slackEndMs = clock.monotonicMs() + terminationSlackMs;
     let graceMs = 0;
     while (kubelets.some(({ pid }) => pid !== undefined) && clock.monotonicMs() < slackEndMs + graceMs) {
@@ -178,10 +194,12 @@ export class Supervisor {
   async stop({ keepPods }: { readonly keepPods: boolean }): Promise<void> {
     this.#stopping = true;
     if (!keepPods) await this.terminatePods();
+
     for (const stage of this.#stages().reverse()) {
       await Promise.all(stage.map((managed) => managed.stop()));
       for (const { spec } of stage) await stopPredecessor(this.#options.state, spec, this.#options.clock);
       if (keepPods) continue;
+
       const kubelets = stage.flatMap(({ spec: { podsRootDir: root, host } }) => (root === undefined ? [] : [{ root, host }]));
       await Promise.all(
         kubelets.map(async ({ root, host }) => {
@@ -201,11 +219,13 @@ export class Supervisor {
       file: new ProbeResultFile(probeResultsDir(state, node), 'supervisor', clock, log),
     }));
     void this.#limits.run(() => [...this.#processes.values()], signal);
+
     const stuckStarts = new StuckStarts(clock, log);
     while (!signal.aborted) {
       const delayMs = await this.#monitor.check([...this.#processes.values()]);
       if (signal.aborted) return;
       for (const managed of this.#processes.values()) if (this.#monitor.isStarting(managed)) stuckStarts.check(managed);
+
       const problems = this.problems();
       for (const { node, file } of files)
         file.publish([processesResult(problems.filter(({ host }) => host === node).map(({ clause }) => clause))]);
@@ -221,6 +241,7 @@ export class Supervisor {
     const reachable = [...this.#processes.values()].filter(
       ({ spec }) => !injected.some(({ name, cut }) => cut && name === spec.host),
     );
+
     const { specs } = this.#options;
     return [
       ...this.#limits.problems(nodesOf(specs)[0] ?? specs[0]?.host ?? ''),
@@ -262,6 +283,7 @@ export class Supervisor {
       pid === undefined || paused // do not probe a stopped or paused process, which cannot respond
         ? [false, '' as const]
         : await Promise.all([this.#prober.healthy(spec), this.#prober.role(spec)]);
+
     const rssBytes = pid === undefined ? 0 : residentBytes(pid);
     return {
       name: spec.name,
@@ -311,6 +333,7 @@ export class Supervisor {
   async #whenHealthy(stage: readonly ManagedProcess[], signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
     const deadlineMs = clock.monotonicMs() + stageTimeoutMs;
+
     const waiting = stage.filter(({ wanted }) => wanted);
     while (clock.monotonicMs() < deadlineMs) {
       // Probe one process at a time, because probing one that is still starting only takes CPU time from it.

@@ -64,9 +64,11 @@ export async function backUp(run: Run, { wasInterrupted, waitsForLocks, onSaved 
 
   const { repository, contents } = created;
   onSaved?.(contents);
+
   const { createdAt, clusterId } = contents.manifest;
   const errors = errorsOf(contents);
   const longPauses = contents.notes.flatMap(({ isLongPause, message }) => (isLongPause ? message : []));
+
   const tookMs = clock.wallMs() - startMs;
   const nextMs = await end(run, errors.length === 0 ? 'complete' : 'partial');
   await record(run, {
@@ -105,7 +107,8 @@ async function deleteOldBackups(run: Run, repository: Repository, clusterId: str
     await setLockedSince(undefined);
   } catch (error) {
     // After a restore, the lock of a machine that was lost during a backup can outlast several intervals.
-    if (!(error instanceof LockedError) || clock.wallMs() - sinceMs > lockedRetentionMsMax) throw error;
+    const isLockedTooLong = clock.wallMs() - sinceMs > lockedRetentionMsMax;
+    if (!(error instanceof LockedError) || isLockedTooLong) throw error;
     reporter.warn(`old backups will be deleted after a later backup, because ${error.message}`);
     await setLockedSince(sinceMs);
   }

@@ -42,19 +42,23 @@ async function backUpUnrecorded(
 async function claimAndRun(plane: ControlPlane, schedules: SharedSchedules, reporter: Reporter): Promise<void> {
   const { host, client } = plane;
   await shareOwnSchedule(plane, schedules);
+
   const failures: string[] = [];
   for (const { owner, attempt } of await schedules.list()) {
     if (owner !== host && (await hasBetterStandby(plane, owner))) continue;
+
     const nowMs = client.clock.wallMs();
-    const schedule = await schedules.update(owner, (current) =>
-      current?.settings !== undefined && nextAttemptMs(current, host, nowMs) <= nowMs
-        ? beginAttempt(current, current.settings, host, nowMs)
-        : undefined,
-    );
+    const schedule = await schedules.update(owner, (current) => {
+      if (current?.settings === undefined) return undefined;
+      const isDue = nextAttemptMs(current, host, nowMs) <= nowMs;
+      return isDue ? beginAttempt(current, current.settings, host, nowMs) : undefined;
+    });
     if (schedule?.settings === undefined) continue;
+
     const run = { plane, schedules, reporter, failures, schedule, settings: schedule.settings };
     await backUp(run, { wasInterrupted: attempt !== undefined, waitsForLocks: true });
   }
+
   await publish(plane, schedules);
   if (failures.length > 0) throw new ConfigError(`the scheduled backup failed: ${failures.join('; ')}`);
 }

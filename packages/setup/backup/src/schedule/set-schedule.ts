@@ -45,6 +45,7 @@ export async function applySchedule(plane: ControlPlane, request: ScheduleReques
   readKeys(plane.state.pki, encryptionConfigOf(plane.saved)); // fails on a control plane that cannot create backups
   await requireRunning(plane);
   await shareOwnSchedule(plane, new SharedSchedules(plane));
+
   const { repository, recreates } = request;
   const { isNew } = await openForBackups(plane, repository, reporter, { recreates });
   return exclusively(plane, reporter, () => replaceSchedules(plane, request, isNew, reporter));
@@ -63,6 +64,7 @@ async function replaceSchedules(
   const [previous] = replaced;
   const { everyMs, keep } = previous?.settings ?? defaultRetention;
   const settings = { repository, everyMs: request.everyMs ?? everyMs, keep: request.keep ?? keep };
+
   const isSame = previous !== undefined && !isNew && isDeepStrictEqual(previous.settings, settings);
   const unchanged = isSame && (await isAvailable(plane, previous.owner)) ? previous : undefined;
 
@@ -71,7 +73,9 @@ async function replaceSchedules(
     await write(plane, schedules, plane.host, settings, reporter);
     // This control plane has just passed the check. The others repeat theirs once their results are gone.
     await writeStatus(plane, plane.host, { checks: JSON.stringify({ [plane.host]: '' }) });
-  } else await repeatFailedChecks(plane, schedules, unchanged.owner);
+  } else {
+    await repeatFailedChecks(plane, schedules, unchanged.owner);
+  }
 
   const owner = unchanged?.owner ?? plane.host;
   for (const other of replaced) if (other.owner !== owner) await write(plane, schedules, other.owner, undefined, reporter);
@@ -130,6 +134,7 @@ export async function removeSchedule(
   await shareOwnSchedule(plane, schedules);
   if (owner !== plane.host && !(await ownersIn(schedules)).includes(owner))
     throw new ConfigError(`${owner} has no backup schedule; "flotilla status" lists the schedules`);
+
   await write(plane, schedules, owner, undefined, reporter);
   await publish(plane, schedules, 'delete');
   return ownersIn(schedules);

@@ -32,6 +32,7 @@ export async function outboundProblem(
       };
     }),
   );
+
   let failed = results.filter(({ blocked }) => blocked.length > 0);
   if (failed.length > 0 && failed.length < results.length) {
     // The API lists a control plane for some seconds after its removal, and while its store restarts.
@@ -39,12 +40,13 @@ export async function outboundProblem(
     failed = failed.filter(({ address, isStopped }) => members.includes(address) && !isStopped);
   }
   if (failed.length === 0) return undefined;
+
   const targets = failed.map(({ address, blocked }) => `${portsText(blocked)} at ${address}`).join(', ');
   return `this machine cannot reach the store on ${targets}; check that it runs there. If that machine is gone for good, run "flotilla replace NAME" on a control plane. ${admitAdvice(host.address)}`;
 }
 
 /**
- * Tests the way in, which only another machine can do: the store connects to a member as soon as it is added.
+ * Tests whether the peer port accepts connections from other machines. The store connects to a member as soon as it is added.
  * @param addMember runs while this process listens in place of the member
  * @returns false if no connection arrived
  */
@@ -59,8 +61,9 @@ export async function isContactedByStore(
     settle = resolve;
   });
   try {
-    // A port that is taken has its own check.
-    if (!(await answerProbes(host.address, storePorts.peer, done.signal, () => settle(true)))) return true;
+    const isListening = await answerProbes(host.address, storePorts.peer, done.signal, () => settle(true));
+    if (!isListening) return true; // A port that is taken has its own check.
+
     await addMember();
     return await contacted.finally(clock.after(peerContactMs, () => settle(false)));
   } finally {

@@ -127,6 +127,9 @@ export function machineChecks(
 ): Check[] {
   const { host, runtime } = machine;
   const isNew = state.load() === undefined;
+  // A virtual IP may be on another machine.
+  const listeningHere = specs.filter(({ address }) => [host.address, '127.0.0.1'].some((own) => address.startsWith(`${own}:`)));
+
   return [
     rootCheck,
     disksCheck(state),
@@ -146,23 +149,20 @@ export function machineChecks(
     ...(machine.settings.wireguard?.enabled === true ? [{ name: 'WireGuard', problem: wireguardProblem }] : []),
     { name: 'CIDRs', warning: !isNew, problem: () => cidrProblem(machine.settings, isFirst && isNew) },
     { name: 'FileContent--proc-sys-net-ipv4-ip_forward', problem: () => (dryRun ? undefined : allowForwarding()) },
-    {
-      name: 'ContainerRuntime',
-      problem: async () => {
-        if (runtime.startsWith('unix://')) {
-          const socket = runtime.slice('unix://'.length);
-          return existsSync(socket) ? undefined : `--cri-socket: nothing listens on ${socket}; systemctl start containerd`;
-        }
-        if (runtime === 'auto' && (await automaticRuntime()) === 'cri') return undefined;
-        const problem = await namespacesProblem();
-        return problem && `cannot create containers: ${problem.cause}; ${problem.fix}`;
-      },
-    },
-    ...portChecks(
-      state,
-      specs.filter(({ address }) => [host.address, '127.0.0.1'].some((own) => address.startsWith(`${own}:`))),
-    ), // a virtual IP may be on another machine
+    { name: 'ContainerRuntime', problem: () => runtimeProblem(runtime) },
+    ...portChecks(state, listeningHere),
   ];
+}
+
+async function runtimeProblem(runtime: Machine['runtime']): Promise<string | undefined> {
+  if (runtime.startsWith('unix://')) {
+    const socket = runtime.slice('unix://'.length);
+    return existsSync(socket) ? undefined : `--cri-socket: nothing listens on ${socket}; systemctl start containerd`;
+  }
+  if (runtime === 'auto' && (await automaticRuntime()) === 'cri') return undefined;
+
+  const problem = await namespacesProblem();
+  return problem && `cannot create containers: ${problem.cause}; ${problem.fix}`;
 }
 
 /**
@@ -184,6 +184,7 @@ export function portChecks(state: StateDir, specs: readonly ProcessSpec[]): Chec
         if (error === undefined) return undefined;
         if (error.code === 'EADDRNOTAVAIL')
           return `${host} is not an address of this machine; specify one with --apiserver-advertise-address`;
+
         const holder = portHolder(port);
         const move = name === 'dns' ? ', or move it with --dns-port of "flotilla init" or "flotilla change network"' : '';
         return `Port ${port} is in use${holder === undefined ? '' : ` by ${holder}`}; stop that program, because ${name} needs the port${move}`;
@@ -222,47 +223,53 @@ export function allowForwarding(forwarding = '/proc/sys/net/ipv4/ip_forward'): s
 export function refuseOtherCluster(state: StateDir, machine: Machine, isReturning = false): void {
   const saved = state.loadToChange();
   if (saved === undefined) return;
+
   const { machine: before } = saved;
   const other = (what: string) =>
     new ConfigError(`${state.root} ${what}; run "flotilla reset" to delete it, or use another --state-dir`);
   // A machine that serves a cluster is never told to delete its data.
+  const isDisposable = before?.isRetired === true || before?.setup?.isFirst === true;
   const inUse = (what: string, advice: string) =>
-    before === undefined || (before.isRetired !== true && before.setup?.isFirst !== true)
-      ? new ConfigError(`${state.root} ${what}; ${advice}`)
-      : other(what);
+    isDisposable ? other(what) : new ConfigError(`${state.root} ${what}; ${advice}`);
   const putBack = 'put the earlier value back, because only a new cluster can have another';
   const retire = 'to give it another role or cluster, first take it out of this one with "flotilla retire"';
+
   if (saved.storeHost !== undefined) throw inUse('contains a store member', retire);
   if (before === undefined) throw other('contains a local cluster created by "flotilla up"');
   if (before.isRetired === true && before.controlPlane) throw other('contains a control plane that was retired or replaced');
+
   const keepsSubnets = (['podSubnet', 'serviceSubnet'] as const).every((key) =>
     keepsCidrs(before.settings[key], machine.settings[key]),
   );
   const what = before.controlPlane ? 'a control plane' : 'a node';
   const already = `shows that this machine is already ${what} of the cluster at ${before.settings.controlPlaneEndpoint}, as "${before.host.name}" (${before.host.address})`;
-  if (before.controlPlane === machine.controlPlane && keepsSubnets) {
-    // A machine that was away may join again after its cluster has added IPv6.
-    if (!isReturning && before.settings.podSubnet !== machine.settings.podSubnet)
-      throw new ConfigError(`${state.root} ${already}; to add IPv6, run "flotilla change cidrs" on a control plane`);
-    const advice = adviceFor(before, machine, isReturning);
-    if (advice !== undefined) throw new ConfigError(`${state.root} ${already}; ${advice}`);
-    if (hasStoreMember(before) !== hasStoreMember(machine))
-      throw inUse('contains a control plane with a different etcd topology', putBack);
-    if (before.settings.dnsDomain !== machine.settings.dnsDomain)
-      throw inUse(`contains a cluster with the DNS domain ${before.settings.dnsDomain ?? defaultDnsDomain}`, putBack);
-    return;
-  }
   if (before.controlPlane !== machine.controlPlane) throw inUse(already, retire);
-  const cidrs = `the pod CIDR ${before.settings.podSubnet} and the Service CIDR ${before.settings.serviceSubnet}`;
-  throw inUse(`${already}, with ${cidrs}`, `keep these CIDRs, which cannot change; ${retire}`);
+  if (!keepsSubnets) {
+    const cidrs = `the pod CIDR ${before.settings.podSubnet} and the Service CIDR ${before.settings.serviceSubnet}`;
+    throw inUse(`${already}, with ${cidrs}`, `keep these CIDRs, which cannot change; ${retire}`);
+  }
+
+  // A machine that was away may join again after its cluster has added IPv6.
+  if (!isReturning && before.settings.podSubnet !== machine.settings.podSubnet)
+    throw new ConfigError(`${state.root} ${already}; to add IPv6, run "flotilla change cidrs" on a control plane`);
+  const advice = adviceFor(before, machine, isReturning);
+  if (advice !== undefined) throw new ConfigError(`${state.root} ${already}; ${advice}`);
+
+  if (hasStoreMember(before) !== hasStoreMember(machine))
+    throw inUse('contains a control plane with a different etcd topology', putBack);
+  if (before.settings.dnsDomain !== machine.settings.dnsDomain)
+    throw inUse(`contains a cluster with the DNS domain ${before.settings.dnsDomain ?? defaultDnsDomain}`, putBack);
 }
 
-/** The way to a different name, address or endpoint that keeps the data. */
+/** The way to a different name, address or endpoint that keeps the data. Undefined if the command can continue. */
 function adviceFor(before: Machine, { host, settings, controlPlane }: Machine, isReturning: boolean): string | undefined {
   if (before.host.name !== host.name) return `a Node keeps its name, so use --node-name ${before.host.name}`;
-  if (before.settings.controlPlaneEndpoint === settings.controlPlaneEndpoint || isReturning) {
-    if (before.host.address === host.address || !controlPlane) return undefined;
-  } else if (before.host.address === host.address)
+
+  const isSameCluster = isReturning || before.settings.controlPlaneEndpoint === settings.controlPlaneEndpoint;
+  const isSameAddress = before.host.address === host.address;
+  // A node can join again at a new address, but a control plane cannot.
+  if (isSameCluster && (isSameAddress || !controlPlane)) return undefined;
+  if (isSameAddress)
     return 'give that endpoint, or change it with "flotilla change endpoint"; to leave that cluster, use "flotilla retire"';
   return `to move it, run "flotilla change address ${host.address}"`;
 }

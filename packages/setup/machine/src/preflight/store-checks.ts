@@ -24,6 +24,7 @@ import type { Check } from './preflight.js';
  */
 export function storeChecks(state: StateDir, machine: Machine, isFirst: boolean): readonly Check[] {
   if (!machine.controlPlane || hasStoreMember(machine)) return [];
+
   const store = storeOf(clusterOf(machine), state, certificateNames.apiserverStoreClient);
   const isOurs = machine.settings.storeHosts !== undefined;
   const required = isOurs ? [cert(state, certificateNames.storeCa), key(state, certificateNames.storeCa)] : filesOf(store);

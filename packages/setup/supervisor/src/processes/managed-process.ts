@@ -88,7 +88,10 @@ export class ManagedProcess {
 
   /** Suspends (SIGSTOP) or resumes (SIGCONT) the process. Does nothing if it is not running. */
   pause(still: boolean): void {
-    if (still === this.paused || !this.signal(still ? 'SIGSTOP' : 'SIGCONT')) return;
+    if (still === this.paused) return;
+    const isRunning = this.signal(still ? 'SIGSTOP' : 'SIGCONT');
+    if (!isRunning) return;
+
     if (!still) this.#child?.kill('SIGCONT'); // also resume the parent nsenter, which stops itself when its child stops
     this.#pausedPid = still ? this.pid : undefined;
   }
@@ -111,7 +114,9 @@ export class ManagedProcess {
 
   /** Sends SIGTERM, then SIGKILL after the grace period, and resolves once the process has exited. */
   async stop(): Promise<void> {
-    if (!(await this.requestExit('SIGTERM'))) return;
+    const wasRunning = await this.requestExit('SIGTERM');
+    if (!wasRunning) return;
+
     const cancel = this.#deps.clock.after(stopGraceMs, () => {
       this.#deps.log.warn({ process: this.spec.name, pid: this.pid }, 'process did not stop in time; sent SIGKILL');
       this.signal('SIGKILL');
@@ -128,6 +133,7 @@ export class ManagedProcess {
     this.#wanted = false;
     this.#pendingRestart?.();
     this.#pendingRestart = undefined;
+
     await this.#started;
     if (this.#identity === undefined) return false;
     this.signal(signal);
@@ -146,6 +152,7 @@ export class ManagedProcess {
       this.#spawnChild();
       return;
     }
+
     this.#starting = true;
     this.#started = starting
       .catch((err: unknown) => this.#restartLater(0, { err }))
@@ -173,11 +180,13 @@ export class ManagedProcess {
   async #enter(hosts: HostAccess, clock: Clock): Promise<void> {
     const entrance = await hosts.enter(this.spec.host);
     if (!this.#wanted) return;
+
     const { pid } = this.#spawn(entrance);
     let ended = false;
     void this.#exited.then(() => {
       ended = true;
     });
+
     while (pid !== undefined && !ended && this.#identity === undefined) {
       this.#seen(childOf(pid));
       if (this.#identity === undefined) await sleep(clock, childPollMs);
@@ -189,6 +198,7 @@ export class ManagedProcess {
     const { component, args, opensDoors } = this.spec;
     const [executable = '', ...leading] = [...entrance, ...withNodeFlags(command, component)];
     const output = logFile === undefined ? 'inherit' : openSync(logFile, 'a', 0o600);
+
     const startedMs = clock.monotonicMs();
     const channel = opensDoors === true ? (['ipc'] as const) : [];
     const child = spawn(executable, [...leading, component, ...args, ...extraArgs], {
@@ -198,6 +208,7 @@ export class ManagedProcess {
     this.#child = child;
     if (typeof output === 'number') closeSync(output);
     if (opensDoors === true) openSocketsFor(child);
+
     this.#exited = new Promise((resolve) => {
       const onExit = (reason: object) => {
         this.#identity = undefined;
@@ -223,6 +234,7 @@ export class ManagedProcess {
     this.#failures = ranMs >= restartResetMs ? 1 : this.#failures + 1;
     const delayMs = backoffMs(this.#failures, restartBackoff, random);
     log.warn({ process: this.spec.name, ...reason, ranMs: Math.round(ranMs), delayMs: Math.round(delayMs) }, 'died, restarting');
+
     this.#pendingRestart = clock.after(delayMs, () => {
       this.#pendingRestart = undefined;
       this.restarts++;

@@ -93,6 +93,7 @@ async function createNode(client: ApiClient, { name, address }: Host, mayExist: 
 export async function refuseTakenName(client: ApiClient, { name }: Host, state?: StateDir): Promise<void> {
   const node = await client.resource(resourceTypes.nodes).get(name).catch(ignoreNotFound);
   if (node === undefined) return;
+
   const before = state?.load()?.machine;
   if (state === undefined || before === undefined) throw nameTaken(name);
   if (nodeOwner(registrationOf(node), before.id, systemClock.wallMs()) === 'successor')
