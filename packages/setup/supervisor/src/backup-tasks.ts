@@ -71,23 +71,28 @@ async function runSchedules(deps: Deps, saved: SavedCluster): Promise<never> {
   const { state, clock, signal } = deps;
   const { schedule, nextBackup } = backupFiles(state);
   const isPostponed = () => existsSync(nextBackup) && Date.parse(readFileSync(nextBackup, 'utf8')) > clock.wallMs();
-  // The first run also shares a schedule that the store lacks, as after an upgrade or a restored snapshot.
-  // Schedules are encrypted with the service account key, so a new one needs that too.
+
+  // A run also shares this host's schedule through the store, encrypted with the service account key. So one is due at the
+  // start, because the store may lack the schedule after an upgrade or a restore, and whenever that key changes.
   const keyVersion = () => statSync(join(state.pki, 'sa.key'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   let sharedWith: number | undefined;
   let lastCheck: LastCheck | undefined;
   const steps = new ClockSteps(clock);
+
   for (let elapsedMs = pollMs; ; elapsedMs += pollMs) {
     await sleep(clock, pollMs, signal);
     if (steps.hasStepped()) sharedWith = undefined; // The run corrects a time that a wrong clock has set.
+
     const key = keyVersion();
     const hints = elapsedMs % takeoverPollMs === 0 ? await readHints(deps, saved) : undefined;
     let isLate = hints?.canTakeOver === true;
-    const isDue = () => isLate || (existsSync(schedule) && !(sharedWith === key && isPostponed()));
+    const isOwnDue = () => existsSync(schedule) && (sharedWith !== key || !isPostponed());
+    const isDue = () => isLate || isOwnDue();
     await runWhile(deps, 'scheduled-backup', isDue, () => {
       sharedWith = key;
       isLate = false;
     });
+
     const now = { atMs: clock.monotonicMs(), hasRestic: hasRestic() };
     if (isCheckDue(hints?.results ?? [], lastCheck, now))
       lastCheck = { ...now, wasRecorded: await runTask(deps, 'check-schedules') };
@@ -105,6 +110,7 @@ async function readHints({ state, log, mayHaveSchedules }: Deps, { machine, host
   // A local cluster has one supervisor. A backup needs the CA's key, which Docker Compose withholds from one control plane.
   const isStandby = machine !== undefined || (host !== undefined && hasCaKey);
   if (apiServer === undefined || !isStandby || mayHaveSchedules?.() === false) return undefined;
+
   const { readBackupHints } = await import('@flotilla/cluster/backup-takeover');
   try {
     const { isLate, checks } = await readBackupHints(state, apiServer.address);
@@ -147,9 +153,8 @@ async function runTask({ state, log, signal, onStatus }: Deps, task: string, fai
 
 /** What a failed child process has written to its standard error. */
 function outputOf(error: unknown): string {
-  return error instanceof Error && 'stderr' in error
-    ? String(error.stderr)
-        .replace(/^Error: /m, '')
-        .trim()
-    : '';
+  if (!(error instanceof Error && 'stderr' in error)) return '';
+  return String(error.stderr)
+    .replace(/^Error: /m, '')
+    .trim();
 }

@@ -41,13 +41,15 @@ export async function pruneReplacedData(
   const marker = join(root, 'prune-since');
   if (!existsSync(marker)) writeFileAtomic(marker, new Date(nowMs).toISOString());
   const sinceMs = Date.parse(readFileSync(marker, 'utf8'));
+
   // A data directory that is a link or a mount point has its copies inside.
   const parents = [data, ...entriesOf(data, /^store(-\d+)?$/).map(([name]) => join(data, name))];
   const copies = [...parents.flatMap(replacedDirectories), ...formerSnapshots(join(data, 'snapshots'))];
   for (const { path, series, timeMs } of copies) {
     const newer = copies.filter((copy) => copy.series === series && copy.timeMs > timeMs && copy.timeMs <= nowMs);
-    const isExpired = timeMs >= sinceMs && newer.length >= replacedData.keptCopies && hasExpired(timeMs + replacedData.keptMs);
-    if (!isExpired) continue;
+    const mayDelete = timeMs >= sinceMs && newer.length >= replacedData.keptCopies;
+    if (!mayDelete || !hasExpired(timeMs + replacedData.keptMs)) continue;
+
     await rm(path, { recursive: true, force: true });
     log.info({ path }, 'deleted replaced data of the store');
   }

@@ -53,6 +53,7 @@ export const host = defineCommand<Flags>({
     const specs = withExtraArgs(processesOf(cluster, name, state, runtime), readComponentArgs(options));
     const saved = { kind: 'compose', cluster, specs, host: name } as const;
     state.save(saved);
+
     // Link the credentials into the state directory, where other commands look for them.
     link(state.pki, new StateDir(state.root).pki);
     if (hasAdminKubeconfig(saved)) link(join(state.pki, kubeconfigNames.admin), state.kubeconfig);
@@ -63,10 +64,12 @@ export const host = defineCommand<Flags>({
     print(`Starting ${specs.flatMap((spec) => (wasPlaced(state, spec) ? spec.name : [])).join(', ')}`);
     const compose = cluster.compose && new ComposeHost({ state, cluster, name, log, print });
     compose?.prepare(isNew);
+
     // The first control plane applies the add-ons' objects. Repeating that at each start restores
     // deleted ones.
     if (name === cluster.controlPlanes[0]?.name)
       void applyAddonsWithRetry(cluster, state.pki, isSummary ? summaryLogger('warn', console.log) : await jsonLogger('addons'));
+
     await runSupervisor(state, saved, { output: isSummary ? 'files' : 'inherit', log, compose });
     return 0;
   },

@@ -48,11 +48,16 @@ export const initStore = defineCommand<Flags>({
     const members = readMembers(flags.members);
     const host = ownMember(members);
     const saved = state.loadToChange();
-    if (saved !== undefined && !isDeepStrictEqual(saved.storeHost?.host, host))
-      throw new ConfigError(
-        `${state.root} already contains part of a cluster; ${saved.storeHost === undefined ? 'use another machine or --state-dir' : 'to move this member, run "flotilla change address"'}`,
-      );
+    if (saved !== undefined && !isDeepStrictEqual(saved.storeHost?.host, host)) {
+      const advice =
+        saved.storeHost === undefined
+          ? 'use another machine or --state-dir'
+          : 'to move this member, run "flotilla change address"';
+      throw new ConfigError(`${state.root} already contains part of a cluster; ${advice}`);
+    }
+
     let storeHost: StoreHost = saved?.storeHost ?? { host, members, state: flags.join ? 'existing' : 'new' };
+
     const ca = key(state, certificateNames.storeCa);
     const needsCa = (flags.join || host !== members[0]) && !existsSync(ca);
     const caCheck = {
@@ -65,10 +70,10 @@ export const initStore = defineCommand<Flags>({
       flags.ignorePreflightErrors,
       print,
     );
+
     const { ensureStoreHostPki } = await import('@flotilla/cluster/generate-pki');
-    print(
-      `[certs] ${await ensureStoreHostPki(state.pki, host, systemClock.wallMs())} certificates and keys written to "${state.pki}"`,
-    );
+    const written = await ensureStoreHostPki(state.pki, host, systemClock.wallMs());
+    print(`[certs] ${written} certificates and keys written to "${state.pki}"`);
 
     const others = new StoreMembers(
       members.filter((member) => member !== host).map(({ address }) => address),
@@ -79,14 +84,13 @@ export const initStore = defineCommand<Flags>({
         if (flags.join) {
           await others.remove(host);
           const isReinstalled = true;
-          storeHost = {
-            ...storeHost,
-            members: readMembers((await others.expect(host, isReinstalled, 'store host')).split(',').map(withoutUrl)),
-          };
+          const initialCluster = await others.expect(host, isReinstalled, 'store host');
+          storeHost = { ...storeHost, members: readMembers(initialCluster.split(',').map(withoutUrl)) };
         }
         const { pki, data } = state;
         state.save({ cluster: clusterOfStoreHost(storeHost), specs: storeHostProcesses(storeHost, { pki, data }), storeHost });
       }
+
       print(`[etcd] store run by ${await startService(state)}`);
       await waitForStoreListener(state, host);
       if (storeHost.state === 'existing') {
@@ -114,8 +118,9 @@ export function readMembers(entries: readonly string[], flag = '--members'): rea
     return { name, address };
   });
   if (members.length === 0) throw new ConfigError('--members is required: list every store host as name=address');
-  if (new Set(members.flatMap(({ name, address }) => [name, address])).size < 2 * members.length)
-    throw new ConfigError(`${flag}: a name or an address is listed twice`);
+
+  const words = members.flatMap(({ name, address }) => [name, address]);
+  if (new Set(words).size < words.length) throw new ConfigError(`${flag}: a name or an address is listed twice`);
   return members;
 }
 

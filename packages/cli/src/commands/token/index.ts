@@ -61,6 +61,7 @@ const create = defineCommand<CreateFlags>({
         console.log(token);
         return 0;
       }
+
       const { server, ca } = await readClusterInfo(client);
       if (given.usages.includes('signing')) await waitForTokenSignature(client, token);
       const key = options.certificateKey;

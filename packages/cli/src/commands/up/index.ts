@@ -47,15 +47,18 @@ export const up = defineCommand<SelectionFlags & UpFlags>({
       wantsExample: given.bare === false,
     };
     const progress = new Progress(systemClock);
+
     const running = await runningCluster(state);
     if (running !== undefined && local !== undefined) checkRunningFlags(options, running);
     else if (running !== undefined && given.nodes !== undefined)
       throw new ConfigError('--nodes: this is a cluster of machines; add nodes with "flotilla join"');
+
     const isResized = local !== undefined && options.loopbackCluster.nodes.length !== local.cluster.nodes.length;
     const saved =
       running === undefined || isResized
         ? await startCluster(options, state, progress, running, unlockSlots)
         : await confirmRunning(options, state, running, progress, given.selection);
+
     if (saved === undefined) return interruptedExitCode;
     await printSummary(state, saved);
     return 0;
@@ -72,9 +75,11 @@ async function confirmRunning(
   const finished = isMachine(saved) || existsSync(state.upFinished);
   console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');
   if (saved.kind === 'machine' || saved.kind === 'store host') return saved;
+
   const running = readUpOptions(withRememberedFlags({ stateDir: state.root }, saved, state), saved.cluster.instance);
   for (const warning of [unappliedFlagsWarning(options, running), restartWarning(state)])
     if (warning !== undefined) console.error(withSelectedCluster(warning, selection));
+
   const current = saved.up === undefined ? saved : { ...saved, up: { ...saved.up, bare: options.bare } };
   if (current.up?.bare !== saved.up?.bare) state.save(current);
   if (!finished || options.wantsExample) await finishSetup(options, state, current, progress, new AbortController().signal);
@@ -90,11 +95,13 @@ async function runningCluster(state: StateDir): Promise<SavedCluster | undefined
   state.refuseLiveCopy();
   const responding = await new ControlClient(state).supervisor();
   if (responding === undefined && state.loadSupervisor() === undefined) return undefined;
+
   if (responding?.stopping === true) {
     console.log('The cluster is still shutting down; waiting for that first.');
     await stopCluster(state);
     return undefined;
   }
+
   const { origin } = state;
   if (responding === undefined && origin !== undefined)
     throw new ConfigError(`this cluster is still running under its previous path, ${origin.root}; run "flotilla down" first`);
@@ -171,6 +178,7 @@ async function stopForResize(
     await drain(waitContext(options, state, signal), client, leaving).finally(() => client.close());
     progress.step(`${leaving.join(', ')} drained`);
   }
+
   progress.step(`restarting the cluster to change the number of nodes from ${running.cluster.nodes.length} to ${count}`);
   await stopCluster(state);
 }
@@ -222,6 +230,7 @@ async function printSummary(state: StateDir, { cluster, specs }: SavedCluster): 
   const [link, hasExample] = await Promise.all([signInLink(client, specs), servesExample(client).catch(() => false)]).finally(
     () => client.close(),
   );
+
   const registry = flagOf(
     specs.find(({ component }) => component === 'registry'),
     'port',

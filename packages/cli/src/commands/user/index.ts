@@ -51,13 +51,8 @@ const create = defineCommand<CreateFlags>({
 
     if (options.filename !== undefined) {
       const flags = [`--role=${role}`, `--ttl=${ttl}ms`, ...namespaces.map((namespace) => `--namespace=${namespace}`)];
-      return runOverSsh(options.filename, options, [
-        'user',
-        'create',
-        name,
-        ...flags,
-        ...(server === undefined ? [] : [`--server=${server}`]),
-      ]);
+      if (server !== undefined) flags.push(`--server=${server}`);
+      return runOverSsh(options.filename, options, ['user', 'create', name, ...flags]);
     }
 
     return withClient(openCluster(options), async (client) => {
@@ -121,8 +116,10 @@ const revoke = defineCommand<KubeconfigFlags & OperationFlags>({
       const grant = (await listUsers(client)).find((user) => user.name === name);
       await runUserSteps(steps, options);
       if (options.dryRun) return;
+
       console.log(`user "${name}" revoked`);
-      for (const line of grant === undefined ? [] : await remainingAccess(client, grant)) console.log(line);
+      if (grant === undefined) return;
+      for (const line of await remainingAccess(client, grant)) console.log(line);
     });
     return 0;
   },

@@ -208,26 +208,35 @@ export class Repository implements Destination {
     const matching =
       name === 'latest' ? backups : snapshots.filter((candidate) => isArchive(candidate) && candidate.id.startsWith(name));
     const snapshot = matching.at(-1);
+
     const advice = 'choose an ID from "flotilla backup list"';
     if (snapshot === undefined) throw new ConfigError(`the repository has no backup "${name}"; ${advice}`);
-    if (new Set(matching.map(({ id, hostname }) => (name === 'latest' ? hostname : id))).size > 1)
-      throw new ConfigError(`"${name}" matches several backups or clusters; ${advice}`);
+    const distinct = new Set(matching.map(({ id, hostname }) => (name === 'latest' ? hostname : id)));
+    if (distinct.size > 1) throw new ConfigError(`"${name}" matches several backups or clusters; ${advice}`);
+
     const backup = backups.find(({ id }) => id === snapshot.id);
-    const complete = backups.filter((backup) => !backup.isPartial && backup.hostname === snapshot.hostname).at(-1);
-    if (name === 'latest' && backup?.isPartial) {
-      const other = complete ? `the last complete one is ${complete.id.slice(0, 8)} of ${complete.time}` : 'none is complete';
-      const text = `the latest backup is partial; ${other}`;
-      if (!isForRestore) this.#reporter.warn(text);
-      else {
-        const lacks = errorsOf(await this.#outlineOf(backup)).join('\n  ');
-        throw new ConfigError(
-          `${text}. Name the ID to restore. The latest is ${backup.id.slice(0, 8)} of ${backup.time}, in which:\n  ${lacks}`,
-        );
-      }
+    if (name === 'latest') {
+      if (backup?.isPartial) await this.#reportPartialLatest(backup, backups, isForRestore);
+      if (this.#isFuture(snapshot))
+        this.#reporter.warn(`the latest backup is dated in the future, ${snapshot.time}, so another may be newer; ${advice}`);
     }
-    if (name === 'latest' && this.#isFuture(snapshot))
-      this.#reporter.warn(`the latest backup is dated in the future, ${snapshot.time}, so another may be newer; ${advice}`);
     return backup ?? snapshot;
+  }
+
+  /** @throws ConfigError for a restore; any other reader gets a warning */
+  async #reportPartialLatest(latest: StoredBackup, backups: readonly StoredBackup[], isForRestore: boolean): Promise<void> {
+    const complete = backups.findLast((backup) => !backup.isPartial && backup.hostname === latest.hostname);
+    const other = complete ? `the last complete one is ${complete.id.slice(0, 8)} of ${complete.time}` : 'none is complete';
+    const text = `the latest backup is partial; ${other}`;
+    if (!isForRestore) {
+      this.#reporter.warn(text);
+      return;
+    }
+
+    const lacks = errorsOf(await this.#outlineOf(latest)).join('\n  ');
+    throw new ConfigError(
+      `${text}. Name the ID to restore. The latest is ${latest.id.slice(0, 8)} of ${latest.time}, in which:\n  ${lacks}`,
+    );
   }
 
   async *#dump(id: string, file: string, isLocked = false): AsyncGenerator<Buffer> {
