@@ -14,7 +14,6 @@ import {
 } from '@flotilla/system';
 import type { RunCommand } from '../command.js';
 import { probeMtuAgeMsMax } from '../limits.js';
-import { findDivertingRule } from '../routes/routing-rules.js';
 import { probeAddresses } from './peers.js';
 import { PodProbes } from './pod-probes.js';
 import { openProbePod } from './probe-pod.js';
@@ -31,6 +30,7 @@ interface ProbesDeps {
     reportTo(report: (results: readonly NodeProbeResult[]) => void): void;
     useEcho(echo: PodProbes['echo']): void;
   };
+  readonly divertingRule: (address: Ip) => Promise<string | undefined>;
   readonly run: RunCommand;
   readonly clock: Clock;
   readonly log: Logger;
@@ -72,7 +72,7 @@ export async function runProbes(directory: string, deps: ProbesDeps, signal: Abo
     service: () =>
       dnsServers().some(({ conditions }) => conditions?.ready !== false) ? ipv4(services.get(dnsKey)?.spec.clusterIP) : undefined,
     open: (addresses, mtu) => openProbePod(addresses, mtu, run),
-    divertingRule: (address) => findDivertingRule(address, run),
+    divertingRule: deps.divertingRule,
     report: reporter('pod'),
   });
   deps.avoidance.useEcho(pod.echo);

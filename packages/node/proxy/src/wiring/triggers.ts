@@ -1,5 +1,5 @@
 import type { EndpointSlice, Node } from '@flotilla/api';
-import type { Cancel, Clock } from '@flotilla/base';
+import type { Cancel, Clock, Ip } from '@flotilla/base';
 import { nodeLoadBalancer } from '@flotilla/client';
 import type { DaemonContext } from '@flotilla/process';
 import { networkOfNode, watchRuleDeletions } from '@flotilla/system';
@@ -10,6 +10,7 @@ import { zoneLabel } from '../plan/endpoints.js';
 import { nodePortAddresses } from '../plan/node-port-addresses.js';
 import { isSystemSlice } from '../policies/system-peers.js';
 import { runProbes } from '../probes/run-probes.js';
+import { findDivertingRule } from '../routes/routing-rules.js';
 import { hostAddresses } from './node.js';
 import type { ProxyParts } from './parts.js';
 
@@ -62,7 +63,9 @@ export async function startSyncing({ node, services, avoidance }: ProxyParts): P
   if (own !== undefined) node.recorder.normal(own, 'Starting', `Proxying Services in ${services.dataPlane.name} mode`);
   node.requests.emit('all');
   const probing = { ...kernel, ...informers, nodeName: config.nodeName, clusterCidrs: config.podRoutes ? node.clusterCidrs : [] };
-  if (options.probeResultsDir !== undefined) await runProbes(options.probeResultsDir, { ...probing, avoidance }, signal);
+  const divertingRule = (address: Ip) => findDivertingRule(address, kernel.run);
+  if (options.probeResultsDir !== undefined)
+    await runProbes(options.probeResultsDir, { ...probing, avoidance, divertingRule }, signal);
 }
 
 /** Node heartbeats do not trigger a sync. */
