@@ -23,6 +23,7 @@ async function setUp(t: TestContext) {
     nodeDrivers: { add: (name) => record(`add ${name}`), remove: (name) => record(`remove ${name}`) },
     updater: { follow: (name) => () => void record(`unfollow ${name}`) },
     devicePlugins: { connect: (name) => record(`connect ${name}`).then(() => () => void record(`disconnect ${name}`)) },
+    onRedirected: (name) => record(`link for ${name}`),
     clock,
     log: silentLogger,
   });
@@ -54,6 +55,16 @@ test('a plugin that does not respond delays no other', async (t) => {
   await rm(socket('b'));
   await until(() => changes.length === 2);
   assert.deepEqual(changes, ['connect good', 'disconnect good']);
+});
+
+test('the host gets the standard paths before a driver that assumes them is used', async (t) => {
+  const { changes, plugin, socket } = await setUp(t);
+  const info = { type: 'CSIPlugin', name: 'd', endpoint: '/var/lib/kubelet/plugins_registry/a', supportedVersions: ['1.0.0'] };
+  await plugin('d')
+    .on(registration.getInfo, () => info)
+    .listen(socket('a'));
+  await until(() => changes.length === 2);
+  assert.deepEqual(changes, ['link for d', 'add d']);
 });
 
 test('a failed notification is repeated, and the plugin stays registered meanwhile', async (t) => {
