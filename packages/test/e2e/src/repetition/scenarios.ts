@@ -25,9 +25,7 @@ export const setUp: Scenario = {
     { command: 'init', args: '--disable=metrics,gateway' },
     { command: 'token create', args: token },
     { command: 'join', on: 'n1', args: `10.77.0.11:6443 ${joining}` },
-    { command: 'change settings', args: '--set controllerManagerArgs.terminated-pod-gc-threshold=500' },
     { command: 'certs renew', args: 'all', changes: /^cp1:flotilla\/(pki\/|kubeconfig)/ },
-    { command: 'certs renew' },
     { command: 'down', on: 'n1' },
     { command: 'start', on: 'n1' },
     { command: 'reset', on: 'n1', args: '--force' },
@@ -91,6 +89,8 @@ export const keysAndBackups: Scenario = {
     { command: 'certs rotate-ca' },
     { command: 'certs rotate-ca', args: '--finish', refusal: /no rotation/ },
     { command: 'cancel' },
+    { command: 'certs renew' },
+    { command: 'change settings', args: '--set controllerManagerArgs.terminated-pod-gc-threshold=500' },
     { command: 'upgrade apply', changes: new RegExp(`${restarted.source}|before-upgrade-from`) },
     { command: 'backup create', args: '/var/lib/backup', changes: /^cp1:backup$|flotilla-manual-backup$/ },
     { command: 'backup schedule', args: repository, prepare: (site) => site.sh('cp1', 'echo secret >password') },
@@ -160,7 +160,7 @@ export const repairs: Scenario = {
       args: '--force',
       refusal: /quorum/,
       async prepare(site) {
-        await site.sh('cp2', `flotilla join 10.77.0.21:6443 ${joining} --control-plane ${certificateKey}`);
+        await site.sh('cp2', await site.sh('cp1', 'flotilla certs upload'));
         await site.machines.powerOff('cp2');
       },
     },
