@@ -1,4 +1,4 @@
-export { runBounded } from './bounded-program.js';
+export { bindPinned } from './bind-mount.js';
 export { chooseRuntime } from './choose-runtime.js';
 export type { CdiEdits } from './container-devices.js';
 export type { Housekeeping } from './housekeeping.js';
@@ -13,9 +13,7 @@ export {
   unmountBelow,
 } from './mount-table.js';
 export { findLogDirectory } from './pinned/log-directory.js';
-export { applyFsGroup } from './pinned/ownership.js';
 export { type EntryName, PinnedPath } from './pinned/pinned-path.js';
-export { pinSubPath } from './pinned/sub-path.js';
 export { removeEntry, removeTree, walkTree } from './pinned/walk-tree.js';
 export { formatResolvConf } from './resolv-conf.js';
 export type * from './runtime.js';
@@ -23,5 +21,3 @@ export { RuntimeConfigError, RuntimeError, StopDeadline } from './runtime.js';
 export { runtimeDir } from './runtime-dir.js';
 export { stopAllContainers } from './stop-all.js';
 export { mountNfs } from './volume-access/mount-nfs.js';
-export { type FileSystemFacts, VolumeNotResponding, volumeAccess } from './volume-access/volume-access.js';
-export type { FileFacts } from './volume-operations.js';

@@ -1,7 +1,8 @@
 import { link, lstat, mkdir, readdir, rename, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { removeTree, volumeAccess } from '@flotilla/runtimes';
+import { removeTree } from '@flotilla/runtimes';
+import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
 import { type FileVersion, versionKey } from './file-listing.js';
 import { copyBatchMax } from './limits.js';
 

@@ -1,7 +1,8 @@
 import { chmod, lstat, mkdtemp, open, readdir, readlink, rename, symlink } from 'node:fs/promises';
 import { basename, dirname, join, normalize } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
-import { applyFsGroup, PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
+import { PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
+import { applyFsGroup } from '@flotilla/runtimes/internal/volumes.js';
 import { VolumeError, type VolumeFile } from './payload.js';
 
 const ignoreDamage = ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL', 'EACCES', 'EIO');

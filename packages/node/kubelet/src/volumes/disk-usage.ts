@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { sleep } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { type ContainerStats, type DiskUsage, VolumeNotResponding, volumeAccess } from '@flotilla/runtimes';
+import type { ContainerStats, DiskUsage } from '@flotilla/runtimes';
+import { VolumeNotResponding, volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
 import { measuredVolumeProbeMs } from '../limits.js';
 
 const run = promisify(execFile);

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Persisted, type PersistentVolumeClaim, quantityValue } from '@flotilla/api';
 import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
-import { volumeAccess } from '@flotilla/runtimes';
+import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
 import { pathExists, writeFileAtomic } from '@flotilla/system';
 import { isOnOwnDisk, isOwnVolume } from '@flotilla/system/internal/own-disk.js';
 import { volumeMeasuring } from '../limits.js';

@@ -3,14 +3,13 @@ import { runBounded, TimedOut } from '../bounded-program.js';
 import { shareMountTimeoutMs } from '../limits.js';
 import { VolumeNotResponding } from './volume-access.js';
 
+/** An export as mount.nfs takes it, such as `nas:/uploads` or `[fd00::5]:/uploads`. */
+export function nfsSource({ server, path }: { readonly server: string; readonly path: string }): string {
+  return `${isIPv6(server) ? `[${server}]` : server}:${path}`;
+}
+
 /** @throws VolumeNotResponding, the signal's reason, or an Error with the message of mount(8) */
-export async function mountNfs(
-  { server, path }: { readonly server: string; readonly path: string },
-  folder: string,
-  options: readonly string[],
-  signal?: AbortSignal,
-): Promise<void> {
-  const source = `${isIPv6(server) ? `[${server}]` : server}:${path}`;
+export async function mountNfs(source: string, folder: string, options: readonly string[], signal?: AbortSignal): Promise<void> {
   const command = ['mount', '-t', 'nfs', ...(options.length > 0 ? ['-o', options.join(',')] : []), '--', source, folder];
   try {
     await runBounded(command, { timeoutMs: shareMountTimeoutMs, signal });

@@ -1,3 +1,5 @@
+// @test process=own
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import {
@@ -22,7 +24,7 @@ import { listPids, readStat } from '../local/proc.js';
 import { readMounts, unmountBelow } from '../mount-table.js';
 import { fuse, mountHungFileSystem } from '../testing/hung-file-system.js';
 import { foreignMounts } from './foreign-mounts.js';
-import { mountNfs } from './mount-nfs.js';
+import { mountNfs, nfsSource } from './mount-nfs.js';
 import { VolumeAccess } from './volume-access.js';
 
 function setUp(t: TestContext) {
@@ -138,14 +140,14 @@ function fakeMount(t: TestContext, script: string): string {
 
 test("an NFS server's IPv6 address gets brackets, once", async (t) => {
   const dir = fakeMount(t, 'echo "$4" >>$dir/sources');
-  for (const server of ['fd00::5', '[fd00::5]', '192.0.2.5', 'nas']) await mountNfs({ server, path: '/x' }, dir, []);
+  for (const server of ['fd00::5', '[fd00::5]', '192.0.2.5', 'nas']) await mountNfs(nfsSource({ server, path: '/x' }), dir, []);
   assert.equal(readFileSync(join(dir, 'sources'), 'utf8'), '[fd00::5]:/x\n[fd00::5]:/x\n192.0.2.5:/x\nnas:/x\n');
 });
 
 test('an abandoned NFS mount also ends the program that mount has started', async (t) => {
   const dir = fakeMount(t, 'sleep 600 & echo $! >$dir/new; mv $dir/new $dir/pid; wait');
   const aborter = new AbortController();
-  const mounting = mountNfs({ server: 'nas', path: '/x' }, dir, [], aborter.signal);
+  const mounting = mountNfs('nas:/x', dir, [], aborter.signal);
   await until(() => existsSync(join(dir, 'pid')));
   aborter.abort(new Error('deleted'));
   await assert.rejects(mounting, /deleted/);

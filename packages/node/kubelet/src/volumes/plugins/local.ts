@@ -1,5 +1,6 @@
 import { ignoreCodes } from '@flotilla/base';
-import { readMounts, volumeAccess } from '@flotilla/runtimes';
+import { readMounts } from '@flotilla/runtimes';
+import { volumeAccess } from '@flotilla/runtimes/internal/volumes.js';
 import { mountDevice, mountDirectory } from '../mount-device.js';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';

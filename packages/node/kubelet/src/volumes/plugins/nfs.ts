@@ -1,4 +1,5 @@
 import { mountNfs, readMounts } from '@flotilla/runtimes';
+import { nfsSource } from '@flotilla/runtimes/internal/volumes.js';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 
@@ -11,7 +12,7 @@ export const nfs: VolumePlugin = {
     if (!canMount)
       throw new VolumeError('cannot mount the NFS volume: this node lacks the privilege to mount; use a node that runs as root');
     if ((await readMounts()).some(({ path }) => path === dir)) return dir;
-    await mountNfs(source, dir, [...(source.readOnly === true ? ['ro'] : []), ...mountOptions], signal);
+    await mountNfs(nfsSource(source), dir, [...(source.readOnly === true ? ['ro'] : []), ...mountOptions], signal);
     return dir;
   },
 };
