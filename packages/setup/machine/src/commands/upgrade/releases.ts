@@ -49,6 +49,7 @@ export const releases: readonly Release[] = [
       'Values of settings': [],
       'Automation and updates of the host': [],
       Backups: [],
+      Volumes: [],
     },
     nodeSwitches: [],
   },
