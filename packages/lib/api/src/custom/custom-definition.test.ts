@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fieldErrorsMax } from '../errors/field-error.js';
+import type { StatusError } from '../errors/status-error.js';
 import { unknownFormats } from '../kinds/apiextensions/unknown-formats.js';
 import type { KubernetesObject } from '../objects.js';
+import { checkCreate } from '../strategy/validate.js';
 import { customDefinition } from './custom-definition.js';
 import { decodeCustom } from './decode-custom.js';
 
@@ -66,4 +69,15 @@ test('a format in a CRD schema is reported as unrecognized unless it is defined 
     default: { type: 'number', format: 'int32' },
   };
   assert.deepEqual(unknownFormats([{ schema: { openAPIV3Schema: { type: 'object', properties } } }]), ['uint16', 'int32']);
+});
+
+test('the rejection of a custom resource lists a limited number of errors', () => {
+  const openAPIV3Schema = { type: 'object', properties: { spec: { type: 'object', additionalProperties: { type: 'string' } } } };
+  const definition = customDefinition(crd, { ...version, schema: { openAPIV3Schema } }, parts);
+  const spec = Object.fromEntries(Array.from({ length: 2 * fieldErrorsMax }, (_, index) => [`key${index}`, index]));
+  const shirt = { metadata: { name: 'a', namespace: 'default' }, spec };
+  assert.throws(
+    () => checkCreate(definition, shirt),
+    ({ details }: StatusError) => details?.causes?.length === fieldErrorsMax,
+  );
 });

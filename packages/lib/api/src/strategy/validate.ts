@@ -1,5 +1,5 @@
 import type { Definition, PartUpdate } from '../definition.js';
-import { type FieldError, firstErrors } from '../errors/field-error.js';
+import { type FieldError, fieldErrorsMax, firstErrors } from '../errors/field-error.js';
 import { type StatusError, statusErrors } from '../errors/status-error.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { validateObjectMeta, validateObjectMetaUpdate } from '../validation/object-meta.js';
@@ -73,9 +73,8 @@ function checkChange(
 }
 
 function raise(definition: Definition, name: string, validate: () => readonly FieldError[]): void {
-  // `firstErrors` caps the number of errors. Custom resources skip it, because it would also count the
-  // discarded errors of anyOf and oneOf alternatives. Schema validation has its own limit.
-  const errors = definition.schema === undefined ? firstErrors(validate) : validate();
+  // `firstErrors` would also count the discarded errors of a custom resource's anyOf and oneOf alternatives.
+  const errors = definition.schema === undefined ? firstErrors(validate) : validate().slice(0, fieldErrorsMax);
   if (errors.length > 0) throw invalidError(definition, name, errors);
 }
 
