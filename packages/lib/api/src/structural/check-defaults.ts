@@ -1,6 +1,5 @@
 import { type FieldError, invalid } from '../errors/field-error.js';
-import { cloneJson } from '../json.js';
-import { pruneObject, pruneValue } from './prune.js';
+import { hasUnknownFields } from './prune.js';
 import type { StructuralSchema } from './structural-schema.js';
 import { validateEmbedded } from './validate-embedded.js';
 import { validateValue } from './validate-value.js';
@@ -20,13 +19,10 @@ export function checkDefaults(path: string, schema: StructuralSchema, isMetadata
 }
 
 function checkDefault(field: string, schema: StructuralSchema, isMetadata: boolean): FieldError[] {
-  const value = cloneJson(schema.default);
-  const embedded = schema['x-kubernetes-embedded-resource'] === true;
-  const unknown =
-    embedded && typeof value === 'object' ? pruneObject(value as Record<string, unknown>, schema) : pruneValue(value, schema);
-  const pruned = unknown.length > 0 && !isMetadata ? [invalid(field, schema.default, 'must not have unknown fields')] : [];
+  const value: unknown = schema.default;
+  const pruned = !isMetadata && hasUnknownFields(value, schema) ? [invalid(field, value, 'must not have unknown fields')] : [];
   const errors = validateEmbedded(field, value, schema);
-  return [...pruned, ...(errors.length > 0 ? errors : validateValue(withoutIntOrString(schema), schema.default, { field }))];
+  return [...pruned, ...(errors.length > 0 ? errors : validateValue(withoutIntOrString(schema), value, { field }))];
 }
 
 /**

@@ -1,5 +1,20 @@
 import { isRecord } from '../json.js';
-import { additionalSchema, childPath, metaFields, propertySchema, type StructuralSchema } from './structural-schema.js';
+import { childPath, fieldSchema, metaFields, type StructuralSchema } from './structural-schema.js';
+
+/** What may be stored at one position of an object. */
+interface Allowance {
+  /** Undefined where nothing is declared, as for the items of a list that has no schema for them. */
+  readonly schema: StructuralSchema | undefined;
+  /** Whether the value is a whole resource, whose apiVersion, kind and metadata no schema governs. */
+  readonly isResource: boolean;
+  readonly keepsUnknown: boolean;
+}
+
+interface UnknownField {
+  readonly owner: Record<string, unknown>;
+  readonly name: string;
+  readonly path: string;
+}
 
 /**
  * Prunes unknown fields, except under x-kubernetes-preserve-unknown-fields.
@@ -7,16 +22,17 @@ import { additionalSchema, childPath, metaFields, propertySchema, type Structura
  * @returns the pruned paths, such as `spec.imag` and `spec.list[0].x`
  */
 export function pruneObject(value: Record<string, unknown>, schema: StructuralSchema): readonly string[] {
-  const unknown: string[] = [];
-  prune(value, asResource(schema), '', unknown);
-  return reportedPaths(unknown).sort();
+  return remove(unknownFields(value, { ...allowanceOf(schema), isResource: true }));
 }
 
-/** Like `pruneObject`, for a value that is not a whole resource, such as a default. */
-export function pruneValue(value: unknown, schema: StructuralSchema): readonly string[] {
-  const unknown: string[] = [];
-  prune(value, schema, '', unknown);
-  return reportedPaths(unknown).sort();
+/** Whether pruning would change a value that need not be a whole resource, such as a default. */
+export function hasUnknownFields(value: unknown, schema: StructuralSchema): boolean {
+  return unknownFields(value, allowanceOf(schema)).length > 0;
+}
+
+function remove(fields: readonly UnknownField[]): readonly string[] {
+  for (const { owner, name } of fields) delete owner[name];
+  return reportedPaths(fields.map(({ path }) => path)).sort();
 }
 
 const reportedCharactersMax = 1024 * 1024;
@@ -34,40 +50,38 @@ export function reportedPaths(paths: readonly string[]): string[] {
   });
 }
 
-/**
- * Treats the root as an embedded resource, so that apiVersion, kind and metadata are not pruned.
- */
-function asResource(schema: StructuralSchema): StructuralSchema {
-  return schema['x-kubernetes-embedded-resource'] === true ? schema : { ...schema, 'x-kubernetes-embedded-resource': true };
+/** @param list a list passes its x-kubernetes-preserve-unknown-fields on to its items */
+function allowanceOf(schema: StructuralSchema | undefined, list?: Allowance): Allowance {
+  return {
+    schema,
+    isResource: schema?.['x-kubernetes-embedded-resource'] === true,
+    keepsUnknown: list?.keepsUnknown === true || schema?.['x-kubernetes-preserve-unknown-fields'] === true,
+  };
 }
 
-function prune(value: unknown, schema: StructuralSchema | undefined, path: string, unknown: string[]): void {
-  const keeps = schema?.['x-kubernetes-preserve-unknown-fields'] === true;
-  if (Array.isArray(value)) {
-    value.forEach((item, index) => {
-      // The items of a list inherit its x-kubernetes-preserve-unknown-fields. Properties that the
-      // item schema declares are still pruned.
-      if (keeps && schema.items === undefined) return;
-      prune(item, keeps ? preserving(schema.items) : schema?.items, `${path}[${index}]`, unknown);
-    });
-    return;
-  }
-  if (!isRecord(value)) return;
-  for (const name of Object.keys(value)) {
-    if (schema?.['x-kubernetes-embedded-resource'] === true && metaFields.has(name)) continue;
-    const property = propertySchema(schema, name);
-    const at = childPath(path, name);
-    if (property !== undefined) prune(value[name], property, at, unknown);
-    // With `false`, validation rejects the field.
-    else if (typeof schema?.additionalProperties === 'boolean') continue;
-    else if (additionalSchema(schema) !== undefined) prune(value[name], additionalSchema(schema), at, unknown);
-    else if (!keeps) {
-      unknown.push(at);
-      delete value[name];
+/** @returns the schema that governs a field's value, or what becomes of a field that has none */
+function fateOf(name: string, { schema, isResource, keepsUnknown }: Allowance): StructuralSchema | 'kept' | 'unknown' {
+  if (isResource && metaFields.has(name)) return 'kept';
+  // With `additionalProperties: false` the field stays too, so that validation rejects it.
+  const isOpen = keepsUnknown || typeof schema?.additionalProperties === 'boolean';
+  return fieldSchema(schema, name) ?? (isOpen ? 'kept' : 'unknown');
+}
+
+function unknownFields(whole: unknown, root: Allowance): readonly UnknownField[] {
+  const found: UnknownField[] = [];
+  const search = (value: unknown, allowance: Allowance, path: string): void => {
+    if (Array.isArray(value)) {
+      const ofItems = allowanceOf(allowance.schema?.items, allowance);
+      for (const [index, item] of value.entries()) search(item, ofItems, `${path}[${index}]`);
     }
-  }
-}
+    if (!isRecord(value)) return;
 
-function preserving(schema: StructuralSchema | undefined): StructuralSchema | undefined {
-  return schema === undefined ? undefined : { ...schema, 'x-kubernetes-preserve-unknown-fields': true };
+    for (const name of Object.keys(value)) {
+      const fate = fateOf(name, allowance);
+      if (fate === 'unknown') found.push({ owner: value, name, path: childPath(path, name) });
+      else if (fate !== 'kept' && typeof value[name] === 'object') search(value[name], allowanceOf(fate), childPath(path, name));
+    }
+  };
+  search(whole, root, '');
+  return found;
 }

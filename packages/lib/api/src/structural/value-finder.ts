@@ -33,19 +33,23 @@ export function valueFinder(
     return result;
   }
 
-  function* find(schema: StructuralSchema | undefined, value: unknown, path: string): Generator<FoundValue> {
+  function find(schema: StructuralSchema | undefined, value: unknown, path: string, found: FoundValue[]): void {
     if (schema === undefined || !hasMatch(schema)) return;
-    if (matches(schema)) yield { path, value, schema };
+    if (matches(schema)) found.push({ path, value, schema });
     if (Array.isArray(value)) {
-      for (const [index, item] of value.entries()) yield* find(schema.items, item, `${path}[${index}]`);
+      for (const [index, item] of value.entries()) find(schema.items, item, `${path}[${index}]`, found);
     } else if (isRecord(value)) {
       for (const name of Object.keys(value)) {
         const declared = propertySchema(schema, name);
-        if (declared === undefined) yield* find(additionalSchema(schema), value[name], entryPath(path, name));
-        else yield* find(declared, value[name], childPath(path, name));
+        if (declared === undefined) find(additionalSchema(schema), value[name], entryPath(path, name), found);
+        else find(declared, value[name], childPath(path, name), found);
       }
     }
   }
 
-  return (schema, object, path = '') => [...find(schema, object, path)];
+  return (schema, object, path = '') => {
+    const found: FoundValue[] = [];
+    find(schema, object, path, found);
+    return found;
+  };
 }
