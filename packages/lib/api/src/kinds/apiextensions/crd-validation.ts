@@ -10,7 +10,7 @@ import { among, joinedFormat, nonEmpty, present, reject, textThat } from '../../
 import { approval } from './crd-approval.js';
 import { conversion } from './crd-conversion.js';
 import { completeNames, lowerCaseName, wellFormedNames } from './crd-names.js';
-import { checkParts, checkVersion } from './crd-version.js';
+import { versionRules } from './crd-version.js';
 import { versionForm } from './hub-form.js';
 import { separateParts } from './shared-parts.js';
 
@@ -54,7 +54,7 @@ const versionsAndNames: Rule<Spec> = derived(({ versions = [] }) => {
   const eachVersion: Rule<Versions> = (_versions, path) =>
     ownParts.flatMap((version, index) => {
       const at = `${path}[${index}]`;
-      return [...lowerCaseName(version.name, `${at}.name`), ...checkVersion(at, version, hasStatus[index] === true)];
+      return [...lowerCaseName(version.name, `${at}.name`), ...versionRules('schema', hasStatus[index] === true)(version, at)];
     });
   const demanding =
     (holds: boolean, detail: string): Rule<Versions> =>
@@ -71,7 +71,7 @@ const versionsAndNames: Rule<Spec> = derived(({ versions = [] }) => {
       ],
       names: completeNames,
     }),
-    (_spec, path) => checkParts(path, `${path}.validation`, shared, hasStatus.includes(true)),
+    (_spec, path) => versionRules('validation', hasStatus.includes(true))(shared, path),
   ];
 });
 

@@ -1,9 +1,6 @@
-import { type FieldError, forbidden, invalid } from '../../errors/field-error.js';
+import { invalid } from '../../errors/field-error.js';
 import type { CustomResourceDefinitionVersion, SelectableField } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { checkDefaults } from '../../structural/check-defaults.js';
-import { checkSchema, isUnsupportedKeyword } from '../../structural/check-schema.js';
-import { checkStructural } from '../../structural/check-structural.js';
 import { rulePathNames, schemaAtPath } from '../../structural/rule-path.js';
 import type { StructuralSchema } from '../../structural/structural-schema.js';
 import {
@@ -11,6 +8,7 @@ import {
   each,
   eachKeyed,
   fields,
+  given,
   isSet,
   optional,
   type Rule,
@@ -20,7 +18,7 @@ import {
   when,
 } from '../../validation/rules.js';
 import { format, maxItems, nonEmpty, reject, textThat } from '../../validation/value-rules.js';
-import { schemaForm } from './hub-form.js';
+import { plainSchema, schemaWithStatus } from './crd-schema.js';
 
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string'];
 const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password'];
@@ -122,56 +120,28 @@ function selectableIn(schema: StructuralSchema): Rule<Selectable> {
   );
 }
 
+/** The cast is unchecked here; the rules of `crd-schema.ts` validate the schema. */
+function schemaOf({ schema }: Version): StructuralSchema | undefined {
+  return schema?.openAPIV3Schema as StructuralSchema | undefined;
+}
+
+const selectable: Rule<Version> = fields({
+  selectableFields: given((version) => {
+    const schema = schemaOf(version);
+    return schema === undefined ? selectableWithoutSchema : selectableIn(schema);
+  }),
+});
+
 /**
- * Validates one entry of `spec.versions`.
- * @param status whether the version has the status subresource
+ * The rules for an entry of `spec.versions`, or for what all entries share.
+ * @param schemaField the name under which errors in the schema are reported
  */
-export function checkVersion(path: string, version: Version, status: boolean): FieldError[] {
-  return [...deprecation(version, path), ...checkParts(path, `${path}.schema`, version, status)];
-}
-
-/**
- * Validates the schema, subresources, printer columns and selectable fields of a CRD version.
- * @param schemaPath the field path of the parent of `openAPIV3Schema`
- */
-export function checkParts(path: string, schemaPath: string, parts: Version, status: boolean): FieldError[] {
-  // The cast is unchecked here; `checkVersionSchema` validates the schema below.
-  const schema = parts.schema?.openAPIV3Schema as StructuralSchema | undefined;
-  const selectable = schema === undefined ? selectableWithoutSchema : selectableIn(schema);
-  return [
-    ...(schema === undefined ? [] : checkVersionSchema(`${schemaPath}.openAPIV3Schema`, schema, status)),
-    ...scaleAndColumns(parts, path),
-    ...selectable(parts.selectableFields, `${path}.selectableFields`),
-  ];
-}
-
-function checkVersionSchema(path: string, schema: StructuralSchema, status: boolean): FieldError[] {
-  const errors: FieldError[] = [];
-  if (status) errors.push(...checkRootWithStatus(path, schema));
-  if (schema.nullable === true) errors.push(forbidden(`${path}.nullable`, 'nullable cannot be true at the root'));
-  const refused = checkSchema(path, schema);
-  // Skip the structural schema check, which would report the unsupported keywords a second time.
-  if (refused.some(isUnsupportedKeyword)) return [...errors, ...refused];
-  const structural = checkStructural(path, schema);
-  if (structural.length > 0) return [...errors, ...structural, ...refused];
-  return [...errors, ...checkDefaults(path, schema), ...refused];
-}
-
-/** The keywords allowed at the schema's root when the status subresource is enabled. */
-const rootMembers: ReadonlySet<string> = new Set(
-  'description type format title maximum exclusiveMaximum minimum exclusiveMinimum maxLength minLength pattern maxItems minItems uniqueItems multipleOf required items properties externalDocs example x-kubernetes-preserve-unknown-fields x-kubernetes-validations'.split(
-    ' ',
-  ),
-);
-const rootMembersText =
-  '[Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations]';
-
-function checkRootWithStatus(path: string, schema: StructuralSchema): FieldError[] {
-  if (schema.type !== undefined && schema.type !== 'object') {
-    const why = 'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
-    return [invalid(`${path}.type`, schema.type, why)];
-  }
-  if (Object.keys(schema).every((name) => rootMembers.has(name))) return [];
-  const why = `only ${rootMembersText} fields are allowed at the root of the schema if the status subresource is enabled`;
-  return [invalid(path, schemaForm(schema), why)];
+export function versionRules(schemaField: 'schema' | 'validation', hasStatus: boolean): Rule<Version> {
+  const ofSchema = optional<StructuralSchema>(hasStatus ? schemaWithStatus : plainSchema);
+  return all(
+    deprecation,
+    (version = {}, path) => ofSchema(schemaOf(version), `${path}.${schemaField}.openAPIV3Schema`),
+    scaleAndColumns,
+    selectable,
+  );
 }
