@@ -104,8 +104,8 @@ function appliedTemplate({ template = {}, volumeClaimTemplates = [] }: Spec): Dr
   const claimNames = new Set(volumeClaimTemplates.flatMap(({ metadata }) => metadata?.name ?? []));
   const claimed = [...claimNames].map((name): Draft<Volume> => ({ name, persistentVolumeClaim: { claimName: name } }));
 
-  const { subdomain, hostname, volumes = [], ...rest } = template.spec ?? {};
-  const own = volumes.filter(({ name = '' }) => !claimNames.has(name));
+  const { subdomain, hostname, ...rest } = template.spec ?? {};
+  const own = (rest.volumes ?? []).filter(({ name = '' }) => !claimNames.has(name));
   return { ...template, spec: { ...rest, volumes: [...claimed, ...own] } };
 }
 
