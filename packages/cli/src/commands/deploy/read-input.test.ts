@@ -52,3 +52,11 @@ test('a password that YAML reads as an alias is not quoted', (t) => {
     /line 5: unidentified alias; put a value that begins with "\*" in quotes$/,
   );
 });
+
+test('a password that YAML reads as a tag is not quoted', (t) => {
+  for (const password of ['!correct!horse', '!correct^horse', '!correct%ffhorse', '!!int correct']) {
+    const secret = `apiVersion: v1\nkind: Secret\nmetadata: { name: app }\nstringData:\n  PASSWORD: ${password}\n`;
+    const directory = directoryWith(t, { 'app.yaml': secret });
+    assert.throws(() => readInput({ filename: [directory] }), /line 5: invalid tag; put a value that begins with "!" in quotes$/);
+  }
+});

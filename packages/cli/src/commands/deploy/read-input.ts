@@ -16,7 +16,7 @@ export function readInput(flags: FileSelection & { readonly secret?: readonly st
       return readManifestFiles({ filename: [path] }, printWarning);
     } catch (error) {
       // A project's directory often has both, while its owner moves from one to the other.
-      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw withoutAliasName(error);
+      if (!(error instanceof ComposeFileError) || flags.filename.includes(path)) throw withoutQuotedValue(error);
       composeFiles.push(error);
       return [];
     }
@@ -27,10 +27,14 @@ export function readInput(flags: FileSelection & { readonly secret?: readonly st
   return { manifests, envSecrets };
 }
 
-/** The name of an unknown alias may be a password that begins with `*`. */
-function withoutAliasName(error: unknown): unknown {
-  const [, problem] = /^(.*: unidentified alias) "/.exec(errorMessage(error)) ?? [];
-  return problem === undefined ? error : new ConfigError(`${problem}; put a value that begins with "*" in quotes`);
+/** The parser quotes a wrong alias or tag, which may be a password that begins with `*` or `!`. */
+function withoutQuotedValue(error: unknown): unknown {
+  const [, place, reason = ''] = /^(.*?: yaml: line \d+): (.*)/.exec(errorMessage(error)) ?? [];
+  if (reason.startsWith('unidentified alias'))
+    return new ConfigError(`${place}: unidentified alias; put a value that begins with "*" in quotes`);
+  if (/^(undeclared tag handle|tag name|cannot decode)/.test(reason))
+    return new ConfigError(`${place}: invalid tag; put a value that begins with "!" in quotes`);
+  return error;
 }
 
 function readEnvSecret(argument: string): EnvSecret {
