@@ -120,6 +120,35 @@ test("one machine's new runtime turns no check off for the settings of the other
   assert.deepEqual(skipped(['writes']), [['writes', 'ports', 'pods'], ['writes']]);
 });
 
+test("after a turn, one machine's new runtime excuses only its own pods", async (t) => {
+  const failedCheckWithRuntimeOn = async (name: string) => {
+    const api = await FakeCluster.start();
+    t.after(() => api.stop());
+    const client = api.client();
+    const nodes = client.resource(resourceTypes.nodes);
+    await nodes.create(nodeWith());
+
+    const runtime = entriesOf({ criSocket: 'builtin://' }).map((entry) => ({
+      ...entry,
+      machine: { name },
+      skippedChecks: ['ports', 'pods'],
+    }));
+    const entries = [...entriesOf({ 'kubelet.maxPods': 5 }), ...runtime];
+    const change = { revision: 1, entries, machines: ['n1'], changesValues: true, lines: [] };
+    const report = { revision: 0, trial: 1, values: {} };
+    const member = { name: 'n1', address: '127.0.0.1', controlPlane: false, isReady: true, isSchedulable: true, report };
+    const facts = { record: { ...emptyRecord, trial: change }, settings: testMachine('n1').settings, members: [member] };
+
+    const judge = new TurnJudge(change, new ManualClock());
+    await judge.beforeTurn(client, member);
+    await nodes.patchStatus('n1', { status: nodeWith('MemoryPressure').status });
+    return (await judge.judge(client, facts))?.check;
+  };
+
+  assert.equal(await failedCheckWithRuntimeOn('n1'), undefined);
+  assert.equal(await failedCheckWithRuntimeOn('n2'), 'pods');
+});
+
 /** A machine whose turn closes the node port of a Service. Its report is that of any release. */
 async function closePort(t: TestContext, { hasReadyPod = true, skippedChecks = [] as string[] }) {
   const api = await FakeCluster.start();

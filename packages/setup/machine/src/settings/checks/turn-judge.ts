@@ -3,6 +3,7 @@ import type { ApiClient } from '@flotilla/client';
 import { settingsTrial } from '../../waiting/limits.js';
 import type { Member, SettingsFacts } from '../facts.js';
 import type { ProposedChange } from '../propose.js';
+import { type Entry, entriesFor } from '../record.js';
 import { type Recheck, takeBaseline } from './baseline.js';
 import type { CheckName } from './names.js';
 
@@ -12,20 +13,17 @@ import type { CheckName } from './names.js';
  */
 export class TurnJudge {
   readonly #change: ProposedChange;
-  readonly #names: readonly CheckName[];
   readonly #clock: Clock;
   readonly #rechecks = new Map<string, Recheck>();
   #failingSinceMs: number | undefined;
 
   constructor(change: ProposedChange, clock: Clock) {
-    const skipped = change.entries.flatMap(({ skippedChecks = [] }) => skippedChecks);
     this.#change = change;
-    this.#names = (['ports', 'pods'] as const).filter((name) => !skipped.includes(name));
     this.#clock = clock;
   }
 
   async beforeTurn(client: ApiClient, member: Member): Promise<void> {
-    this.#rechecks.set(member.name, await takeBaseline(client, member, this.#names));
+    this.#rechecks.set(member.name, await takeBaseline(client, member, checksOf(member, this.#change)));
     this.#failingSinceMs = undefined;
   }
 
@@ -48,4 +46,13 @@ export class TurnJudge {
     this.#failingSinceMs = undefined;
     return undefined;
   }
+}
+
+function checksOf(member: Member, { entries }: ProposedChange): readonly CheckName[] {
+  const skips = (name: CheckName) => (entry: Entry) => entry.skippedChecks?.includes(name);
+  const names: CheckName[] = [];
+  // A machine's ports may lead to the pods of any other machine.
+  if (!entries.some(skips('ports'))) names.push('ports');
+  if (!entriesFor(member, entries).some(skips('pods'))) names.push('pods');
+  return names;
 }
