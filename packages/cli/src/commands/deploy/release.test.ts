@@ -248,6 +248,20 @@ describe('Jobs', { concurrency: true }, () => {
     assert.deepEqual([metadata.uid, metadata.labels?.['team']], [uid, 'shop']);
   });
 
+  test('new labels do not bring back a running Job that is deleted when it ends', async () => {
+    const app = await newNamespace();
+    const shortLived = job('slow', { ttlSecondsAfterFinished: 0 });
+    await app.deploy([shortLived], { timeoutMs: 1 });
+
+    const labelled = { ...shortLived, metadata: { name: 'migrate', labels: { team: 'shop' } } };
+    const onLine = (line: string) =>
+      line.includes('waiting for the run') && cluster.setPodFate({ namespace: app.namespace }, { exitCode: 0 });
+    const before = await app.request('GET', 'jobs/migrate');
+    await ok(app.deploy([labelled], { onLine }));
+    const others = (await app.list('jobs')).filter(({ metadata }) => metadata.uid !== before.metadata.uid);
+    assert.deepEqual(others, []);
+  });
+
   test('a Job that cannot start is replaced by its correction', async () => {
     const app = await newNamespace();
     assert.match(await app.deploy([workload('Job', 'migrate', stuck)]), /^failed.*job\/migrate has not ended.* To stop it/s);

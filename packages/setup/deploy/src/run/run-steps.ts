@@ -1,5 +1,5 @@
 import type { Persisted } from '@flotilla/api';
-import { isJob, isWorkload, nameIn } from '../objects.js';
+import { fieldAt, isJob, isWorkload, nameIn } from '../objects.js';
 import type { Step } from '../plan/step.js';
 import type { Session } from '../session.js';
 import { type Awaited, waitUntilReady } from '../wait/wait.js';
@@ -28,7 +28,9 @@ export async function runSteps(
     const { live } = step;
     if (live !== undefined) {
       const runsAgain = await finishEarlierRun(session, step, live, written.length > 0);
-      if (!runsAgain && step.changesOutsideTemplate) await apply(step);
+      // A Job with a time to live may be gone by now, and an apply would create it and so run it again.
+      const mayBeGone = fieldAt(live, 'spec', 'ttlSecondsAfterFinished') !== undefined;
+      if (!runsAgain && step.changesOutsideTemplate && !mayBeGone) await apply(step);
       if (!runsAgain) return;
       await deleteJob(session, step, live);
     }
