@@ -48,6 +48,7 @@ export const releases: readonly Release[] = [
       'Gateway and dashboard': [],
       'Values of settings': [],
       'Automation and updates of the host': [],
+      'VPNs and programs that hang': [],
       Backups: [],
       Volumes: [],
     },
