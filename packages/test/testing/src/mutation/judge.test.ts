@@ -73,7 +73,7 @@ test("a mutant cannot delete the user's files", async (t) => {
 test('a flag, a time or a name that is passed on survives unless a test reads it', async (t) => {
   const source = 'export const guard = (pod, dryRun, clock) => ({ dryRun, of: pod.name ?? "", at: clock.wallMs() });';
   const tests = `test('passes the flag on', () => assert.equal(guard({ name: 'a' }, true, { wallMs: () => 1 }).dryRun, true));`;
-  const expected = { 'a wrong flag': 'killed', 'a wrong name': 'survived', 'a wrong time': 'survived' };
+  const expected = { false: 'killed', true: 'survived', 'a wrong name': 'survived', 'a wrong time': 'survived' };
   assert.deepEqual(await verdicts(t, source, tests), expected);
 });
 

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { compiledPath } from '../runner/test-files.js';
 import { markPassedValues, withoutMarks } from './passed-values.js';
+import { mistakes, mutantId } from './wrong-value.js';
 
 export interface Mutant {
   /** Activates it in the instrumented modules. */
@@ -61,7 +62,9 @@ export async function instrument(checkout: string, sources: readonly string[]): 
       const changed = withoutMarks(replacement);
       if (changesCondition(mutatorName, original, changed)) add(id, start, original, changed);
     }
-    for (const value of values) add(value.id, value, value.text, `a wrong ${value.kind}`);
+    for (const value of values)
+      for (const mistake of mistakes[value.kind])
+        if (mistake !== value.text) add(mutantId(value.id, mistake), value, value.text, mistake);
   }
   return { mutants, modules: Object.fromEntries(result.files.map(({ name, content }) => [pathToFileURL(name).href, content])) };
 }

@@ -1,10 +1,10 @@
 // Stryker changes operators and literals, but never which value a call or a record gets. This adds such mutants.
-import { type AnyNode, parse } from 'acorn';
-import { ancestor } from 'acorn-walk';
+import { type AnyNode, type CallExpression, type NewExpression, type Program, parse } from 'acorn';
+import { ancestor, simple } from 'acorn-walk';
 
 export type ValueKind = 'flag' | 'time' | 'name';
 
-/** An argument, or the value of a property in an object literal. */
+/** An argument, or a value that a property gets in an object literal or by assignment. */
 export interface PassedValue {
   readonly id: string;
   readonly kind: ValueKind;
@@ -12,6 +12,12 @@ export interface PassedValue {
   /** Both count from 0. */
   readonly line: number;
   readonly column: number;
+}
+
+interface Found {
+  readonly node: AnyNode;
+  readonly kind: ValueKind;
+  readonly isShorthand: boolean;
 }
 
 /** Compiled code has no types, so a value's name tells what it is. */
@@ -26,25 +32,10 @@ const marker = '__passOn';
 
 /** Wraps each flag, time and name that the code passes on in a call of `marker`. Lines keep their numbers. */
 export function markPassedValues(code: string, idPrefix: string): { readonly code: string; readonly values: PassedValue[] } {
-  const found: { readonly node: AnyNode; readonly kind: ValueKind; readonly isShorthand: boolean }[] = [];
-  const consider = (given: AnyNode, ancestors: readonly AnyNode[], isShorthand = false): void => {
-    const node = given.type === 'LogicalExpression' && given.operator === '??' ? given.left : given;
-    const kind = kindOf(node);
-    if (kind !== undefined && !ancestors.some(onlyReports)) found.push({ node, kind, isShorthand });
-  };
-  ancestor(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }), {
-    CallExpression(call, _state, ancestors) {
-      for (const argument of call.arguments) consider(argument, ancestors);
-    },
-    ObjectExpression({ properties }, _state, ancestors) {
-      for (const one of properties) if (one.type === 'Property') consider(one.value, ancestors, one.shorthand);
-    },
-  });
-
   const values: PassedValue[] = [];
   let marked = '';
   let copied = 0;
-  for (const { node, kind, isShorthand } of found.sort((a, b) => a.node.start - b.node.start)) {
+  for (const { node, kind, isShorthand } of findPassedValues(code)) {
     const id = `${idPrefix}.${values.length}`;
     const text = code.slice(node.start, node.end);
     const { line = 1, column = 0 } = node.loc?.start ?? {};
@@ -55,6 +46,48 @@ export function markPassedValues(code: string, idPrefix: string): { readonly cod
     copied = node.end;
   }
   return { code: marked + code.slice(copied), values };
+}
+
+function findPassedValues(code: string): Found[] {
+  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
+  const functions = functionNames(program);
+  const found: Found[] = [];
+
+  const consider = (given: AnyNode, ancestors: readonly AnyNode[], isShorthand = false): void => {
+    const node = given.type === 'LogicalExpression' && given.operator === '??' ? given.left : given;
+    const kind = kindOf(node);
+    // In `filter(isReady)`, the name is a flag's, but no change of the value would have an effect.
+    const isPredicate = kind === 'flag' && node.type === 'Identifier' && functions.has(node.name);
+    if (kind !== undefined && !isPredicate && !ancestors.some(onlyReports)) found.push({ node, kind, isShorthand });
+  };
+  const considerArguments = (call: CallExpression | NewExpression, _state: unknown, ancestors: readonly AnyNode[]): void => {
+    for (const argument of call.arguments) consider(argument, ancestors);
+  };
+
+  ancestor(program, {
+    CallExpression: considerArguments,
+    NewExpression: considerArguments,
+    AssignmentExpression({ operator, left, right }, _state, ancestors) {
+      if (operator === '=' && left.type === 'MemberExpression') consider(right, ancestors);
+    },
+    ObjectExpression({ properties }, _state, ancestors) {
+      for (const one of properties) if (one.type === 'Property') consider(one.value, ancestors, one.shorthand);
+    },
+  });
+  return found.sort((a, b) => a.node.start - b.node.start);
+}
+
+/** The names of a module's functions, and of its imports, which may be functions. */
+function functionNames(program: Program): ReadonlySet<string> {
+  const names = new Set<string>();
+  simple(program, {
+    ImportSpecifier: ({ local }) => names.add(local.name),
+    FunctionDeclaration: ({ id }) => id && names.add(id.name),
+    VariableDeclarator({ id, init }) {
+      if (id.type === 'Identifier' && init?.type === 'ArrowFunctionExpression') names.add(id.name);
+    },
+  });
+  return names;
 }
 
 /** Restores marked code for printing. A marked value has no parentheses other than `()`. */

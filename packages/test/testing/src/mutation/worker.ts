@@ -7,7 +7,7 @@ import * as real from 'node:test';
 import { pathToFileURL } from 'node:url';
 import type { ValueKind } from './passed-values.js';
 import type { Trial, TrialResult } from './test-process.js';
-import { wrongValue } from './wrong-value.js';
+import { mistakes, mutantId, wrongValue } from './wrong-value.js';
 
 type Body = (context: TestContext) => unknown;
 /** `passed` exists since Node.js 20.12, but is missing from the type declarations. */
@@ -83,8 +83,10 @@ async function run({ file, mutant, timeoutsMs }: Trial): Promise<TrialResult> {
 function passOn(id: string, kind: ValueKind, value: unknown): unknown {
   const { perTest } = switches.mutantCoverage;
   const testId = switches.currentTestId ?? 'load';
-  perTest[testId] = Object.assign(perTest[testId] ?? {}, { [id]: 1 });
-  return id === switches.activeMutant ? wrongValue(kind, value) : value;
+  for (const mistake of mistakes[kind]) perTest[testId] = Object.assign(perTest[testId] ?? {}, { [mutantId(id, mistake)]: 1 });
+
+  const active = mistakes[kind].find((mistake) => mutantId(id, mistake) === switches.activeMutant);
+  return active === undefined ? value : wrongValue(active, value);
 }
 
 Object.assign(globalThis, { __stryker__: switches, __passOn: passOn });
