@@ -199,6 +199,25 @@ describe('pods/eviction and disruption budgets', () => {
     await budget(name, { observedGeneration: 1, currentHealthy: 2, desiredHealthy: 2, ...status }, spec);
   }
 
+  test('a dry run of an eviction spends none of its budget, and leaves the pod as it is', async () => {
+    await protectedPod('rehearsed', { disruptionsAllowed: 1 });
+    const stored = () => Promise.all([budgetStatus('rehearsed'), client.get(kinds.pods, 'rehearsed')]);
+    const before = await stored();
+    const body = { metadata: { name: 'rehearsed' }, deleteOptions: { dryRun: ['All'] } };
+    await client.create(kinds.pods, body, { name: 'rehearsed', subresource: 'eviction' });
+    assert.deepEqual(await stored(), before);
+  });
+
+  test('a budget records which pod was evicted, and when', async () => {
+    await protectedPod('recorded', { disruptionsAllowed: 1 });
+    await evict('recorded');
+    const { disruptedPods, conditions } = await budgetStatus('recorded');
+    const { metadata, status } = await client.get(kinds.pods, 'recorded');
+    assert.deepEqual(Object.keys(disruptedPods), ['recorded']);
+    for (const time of [disruptedPods.recorded, conditions[0].lastTransitionTime, status.conditions.at(-1).lastTransitionTime])
+      assert.ok(time >= metadata.creationTimestamp, `${time} is before the pod's creation`);
+  });
+
   test('an exhausted budget does not hold a finished or terminating pod', async () => {
     await protectedPod('leaving');
     await client.delete(kinds.pods, 'leaving');
