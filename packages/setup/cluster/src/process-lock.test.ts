@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chownSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestContext } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { fileRequires, longRun, program, requires, until } from '@flotilla/testing';
-import { lockPath, takeLock } from './process-lock.js';
+import { fileRequires, findProgram, longRun, program, requires, rootUser, until } from '@flotilla/testing';
+import { lockPath, takeLock, withKeysLock } from './process-lock.js';
+import { StateDir } from './state-dir.js';
 
 const { test } = fileRequires(program('flock'));
 const now = (holder: string) => ({ holder, waitMs: 0 });
@@ -77,3 +79,61 @@ test("a link in the lock file's place is not followed", async (t) => {
   await assert.rejects(takeLock(subject, now('first')), /cannot lock .*remove the file/);
   assert.equal(readFileSync(target, 'utf8'), 'precious');
 });
+
+test("another user's lock file is refused", requires(rootUser), async (t) => {
+  const subject = randomUUID();
+  writeFileSync(lockPath(subject), '');
+  t.after(() => rmSync(lockPath(subject)));
+  chownSync(lockPath(subject), 1, 1);
+  await assert.rejects(takeLock(subject, now('first')), /belongs to another user/);
+});
+
+test('a lock can be released after its file was deleted', async () => {
+  const subject = randomUUID();
+  const release = await takeLock(subject, now('first'));
+  rmSync(lockPath(subject));
+  assert.doesNotThrow(release);
+});
+
+test('a writer of keys waits for the one before it', async () => {
+  const state = new StateDir(join(tmpdir(), randomUUID()));
+  const events: string[] = [];
+  const write = async () => {
+    events.push('in');
+    await setTimeout(1);
+    events.push('out');
+  };
+  await Promise.all([withKeysLock(state, write), withKeysLock(state, write)]);
+  assert.deepEqual(events, ['in', 'out', 'in', 'out']);
+});
+
+/** Puts a script in front of flock(1), which it finds as `$real`. */
+function replaceFlock(t: TestContext, script: string): void {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-'));
+  const { PATH } = process.env;
+  writeFileSync(join(directory, 'flock'), `#!/bin/sh\nreal=${findProgram('flock')}\n${script}\n`, { mode: 0o700 });
+  process.env['PATH'] = `${directory}:${PATH}`;
+  t.after(() => {
+    process.env['PATH'] = PATH;
+    rmSync(directory, { recursive: true });
+  });
+}
+
+test('a lock on a file that its last holder has just deleted is taken again', async (t) => {
+  const subject = randomUUID();
+  replaceFlock(t, `[ -e "$0.ran" ] || rm ${lockPath(subject)}; : > "$0.ran"; exec $real "$@"`);
+  t.after(await takeLock(subject, now('first')));
+  await assert.rejects(takeLock(subject, now('second')), /first is running/);
+});
+
+for (const [script, message] of [
+  ['echo no locks >&2; exit 1', /cannot lock .*no locks/],
+  ['exit 2', /cannot lock .*flock was interrupted/],
+  ['exit 1', /another command is running/],
+] as const)
+  test(`no lock is taken if flock ends with "${script}"`, async (t) => {
+    const subject = randomUUID();
+    replaceFlock(t, script);
+    t.after(() => rmSync(lockPath(subject)));
+    await assert.rejects(takeLock(subject, now('first')), message);
+  });

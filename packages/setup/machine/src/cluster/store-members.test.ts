@@ -1,10 +1,14 @@
+// @test bundle
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { certificateNames, storePeerUrl } from '@flotilla/cluster';
-import { StoreMembers } from './store-members.js';
+import { type FakeMember, FakeMembers, fakeMember } from '../testing/fake-members.js';
+import { savedControlPlane } from '../testing/saved-control-plane.js';
+import { readyMembers, StoreMembers } from './store-members.js';
 
 const [first, second] = ['10.0.0.1', '10.0.0.2'];
 /** The store below has no address, so an attempt to change its members fails with this error. */
@@ -37,4 +41,67 @@ test("a change of address moves the host's own member, but not a successor's", a
   const store = storeOfOne(t);
   for (const id of ['ff', undefined]) await assert.rejects(store.move({ name: 'cp1', address: second, id }), attemptsChange);
   await assert.rejects(store.move({ name: 'cp1', address: second, id: 'ee' }), /is not the one on this machine's disk/);
+});
+
+/** A client whose first address is that of a host that is off. */
+function storeOf(t: TestContext, members: FakeMember[]) {
+  const { pki } = savedControlPlane(t);
+  const store = new StoreMembers(['192.0.2.99', '192.0.2.1'], pki);
+  t.after(() => store.close());
+  return { store, pki, fake: new FakeMembers(t, members) };
+}
+
+const cp2 = { name: 'cp2', address: '192.0.2.2' };
+
+for (const [title, members, isReinstalled, changes] of [
+  ['a new host is added', [], true, ['add 192.0.2.2']],
+  ['a host with data keeps its member', [fakeMember(2)], false, []],
+  ['a reinstalled host gets a new member', [fakeMember(2)], true, ['remove 2', 'add 192.0.2.2']],
+  ['a member that has never run is reused', [fakeMember(2, { name: '' })], true, []],
+] as const)
+  test(`at a join, ${title}`, async (t) => {
+    const { store, fake } = storeOf(t, [fakeMember(1), fakeMember(3, { name: '' }), ...members]);
+    assert.equal(await store.expect(cp2, isReinstalled), `cp1=${storePeerUrl('192.0.2.1')},cp2=${storePeerUrl(cp2.address)}`);
+    assert.deepEqual(fake.changes, changes);
+  });
+
+test('a new member is a learner until it is promoted, and a final rejection ends the join', async (t) => {
+  const { store, fake } = storeOf(t, [fakeMember(1)]);
+  await assert.rejects(store.promote(cp2), /no longer has a member at 192\.0\.2\.2/);
+  fake.rejections.push(7);
+  await assert.rejects(store.expect(cp2, false), /rejected with 7$/);
+
+  await store.expect(cp2, false);
+  await store.promote({ name: 'cp1', address: '192.0.2.1' });
+  await store.promote(cp2);
+  assert.deepEqual(fake.changes, ['add 192.0.2.2', 'promote 9']);
+});
+
+test('a member is removed by its ID if that is known, and the last one never', async (t) => {
+  const { store, fake } = storeOf(
+    t,
+    [1, 2, 3].map((n) => fakeMember(n)),
+  );
+  assert.equal(await store.remove({ ...cp2, id: '7' }), false);
+  fake.rejections.push(14, 5);
+  await assert.rejects(store.remove(cp2), /rejected with 14/);
+  assert.equal(await store.remove(cp2), true, 'another member has already removed it');
+
+  assert.equal(await store.remove({ ...cp2, id: '3' }), true);
+  assert.equal(await store.remove(cp2), true);
+  assert.equal(await store.remove({ name: 'cp1', address: '192.0.2.1' }), false);
+  assert.deepEqual(fake.changes, ['remove 3', 'remove 2']);
+});
+
+test('a move changes only the member of its name and ID, unless one of that name has the address', async (t) => {
+  const { store, fake } = storeOf(t, [fakeMember(1), fakeMember(2), fakeMember(3, { name: 'cp2' })]);
+  await assert.rejects(store.move({ name: 'cp7', address: '192.0.2.7' }), /has no member cp7/);
+  await store.move({ ...cp2, id: '3' });
+  await store.move({ name: 'cp2', address: '192.0.2.7', id: '3' });
+  assert.deepEqual(fake.changes, ['update 3 192.0.2.7']);
+});
+
+test('only members with a quorum are ready', async (t) => {
+  const { pki } = storeOf(t, [fakeMember(1, { state: 'no quorum' }), fakeMember(2)]);
+  assert.deepEqual(await readyMembers(['192.0.2.1', '192.0.2.2', '192.0.2.3'], pki), ['192.0.2.2']);
 });

@@ -20,7 +20,7 @@ import {
   settingsMap,
   uploadSettings,
 } from '../cluster/publish-cluster-config.js';
-import { signedConfigRole } from '../cluster/signed-config.js';
+import { hasForeignConfig, readSignedConfig, signedConfigRole, updateSignedConfig } from '../cluster/signed-config.js';
 import { readJoiningConfig } from '../commands/join/joining-config.js';
 import { followConfig } from '../follow/follow-config.js';
 import { saveMachine } from '../local/configure-machine.js';
@@ -30,7 +30,7 @@ import { observeSettings } from './facts.js';
 import { clusterValues } from './machine-values.js';
 import { settingsText } from './print-settings.js';
 import { committed } from './record.js';
-import { nextNumber, readRecord, recordSecret, writeRecord } from './record-store.js';
+import { nextNumber, publishRecord, readCopy, readRecord, recordSecret, saveCopy, writeRecord } from './record-store.js';
 import { publishInitSettings, withRecordedSettings } from './setup.js';
 import { signSettings } from './sign-settings.js';
 
@@ -218,4 +218,88 @@ test('a control plane restores the permission to read the configuration', async 
   await bindings.delete(signedConfigRole);
   await follow();
   assert.equal((await bindings.get(signedConfigRole)).roleRef.name, signedConfigRole);
+});
+
+test('a machine never goes back to an older signed configuration, and a control plane replaces that', async (t) => {
+  const { client, state, roles, follow, newState } = await start(t, 'new');
+  const node = newState('n1');
+  const revisionOn = async ({ pki }: StateDir) => (await readSignedConfig(client, pki))?.revision;
+  const { annotations = {} } = (await roles.get(signedConfigRole)).metadata;
+  await revisionOn(node);
+  await updateSignedConfig(client, state.pki, () => ({ revision: 7 }));
+  assert.equal(await revisionOn(node), 7);
+
+  await roles.patch(signedConfigRole, { metadata: { annotations } });
+  assert.equal(await revisionOn(node), 7);
+  await follow();
+  assert.equal(await revisionOn(newState('n2')), 7);
+});
+
+test('a machine of another CA neither reads nor changes the signed configuration', async (t) => {
+  const { client, state, newState } = await start(t, 'new');
+  const other = newState('cp2');
+  trust(other, new TestAuthority());
+  await assert.rejects(readSignedConfig(client, other.pki), /not signed by this machine's CA/);
+  await assert.rejects(
+    updateSignedConfig(client, other.pki, () => ({})),
+    /not signed by this machine's CA/,
+  );
+  const unsigned = await start(t, 'upgraded');
+  const isForeign = [
+    await hasForeignConfig(client, other.pki),
+    await hasForeignConfig(client, state.pki),
+    await hasForeignConfig(unsigned.client, other.pki),
+  ];
+  assert.deepEqual(isForeign, [true, false, false]);
+});
+
+test('signing again changes nothing, and its dry run writes nothing', async (t) => {
+  const { client, roles, sign, lines } = await start(t, 'new');
+  const bindings = client.resource(resourceTypes.clusterRoleBindings);
+  const { annotations } = (await roles.get(signedConfigRole)).metadata;
+  await bindings.delete(signedConfigRole);
+  await sign(true);
+  await assert.rejects(bindings.get(signedConfigRole), { code: 404 });
+  await sign();
+  assert.deepEqual((await roles.get(signedConfigRole)).metadata.annotations, annotations);
+  assert.match(lines.join('\n'), /^\[dry-run\] .*signed already\n\[settings\] .*signed already$/);
+});
+
+test('nothing is signed during an unfinished change, or beside a control plane of an earlier release', async (t) => {
+  const { client, state, sign } = await start(t, 'upgraded');
+  const stored = await readRecord(state, client, true);
+  await writeRecord(state, client, stored, { ...stored.record, trial: { revision: 1, entries: [], machines: [] } });
+  await assert.rejects(sign, /a change is unfinished/);
+
+  const metadata = { name: 'cp2', labels: { 'node-role.kubernetes.io/control-plane': '' } };
+  const status = { nodeInfo: { kubeletVersion: 'v1.36.0+flotilla.0.8.0' } };
+  await client.resource(resourceTypes.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata, spec: {}, status } as never);
+  await assert.rejects(sign, /nothing was signed, because .*cp2/);
+});
+
+test("a control plane's copy of the record outranks an older Secret, and a worker reads only its part", async (t) => {
+  const { client, state, newState } = await start(t, 'new');
+  const older = await readRecord(state, client, true);
+  const entries = [{ key: 'apiServerArgs.v', value: '3', revision: nextNumber(older.record), origin: 'command' }] as const;
+  await writeRecord(state, client, older, committed(older.record, { revision: entries[0].revision, entries }));
+  const newer = await readRecord(state, client, true);
+  const hasEntry = ({ record }: typeof newer) => record.entries.some(({ key }) => key === 'apiServerArgs.v');
+  assert.deepEqual([newer.isPublished, newer.isOutdated, hasEntry(newer)], [true, false, true]);
+  assert.equal(hasEntry(await readRecord(newState('n1'), client, false)), false);
+  assert.equal((await readSignedConfig(client, state.pki))?.revision, entries[0].revision);
+  await assert.rejects(writeRecord(state, client, older, older.record), { code: 409 });
+
+  await publishRecord(newState('cp2'), client, { ...newer, record: older.record });
+  saveCopy(state, older.record);
+  const read = await readRecord(state, client, true);
+  assert.deepEqual([read.isPublished, read.record, readCopy(state)], [false, newer.record, newer.record]);
+});
+
+test("a control plane that trusts the record's CA without having its key knows that it is behind", async (t) => {
+  const { client, state, newState } = await start(t, 'new');
+  const behind = newState('cp2');
+  trust(behind, new TestAuthority());
+  writePrivate(join(behind.pki, 'ca.crt'), readCaBundle(behind.pki) + readCaBundle(state.pki));
+  const { isPublished, isOutdated } = await readRecord(behind, client, true);
+  assert.deepEqual([isPublished, isOutdated], [false, true]);
 });

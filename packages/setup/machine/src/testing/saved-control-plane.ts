@@ -9,7 +9,7 @@ import { testMachine } from './test-machine.js';
 /** The state directory of a stopped control plane, cp1. Its store credentials are empty. */
 export function savedControlPlane(t: TestContext, changes: Partial<Machine> = {}): StateDir {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-')));
-  t.after(() => rmSync(state.root, { recursive: true }));
+  t.after(() => rmSync(state.root, { recursive: true, force: true }));
   const { storeCa, storeClient } = certificateNames;
   for (const name of [`${storeCa}.crt`, `${storeClient}.crt`, `${storeClient}.key`]) writePrivate(join(state.pki, name), '');
   saveMachine(state, { ...testMachine('cp1'), ...changes });

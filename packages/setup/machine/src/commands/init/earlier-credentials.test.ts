@@ -2,8 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createToken } from '../../cluster/publish-cluster-config.js';
 import type { TokenOptions } from '../../config/tokens/bootstrap-token.js';
-import { reuseTokens } from './earlier-credentials.js';
+import { runningMachine } from '../../testing/running-machine.js';
+import { reuseTokens, withEarlierCredentials } from './earlier-credentials.js';
 
 const options: TokenOptions = { description: 'init', usages: ['signing', 'authentication'], groups: ['nodes'], expiresMs: 24 };
 
@@ -34,4 +36,15 @@ test('no token is used for two entries', () => {
   const entries = (...tokens: (string | undefined)[]) => tokens.map((token) => ({ token, options }));
   const existing = ['given', 'old'].map((token) => ({ ...options, token }));
   assert.deepEqual(reuseTokens(entries(undefined, undefined, 'given'), existing, 0), entries('old', undefined, 'given'));
+});
+
+test('a repeated init reuses a token of the running cluster while that has half of its lifetime', async (t) => {
+  const { state, client, supervisor } = await runningMachine(t, undefined, { settingsProgress: { revision: 0, sequence: 0 } });
+  const token = await createToken(client, undefined, { ...options, expiresMs: 20_000 });
+  const given = { tokens: [{ token: undefined, options: { ...options, expiresMs: 30_000 } }], certificateKey: undefined };
+  const chosenAt = async (nowMs: number) => (await withEarlierCredentials(state, given, nowMs)).tokens[0]?.token;
+  assert.deepEqual([await chosenAt(10_000), await chosenAt(11_000)], [token, undefined]);
+
+  supervisor.isRunning = false;
+  assert.equal(await chosenAt(10_000), undefined);
 });

@@ -3,35 +3,69 @@ import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { CertificateAuthority } from '@flotilla/pki';
+import { systemClock } from '@flotilla/process';
 import { publicKeyHash } from '../../config/tokens/cluster-info.js';
 import { discoverCluster } from './discover.js';
 
-test('a CA beside the pinned one is accepted only from an API server that the pinned one vouches for', async (t) => {
-  const pinned = await CertificateAuthority.create('pinned', 1, Date.now());
-  const other = await CertificateAuthority.create('other', 1, Date.now());
-  const ca = other.pair.cert + pinned.pair.cert;
-  const token = { id: 'abcdef', secret: '0123456789abcdef' };
+const token = { id: 'abcdef', secret: '0123456789abcdef' };
+
+/** The ConfigMap `cluster-info`, signed with the token. */
+function clusterInfo(ca: string): string {
   const kubeconfig = JSON.stringify({
     clusters: [{ cluster: { server: 'https://api', 'certificate-authority-data': btoa(ca) } }],
   });
   const [header, payload] = ['{"alg":"HS256","kid":"abcdef"}', kubeconfig].map((text) => Buffer.from(text).toString('base64url'));
   const signature = createHmac('sha256', token.secret).update(`${header}.${payload}`).digest('base64url');
-  const body = JSON.stringify({ data: { kubeconfig, 'jws-kubeconfig-abcdef': `${header}..${signature}` } });
-  const discover = async (host: string, chain: string) => {
+  return JSON.stringify({ data: { kubeconfig, 'jws-kubeconfig-abcdef': `${header}..${signature}` } });
+}
+
+async function start(t: TestContext) {
+  const pinned = await CertificateAuthority.create('pinned', 1, Date.now());
+  const other = await CertificateAuthority.create('other', 1, Date.now());
+
+  /** Starts a server with a certificate of the other CA. It gives the responses in turn, and then 404. */
+  const discover = async (responses: string[], { host = 'node', chain = '', pins = [publicKeyHash(pinned.pair.cert)] } = {}) => {
     const { cert, key } = await other.authority.issue(
       { commonName: 'x', hosts: [host], usages: ['server'], validDays: 1 },
       Date.now(),
     );
-    const server = createServer({ cert: cert + chain, key }, (_, response) => response.end(body));
+    const server = createServer({ cert: cert + chain, key }, (_, response) =>
+      response.writeHead(responses.length > 0 ? 200 : 404, { date: new Date(5_000).toUTCString() }).end(responses.shift()),
+    );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close());
-    return discoverCluster(`127.0.0.1:${(server.address() as AddressInfo).port}`, token, [publicKeyHash(pinned.pair.cert)]);
+    return discoverCluster(`127.0.0.1:${(server.address() as AddressInfo).port}`, token, pins);
   };
-  const crossCertificate = await pinned.authority.crossSign(other.authority);
+  return { pinned, other, discover };
+}
 
-  assert.equal((await discover('kubernetes.default.svc', crossCertificate)).info.ca, ca);
-  await assert.rejects(discover('kubernetes.default.svc', ''), /lists a CA that is not pinned/);
-  await assert.rejects(discover('node', crossCertificate), /lists a CA that is not pinned/);
+test('a CA beside the pinned one is accepted only from an API server that the pinned one vouches for', async (t) => {
+  const { pinned, other, discover } = await start(t);
+  const ca = other.pair.cert + pinned.pair.cert;
+  const body = clusterInfo(ca);
+  const [host, chain] = ['kubernetes.default.svc', await pinned.authority.crossSign(other.authority)];
+
+  assert.equal((await discover([body, body], { host, chain })).info.ca, ca);
+  await assert.rejects(discover([body, body], { host }), /lists a CA that is not pinned/);
+  await assert.rejects(discover([body, body], { chain }), /lists a CA that is not pinned/);
+  await assert.rejects(discover([body, clusterInfo(pinned.pair.cert)], { host, chain }), /its CAs have changed/);
+});
+
+test("one response is enough if every CA is pinned, or none is, and it gives the cluster's time", async (t) => {
+  const { pinned, other, discover } = await start(t);
+  const ca = pinned.pair.cert;
+  assert.deepEqual(await discover([clusterInfo(ca)]), { info: { server: 'https://api', ca }, clusterMs: 5_000 });
+  assert.equal((await discover([clusterInfo(other.pair.cert)], { pins: [] })).info.ca, other.pair.cert);
+  await assert.rejects(discover([]), /status 404: machines cannot join this cluster/);
+});
+
+test('a signature that is missing is waited for, but not for ever', async (t) => {
+  const { pinned, discover } = await start(t);
+  assert.equal((await discover(['{}', clusterInfo(pinned.pair.cert)])).info.ca, pinned.pair.cert);
+
+  let nowMs = 0;
+  t.mock.method(systemClock, 'monotonicMs', () => (nowMs += 600_000));
+  await assert.rejects(discover(['{}']), /does not know the token "abcdef"/);
 });

@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreMembers } from '../../cluster/store-members.js';
+import { FakeMembers, fakeMember } from '../../testing/fake-members.js';
 import { savedControlPlane } from '../../testing/saved-control-plane.js';
-import { memberAccess } from './retire.js';
+import { memberAccess, retireNode } from './retire.js';
 
 test('a member whose machine never started it can be retired by its address', async (t) => {
   const state = savedControlPlane(t);
@@ -16,4 +17,20 @@ test('a member whose machine never started it can be retired by its address', as
   const names = async (leaving: string) => (await memberAccess(state, leaving).members()).map(({ name }) => name);
   assert.deepEqual(await names('192.0.2.2'), ['cp1', '192.0.2.2']);
   assert.deepEqual(await names('192.0.2.1'), ['cp1']);
+});
+
+test('only the remaining members that work count towards the quorum', async (t) => {
+  const state = savedControlPlane(t);
+  const { changes } = new FakeMembers(t, [fakeMember(1), fakeMember(2), fakeMember(3, { state: 'down' })]);
+  const ready = async (leaving: string) => (await memberAccess(state, leaving).members()).map(({ isReady }) => isReady);
+  assert.deepEqual(await ready('cp2'), [true, false, false]);
+  assert.deepEqual(await ready('worker'), [false, false, false]);
+
+  await memberAccess(state, 'cp2').removeMember(fakeMember(2));
+  assert.deepEqual(changes, ['remove 2']);
+});
+
+test("a retirement takes the cluster's lock, and leaves the supervisor following the cluster", (t) => {
+  const { isClusterWide, needsFollower } = retireNode(savedControlPlane(t), { node: 'cp2' } as never, {} as never);
+  assert.deepEqual([isClusterWide, needsFollower], [true, true]);
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { resourceTypes } from '@flotilla/api';
+import type { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { applyObject } from '@flotilla/cluster';
 import type { Step } from '../../local/operation.js';
@@ -46,10 +47,63 @@ test('rejects an invalid name, role, namespace or lifetime before any step', asy
     [{ name: 'default' }, hourMs, /reserved/],
     [{ role: 'veiw' }, hourMs, /no ClusterRole "veiw"/],
     [{ namespaces: [''] }, hourMs, /no namespace ""/],
-    [{}, 0, /--ttl/],
+    [{ name: 'a'.repeat(64) }, hourMs, /invalid user name/],
+    [{ role: '' }, hourMs, /no ClusterRole ""/],
+    [{ namespaces: ['shop', 'shpo'] }, hourMs, /no namespace "shpo"/],
+    [{}, 599_999, /--ttl/],
+    [{}, 2 ** 32 * 1_000 + 1_000, /--ttl/],
   ] as const)
     await assert.rejects(
       createUserSteps(client, { name: 'ann', role: 'view', namespaces: [], ...change }, ttlMs, () => {}),
       message,
     );
+});
+
+async function create(client: ApiClient, name: string, role: string, namespaces: readonly string[], ttlMs = hourMs) {
+  for (const step of await createUserSteps(client, { name, role, namespaces }, ttlMs, () => {})) await step.run();
+}
+
+test("a role is bound to the user's own account, in place of the user's earlier bindings and of nobody else's", async (t) => {
+  const client = await start(t);
+  await applyObject(client, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'blog' } });
+  await create(client, 'bob', 'edit', ['blog']);
+  await create(client, 'ann', 'edit', ['shop', 'blog']);
+  await create(client, 'ann', 'view', ['shop', 'blog']);
+  await create(client, 'ann', 'view', ['shop']);
+
+  const { items } = await client.resource(resourceTypes.roleBindings).list();
+  const account = (name: string) => [{ kind: 'ServiceAccount', name, namespace: 'flotilla-users' }];
+  assert.deepEqual(
+    items.map(({ metadata, subjects }) => [metadata.namespace, subjects]),
+    [
+      ['blog', account('bob')],
+      ['shop', account('ann')],
+    ],
+  );
+  assert.deepEqual(await listUsers(client), [
+    { name: 'bob', role: 'edit', namespaces: ['blog'], expires },
+    { name: 'ann', role: 'view', namespaces: ['shop'], expires },
+  ]);
+});
+
+test('a token is requested for the given lifetime, and the list shows the latest expiry', async (t) => {
+  const client = await start(t);
+  const { request } = client;
+  const lifetimes: number[] = [];
+  t.mock.method(client, 'request', (sent: Parameters<typeof request>[0]) => {
+    if (!sent.path.endsWith('/token')) return request.call(client, sent);
+    const { expirationSeconds } = (sent.body as { spec: { expirationSeconds: number } }).spec;
+    lifetimes.push(expirationSeconds);
+    return { status: { expirationTimestamp: new Date(expirationSeconds * 1_000).toISOString() } };
+  });
+  for (const seconds of [2 ** 32, 600]) await create(client, 'a'.repeat(63), 'view', [], seconds * 1_000);
+  assert.deepEqual(lifetimes, [2 ** 32, 600]);
+  assert.match((await listUsers(client))[0]?.expires ?? '', /^2106-/);
+});
+
+test('a user whose creation stopped before its bindings can be revoked', async (t) => {
+  const client = await start(t);
+  await (await createUserSteps(client, { name: 'ann', role: 'view', namespaces: [] }, hourMs, () => {}))[0]?.run();
+  for (const step of await revokeUserSteps(client, 'ann')) await step.run();
+  assert.deepEqual(await listUsers(client), []);
 });

@@ -69,3 +69,15 @@ test('an error does not quote the file', () => {
       ({ message }: Error) => /keys\.yaml/.test(message) && !/hunter2/.test(message),
     );
 });
+
+test('the check may be skipped only for a key that reads something other than Secrets', async () => {
+  const skipping = (resource: string, next: Providers, skipped: readonly string[]) =>
+    refuseDroppedKeys([rule(resource, ours, earlier)], [rule(resource, ...next)], async () => new Set(['secretbox:earlier']), {
+      currentPath: '/pki/keys.json',
+      skipped,
+    });
+  await skipping('configmaps', [ours], ['secrets']);
+  await assert.rejects(skipping('configmaps', [ours], []), /secretbox:earlier.*--skip/s);
+  await assert.rejects(skipping('configmaps', [earlier], ['secrets']), /secretbox:ours.*another key$/);
+  await assert.rejects(skipping('secrets', [ours], ['secrets']), /secretbox:earlier.*another key$/);
+});

@@ -1,0 +1,123 @@
+// @test bundle
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { type SavedCluster, storePeerUrl, writePrivate } from '@flotilla/cluster';
+import { isolatedNetwork, requires } from '@flotilla/testing';
+import { localMembers, storeMemberOf } from '../../cluster/identity/local-member.js';
+import { fakeMember } from '../../testing/fake-members.js';
+import { fakeProgram } from '../../testing/fake-program.js';
+import { recordMembers, runningMachine } from '../../testing/running-machine.js';
+import { restoreSteps } from './restore.js';
+import { refuseRunningPeers } from './running-peers.js';
+
+/** A control plane with data, whose store commands only record their flags and create their directory. */
+async function start(t: TestContext, members = [fakeMember(1)]) {
+  const machine = await runningMachine(t, members);
+  const { state } = machine;
+  const snapshot = join(state.root, 'snapshot');
+  const dataDir = join(state.data, 'store');
+  writePrivate(snapshot, '');
+  const command = { flags: {} as Record<string, string>, failure: {} };
+  fakeProgram(t, (args) => {
+    if (!args.includes('restore')) return { stdout: '{"totalKey":1}' };
+    command.flags = Object.fromEntries(args.map((arg) => arg.slice(2).split(/=(.*)/)));
+    writePrivate(join(command.flags['data-dir'] ?? '', 'member/db'), 'restored');
+    return command.failure;
+  });
+
+  const replace = async () => {
+    const steps = await restoreSteps(state, snapshot, false, machine.print);
+    await steps.find(({ id }) => id === 'replace')?.run();
+    return steps;
+  };
+  const dataIn = (directory = dataDir) => readFileSync(join(directory, 'member/db'), 'utf8');
+  return { ...machine, dataDir, command, replace, dataIn };
+}
+
+for (const isLink of [false, true])
+  test(`a restore starts a new cluster, and keeps the previous data${isLink ? " on the owner's disk" : ''}`, async (t) => {
+    const { state, dataDir, command, replace, dataIn, lines } = await start(t);
+    if (isLink) {
+      for (const path of [state.data, join(state.root, 'disk')]) mkdirSync(path, { recursive: true });
+      symlinkSync(join(state.root, 'disk'), dataDir);
+    }
+    writePrivate(join(dataDir, 'member/db'), 'previous');
+    writePrivate(join(dataDir, 'disk-alarm'), '');
+    const staged = isLink ? join(dataDir, 'store.restored') : `${dataDir}.restored`;
+    writePrivate(join(staged, 'member/interrupted'), '');
+
+    const steps = await replace();
+    const [, aside = ''] = /is kept in (.*)/.exec(lines.join()) ?? [];
+    assert.deepEqual([dataIn(), dataIn(aside), readdirSync(join(dataDir, 'member'))], ['restored', 'previous', ['db']]);
+    assert.deepEqual([existsSync(staged), existsSync(join(dataDir, 'disk-alarm'))], [false, false]);
+    assert.equal(aside.startsWith(`${dataDir}/`), isLink);
+    assert.deepEqual([command.flags['name'], command.flags['initial-cluster']], ['cp1', `cp1=${storePeerUrl('192.0.2.1')}`]);
+    assert.match(command.flags['initial-cluster-token'] ?? '', /^restored-/);
+    assert.equal(steps.at(-1)?.isDone?.(), false);
+  });
+
+test('a restore that fails or is interrupted leaves the data', async (t) => {
+  const { dataDir, command, replace, dataIn } = await start(t);
+  writePrivate(join(dataDir, 'member/db'), 'previous');
+  for (const [failure, message] of [
+    [{ status: 1, stderr: 'Error: the disk is full\n' }, 'the disk is full'],
+    [{ status: null, signal: 'SIGINT' }, 'interrupted by SIGINT'],
+    [{ status: null, signal: 'SIGHUP' }, 'interrupted by SIGHUP'],
+  ] as const) {
+    command.failure = failure;
+    await assert.rejects(replace(), { message });
+    assert.equal(dataIn(), 'previous');
+  }
+});
+
+test("a local cluster's member is restored with its peers at their last addresses, and is not started", async (t) => {
+  const { state, command, replace, lines } = await start(
+    t,
+    [1, 2, 3].map((n) => fakeMember(n)),
+  );
+  const { cluster, specs } = state.load()!;
+  const withoutToken = (args: readonly string[]) => args.filter((arg) => !arg.startsWith('--initial-cluster-token'));
+  state.save({ cluster, specs: specs.map((spec) => ({ ...spec, args: withoutToken(spec.args) })) });
+  recordMembers(state, [fakeMember(1, { address: '192.0.2.7' }), fakeMember(2, { address: '192.0.2.8' })]);
+
+  const steps = await replace();
+  const urls = [1, 8, 3].map((n, i) => `cp${i + 1}=${storePeerUrl(`192.0.2.${n}`)}`);
+  assert.deepEqual([command.flags['initial-cluster'], command.flags['initial-cluster-token']], [urls.join(), undefined]);
+  assert.deepEqual([lines, steps.at(-1)?.isDone?.()], [['[restore] Restored the store from the snapshot'], true]);
+});
+
+test('a machine without a store member cannot restore', async (t) => {
+  const { state } = await runningMachine(t, undefined, { controlPlane: false });
+  assert.throws(() => localMembers(state, 'restore'), /runs no store member/);
+});
+
+test('a restore is refused while the member of another host listens', requires(isolatedNetwork), async (t) => {
+  const [own, peer] = [fakeMember(1, { address: '127.0.7.1' }), fakeMember(2, { address: '127.0.7.2' })];
+  const { state, store } = await runningMachine(t, [own, peer], { host: { name: 'cp1', address: own.address } });
+  const saved = state.load()!;
+  const check = (kind: string) => refuseRunningPeers({ kind } as SavedCluster, storeMemberOf(saved)!, state.pki);
+  const listen = async (address: string) => {
+    const server = createServer((socket) => socket.destroy());
+    t.after(() => server.close());
+    await once(server.listen(2379, address), 'listening');
+    return server;
+  };
+
+  await listen(own.address);
+  const server = await listen(peer.address);
+  await assert.rejects(check('machine'), /the control plane at 127\.0\.7\.2 is still running/);
+  for (const kind of ['local', 'compose']) await check(kind);
+
+  // The store's list counts if it responds, and otherwise this host's record.
+  store.members = [own];
+  await check('machine');
+  own.state = 'down';
+  await assert.rejects(check('store host'), /the store member at 127\.0\.7\.2 is still running/);
+  await once(server.close(), 'close');
+  await check('machine');
+});
