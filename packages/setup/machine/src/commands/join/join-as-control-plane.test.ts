@@ -23,3 +23,28 @@ test('a join does not use the keys that a failed attempt has left, which may hav
 
   await assert.rejects(async () => certificates?.run(), /run "flotilla certs upload"/);
 });
+
+test('a configured machine downloads the keys again only if one of them is missing', async (t) => {
+  const state = savedControlPlane(t);
+  const get = () => Promise.reject(new StatusError(404, 'NotFound', 'not found'));
+  const bootstrap = { resource: () => ({ get }) } as unknown as ApiClient;
+  const say = () => assert.fail('has the keys');
+  const [certificates] = joinControlPlaneSteps(state, testMachine('cp1'), { bootstrap, key: Buffer.alloc(32) }, say);
+
+  writePrivate(join(state.pki, keyFileNames.encryptionConfig), 'own');
+  await assert.rejects(async () => certificates?.run(), /run "flotilla certs upload"/);
+  writePrivate(join(state.pki, `${certificateNames.storeCa}.key`), 'own');
+  await assert.rejects(async () => certificates?.run(), /has the keys/);
+});
+
+test("the store's steps are left out with a store elsewhere, and the check of its ports on request", (t) => {
+  const machine = testMachine('cp1');
+  const skipped = (changes: object, ignored: readonly string[] = []) => {
+    const joining = { ...machine, settings: { ...machine.settings, ...changes } };
+    const steps = joinControlPlaneSteps(savedControlPlane(t), joining, { bootstrap: {}, ignored } as never, () => {});
+    return steps.filter((step) => step.isDone?.()).map(({ id }) => id);
+  };
+  assert.deepEqual(skipped({}), []);
+  assert.deepEqual(skipped({}, ['Firewall']), ['ports']);
+  assert.deepEqual(skipped({ storeHosts: ['192.0.2.2'] }), ['ports', 'promote']);
+});
