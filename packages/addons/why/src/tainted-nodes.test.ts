@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Node, Pod } from '@flotilla/api';
+import { schedulableFix } from './pods/taints.js';
 import { taintWarnings } from './tainted-nodes.js';
 import { make, viewOf } from './testing/objects.js';
 
@@ -45,3 +47,9 @@ for (const [reason, cluster] of Object.entries({
 })) {
   test(`taints get no warning if ${reason}`, () => assert.deepEqual(warningsOf(cluster), []));
 }
+
+test("the command that makes a control plane schedulable escapes the dots of the machine's name", () => {
+  const node = { metadata: { name: 'a.example' }, spec: { taints: [{ key: controlPlane, effect: 'NoSchedule' as const }] } };
+  const fix = schedulableFix([node as unknown as Node], { spec: {} } as unknown as Pod);
+  assert.ok(fix?.endsWith(String.raw`--set 'machines.a'\\'.example.schedulable=true'`), fix);
+});

@@ -1,5 +1,6 @@
 import { hardEffects, type Node, type Pod, type Taint, untoleratedTaint } from '@flotilla/api';
 import { controlPlaneLabel } from '@flotilla/api/internal/nodes.js';
+import { shellWords } from '@flotilla/base';
 
 /** The node's taints that keep the pod away. */
 export function obstaclesOn({ spec }: Node, pod: Pod): readonly Taint[] {
@@ -23,6 +24,8 @@ export function taintText({ key, value, effect }: Taint): string {
 export function schedulableFix(nodes: readonly Node[], pod: Pod): string | undefined {
   const taints = nodes.flatMap((node) => lastingObstaclesOn(node, pod));
   if (taints.length === 0 || taints.some(({ key }) => key !== controlPlaneLabel)) return undefined;
-  const flags = nodes.map(({ metadata }) => `--set machines.${metadata.name}.schedulable=true`).join(' ');
+  // In a setting's name, a dot that is part of the machine's name needs a backslash.
+  const names = nodes.map(({ metadata }) => metadata.name?.replaceAll('.', '\\.'));
+  const flags = shellWords(...names.flatMap((name) => ['--set', `machines.${name}.schedulable=true`]));
   return `Let the control planes run pods. If you added the taint with kubectl, remove it with kubectl. Otherwise run this on one of them: flotilla change settings ${flags}`;
 }

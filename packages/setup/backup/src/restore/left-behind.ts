@@ -65,7 +65,10 @@ type Values = Readonly<Record<string, unknown>>;
 function ownSettings(name: string, values: Values, inherited: Values): string[] {
   return Object.entries(values)
     .filter(([key, value]) => !equalJson(value, inherited[key]))
-    .map(([key, value]) => `machines.${name}.${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
+    .map(
+      ([key, value]) =>
+        `machines.${name.replaceAll('.', '\\.')}.${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+    );
 }
 
 function ownLabelsAndTaints({ metadata, spec }: Node): readonly string[] {
