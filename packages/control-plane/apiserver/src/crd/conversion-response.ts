@@ -1,4 +1,5 @@
 import {
+  equalJson,
   type FieldError,
   fieldErrorText,
   isInt64,
@@ -13,23 +14,68 @@ interface Review {
   readonly apiVersion: string;
 }
 
+type Texts = Readonly<Record<string, string>>;
+
+/** What a webhook's answer must have at one path. `sent` is the value at that path in what the answer should echo. */
+interface Requirement {
+  readonly path: readonly string[];
+  isMet(received: unknown, sent: unknown): boolean;
+  message(received: unknown, sent: unknown): string;
+}
+
+const isEcho = (received: unknown, sent: unknown) => received === sent;
+
+/** In the order in which they are reported. A v1beta1 webhook need not echo `kind`, `apiVersion` and `uid`. */
+const reviewRequirements: readonly (Requirement & { readonly isV1Only?: true })[] = [
+  {
+    path: [],
+    isV1Only: true,
+    isMet: (received, sent) => ['kind', 'apiVersion'].every((key) => valueAt(received, [key]) === valueAt(sent, [key])),
+    message: (received, sent) => `expected webhook response of ${kindText(sent)}, got ${kindText(received)}`,
+  },
+  { path: ['response'], isMet: isRecord, message: () => 'no response provided' },
+  {
+    path: ['response', 'uid'],
+    isV1Only: true,
+    isMet: isEcho,
+    message: (received, sent) => `expected response.uid=${JSON.stringify(sent)}, got ${JSON.stringify(received ?? '')}`,
+  },
+  {
+    path: ['response', 'result'],
+    isMet: (result) => valueAt(result, ['status']) === 'Success',
+    message: (result) => textAt(result, 'message') || `response.result.status was '${textAt(result, 'status')}', not 'Success'`,
+  },
+];
+
+/** The requirements on a converted object, by the part that they concern, in the order in which they are reported. */
+const objectRequirements: readonly (readonly [ConvertedObjectError['part'], Requirement])[] = [
+  ['version', { path: [], isMet: isRecord, message: () => 'not an object' }],
+  ['version', sameType('apiVersion', 'groupVersion')],
+  ['version', sameType('kind', 'kind')],
+  ['identity', sameIdentity('name', 'name')],
+  ['identity', sameIdentity('namespace', 'namespace')],
+  ['identity', sameIdentity('uid', 'UID')],
+  ['metadata', { path: ['metadata'], isMet: isRecord, message: () => 'missing metadata in converted object' }],
+  ['metadata', stringMap('labels')],
+  ['metadata', validIfChanged('labels', (texts) => validateLabels(texts, 'metadata.labels'))],
+  ['metadata', stringMap('annotations')],
+  // The path is singular, as in Kubernetes' error.
+  ['metadata', validIfChanged('annotations', (texts) => validateAnnotations(texts, 'metadata.annotation'))],
+];
+
 /**
  * Returns the converted objects from a conversion webhook's response.
  * @throws Error if the response does not match the ConversionReview or reports a failure
  */
 export function convertedObjects(review: Review, uid: string, answer: unknown): readonly unknown[] {
-  const { kind, apiVersion, response } = isRecord(answer) ? answer : {};
-  // v1beta1 webhooks need not echo kind, apiVersion and uid.
-  const strict = !review.apiVersion.endsWith('/v1beta1');
-  if (strict && (kind !== review.kind || apiVersion !== review.apiVersion)) {
-    throw new Error(`expected webhook response of ${kindText(review)}, got ${kindText({ kind, apiVersion })}`);
+  const sent = { ...review, response: { uid } };
+  for (const requirement of reviewRequirements) {
+    if (requirement.isV1Only && review.apiVersion.endsWith('/v1beta1')) continue;
+    const problem = problemWith(requirement, answer, sent);
+    if (problem !== undefined) throw new Error(problem);
   }
-  if (!isRecord(response)) throw new Error('no response provided');
-  if (strict && response['uid'] !== uid)
-    throw new Error(`expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(response['uid'] ?? '')}`);
-  const { status, message } = isRecord(response['result']) ? response['result'] : {};
-  if (status !== 'Success') throw new Error(text(message) || `response.result.status was '${text(status)}', not 'Success'`);
-  const objects = response['convertedObjects'];
+
+  const objects = valueAt(answer, ['response', 'convertedObjects']);
   return Array.isArray(objects) ? objects : [];
 }
 
@@ -49,61 +95,65 @@ export class ConvertedObjectError extends Error {
  * @throws ConvertedObjectError if the version, kind, identity or metadata is wrong
  */
 export function acceptConverted(original: KubernetesObject, converted: unknown, apiVersion: string): KubernetesObject {
-  if (!isRecord(converted)) throw new ConvertedObjectError('version', 'not an object');
-  if (converted['apiVersion'] !== apiVersion) {
-    const received = text(converted['apiVersion']);
-    throw new ConvertedObjectError('version', `invalid groupVersion (expected ${apiVersion}, received ${received})`);
+  const sent = { ...original, apiVersion };
+  for (const [part, requirement] of objectRequirements) {
+    const problem = problemWith(requirement, converted, sent);
+    if (problem !== undefined) throw new ConvertedObjectError(part, problem);
   }
-  if (converted['kind'] !== original.kind) {
-    const received = text(converted['kind']);
-    throw new ConvertedObjectError('version', `invalid kind (expected ${original.kind ?? ''}, received ${received})`);
-  }
-  const { metadata } = converted;
-  checkIdentity(original, isRecord(metadata) ? metadata : {});
-  if (!isRecord(metadata)) throw new ConvertedObjectError('metadata', 'missing metadata in converted object');
-  const { labels, annotations, ...kept } = original.metadata;
-  const changed = {
-    ...textsOf(metadata, 'labels', labels, (texts) => validateLabels(texts, 'metadata.labels')),
-    ...textsOf(metadata, 'annotations', annotations, (texts) => validateAnnotations(texts, 'metadata.annotation')), // singular, as in Kubernetes' error
+
+  const accepted = converted as KubernetesObject; // safe cast: it meets the requirements
+  const { labels: _labels, annotations: _annotations, ...kept } = original.metadata;
+  const { labels, annotations } = accepted.metadata;
+  const metadata = { ...kept, ...(labels && { labels }), ...(annotations && { annotations }) };
+  return { ...accepted, kind: original.kind, metadata };
+}
+
+function problemWith({ path, isMet, message }: Requirement, received: unknown, sent: unknown): string | undefined {
+  const values = [valueAt(received, path), valueAt(sent, path)] as const;
+  return isMet(...values) ? undefined : message(...values);
+}
+
+function sameType(field: string, title: string): Requirement {
+  const message = (received: unknown, sent: unknown) => `invalid ${title} (expected ${sent ?? ''}, received ${text(received)})`;
+  return { path: [field], isMet: isEcho, message };
+}
+
+function sameIdentity(field: string, title: string): Requirement {
+  return {
+    path: ['metadata', field],
+    isMet: (received, sent) => text(received) === (sent ?? ''),
+    message: (received, sent) => `must have the same ${title}: ${sent ?? ''} != ${text(received)}`,
   };
-  // safe cast: validated above
-  return { ...converted, apiVersion, kind: original.kind, metadata: { ...kept, ...changed } } as KubernetesObject;
 }
 
-function checkIdentity({ metadata: original }: KubernetesObject, metadata: Record<string, unknown>): void {
-  const labels = { name: 'name', namespace: 'namespace', uid: 'UID' } as const;
-  for (const member of ['name', 'namespace', 'uid'] as const) {
-    const expected = original[member] ?? '';
-    const received = text(metadata[member]);
-    if (expected === received) continue;
-    throw new ConvertedObjectError('identity', `must have the same ${labels[member]}: ${expected} != ${received}`);
-  }
+function stringMap(field: string): Requirement {
+  const firstNonString = (map: object) => Object.entries(map).find(([, value]) => typeof value !== 'string');
+  return {
+    path: ['metadata', field],
+    isMet: (map) => map === undefined || map === null || (isRecord(map) && firstNonString(map) === undefined),
+    message(map) {
+      if (!isRecord(map)) return `invalid metadata.${field} of type ${goType(map)} in converted object`;
+      const [key, value] = firstNonString(map) ?? [];
+      return `metadata.${field}[${key}] must be a string, but is ${goType(value)} in converted object`;
+    },
+  };
 }
 
-type Texts = Readonly<Record<string, string>>;
+/** An invalid map that the webhook only passed on is accepted, so that the stored object stays readable. */
+function validIfChanged(field: string, validate: (texts: Texts) => readonly FieldError[]): Requirement {
+  const errorsOf = (map: unknown) => validate((map ?? {}) as Texts); // safe cast: `stringMap` is required first
+  return {
+    path: ['metadata', field],
+    isMet: (received, sent) => equalJson(received, sent) || errorsOf(received).length === 0,
+    message(received) {
+      const texts = errorsOf(received).map(fieldErrorText);
+      return texts.length === 1 ? texts.join() : `[${texts.join(', ')}]`;
+    },
+  };
+}
 
-/** @throws ConvertedObjectError if the field is not a string map, or was changed and is invalid */
-function textsOf(
-  metadata: Record<string, unknown>,
-  member: 'labels' | 'annotations',
-  before: Texts | undefined,
-  problems: (texts: Texts) => readonly FieldError[],
-): { readonly [name: string]: Texts } {
-  const value = metadata[member];
-  if (value === undefined || value === null) return {};
-  const refused = (message: string) => new ConvertedObjectError('metadata', message);
-  if (!isRecord(value)) throw refused(`invalid metadata.${member} of type ${goType(value)} in converted object`);
-  for (const [key, each] of Object.entries(value)) {
-    if (typeof each === 'string') continue;
-    throw refused(`metadata.${member}[${key}] must be a string, but is ${goType(each)} in converted object`);
-  }
-  const texts = value as Texts; // safe cast: the loop above checked that every value is a string
-  const changed = Object.keys(texts).length !== Object.keys(before ?? {}).length;
-  if (changed || Object.entries(texts).some(([key, each]) => before?.[key] !== each)) {
-    const wrong = problems(texts).map(fieldErrorText);
-    if (wrong.length > 0) throw refused(wrong.length === 1 ? (wrong[0] ?? '') : `[${wrong.join(', ')}]`);
-  }
-  return { [member]: texts };
+function valueAt(document: unknown, path: readonly string[]): unknown {
+  return path.reduce((value, key) => (isRecord(value) ? value[key] : undefined), document);
 }
 
 /** The Go type name of a decoded JSON value. */
@@ -115,8 +165,12 @@ function goType(value: unknown): string {
   return typeof value === 'boolean' ? 'bool' : 'string';
 }
 
-function kindText({ kind, apiVersion }: { readonly kind?: unknown; readonly apiVersion?: unknown }): string {
-  return `${text(apiVersion)}, Kind=${text(kind)}`;
+function kindText(document: unknown): string {
+  return `${textAt(document, 'apiVersion')}, Kind=${textAt(document, 'kind')}`;
+}
+
+function textAt(document: unknown, key: string): string {
+  return text(valueAt(document, [key]));
 }
 
 function text(value: unknown): string {
