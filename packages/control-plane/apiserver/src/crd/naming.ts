@@ -6,69 +6,63 @@ export interface NamingResult {
   readonly condition: Condition;
 }
 
+/** The fields whose names must be unique in their scope, within an API group. */
+const nameFields = [
+  { field: 'plural', scope: 'resource', reason: 'PluralConflict' },
+  { field: 'singular', scope: 'resource', reason: 'SingularConflict' },
+  { field: 'shortNames', scope: 'resource', reason: 'ShortNamesConflict' },
+  { field: 'kind', scope: 'kind', reason: 'KindConflict' },
+  { field: 'listKind', scope: 'kind', reason: 'ListKindConflict' },
+] as const;
+
+/** One name that a CRD holds or asks for. */
+type Claim = (typeof nameFields)[number] & { readonly name: string };
+
+/** A CRD's status shows an empty string for a name that it does not have. */
+const noNames = { plural: '', singular: '', kind: '', listKind: '' } as const;
+
 /**
- * Computes `status.acceptedNames`. A requested name is accepted unless another CRD of the group
- * already has it; on a conflict the previously accepted name is kept.
+ * Computes `status.acceptedNames`. A field gets its requested names unless another CRD of the group
+ * holds one of them; on a conflict the field keeps its previously accepted names.
  */
 export function acceptNames(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[]): NamingResult {
-  const taken = namesTaken(crd, others);
-  const wanted = crd.spec.names;
-  const accepted: Partial<CustomResourceDefinitionNames> = crd.status?.acceptedNames ?? {};
+  const requested = { ...noNames, ...crd.spec.names };
+  const previous = { ...noNames, ...crd.status?.acceptedNames };
+  const rivals = others.filter(({ spec, metadata }) => spec.group === crd.spec.group && metadata.name !== crd.metadata.name);
 
-  const conflicts: Condition[] = [];
-  const accept = (reason: string, problems: readonly string[]) => {
-    if (problems.length > 0) conflicts.push({ type: 'NamesAccepted', status: 'False', reason, message: aggregate(problems) });
-    return problems.length === 0;
-  };
-  const one = (name: 'plural' | 'singular' | 'kind' | 'listKind', reason: string, among: ReadonlySet<string>) => {
-    const want = wanted[name] ?? '';
-    const problems = want !== accepted[name] && among.has(want) ? [inUse(want)] : [];
-    return accept(reason, problems) ? want : (accepted[name] ?? '');
-  };
+  const ownClaims = claimsOf(crd.status?.acceptedNames);
+  const rivalClaims = rivals.flatMap(({ status }) => claimsOf(status?.acceptedNames));
+  const held = new Set(ownClaims.map(({ field, name }) => `${field}/${name}`));
+  const taken = new Set(rivalClaims.map(({ scope, name }) => `${scope}/${name}`));
+  const conflicts = claimsOf(requested).filter(
+    ({ field, scope, name }) => taken.has(`${scope}/${name}`) && !held.has(`${field}/${name}`),
+  );
 
-  const fresh = (wanted.shortNames ?? []).filter((name) => accepted.shortNames?.includes(name) !== true);
-  const plural = one('plural', 'PluralConflict', taken.resources);
-  const singular = one('singular', 'SingularConflict', taken.resources);
-  const shortProblems = fresh.filter((name) => taken.resources.has(name)).map(inUse);
-  const shortNames = accept('ShortNamesConflict', shortProblems) ? wanted.shortNames : accepted.shortNames;
-  const kind = one('kind', 'KindConflict', taken.kinds);
-  const listKind = one('listKind', 'ListKindConflict', taken.kinds);
-
-  return {
-    acceptedNames: {
-      plural,
-      singular,
-      ...(shortNames === undefined ? {} : { shortNames }),
-      kind,
-      listKind,
-      ...(wanted.categories === undefined ? {} : { categories: wanted.categories }),
-    },
-    condition: conflicts.at(-1) ?? {
-      type: 'NamesAccepted',
-      status: 'True',
-      reason: 'NoConflicts',
-      message: 'no conflicts found',
-    },
+  const granted = { ...requested };
+  for (const { field } of conflicts) Object.assign(granted, { [field]: previous[field] });
+  const { plural, singular, shortNames, kind, listKind, categories } = granted;
+  const acceptedNames = {
+    plural,
+    singular,
+    ...(shortNames && { shortNames }),
+    kind,
+    listKind,
+    ...(categories && { categories }),
   };
+  return { acceptedNames, condition: conditionOf(conflicts) };
 }
 
-function namesTaken(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[]) {
-  const resources = new Set<string>();
-  const kinds = new Set<string>();
-  for (const other of others) {
-    const names = other.status?.acceptedNames;
-    if (names === undefined || other.spec.group !== crd.spec.group || other.metadata.name === crd.metadata.name) continue;
-    for (const name of [names.plural, names.singular, ...(names.shortNames ?? [])]) if (name !== undefined) resources.add(name);
-    for (const kind of [names.kind, names.listKind]) if (kind !== undefined) kinds.add(kind);
-  }
-  return { resources, kinds };
+function claimsOf(names: Partial<CustomResourceDefinitionNames> = {}): readonly Claim[] {
+  return nameFields.flatMap((entry) => [names[entry.field] ?? []].flat().map((name) => ({ ...entry, name })));
 }
 
-function inUse(name: string): string {
-  return `${JSON.stringify(name)} is already in use`;
-}
+/** The condition has room for one reason, so it describes only the last field with a conflict. */
+function conditionOf(conflicts: readonly Claim[]): Condition {
+  const type = 'NamesAccepted';
+  const reason = conflicts.at(-1)?.reason;
+  if (reason === undefined) return { type, status: 'True', reason: 'NoConflicts', message: 'no conflicts found' };
 
-function aggregate(problems: readonly string[]): string {
-  const [only] = problems;
-  return problems.length === 1 && only !== undefined ? only : `[${problems.join(', ')}]`;
+  const shown = conflicts.filter((claim) => claim.reason === reason);
+  const list = shown.map(({ name }) => `${JSON.stringify(name)} is already in use`).join(', ');
+  return { type, status: 'False', reason, message: shown.length === 1 ? list : `[${list}]` };
 }
