@@ -76,15 +76,41 @@ function groupByPolicy(bindings: Iterable<KubernetesObject>): ReadonlyMap<string
   return byPolicy;
 }
 
+interface MatchHandlers {
+  /** Called once per binding and params object. A StatusError from it counts as a misconfiguration of the policy. */
+  matched(binding: Binding, subject: Subject): Promise<void>;
+  /** @param binding undefined if the policy itself is at fault, in which case its remaining bindings are skipped */
+  misconfigured(binding: string | undefined, why: string): void;
+}
+
+/** Matches a request against a policy and its bindings. */
+export async function forEachMatch(
+  spec: PolicySpec,
+  bindings: readonly Binding[],
+  request: AdmissionRequest,
+  reads: AdmissionReads,
+  { matched, misconfigured }: MatchHandlers,
+): Promise<void> {
+  try {
+    for await (const match of matchBindings(spec, bindings, request, reads)) {
+      if ('error' in match) misconfigured(match.binding.name, match.error);
+      else await matched(match.binding, match.subject);
+    }
+  } catch (error) {
+    if (!isConfigurationError(error)) throw error;
+    misconfigured(undefined, `failed to configure policy: ${error.message}`);
+  }
+}
+
 /** One evaluation of a policy, or a binding that is misconfigured. */
 type BindingMatch =
   { readonly binding: Binding; readonly subject: Subject } | { readonly binding: Binding; readonly error: string };
 
 /**
- * Matches a request against a policy and its bindings. Yields once per binding and params object.
+ * Yields once per binding and params object.
  * @throws an error for which `isConfigurationError` holds if the policy is misconfigured
  */
-export async function* matchBindings(
+async function* matchBindings(
   spec: PolicySpec,
   bindings: readonly Binding[],
   request: AdmissionRequest,

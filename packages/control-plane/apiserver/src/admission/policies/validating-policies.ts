@@ -7,14 +7,7 @@ import { CompilationCache } from '../matching/compilation-cache.js';
 import { isExempt } from '../matching/rules.js';
 import { celTolerance } from '../matching/tolerance.js';
 import type { RecordFailedCheck } from '../policy-metrics.js';
-import {
-  type Binding,
-  boundPolicies,
-  isConfigurationError,
-  isSubjectToPolicies,
-  matchBindings,
-  validatingResources,
-} from './bound-policies.js';
+import { type Binding, boundPolicies, forEachMatch, isSubjectToPolicies, validatingResources } from './bound-policies.js';
 import { type CompiledPolicy, compilePolicy } from './compiled-policy.js';
 import type { Subject } from './composition.js';
 import { findingsOf } from './decisions.js';
@@ -52,18 +45,12 @@ async function applyPolicy(
   outcomes: PolicyDecisions,
 ): Promise<void> {
   const { spec, name } = policy;
-  const fail = (binding: string | undefined, message: string) => {
-    if (spec.failurePolicy !== 'Ignore') outcomes.deny(name, binding, { message });
-  };
-  try {
-    for await (const match of matchBindings(spec, bindings, request, reads)) {
-      if ('error' in match) fail(match.binding.name, match.error);
-      else await check(policy, match.binding, match.subject, tools, outcomes, await celTolerance(request, reads));
-    }
-  } catch (error) {
-    if (!isConfigurationError(error)) throw error;
-    fail(undefined, `failed to configure policy: ${error.message}`);
-  }
+  await forEachMatch(spec, bindings, request, reads, {
+    matched: async (binding, subject) => check(policy, binding, subject, tools, outcomes, await celTolerance(request, reads)),
+    misconfigured(binding, message) {
+      if (spec.failurePolicy !== 'Ignore') outcomes.deny(name, binding, { message });
+    },
+  });
   outcomes.publishAnnotations(name);
 }
 

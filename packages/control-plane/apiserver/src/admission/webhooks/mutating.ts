@@ -2,7 +2,7 @@ import { applyPatch, type Definition, jsonText, patchTypes, statusErrors } from 
 import { errorMessage } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest, MutationPass } from '../admission.js';
 import { isExempt } from '../matching/rules.js';
-import { Reinvocation } from '../mutation/reinvocation.js';
+import { type Mutator, MutatorRunner, type Turn } from '../mutation/mutator-runner.js';
 import { replaceObject } from '../mutation/replace-object.js';
 import { callWebhook, matchHook, type WebhookTools } from './caller.js';
 import { type Hook, HookSource } from './hook-source.js';
@@ -11,37 +11,44 @@ import type { AdmissionResponse } from './review.js';
 /** Calls the mutating webhooks sequentially. Each receives the previous one's output. */
 export function mutatingWebhooks(tools: WebhookTools): AdmissionPlugin {
   const source = new HookSource('mutatingwebhookconfigurations');
-  const histories = new WeakMap<AdmissionRequest, Reinvocation>();
+  const runner = new MutatorRunner();
   return {
     name: 'MutatingAdmissionWebhook',
     handles: (request) => !isExempt(request),
 
     async mutate(request, reads, pass) {
       const hooks = await source.hooks(reads);
-      if (hooks.length === 0) return;
-      const history = histories.get(request) ?? new Reinvocation();
-      histories.set(request, history);
-      await history.during(request, pass, async () => {
-        for (const [index, hook] of hooks.entries()) await runHook(hook, index, request, reads, pass, history, tools);
-      });
+      if (hooks.length > 0) await runner.run(request, pass, matchingHooks(hooks, request, reads, pass, tools));
     },
   };
 }
 
-async function runHook(
-  hook: Hook,
-  index: number,
+/** Matches each webhook only when its turn comes, so that its selectors and conditions see the earlier patches. */
+async function* matchingHooks(
+  hooks: readonly Hook[],
   request: AdmissionRequest,
   reads: AdmissionReads,
   pass: MutationPass,
-  history: Reinvocation,
   tools: WebhookTools,
-): Promise<void> {
-  const { webhook, configuration } = hook;
-  const shown = await matchHook(hook, request, reads, tools);
-  if (shown === undefined || !history.isDue(hook.id, pass)) return;
+): AsyncIterable<Mutator> {
+  for (const [index, hook] of hooks.entries()) {
+    const shown = await matchHook(hook, request, reads, tools);
+    if (shown === undefined) continue;
+    const run = () => runHook(hook, `round_${pass.number}_index_${index}`, request, shown, reads, tools);
+    yield { id: hook.id, reinvocationPolicy: hook.webhook.reinvocationPolicy, run };
+  }
+}
 
-  const place = `round_${pass.number}_index_${index}`;
+/** @param place identifies the call in the keys of audit annotations */
+async function runHook(
+  hook: Hook,
+  place: string,
+  request: AdmissionRequest,
+  shown: Definition,
+  reads: AdmissionReads,
+  tools: WebhookTools,
+): Promise<Turn> {
+  const { webhook, configuration } = hook;
   const { notes } = request;
   const source = { configuration, webhook: webhook.name };
   let mutated = false;
@@ -58,9 +65,7 @@ async function runHook(
   } finally {
     notes?.annotate(`mutation.webhook.admission.k8s.io/${place}`, JSON.stringify({ ...source, mutated }));
   }
-
-  if (mutated) history.changed(pass);
-  history.invoked(hook.id, webhook.reinvocationPolicy);
+  return mutated ? 'repeat-earlier' : 'unchanged';
 }
 
 /** @returns whether the patch changed the object */
