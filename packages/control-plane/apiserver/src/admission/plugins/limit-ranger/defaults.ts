@@ -1,46 +1,55 @@
 import type { Amounts, Container, Draft, LimitRange, Pod } from '@flotilla/api';
 
 const annotation = 'kubernetes.io/limit-ranger';
-const nouns = [
-  ['requests', 'request'],
-  ['limits', 'limit'],
+
+/** The fields of a container's `resources`, each with the field of a LimitRange item that has its defaults. */
+const defaultedFields = [
+  { field: 'requests', source: 'defaultRequest', noun: 'request' },
+  { field: 'limits', source: 'default', noun: 'limit' },
 ] as const;
 
-type Defaults = Readonly<Record<'requests' | 'limits', Amounts>>;
+/** A container's requests or limits that lack a resource for which the LimitRange has a default. */
+interface Gap {
+  readonly container: Draft<Container>;
+  readonly field: 'requests' | 'limits';
+  readonly defaults: Amounts;
+  /** Such as `cpu, memory request for container web`. */
+  readonly description: string;
+}
 
 /**
  * Fills in the containers' missing requests and limits from the LimitRange's defaults, and lists
  * them in a pod annotation.
  */
 export function applyLimitDefaults(pod: Draft<Pod>, range: LimitRange): void {
-  const items = (range.spec?.limits ?? []).filter(({ type }) => type === 'Container');
-  const defaults: Defaults = {
-    requests: Object.assign({}, ...items.map((item) => item.defaultRequest)),
-    limits: Object.assign({}, ...items.map((item) => item.default)),
-  };
-
   const { containers = [], initContainers = [] } = pod.spec ?? {};
-  const filled = [
-    ...containers.flatMap((container) => fillIn(container, 'container', defaults)),
-    ...initContainers.flatMap((container) => fillIn(container, 'init container', defaults)),
-  ];
-  if (filled.length === 0) return;
+  for (const container of [...containers, ...initContainers]) container.resources ??= {};
 
+  const gaps = [...findGaps(containers, 'container', range), ...findGaps(initContainers, 'init container', range)];
+  if (gaps.length === 0) return;
+
+  for (const { container, field, defaults } of gaps) {
+    container.resources = { ...container.resources, [field]: { ...defaults, ...container.resources?.[field] } };
+  }
+
+  const summary = gaps.map(({ description }) => description).join('; ');
   pod.metadata ??= {};
-  pod.metadata.annotations = { ...pod.metadata.annotations, [annotation]: `LimitRanger plugin set: ${filled.join('; ')}` };
+  pod.metadata.annotations = { ...pod.metadata.annotations, [annotation]: `LimitRanger plugin set: ${summary}` };
 }
 
-/** @returns what was filled in, such as `cpu, memory request for container web` */
-function fillIn(container: Draft<Container>, kind: string, defaults: Defaults): readonly string[] {
-  container.resources ??= {};
-  const { resources } = container;
-  const filled: string[] = [];
-  for (const [field, noun] of nouns) {
-    const own = resources[field] ?? {};
-    const missing = Object.keys(defaults[field]).filter((name) => !Object.hasOwn(own, name));
-    if (missing.length === 0) continue;
-    resources[field] = { ...defaults[field], ...own };
-    filled.push(`${missing.sort().join(', ')} ${noun} for ${kind} ${container.name ?? ''}`);
+/** If several items of the LimitRange have a default for one resource, the last one counts. */
+function* findGaps(containers: readonly Draft<Container>[], title: string, range: LimitRange): Iterable<Gap> {
+  const items = (range.spec?.limits ?? []).filter(({ type }) => type === 'Container');
+  const offers = defaultedFields.map(({ field, source, noun }) => {
+    const defaults: Amounts = Object.assign({}, ...items.map((item) => item[source]));
+    return { field, noun, defaults, names: Object.keys(defaults).sort() };
+  });
+
+  for (const container of containers) {
+    for (const { field, noun, defaults, names } of offers) {
+      const missing = names.filter((name) => !Object.hasOwn(container.resources?.[field] ?? {}, name));
+      if (missing.length === 0) continue;
+      yield { container, field, defaults, description: `${missing.join(', ')} ${noun} for ${title} ${container.name ?? ''}` };
+    }
   }
-  return filled;
 }
