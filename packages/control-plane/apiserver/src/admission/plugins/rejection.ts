@@ -1,7 +1,7 @@
 import { type Draft, type StatusError, statusErrors } from '@flotilla/api';
 import type { AdmissionAttributes } from '../admission.js';
 
-interface Rejected extends AdmissionAttributes {
+export interface Rejected extends AdmissionAttributes {
   readonly object: Draft<{ metadata: { name: string; generateName: string } }> | undefined;
 }
 

@@ -1,29 +1,46 @@
-import { type PodSpec, type PriorityClass, resourceTypes, systemPriorityClasses } from '@flotilla/api';
+import { type Draft, type PodSpec, type PriorityClass, resourceTypes, systemPriorityClasses } from '@flotilla/api';
 import type { AdmissionReads } from '../../admission.js';
+import type { Overlay } from '../class-overlay.js';
 import { getObject, listCached } from '../typed-reads.js';
 
-type PriorityFields = Pick<PodSpec, 'priorityClassName' | 'priority' | 'preemptionPolicy'>;
+/** A source of a pod's priority: a PriorityClass, or the nameless priority of a pod that has no class. */
+type Candidate = Pick<PriorityClass, 'value' | 'preemptionPolicy'> & {
+  readonly metadata: { readonly name?: string | undefined };
+};
 
-const withoutClass = { priority: 0, preemptionPolicy: 'PreemptLowerPriority' } as const;
+const withoutClass: Candidate = { metadata: {}, value: 0 };
 
-/**
- * Returns the fields that a new pod gets from the class that it names, or else from the default class.
- * @returns undefined if the named class does not exist
- */
-export async function fieldsOfClass(named: string | undefined, reads: AdmissionReads): Promise<PriorityFields | undefined> {
-  const found = named ? await getObject(reads, resourceTypes.priorityClasses, '', named) : await defaultClass(reads);
-  const priorityClassName = named || found?.metadata.name;
-  if (priorityClassName === undefined) return withoutClass;
+/** The fields that a manifest may only repeat, with their names in messages. */
+const determinedFields = [
+  ['priority', 'the integer value of priority'],
+  ['preemptionPolicy', 'the string value of PreemptionPolicy'],
+] as const;
 
+/** Lists where a pod with this `priorityClassName` can get its priority from. The first candidate counts. */
+export async function candidatesFor(name: string | undefined, reads: AdmissionReads): Promise<readonly Candidate[]> {
+  if (!name) {
+    // A race can leave several default classes.
+    const defaults = (await listCached(reads, resourceTypes.priorityClasses)).filter(({ globalDefault }) => globalDefault);
+    return [...defaults.sort((a, b) => a.value - b.value), withoutClass];
+  }
+
+  const stored = await getObject(reads, resourceTypes.priorityClasses, '', name);
   // The system classes are usable even before the server has created their objects.
-  const priority = found?.value ?? systemPriorityClasses.get(priorityClassName);
-  if (priority === undefined) return undefined;
-  return { priorityClassName, priority, preemptionPolicy: found?.preemptionPolicy ?? withoutClass.preemptionPolicy };
+  const value = systemPriorityClasses.get(name);
+  const builtIn = value === undefined ? undefined : { metadata: { name }, value };
+  return [stored, builtIn].filter((candidate) => candidate !== undefined);
 }
 
-/** If a race has left several default classes, the one with the lowest value counts. */
-export async function defaultClass(reads: AdmissionReads): Promise<PriorityClass | undefined> {
-  const classes = await listCached(reads, resourceTypes.priorityClasses);
-  const [lowest] = classes.filter(({ globalDefault }) => globalDefault).sort((a, b) => a.value - b.value);
-  return lowest;
+export function priorityOverlay(spec: Draft<PodSpec>, { metadata, value, preemptionPolicy }: Candidate): Overlay {
+  const fields: Draft<PodSpec> = metadata.name === undefined ? {} : { priorityClassName: metadata.name };
+  fields.priority = value;
+  fields.preemptionPolicy = preemptionPolicy ?? 'PreemptLowerPriority';
+
+  const conflicts = determinedFields
+    .filter(([field]) => spec[field] !== undefined && spec[field] !== fields[field])
+    .map(([field, title]) => {
+      const computed = `priority admission controller computed ${fields[field]} from the given PriorityClass name`;
+      return `${title} (${spec[field]}) must not be provided in pod spec; ${computed}`;
+    });
+  return { fields, conflicts };
 }

@@ -1,13 +1,8 @@
 import { type Draft, type Pod, type PriorityClass, systemPriorityClasses } from '@flotilla/api';
 import type { AdmissionPlugin } from '../../admission.js';
+import { applyOverlay } from '../class-overlay.js';
 import { admissionDenied } from '../rejection.js';
-import { defaultClass, fieldsOfClass } from './classes.js';
-
-/** The fields of a pod that its class determines, with their names in messages. A manifest may repeat the class's values. */
-const determinedFields = [
-  ['priority', 'the integer value of priority'],
-  ['preemptionPolicy', 'the string value of PreemptionPolicy'],
-] as const;
+import { candidatesFor, priorityOverlay } from './classes.js';
 
 /** Copies a PriorityClass to the fields of a pod that the scheduler reads, and keeps the default class unique. */
 export function priority(): AdmissionPlugin {
@@ -33,14 +28,9 @@ export function priority(): AdmissionPlugin {
         return;
       }
 
-      const fields = await fieldsOfClass(spec.priorityClassName, reads);
-      if (fields === undefined) throw admissionDenied(request, `no PriorityClass with name ${spec.priorityClassName} was found`);
-      for (const [field, title] of determinedFields) {
-        if (spec[field] === undefined || spec[field] === fields[field]) continue;
-        const computed = `priority admission controller computed ${fields[field]} from the given PriorityClass name`;
-        throw admissionDenied(request, `${title} (${spec[field]}) must not be provided in pod spec; ${computed}`);
-      }
-      Object.assign(spec, fields);
+      const [source] = await candidatesFor(spec.priorityClassName, reads);
+      if (source === undefined) throw admissionDenied(request, `no PriorityClass with name ${spec.priorityClassName} was found`);
+      applyOverlay(request, spec, priorityOverlay(spec, source));
     },
 
     /** This is best effort: concurrent requests may each create a default class. */
@@ -50,7 +40,9 @@ export function priority(): AdmissionPlugin {
       const { globalDefault, metadata } = request.object as Draft<PriorityClass>;
       if (globalDefault !== true) return;
 
-      const current = (await defaultClass(reads))?.metadata.name;
+      // A new default must not compete with the class that pods without a class name get today.
+      const [source] = await candidatesFor(undefined, reads);
+      const current = source?.metadata.name;
       if (current === undefined || current === metadata?.name) return;
       throw admissionDenied(request, `PriorityClass ${current} is already marked as default. Only one default can exist`);
     },

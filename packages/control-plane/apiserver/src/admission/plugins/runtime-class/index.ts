@@ -8,6 +8,7 @@ import {
   resourceTypes,
 } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
+import { applyOverlay, type Overlay } from '../class-overlay.js';
 import { forKind, type TypedRequest } from '../for-kind.js';
 import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
@@ -27,11 +28,7 @@ export function runtimeClass(): AdmissionPlugin {
 
     async mutate(request, reads) {
       const { spec = {} } = request.object;
-      const settings = await settingsFor(request, reads);
-
-      const conflict = firstConflict(spec, settings);
-      if (conflict !== undefined) throw admissionDenied(request, conflict);
-      Object.assign(spec, combinedFields(spec, settings));
+      applyOverlay(request, spec, runtimeOverlay(spec, await settingsFor(request, reads)));
     },
 
     /** The scheduler and quotas count the overhead, so neither the user nor a webhook may choose it. */
@@ -53,30 +50,29 @@ async function settingsFor(request: TypedRequest<Draft<Pod> | Pod>, reads: Admis
   return found;
 }
 
-/** Describes the first value that both the pod and its class set, and on which they disagree. */
-function firstConflict(spec: Draft<PodSpec>, { overhead, scheduling }: Settings): string | undefined {
-  if (overhead !== undefined && !isEmpty(spec.overhead) && !sameAmounts(overhead.podFixed, spec.overhead)) return otherOverhead;
-
-  const selected = new Map(Object.entries(spec.nodeSelector ?? {}));
-  for (const [label, ofClass] of Object.entries(scheduling?.nodeSelector ?? {})) {
-    const ofPod = selected.get(label) ?? ofClass;
-    if (ofPod === ofClass) continue;
-    return `conflict: runtimeClass.scheduling.nodeSelector[${label}] = ${ofClass}; pod.spec.nodeSelector[${label}] = ${ofPod}`;
-  }
-  return undefined;
-}
-
-/** Returns the new values of the fields of the spec that the class contributes to. */
-function combinedFields(spec: Draft<PodSpec>, { overhead, scheduling }: Settings): Draft<PodSpec> {
+function runtimeOverlay(spec: Draft<PodSpec>, { overhead, scheduling }: Settings): Overlay {
   const fields: Draft<PodSpec> = {};
-  if (overhead !== undefined) fields.overhead = { ...overhead.podFixed };
-  if (scheduling === undefined) return fields;
+  const conflicts: string[] = [];
+  if (overhead !== undefined) {
+    fields.overhead = { ...overhead.podFixed };
+    if (!isEmpty(spec.overhead) && !sameAmounts(overhead.podFixed, spec.overhead)) conflicts.push(otherOverhead);
+  }
+  if (scheduling === undefined) return { fields, conflicts };
 
   const nodeSelector = { ...spec.nodeSelector, ...scheduling.nodeSelector };
   if (!isEmpty(nodeSelector)) fields.nodeSelector = nodeSelector;
+  const selected = new Map(Object.entries(spec.nodeSelector ?? {}));
+  for (const [label, ofClass] of Object.entries(scheduling.nodeSelector ?? {})) {
+    const ofPod = selected.get(label) ?? ofClass;
+    if (ofPod === ofClass) continue;
+    conflicts.push(
+      `conflict: runtimeClass.scheduling.nodeSelector[${label}] = ${ofClass}; pod.spec.nodeSelector[${label}] = ${ofPod}`,
+    );
+  }
+
   const tolerations = [...(spec.tolerations ?? []), ...cloneJson(scheduling.tolerations ?? [])];
   if (tolerations.length > 0) fields.tolerations = withoutRedundant(tolerations);
-  return fields;
+  return { fields, conflicts };
 }
 
 function sameAmounts(a: Amounts = {}, b: Amounts = {}): boolean {
