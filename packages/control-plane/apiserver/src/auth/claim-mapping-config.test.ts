@@ -9,7 +9,7 @@ import { testFile } from '../testing/files.js';
 import { startOidcIssuer } from '../testing/oidc-issuer.js';
 import { readAuthenticationConfig } from './authentication-config.js';
 import { checkIssuers } from './authentication-mistakes.js';
-import { userOfClaims } from './authenticators/oidc/claims.js';
+import { userReader } from './authenticators/oidc/claims.js';
 import { oidcAuthenticator } from './authenticators/oidc/index.js';
 
 function write(mappings: object, more: object = {}): string {
@@ -84,15 +84,15 @@ test('CEL maps an ID token to a user, and a TokenReview names the rule that reje
 
 test('expressions read nested and escaped claims, and reject results of the wrong type', () => {
   const claims = { sub: 'a', level: 3, none: null, 'my.org': { 'unit-names': ['x', ''] } };
-  const groups = (expression: string) => userOfClaims(claims, read({ groups: { expression } }).mapping).groups.slice(0, -1);
+  const groups = (expression: string) => userReader(read({ groups: { expression } }).mapping)(claims).groups.slice(0, -1);
   assert.deepEqual(groups('claims.my__dot__org.unit__dash__names'), ['x']);
   assert.deepEqual(groups('claims["my.org"]["unit-names"].map(n, "u:" + n)'), ['u:x', 'u:']);
   assert.deepEqual(groups('string(claims.level / 2.0)'), ['1.5']);
   assert.deepEqual(groups('claims.none'), []);
   assert.throws(() => groups('[claims.level]'), /a list of strings/);
   assert.throws(() => groups('claims.constructor'), /no such key/);
-  assert.throws(() => userOfClaims({ sub: '' }, read({}).mapping), /username is empty/);
-  assert.throws(() => userOfClaims(claims, read({}, { claimValidationRules: [{ expression: 'claims.sub' }] }).mapping), /failed/);
+  assert.throws(() => userReader(read({}).mapping)({ sub: '' }), /username is empty/);
+  assert.throws(() => userReader(read({}, { claimValidationRules: [{ expression: 'claims.sub' }] }).mapping)(claims), /failed/);
 });
 
 test('rejects invalid mappings and rules at startup', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ClaimMapping, type Claims, userOfClaims } from './claims.js';
+import { type ClaimMapping, type Claims, userReader } from './claims.js';
 import { withDistributedGroups } from './distributed-groups.js';
 import { compileWithVariable } from './expressions.js';
 
@@ -9,7 +9,7 @@ const cel = (source: string) => compileWithVariable('claims', source);
 const rule = (source: string) => ({ program: cel(source), message: 'not allowed' });
 const plain: ClaimMapping = { username: claim('sub'), groups: claim('teams'), required: {} };
 const userOf = (claims: Claims, mapping: Partial<ClaimMapping> = {}) =>
-  userOfClaims({ sub: 'ann', ...claims }, { ...plain, ...mapping });
+  userReader({ ...plain, ...mapping })({ sub: 'ann', ...claims });
 
 test('a token needs every required claim', () => {
   const required = { tenant: 'shop', stage: 'live' };

@@ -20,54 +20,108 @@ export interface ClaimMapping {
   readonly userRules?: readonly ValidationRule[];
 }
 
-/** @throws TokenRejectedError if a claim is missing or invalid, or a rule fails */
-export function userOfClaims(claims: Claims, mapping: ClaimMapping): UserInfo {
-  for (const [name, value] of Object.entries(mapping.required)) {
-    if (claims[name] !== value) throw new TokenRejectedError(`oidc: required claim ${name} is missing or has another value`);
-  }
-  enforceValidationRules('claim validation expression', mapping.claimRules ?? [], claims);
-  const user = {
-    username: usernameOf(claims, mapping.username),
-    uid: mapping.uid === undefined ? '' : stringOf('uid', claims, mapping.uid),
-    groups: mapping.groups === undefined ? [] : groupsOf(claims, mapping.groups),
-    extra: extraOf(claims, mapping.extra),
-  };
+interface UserDraft {
+  username: string;
+  uid: string;
+  groups: readonly string[];
+  readonly extra: Record<string, readonly string[]>;
+}
+
+/** Checks the claims, or copies something from them to the user. Throws TokenRejectedError to reject the token. */
+type Step = (claims: Claims, user: UserDraft) => void;
+
+/**
+ * Compiles a mapping to the function that turns a token's claims into a user. That function throws
+ * TokenRejectedError if a claim is missing or invalid, or a rule fails.
+ */
+export function userReader(mapping: ClaimMapping): (claims: Claims) => UserInfo {
+  const { required, claimRules = [], username, uid, groups, extra = {}, userRules = [] } = mapping;
+  const steps: Step[] = Object.entries(required).map(([name, value]) => requireClaim(name, value));
+  steps.push((claims) => enforceValidationRules('claim validation expression', claimRules, claims));
+
+  steps.push(copy('username', username), requireUsername);
+  if ('claim' in username && username.claim === 'email') steps.push(rejectUnverifiedEmail);
+  if (uid !== undefined) steps.push(copy('uid', uid));
+  if (groups !== undefined) steps.push(copy('groups', groups));
+  steps.push(addPrefixes(prefixOf(username), prefixOf(groups)), recordTokenId);
+  for (const [key, program] of Object.entries(extra)) steps.push(extraFromExpression(key, program));
+
   // The rules do not see `system:authenticated`, so that they can forbid every `system:` group.
-  enforceValidationRules('user info validation rule', mapping.userRules ?? [], user);
-  return { ...user, groups: withAuthenticatedGroup(user.username, user.groups) };
+  steps.push((_claims, user) => enforceValidationRules('user info validation rule', userRules, user));
+
+  return (claims) => {
+    const user: UserDraft = { username: '', uid: '', groups: [], extra: {} };
+    for (const step of steps) step(claims, user);
+    return { ...user, groups: withAuthenticatedGroup(user.username, user.groups) };
+  };
 }
 
-function stringOf(attribute: string, claims: Claims, source: ClaimSource): string {
-  if (!('claim' in source)) return evaluateString(`${attribute} claim expression`, source, claims);
-  const value = claims[source.claim];
-  if (typeof value === 'string') return value;
-  throw new TokenRejectedError(`oidc: the ${attribute} claim "${source.claim}" is missing or is not a string`);
+type Attribute = 'username' | 'uid' | 'groups';
+
+function requireClaim(name: string, value: string): Step {
+  return (claims) => {
+    if (claims[name] !== value) reject(`required claim ${name} is missing or has another value`);
+  };
 }
 
-function usernameOf(claims: Claims, source: ClaimSource): string {
-  const name = stringOf('username', claims, source);
-  if (name === '') throw new TokenRejectedError('oidc: the username is empty');
-  if (!('claim' in source)) return name;
-  // Reject an unverified email address as the username, because it may belong to another person.
-  if (source.claim === 'email' && 'email_verified' in claims && claims['email_verified'] !== true)
-    throw new TokenRejectedError('oidc: email not verified');
-  return source.prefix + name;
+function copy(attribute: Attribute, source: ClaimSource): Step {
+  return 'claim' in source ? fromClaim(attribute, source.claim) : fromExpression(attribute, source);
 }
 
-function groupsOf(claims: Claims, source: ClaimSource): readonly string[] {
-  if (!('claim' in source)) return evaluateStrings('group claim expression', source, claims);
-  const groups: readonly unknown[] = [claims[source.claim] ?? []].flat();
-  if (groups.every((group) => typeof group === 'string')) return groups.map((group) => source.prefix + group);
-  throw new TokenRejectedError(`oidc: the groups claim "${source.claim}" is not a string or a list of strings`);
-}
-
-function extraOf(claims: Claims, expressions: ClaimMapping['extra'] = {}): UserInfo['extra'] {
-  const { jti } = claims;
-  const extra: Record<string, readonly string[]> =
-    typeof jti === 'string' && jti !== '' ? { [credentialIdKey]: [`JTI=${jti}`] } : {};
-  for (const [key, program] of Object.entries(expressions)) {
-    const values = evaluateStrings(`extra claim expression for ${key}`, program, claims);
-    if (values.length > 0) extra[key] = values;
+function fromClaim(attribute: Attribute, claim: string): Step {
+  if (attribute === 'groups') {
+    return (claims, user) => {
+      const groups: readonly unknown[] = [claims[claim] ?? []].flat();
+      if (!groups.every((group) => typeof group === 'string'))
+        reject(`the groups claim "${claim}" is not a string or a list of strings`);
+      user.groups = groups;
+    };
   }
-  return extra;
+  return (claims, user) => {
+    const value = claims[claim];
+    if (typeof value !== 'string') reject(`the ${attribute} claim "${claim}" is missing or is not a string`);
+    user[attribute] = value;
+  };
+}
+
+function fromExpression(attribute: Attribute, program: Program): Step {
+  return (claims, user) => {
+    if (attribute === 'groups') user.groups = evaluateStrings('group claim expression', program, claims);
+    else user[attribute] = evaluateString(`${attribute} claim expression`, program, claims);
+  };
+}
+
+function prefixOf(source: ClaimSource | undefined): string {
+  return source !== undefined && 'claim' in source ? source.prefix : '';
+}
+
+function addPrefixes(ofUsername: string, ofGroups: string): Step {
+  return (_claims, user) => {
+    user.username = ofUsername + user.username;
+    user.groups = user.groups.map((group) => ofGroups + group);
+  };
+}
+
+function extraFromExpression(key: string, program: Program): Step {
+  return (claims, user) => {
+    const values = evaluateStrings(`extra claim expression for ${key}`, program, claims);
+    if (values.length > 0) user.extra[key] = values;
+  };
+}
+
+function requireUsername(_claims: Claims, user: UserDraft): void {
+  if (user.username === '') reject('the username is empty');
+}
+
+/** An unverified email address may belong to another person. */
+function rejectUnverifiedEmail(claims: Claims): void {
+  if ('email_verified' in claims && claims['email_verified'] !== true) reject('email not verified');
+}
+
+function recordTokenId({ jti }: Claims, user: UserDraft): void {
+  if (typeof jti === 'string' && jti !== '') user.extra[credentialIdKey] = [`JTI=${jti}`];
+}
+
+function reject(why: string): never {
+  throw new TokenRejectedError(`oidc: ${why}`);
 }

@@ -5,7 +5,7 @@ import { oidcClockSkewSeconds } from '../../../limits.js';
 import type { Egress } from '../../../webhooks/egress.js';
 import { type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from '../authenticator.js';
 import { unverifiedPart } from '../jwt-parts.js';
-import { type ClaimMapping, userOfClaims } from './claims.js';
+import { type ClaimMapping, userReader } from './claims.js';
 import { withDistributedGroups } from './distributed-groups.js';
 import type { IssuerKeys } from './issuer-keys.js';
 import { jwksMetrics } from './jwks-metrics.js';
@@ -45,6 +45,7 @@ export interface OidcAuthenticator extends TokenAuthenticator {
 export function oidcAuthenticator(options: OidcOptions, tools: OidcTools): OidcAuthenticator {
   const { clock, log, metrics, egress, keepsMissingGroups } = tools;
   const { issuerUrl: url, discoveryUrl, authority } = options;
+  const readUser = userReader(options.mapping);
 
   const onFetch = metrics && jwksMetrics(metrics).observe;
   /** The keys of this issuer and of the issuers of its distributed claims, each set up on first use. */
@@ -78,7 +79,7 @@ export function oidcAuthenticator(options: OidcOptions, tools: OidcTools): OidcA
           fetchClaims,
           keepsMissingGroups,
         );
-        return { user: userOfClaims(claims, options.mapping), audiences: [], ...notes };
+        return { user: readUser(claims), audiences: [], ...notes };
       } catch (error) {
         log.warn({ err: error, issuer: url }, 'token not accepted');
         throw error instanceof TokenRejectedError ? error : new TokenRejectedError(`oidc: verify token: ${errorMessage(error)}`);
