@@ -30,6 +30,33 @@ export interface BoundObjects {
   get(resource: BoundResource, namespace: string, name: string): Promise<KubernetesObject | undefined>;
 }
 
+/** An object without which a token is not valid. */
+export interface Dependency {
+  readonly resource: BoundResource;
+  readonly namespace: string;
+  readonly name: string;
+  /** Says why the token is invalid, given the object or its absence. */
+  problem(object: KubernetesObject | undefined): string | undefined;
+}
+
+/**
+ * Looks up a token's dependencies in order, and returns their objects.
+ * @throws TokenRejectedError with the first problem
+ */
+export async function resolveDependencies(
+  dependencies: readonly Dependency[],
+  objects: BoundObjects,
+): Promise<readonly (KubernetesObject | undefined)[]> {
+  const found: (KubernetesObject | undefined)[] = [];
+  for (const { resource, namespace, name, problem } of dependencies) {
+    const object = await objects.get(resource, namespace, name);
+    const why = problem(object);
+    if (why !== undefined) throw new TokenRejectedError(why);
+    found.push(object);
+  }
+  return found;
+}
+
 export function readClaims(payload: Readonly<Record<string, unknown>>): BoundClaims | undefined {
   const claims = payload['kubernetes.io'];
   if (!isRecord(claims) || typeof claims['namespace'] !== 'string') return undefined;
@@ -62,12 +89,12 @@ export async function checkBoundObjects(claims: BoundClaims, objects: BoundObjec
     ['pods', pod],
     ['nodes', pod === undefined ? node : undefined],
   ] as const;
-  for (const [resource, reference] of references) {
-    if (reference === undefined) continue;
-    const object = await objects.get(resource, resource === 'nodes' ? '' : namespace, reference.name);
-    const problem = problemOf(resource, reference, object, nowMs);
-    if (problem !== undefined) throw new TokenRejectedError(problem);
-  }
+  const dependencies = references.flatMap(([resource, reference]): Dependency[] => {
+    if (reference === undefined) return [];
+    const problem: Dependency['problem'] = (object) => problemOf(resource, reference, object, nowMs);
+    return [{ resource, namespace: resource === 'nodes' ? '' : namespace, name: reference.name, problem }];
+  });
+  await resolveDependencies(dependencies, objects);
 }
 
 function problemOf(
