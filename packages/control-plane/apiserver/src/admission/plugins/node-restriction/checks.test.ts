@@ -104,6 +104,11 @@ describe('a kubelet that writes a pod', () => {
     await assert.rejects(write({ subresource: 'status', object: podOn('n1'), old: podOn('n2') }), /can only update pod status/);
   });
 
+  test('may write its status only with an update', async () => {
+    await assert.rejects(write({ subresource: 'status', object: podOn('n1') }), /unexpected operation "CREATE"$/);
+    await assert.rejects(write({ subresource: 'status', old: podOn('n1') }), /unexpected operation "DELETE"$/);
+  });
+
   test('may evict it only if the URL names a pod on its node', async () => {
     const evict = (name: string) => write({ subresource: 'eviction', name, object: { metadata: { name: 'on-n1' } } });
     await evict('on-n1');

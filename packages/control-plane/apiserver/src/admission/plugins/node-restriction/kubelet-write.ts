@@ -94,7 +94,10 @@ async function identifyPodWrite(request: AdmissionRequest, node: string, reads: 
   const { operation, subresource, namespace, name } = request;
   const stored = request.old as Pod | undefined;
 
-  if (subresource === 'status') return { type: 'pod-status', owner: stored?.spec.nodeName };
+  if (subresource === 'status') {
+    if (operation !== 'UPDATE') throw admissionDenied(request, `unexpected operation "${operation}"`);
+    return { type: 'pod-status', owner: stored?.spec.nodeName };
+  }
   if (subresource === 'eviction') {
     const evicted = await requireObject(reads, resourceTypes.pods, namespace, name);
     return { type: 'eviction', owner: evicted.spec.nodeName };
