@@ -163,7 +163,8 @@ async function interpret(
   const invalid = (why: string) => ({ failure: `received invalid webhook response: ${why}` });
   try {
     const response = readAdmissionResponse(review, answer, mutating);
-    // A malformed denial still denies: as a failed call, `failurePolicy: Ignore` would admit the request.
+    // A denial that could be read above skips this check, because `failurePolicy: Ignore` admits after a failed call.
+    // One that could not be read, such as a denial with the wrong UID, is a failed call.
     const field = response.allowed ? malformedField(answer) : undefined;
     if (field === undefined || (await allowsLegacy(request, reads, lenientWebhooks))) return response;
     return invalid(`response.${field} is malformed`);
