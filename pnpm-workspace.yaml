@@ -4,8 +4,9 @@ packages:
 # No dependency may run an install script: classic-level and koffi ship prebuilt binaries.
 onlyBuiltDependencies: []
 ignoredBuiltDependencies: [classic-level, koffi, protobufjs]
-# One package serves both architectures, so it needs the native addons of both.
+# One package serves Linux on both architectures, so it needs their native addons wherever it is built.
 supportedArchitectures:
+  os: [linux, current]
   cpu: [x64, arm64, current]
 # The import rule checker reads TypeScript through the compiler's JavaScript API, which ends with version 6.
 packageExtensions:
