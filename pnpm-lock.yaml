@@ -1390,6 +1390,9 @@ importers:
       jose:
         specifier: 6.3.1
         version: 6.3.1
+      tar-stream:
+        specifier: 3.3.0
+        version: 3.3.0(patch_hash=9868e308cae0725c2828c803b82005ad7457d6feb853133724bd5491f7a514ef)(bare-buffer@3.7.4)
       undici:
         specifier: 7.30.2
         version: 7.30.2(patch_hash=130ff830afd9cb2ed930dc3057fd258504da4643a31f2b3bda58cf395e9fbb5e)

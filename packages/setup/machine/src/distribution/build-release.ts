@@ -1,10 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { shellQuote } from '@flotilla/cluster';
 import { checksumsFile, installScript, sha256Of } from './archive.js';
-import { checkBinaries } from './elf.js';
+import { checkBinaries } from './check-binaries.js';
 import type { NodeRuntime } from './node-runtime.js';
+import { readTarball, type TarballEntry, writeTarball } from './tarball.js';
 
 export interface ReleasePlan {
   /** The npm tarball, named `flotilla-VERSION.tgz`. */
@@ -13,7 +13,6 @@ export interface ReleasePlan {
   /** Where the files will be published; empty if they are copied by hand. */
   readonly url: string;
   readonly output: string;
-  readonly scratch: string;
 }
 
 /**
@@ -29,11 +28,14 @@ exec "$root/node/bin/node" "$root/packages/cli/bundle/main.js" "$@"
  * Writes the archives, the npm package, install.sh and their checksums.
  * @returns their paths
  */
-export function buildRelease(plan: ReleasePlan): readonly string[] {
+export async function buildRelease(plan: ReleasePlan): Promise<readonly string[]> {
   const { npmPackage, runtimes, url, output } = plan;
+  const packaged = await readTarball(npmPackage);
+  checkBinaries(packaged);
+
   mkdirSync(output, { recursive: true });
   const checksumsOf = (names: readonly string[]) => names.map((name) => `${sha256Of(join(output, name))}  ${name}`).join('\n');
-  const archives = runtimes.map((runtime) => buildArchive(plan, runtime));
+  const archives = await Promise.all(runtimes.map((runtime) => buildArchive(plan, packaged, runtime)));
   const script = readFileSync(installScript, 'utf8')
     .replace(/^checksums=''$/m, () => `checksums=${shellQuote(checksumsOf(archives))}`)
     .replace(/^url=''$/m, () => `url=${shellQuote(url)}`);
@@ -45,27 +47,18 @@ export function buildRelease(plan: ReleasePlan): readonly string[] {
 }
 
 /** @returns the archive's name */
-function buildArchive({ npmPackage, output, scratch }: ReleasePlan, { architecture, files }: NodeRuntime): string {
+async function buildArchive(
+  { npmPackage, output }: ReleasePlan,
+  packaged: readonly TarballEntry[],
+  { architecture, files }: NodeRuntime,
+): Promise<string> {
   const name = `${basename(npmPackage, '.tgz')}-linux-${architecture}`;
-  const root = join(mkdtempSync(join(scratch, 'archive-')), name);
-  mkdirSync(join(root, 'bin'), { recursive: true });
-  execFileSync('tar', ['-xzf', npmPackage, '--strip-components=1', '-C', root]);
-  checkBinaries(root);
-  writeFileSync(join(root, 'bin/flotilla'), launcher, { mode: 0o755 });
-  for (const [path, source] of files) {
-    const target = join(root, 'node', path);
-    mkdirSync(dirname(target), { recursive: true });
-    copyFileSync(source, target);
-  }
-  // These tar flags make the archive reproducible, because hosts recognize an installed version by its checksum.
-  const reproducible = [
-    '--sort=name',
-    '--mtime=2000-01-01 UTC',
-    '--owner=0',
-    '--group=0',
-    '--numeric-owner',
-    '--mode=u=rwX,go=rX',
-  ];
-  execFileSync('tar', ['-czf', join(output, `${name}.tar.gz`), ...reproducible, '-C', dirname(root), name]);
+  const runtime = Array.from(files, ([path, source]) => ({
+    name: `node/${path}`,
+    content: readFileSync(source),
+    isExecutable: path !== 'LICENSE',
+  }));
+  const command = { name: 'bin/flotilla', content: Buffer.from(launcher), isExecutable: true };
+  await writeTarball(join(output, `${name}.tar.gz`), name, [...packaged, ...runtime, command]);
   return `${name}.tar.gz`;
 }

@@ -14,12 +14,12 @@ import { checkoutRoot } from '@flotilla/cluster';
 import { fileRequires, probe, program, requires, startHttpProxy } from '@flotilla/testing';
 import { installScript, sha256Of, verifiedArchive, verifiedArchives } from './archive.js';
 import { buildRelease } from './build-release.js';
+import { checkBinaries } from './check-binaries.js';
 import { downloadFile } from './download-file.js';
 import { downloadNode, nodeVersion } from './download-node.js';
-import { checkBinaries } from './elf.js';
 import { readNodeRuntime } from './node-runtime.js';
 
-const { test } = fileRequires(program('curl', 'readelf', 'flock'));
+const { test } = fileRequires(program('curl', 'flock'));
 const newerGlibc = probe('a shell built for glibc 2.34', 'grep', '-q', 'GLIBC_2.34', '/bin/sh');
 const machineState = '{ "machine": {} }';
 
@@ -46,12 +46,12 @@ function setUp(t: TestContext) {
     install: (version: string, args = '') => sh(`: >log; ${version}/install.sh --prefix usr --skip-packages ${args}`),
     installed: async () => (await sh('usr/bin/flotilla version')).trim(),
     /** @returns the archive's path */
-    release(version: string, script = '', url = ''): string {
+    async release(version: string, script = '', url = ''): Promise<string> {
       write('package/packages/cli/bundle/main.js', `echo "${version} $*" >>log; echo ${version}; ${script}`);
       const npmPackage = join(root, `flotilla-${version}.tgz`);
       execFileSync('tar', ['-czf', npmPackage, '-C', root, 'package']);
-      const runtimes = [readNodeRuntime(join(root, 'node'), root)];
-      return buildRelease({ npmPackage, runtimes, url, output: join(root, version), scratch: root })[0] ?? '';
+      const runtimes = [await readNodeRuntime(join(root, 'node'), root)];
+      return (await buildRelease({ npmPackage, runtimes, url, output: join(root, version) }))[0] ?? '';
     },
     async serve(): Promise<string> {
       const server = createServer(({ url = '' }, response) => {
@@ -72,7 +72,7 @@ test('accepts a downloaded Node.js only if it has the listed checksum', async (t
   const name = `node-${nodeVersion}-linux-x64.tar.gz`;
   write('node/LICENSE', 'MIT');
   await sh(`mkdir ${nodeVersion} && cd ${nodeVersion} && tar -czf ${name} -C .. node && sha256sum ${name} >SHASUMS256.txt`);
-  const { files } = readNodeRuntime(await downloadNode(mirror, 'amd64', root), root);
+  const { files } = await readNodeRuntime(await downloadNode(mirror, 'amd64', root), root);
   assert.deepEqual([...files.keys()], ['bin/node', 'LICENSE']);
   appendFileSync(join(root, nodeVersion, name), 'x');
   await assert.rejects(downloadNode(mirror, 'amd64', root), /does not match/);
@@ -86,33 +86,37 @@ test('a download uses the proxy variables', async (t) => {
   assert.equal(read('copy'), 'content');
 });
 
-test('rejects a supplied Node.js that is missing or too old', (t) => {
+test('rejects a supplied Node.js that is missing or too old', async (t) => {
   const { root, write } = setUp(t);
-  assert.throws(() => readNodeRuntime(root, root), /has no bin\/node/);
+  await assert.rejects(readNodeRuntime(root, root), /has no bin\/node/);
   write('node/include/node/node_version.h', '#define NODE_MAJOR_VERSION 20\n#define NODE_MINOR_VERSION 18\n');
-  assert.throws(() => readNodeRuntime(join(root, 'node'), root), /20\.18 is too old/);
+  await assert.rejects(readNodeRuntime(join(root, 'node'), root), /20\.18 is too old/);
 });
 
 test('install.sh piped to sh downloads the archive, then runs the flotilla subcommand in its arguments', async (t) => {
   const { release, serve, sh, read } = setUp(t);
   const url = `${await serve()}/v1`;
-  assert.equal(sha256Of(release('v1')), verifiedArchive(release('v1', '', url)).sha256, 'the archive is reproducible');
+  assert.equal(
+    sha256Of(await release('v1')),
+    verifiedArchive(await release('v1', '', url)).sha256,
+    'the archive is reproducible',
+  );
   await sh(`curl -fsS ${url}/install.sh | sh -s -- --prefix usr --skip-packages join --token x`);
   assert.equal(read('log'), 'v1 version\nv1 join --token x\n');
 });
 
 test('install.sh leaves the installation unchanged if the archive is damaged, does not run, or fails its check', async (t) => {
   const { release, install, installed, write, read } = setUp(t);
-  release('v1');
+  await release('v1');
   await install('v1');
   write('cluster.json', machineState);
-  const damaged = release('v2');
+  const damaged = await release('v2');
   appendFileSync(damaged, 'x');
   assert.throws(() => verifiedArchive(damaged), /does not match/);
   await assert.rejects(install('v2'), /wrong checksum/);
-  release('v3', 'exit 1');
+  await release('v3', 'exit 1');
   await assert.rejects(install('v3'), /does not run/);
-  release('v4', '[ "$1" = version ]');
+  await release('v4', '[ "$1" = version ]');
   await assert.rejects(install('v4'), /did not start/);
   assert.equal(read('log'), 'v4 version\nv4 upgrade apply --dry-run\n');
   assert.equal(await installed(), 'v1');
@@ -124,10 +128,10 @@ for (const [what, failure] of [
 ])
   test(`a ${what} upgrade restores the configuration and restarts the previous version`, async (t) => {
     const { release, install, installed, write, read } = setUp(t);
-    release('v1');
+    await release('v1');
     await install('v1');
     write('cluster.json', machineState);
-    release('v2', `if [ "$*" = "upgrade apply" ]; then : >cluster.json; ${failure}; fi`);
+    await release('v2', `if [ "$*" = "upgrade apply" ]; then : >cluster.json; ${failure}; fi`);
     await assert.rejects(install('v2', 'init'), /the previous version is running again/);
     assert.match(read('log'), /v2 upgrade apply\nv1 upgrade apply\n$/);
     assert.equal(read('cluster.json'), machineState);
@@ -138,7 +142,7 @@ test('upgrades keep two versions, and a repeated one restarts nothing', async (t
   const { root, release, install, installed, write, read } = setUp(t);
   write('cluster.json', machineState);
   for (const version of ['v1', 'v2', 'v3']) {
-    release(version);
+    await release(version);
     await install(version);
     assert.ok(read('log').endsWith(`${version} upgrade apply\n`));
   }
@@ -151,8 +155,8 @@ test('upgrades keep two versions, and a repeated one restarts nothing', async (t
 test('install.sh is refused while another one runs, and changes nothing', async (t) => {
   const { release, install, installed, write, sh } = setUp(t);
   write('cluster.json', machineState);
-  release('v1');
-  release('v2', '[ "$*" != "upgrade apply" ] || v1/install.sh --prefix usr --skip-packages 2>refusal || true');
+  await release('v1');
+  await release('v2', '[ "$*" != "upgrade apply" ] || v1/install.sh --prefix usr --skip-packages 2>refusal || true');
   await install('v2');
   assert.match(await sh('cat refusal'), /another installation is running/);
   assert.equal(await installed(), 'v2');
@@ -161,7 +165,7 @@ test('install.sh is refused while another one runs, and changes nothing', async 
 test('install.sh upgrade plan runs the new release, and keeps the installed one', async (t) => {
   const { release, install, installed, write, read } = setUp(t);
   write('cluster.json', machineState);
-  for (const version of ['v1', 'v2']) release(version);
+  for (const version of ['v1', 'v2']) await release(version);
   await install('v1');
   await install('v2', 'upgrade plan');
   assert.equal(read('log'), 'v2 version\nv2 upgrade plan\n');
@@ -173,8 +177,8 @@ for (const script of ['sh v2/install.sh', 'cat v2/install.sh | /bin/sh -s --']) 
     const { release, install, installed, write, read, sh } = setUp(t);
     write('cluster.json', machineState);
     write('package/packages/setup/machine/install.sh', readFileSync(installScript));
-    release('v1');
-    release('v2', 'printf %s "$FLOTILLA_INSTALL_COMMAND" >recommended');
+    await release('v1');
+    await release('v2', 'printf %s "$FLOTILLA_INSTALL_COMMAND" >recommended');
     await install('v1');
     await sh(`mv v2/*.tar.gz "it's moved"; ${script} --prefix usr --archive "it's moved" upgrade plan`);
     await sh(read('recommended'));
@@ -183,34 +187,42 @@ for (const script of ['sh v2/install.sh', 'cat v2/install.sh | /bin/sh -s --']) 
   });
 }
 
-test('a release is not built if one of its binaries needs a newer glibc than the manual says', requires(newerGlibc), (t) => {
-  const { root, release, write } = setUp(t);
-  assert.match(
-    readNodeRuntime(join(root, 'node'), root).warnings.join(),
-    /GLIBC_2\.\d\d/,
-    'a supplied Node.js only gets a warning',
-  );
-  write('package/native/addon.node', readFileSync('/bin/sh'));
-  assert.throws(() => release('v1'), /native\/addon\.node needs GLIBC_2\.\d\d/);
-});
+test(
+  'a release is not built if one of its binaries needs a newer glibc than the manual says',
+  requires(newerGlibc),
+  async (t) => {
+    const { root, release, write } = setUp(t);
+    assert.match(
+      (await readNodeRuntime(join(root, 'node'), root)).warnings.join(),
+      /GLIBC_2\.\d\d/,
+      'a supplied Node.js only gets a warning',
+    );
+    write('package/native/addon.node', readFileSync('/bin/sh'));
+    await assert.rejects(release('v1'), /native\/addon\.node needs GLIBC_2\.\d\d/);
+  },
+);
 
-test("the bundle's native addons load with glibc 2.28 on both architectures", () =>
-  checkBinaries(join(checkoutRoot, 'packages/cli/bundle')));
+test("the bundle's native addons load with glibc 2.28 on both architectures", () => {
+  const bundle = join(checkoutRoot, 'packages/cli/bundle');
+  const addons = readdirSync(bundle, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.node'));
+  assert.ok(addons.length >= 4);
+  checkBinaries(addons.map((name) => ({ name, content: readFileSync(join(bundle, name)) })));
+});
 
 test('an upgrade that is repeated after a power cut still returns to the earlier configuration', async (t) => {
   const { release, install, write, read } = setUp(t);
-  release('v1');
+  await release('v1');
   await install('v1');
   write('cluster.json.before-upgrade', machineState);
   write('cluster.json', '{ "machine": {}, "version": "2.0.0" }');
-  release('v2', '[ "$*" != "upgrade apply" ]');
+  await release('v2', '[ "$*" != "upgrade apply" ]');
   await assert.rejects(install('v2'), /the previous version is running again/);
   assert.equal(read('cluster.json'), machineState);
 });
 
 test('on an RPM distribution, install.sh uses its package names and gives Node.js the SELinux type of a program', async (t) => {
   const { release, sh, write, read } = setUp(t);
-  release('v1');
+  await release('v1');
   for (const name of ['dnf', 'chcon']) write(`path/${name}`, `#!/bin/sh\necho ${name} "$@" >>calls`);
   write('path/selinuxenabled', '#!/bin/sh');
   // A PATH with only what every system has. The script adds the sbin directories, whose programs may exist here.
@@ -222,14 +234,14 @@ test('on an RPM distribution, install.sh uses its package names and gives Node.j
 
 test('install.sh does not take a machine whose state cannot be read for a new one', async (t) => {
   const { root, release, install } = setUp(t);
-  release('v1');
+  await release('v1');
   mkdirSync(join(root, 'cluster.json'));
   await assert.rejects(install('v1'), /cannot read .*cluster.json; nothing was changed/);
 });
 
-test('--archive takes from a directory the archives that its checksum list names', (t) => {
+test('--archive takes from a directory the archives that its checksum list names', async (t) => {
   const { root, release, write, read } = setUp(t);
-  const archive = verifiedArchive(release('v1'));
+  const archive = verifiedArchive(await release('v1'));
   const directory = dirname(archive.path);
   write(`v1/flotilla-earlier-linux-${archive.architecture}.tar.gz`, 'left by an earlier build');
   write('v1/SHA256SUMS', `${read('v1/SHA256SUMS')}00  flotilla-not-downloaded-linux-arm64.tar.gz\n`);
@@ -245,7 +257,7 @@ test('--archive takes from a directory the archives that its checksum list names
 
 test('install.sh installs the programs of the chosen features, and one that is unavailable does not stop the others', async (t) => {
   const { release, sh, write, read } = setUp(t);
-  release('v1');
+  await release('v1');
   const stub = (name: string, script = '') => write(`path/${name}`, `#!/bin/sh\n${script}`);
   for (const name of ['ip', 'nsenter', 'nft', 'conntrack', 'crun', 'unshare']) stub(name);
   stub('dnf', 'shift 2; echo "$@" >>calls; [ "$1" != restic ]');
@@ -264,7 +276,7 @@ test('install.sh installs the programs of the chosen features, and one that is u
 /** A host that lacks restic. Its apt-get logs each call and then runs `script`, and its sleep takes no time. */
 async function setUpApt(t: TestContext, script: string) {
   const { release, sh, write, read } = setUp(t);
-  release('v1');
+  await release('v1');
   for (const name of ['ip', 'nsenter', 'nft', 'conntrack', 'crun', 'sleep']) write(`path/${name}`, '#!/bin/sh');
   write('path/apt-get', `#!/bin/sh\necho $1 >>calls\nlocked() { echo 'E: Could not get lock' >&2; exit 100; }\n${script}`);
   const basics = 'uname grep dirname cp sha256sum cut mkdir readlink flock rm tar gzip sync mv ln env timeout';
@@ -298,7 +310,7 @@ test('a second run of install.sh installs the packages that the first could not'
 
 test('keeps a version that a process uses, even if readlink stops after its first argument', async (t) => {
   const { root, write, sh, install, release } = setUp(t);
-  for (const version of ['1.0.0', '2.0.0', '3.0.0']) release(version);
+  for (const version of ['1.0.0', '2.0.0', '3.0.0']) await release(version);
   await install('1.0.0');
   const node = join(root, (await sh('echo usr/lib/flotilla/*/node/bin/node')).trim());
   const shim = spawn(node, ['-c', 'read line']);

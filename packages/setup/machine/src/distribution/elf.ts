@@ -1,58 +1,113 @@
-import { execFileSync } from 'node:child_process';
-import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
-import { join, relative } from 'node:path';
+// Reads what a Linux binary needs from its host. The layout is that of the System V ABI's chapter on dynamic linking, and of
+// the Linux Standard Base for symbol versions.
 import { ConfigError } from '@flotilla/process';
+import type { Architecture } from './archive.js';
 
-/** The newest symbol versions that a release may need: those of glibc 2.28 and GCC 8, as the official Node.js does. */
-const newestSymbols: Readonly<Record<string, string>> = { GLIBC: '2.28', GLIBCXX: '3.4.25', CXXABI: '1.3.11' };
-const compareNumbers = new Intl.Collator('en', { numeric: true }).compare;
+export interface Elf {
+  readonly architecture: Architecture;
+  /** The shared libraries that it loads. */
+  readonly libraries: readonly string[];
+  /** The directories in which it looks for them first. */
+  readonly searchPaths: readonly string[];
+  /** The symbol versions that it needs of them, such as `GLIBC_2.28`. */
+  readonly symbolVersions: readonly string[];
+}
 
-/** The header, the dynamic section and the symbol versions of a binary, as readelf prints them. */
-export function readElf(path: string): string {
-  const env = { ...process.env, LC_ALL: 'C' };
-  const flags = ['--file-header', '--dynamic', '--version-info', '--wide'];
+/** The magic number, followed by the marks for 64 bits and little-endian. */
+const identification = '\x7fELF\x02\x01';
+const machines: Readonly<Record<number, Architecture>> = { 62: 'amd64', 183: 'arm64' };
+const segmentTypes = { load: 1, dynamic: 2 };
+const tags = { end: 0, needed: 1, strings: 5, rpath: 15, runpath: 29, versionNeeds: 0x6fff_fffe };
+
+/** The byte offsets of the fields that are read, in each structure. */
+const header = { machine: 18, segments: 32, segmentBytes: 54, segmentCount: 56 };
+const segment = { type: 0, offset: 8, address: 16, size: 32 };
+const dynamicEntry = { tag: 0, value: 8, end: 16 };
+const versionNeed = { firstVersion: 8, next: 12 };
+const version = { name: 8, next: 12 };
+
+/**
+ * @param name the file's name in an error
+ * @returns undefined unless the file is an ELF binary for x86-64 or arm64
+ * @throws ConfigError if it is one, but is damaged
+ */
+export function readElf(file: Buffer, name: string): Elf | undefined {
+  if (file.toString('latin1', 0, identification.length) !== identification) return undefined;
   try {
-    return execFileSync('readelf', [...flags, path], { encoding: 'utf8', env, stdio: 'pipe', maxBuffer: 64 * 1_024 * 1_024 });
+    const architecture = machines[file.readUInt16LE(header.machine)];
+    return architecture === undefined ? undefined : { architecture, ...readNeeds(file) };
   } catch (error) {
-    throw (error as NodeJS.ErrnoException).code === 'ENOENT' ? new ConfigError('readelf is missing; install binutils') : error;
+    if (error instanceof RangeError) throw new ConfigError(`${name} is a truncated or damaged binary; download it again`);
+    throw error;
   }
 }
 
-/** The highest symbol version of each library that a binary needs and the oldest supported host lacks, such as `GLIBC_2.34`. */
-export function tooNewSymbols(path: string): readonly string[] {
-  const needs = readElf(path).split('Version needs section')[1] ?? '';
-  return Object.entries(newestSymbols).flatMap(([library, newest]) => {
-    const versions = [...needs.matchAll(new RegExp(`Name: ${library}_([\\d.]+)`, 'g'))].map(([, version = '']) => version);
-    const highest = versions.sort(compareNumbers).at(-1) ?? newest;
-    return compareNumbers(highest, newest) > 0 ? [`${library}_${highest}`] : [];
+/**
+ * Follows the segments, as the dynamic linker does, because a binary need not have section headers.
+ * @throws RangeError if an offset leads out of the file
+ */
+function readNeeds(file: Buffer): Omit<Elf, 'architecture'> {
+  const segments = readSegments(file);
+  const dynamic = segments.find(({ type }) => type === segmentTypes.dynamic);
+  const entries = dynamic === undefined ? [] : readDynamicEntries(file, dynamic.offset);
+  const valuesOf = (...wanted: readonly number[]) => entries.filter(({ tag }) => wanted.includes(tag)).map(({ value }) => value);
+
+  const offsetOf = (target: number) => {
+    const loaded = segments.find(
+      ({ type, address, size }) => type === segmentTypes.load && address <= target && target < address + size,
+    );
+    if (loaded === undefined) throw new RangeError('no segment has the address');
+    return loaded.offset + target - loaded.address;
+  };
+  const stringAt = (index: number) => {
+    const [strings = -1] = valuesOf(tags.strings);
+    const start = offsetOf(strings + index);
+    const end = file.indexOf(0, start);
+    if (end < 0) throw new RangeError('the string has no end');
+    return file.toString('utf8', start, end);
+  };
+
+  const needs = valuesOf(tags.versionNeeds).flatMap((address) => linkedList(file, offsetOf(address), versionNeed.next));
+  const versions = needs.flatMap((at) => linkedList(file, at + file.readUInt32LE(at + versionNeed.firstVersion), version.next));
+  return {
+    libraries: valuesOf(tags.needed).map(stringAt),
+    searchPaths: valuesOf(tags.rpath, tags.runpath).flatMap((index) => stringAt(index).split(':')),
+    symbolVersions: versions.map((at) => stringAt(file.readUInt32LE(at + version.name))),
+  };
+}
+
+function readSegments(file: Buffer): readonly Readonly<Record<keyof typeof segment, number>>[] {
+  return Array.from({ length: file.readUInt16LE(header.segmentCount) }, (_, index) => {
+    const at = readUInt64(file, header.segments) + index * file.readUInt16LE(header.segmentBytes);
+    return {
+      type: file.readUInt32LE(at + segment.type),
+      offset: readUInt64(file, at + segment.offset),
+      address: readUInt64(file, at + segment.address),
+      size: readUInt64(file, at + segment.size),
+    };
   });
 }
 
-/** @throws ConfigError if a binary below the directory would not load on the oldest supported host */
-export function checkBinaries(directory: string): void {
-  const problems = binariesIn(directory).flatMap((path) => {
-    const symbols = tooNewSymbols(path);
-    return symbols.length === 0 ? [] : [`${relative(directory, path)} needs ${symbols.join(' and ')}`];
-  });
-  if (problems.length > 0)
-    throw new ConfigError(`${problems.join(', ')}, but hosts may have glibc 2.28; use a build for older systems`);
-}
-
-function binariesIn(directory: string): readonly string[] {
-  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
-    const path = join(directory, entry.name);
-    if (entry.isDirectory()) return binariesIn(path);
-    return isElf(path) ? [path] : [];
-  });
-}
-
-function isElf(path: string): boolean {
-  const magic = Buffer.alloc(4);
-  const fd = openSync(path, 'r');
-  try {
-    readSync(fd, magic);
-  } finally {
-    closeSync(fd);
+function readDynamicEntries(file: Buffer, start: number): readonly { readonly tag: number; readonly value: number }[] {
+  const entries = [];
+  for (let at = start; ; at += dynamicEntry.end) {
+    const tag = readUInt64(file, at + dynamicEntry.tag);
+    if (tag === tags.end) return entries;
+    entries.push({ tag, value: readUInt64(file, at + dynamicEntry.value) });
   }
-  return magic.toString('latin1') === '\x7fELF';
+}
+
+/** The offsets of a list's items. Each item has a field with the distance to the next, which is 0 in the last. */
+function linkedList(file: Buffer, first: number, nextField: number): readonly number[] {
+  const offsets = [];
+  for (let at = first; ; ) {
+    offsets.push(at);
+    const distance = file.readUInt32LE(at + nextField);
+    if (distance === 0) return offsets;
+    at += distance;
+  }
+}
+
+function readUInt64(file: Buffer, offset: number): number {
+  return Number(file.readBigUInt64LE(offset));
 }

@@ -7,7 +7,7 @@ import { Command, Option } from 'commander';
 import { type Architecture, architectures } from './archive.js';
 import { buildRelease } from './build-release.js';
 import { downloadNode, nodeVersion, officialNodeUrl } from './download-node.js';
-import { readNodeRuntime } from './node-runtime.js';
+import { type NodeRuntime, readNodeRuntime } from './node-runtime.js';
 import { packInstallation } from './npm-package.js';
 
 interface Flags {
@@ -44,7 +44,8 @@ try {
   const sources = (node ?? []).map((path) => resolve(path));
   if (node === undefined)
     for (const architecture of new Set(arch)) sources.push(await downloadNode(nodeMirror, architecture, scratch));
-  const runtimes = sources.map((source) => readNodeRuntime(source, scratch));
+  const runtimes: NodeRuntime[] = [];
+  for (const source of sources) runtimes.push(await readNodeRuntime(source, scratch));
   if (new Set(runtimes.map(({ architecture }) => architecture)).size < runtimes.length)
     throw new ConfigError('--node: pass only one Node.js for each architecture');
   const warnings = runtimes.flatMap((runtime) => runtime.warnings);
@@ -52,7 +53,8 @@ try {
   if (node === undefined && warnings.length > 0) throw new ConfigError(warnings.join('; '));
   for (const warning of warnings) console.error(`Warning: ${warning}`);
   const npmPackage = await packInstallation(scratch);
-  console.log(buildRelease({ npmPackage, runtimes, url, output: resolve(output), scratch }).join('\n'));
+  const paths = await buildRelease({ npmPackage, runtimes, url, output: resolve(output) });
+  console.log(paths.join('\n'));
 } catch (error) {
   console.error(`Error: ${errorMessage(error)}`);
   process.exitCode = 1;

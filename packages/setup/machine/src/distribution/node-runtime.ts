@@ -1,9 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
+import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { Architecture } from './archive.js';
-import { readElf, tooNewSymbols } from './elf.js';
+import { tooNewSymbols } from './check-binaries.js';
+import { type Elf, readElf } from './elf.js';
+import { isReadableTarball, readTarball, unpackEntries } from './tarball.js';
 
 /** The part of a Node.js installation that goes into an archive. */
 export interface NodeRuntime {
@@ -23,28 +26,32 @@ const licensePaths = ['LICENSE', 'share/doc/nodejs/copyright'];
  * @param scratch where an archive is unpacked
  * @throws ConfigError
  */
-export function readNodeRuntime(source: string, scratch: string): NodeRuntime {
-  const root = statSync(source, { throwIfNoEntry: false })?.isFile() ? unpack(source, scratch) : source;
+export async function readNodeRuntime(source: string, scratch: string): Promise<NodeRuntime> {
+  const root = statSync(source, { throwIfNoEntry: false })?.isFile() ? await unpack(source, scratch) : source;
   const executable = join(root, 'bin/node');
   if (!existsSync(executable))
     throw new ConfigError(`${source} has no bin/node; pass a Node.js directory, or a tar archive of one`);
   checkVersion(root);
-  const headers = readElf(executable);
-  const machine = /Machine:.*(X86-64|AArch64)/.exec(headers)?.[1];
-  if (machine === undefined) throw new ConfigError(`${source} is not Node.js for Linux on x86-64 or arm64`);
+  const readBinary = (path: string): Elf => {
+    const elf = readElf(readFileSync(path), `${relative(root, path)} of ${source}`);
+    if (elf !== undefined) return elf;
+    throw new ConfigError(`${source} is not Node.js for Linux on x86-64 or arm64; pass a build for the cluster's machines`);
+  };
+  const { architecture, searchPaths } = readBinary(executable);
 
   const files = new Map([['bin/node', executable]]);
   const missing = new Set<string>();
-  const findsOwnLibraries = headers.includes('$ORIGIN/../lib');
+  const findsOwnLibraries = searchPaths.some((path) => path.startsWith('$ORIGIN/../lib'));
   // Collect shared libraries transitively: iterating a Map also visits the entries that are added meanwhile.
   for (const file of files.values()) {
-    for (const [, name = ''] of readElf(file).matchAll(/\(NEEDED\).*\[(.+)\]/g)) {
+    const elf = readBinary(file);
+    for (const symbol of tooNewSymbols(elf)) missing.add(symbol);
+    for (const name of elf.libraries) {
       const library = join(root, 'lib', name);
       if (findsOwnLibraries && existsSync(library)) files.set(`lib/${name}`, library);
       else if (!systemLibrary.test(name)) missing.add(name);
     }
   }
-  for (const file of files.values()) for (const symbol of tooNewSymbols(file)) missing.add(symbol);
   const license = licensePaths.map((path) => join(root, path)).find(existsSync);
   if (license !== undefined) files.set('LICENSE', license);
   const warnings = [
@@ -53,13 +60,23 @@ export function readNodeRuntime(source: string, scratch: string): NodeRuntime {
       : [`${source} needs more of its hosts than glibc 2.28 and libstdc++: ${[...missing].join(', ')}`]),
     ...(license === undefined ? [`${source} has no LICENSE; add one before you distribute the archive`] : []),
   ];
-  return { architecture: machine === 'AArch64' ? 'arm64' : 'amd64', files, warnings };
+  return { architecture, files, warnings };
 }
 
-function unpack(archive: string, scratch: string): string {
+async function unpack(archive: string, scratch: string): Promise<string> {
   const root = mkdtempSync(join(scratch, 'node-'));
-  execFileSync('tar', ['-xf', archive, '--strip-components=1', '-C', root], { stdio: 'pipe' });
+  if (isReadableTarball(archive)) unpackEntries(await readTarball(archive), root);
+  else unpackWithTar(archive, root);
   return root;
+}
+
+/** For the .tar.xz of nodejs.org. Both GNU's and BSD's tar have these flags. */
+function unpackWithTar(archive: string, root: string): void {
+  try {
+    execFileSync('tar', ['-xf', archive, '--strip-components=1', '-C', root], { stdio: 'pipe' });
+  } catch (error) {
+    throw new ConfigError(`failed to unpack ${archive} (${errorMessage(error).trim()}); pass a .tar.gz file or a directory`);
+  }
 }
 
 /**

@@ -12,7 +12,7 @@ import { type SystemdHost, slowMs } from './host.js';
 
 const { after, before, describe, test } = fileRequires(
   ...systemdHosts,
-  program('curl', 'readelf', 'qemu-aarch64-static', 'qemu-system-aarch64'),
+  program('curl', 'qemu-aarch64-static', 'qemu-system-aarch64'),
 );
 
 const server = `const fs = require('fs');

@@ -11,7 +11,7 @@ import { buildRelease } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import { bridge, type SystemdHost } from './host.js';
 
-const { after, before, describe, test } = fileRequires(...systemdHosts, program('readelf', 'curl', 'openssl'));
+const { after, before, describe, test } = fileRequires(...systemdHosts, program('curl', 'openssl'));
 
 /** The hosts' public IP addresses, which the test network maps to their private ones by NAT, as a cloud does. */
 const external = ['203.0.113.11', '203.0.113.12', '203.0.113.13'] as const;

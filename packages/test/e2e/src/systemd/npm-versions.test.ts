@@ -5,13 +5,13 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { flotillaVersion } from '@flotilla/process';
-import { feature, fileRequires, onHostNetwork, program, rootUser } from '@flotilla/testing';
+import { feature, fileRequires, onHostNetwork, rootUser } from '@flotilla/testing';
 import { checkout } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
 
 /** npm 12 does not run on Node.js 20. */
 const recentNode = feature('Node.js 24', Number.parseInt(process.versions.node, 10) >= 24);
-const { test } = fileRequires(rootUser, recentNode, program('readelf'));
+const { test } = fileRequires(rootUser, recentNode);
 const timeoutMs = 300_000;
 
 for (const major of [10, 11, 12])

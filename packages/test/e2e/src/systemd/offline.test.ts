@@ -14,7 +14,7 @@ import { buildRelease } from './artifacts.js';
 import { Fleet, systemdHosts } from './fleet.js';
 import type { SystemdHost } from './host.js';
 
-const { after, before, describe, test } = fileRequires(...systemdHosts, program('readelf', 'busybox', 'openssl'));
+const { after, before, describe, test } = fileRequires(...systemdHosts, program('busybox', 'openssl'));
 
 describe("a host without a default route, which has its owner's CA", () => {
   let fleet: Fleet;

@@ -20,7 +20,7 @@ import { bridge, type SystemdHost, slowMs } from './host.js';
 export const tutorialHosts: readonly Requirement[] = [
   ...systemdHosts,
   feature('PostgreSQL', () => existsSync('/usr/lib/postgresql')),
-  program('busybox', 'curl', 'dpkg-scanpackages', 'pebble', 'readelf', 'weed'),
+  program('busybox', 'curl', 'dpkg-scanpackages', 'pebble', 'weed'),
 ];
 
 export const tutorialPage = 'packages/docs/setup/production.md';
