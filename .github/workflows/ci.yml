@@ -28,6 +28,20 @@ jobs:
           package-manager-cache: false
       - run: scripts/pnpm audit:bundle --audit-level=high
 
+  # What a workstation runs: the build of a release, create cluster, deploy and flotilla/testing.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: scripts/pnpm dist
+      # The runner of scripts/test needs Linux.
+      - run: node --test packages/cli/dist/workstation.test.js
+
   test:
     name: ${{ matrix.tier }} ${{ matrix.shard }}
     strategy:
