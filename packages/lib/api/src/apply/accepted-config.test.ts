@@ -15,7 +15,7 @@ test('an applied item replaces all live items that share its key', () => {
 test('the last-applied-configuration annotation is dropped when its size in bytes exceeds the annotation size limit', () => {
   const object = { metadata: { annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{}' } } };
   const config = { data: { text: '€'.repeat(100_000) } };
-  assert.deepEqual(withLastApplied(object, config, 'kubectl'), { metadata: { annotations: {} } });
+  assert.deepEqual(withLastApplied(object, config), { metadata: { annotations: {} } });
 });
 
 test('undeclared fields are accepted at any depth below x-kubernetes-preserve-unknown-fields', () => {

@@ -227,3 +227,31 @@ test('an unchanged apply in a new API version keeps pruning after the old versio
   const { object } = applyConfig({ ...ownership, apiVersion }, stored(moved), body({ size: 1 }), options);
   assert.deepEqual(object['spec'], { size: 1 });
 });
+
+test('kubectl adopts only the conflicting fields that still have their last-applied value', () => {
+  const body = (size: number, name: string) => ({ ...nothing, spec: { size, ports: [{ port: 1, name }] } });
+  const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': JSON.stringify(body(1, 'recorded')) };
+  const live = apply(nothing, { ...body(2, 'recorded'), metadata: { name: 'x', annotations } }, 'other');
+
+  assert.throws(() => apply(live, body(3, 'new'), 'kubectl', false), /1 conflict: conflict with "other": \.spec\.size$/);
+  assert.throws(() => apply(live, body(3, 'new'), 'helm', false), /2 conflicts/);
+});
+
+test('pruning keeps a field that another manager owns under another name in its API version', () => {
+  const renamed = (from: string, to: string) => (object: unknown) => JSON.parse(JSON.stringify(object).replace(from, to));
+  const v2 = {
+    schema: structuralApplySchema({ properties: { spec: { type: 'object', properties: { count: { type: 'integer' } } } } }),
+    from: renamed('"size"', '"count"'),
+    back: renamed('"count"', '"size"'),
+  };
+  const entry = (manager: string, apiVersion: string, spec: object) =>
+    ({ manager, operation: 'Apply', apiVersion, fieldsV1: { 'f:spec': spec } }) as const;
+  const managedFields = [
+    entry('one', 'example.com/v1', { 'f:size': {}, 'f:list': {} }),
+    entry('two', 'example.com/v2', { 'f:count': {} }),
+  ];
+  const live = { ...nothing, metadata: { name: 'x', managedFields }, spec: { size: 1, list: ['a'] } } as KubernetesObject;
+
+  const { object } = applyConfig({ ...ownership, version: () => v2 }, live, nothing, { manager: 'one', force: false });
+  assert.deepEqual(object['spec'], { size: 1 });
+});

@@ -5,7 +5,7 @@ import { capUpdateManagers } from './cap-managers.js';
 import { conflictError } from './conflicts.js';
 import { difference, equalSets, exclude, isEmptySet } from './field-set.js';
 import { appliedFields } from './fields-of.js';
-import { withLastApplied, withoutAdopted } from './last-applied.js';
+import { keepsRecord, withLastApplied, withoutAdopted } from './last-applied.js';
 import { type Manager, managedFieldsOf, managerKey } from './managers.js';
 import { mergeApplied } from './merge.js';
 import { computeOwnershipChange, type Ownership, systemFields } from './ownership.js';
@@ -50,9 +50,9 @@ export function applyConfig(ownership: Ownership, live: KubernetesObject, config
   const pruned = prune(ownership, merged, last, [...managers.filter((manager) => manager !== last), applier]);
   const { conflicts, others } = computeOwnershipChange(ownership, managers, before, pruned, by);
   // The last-applied annotation describes the whole object, so an applied Scale neither uses nor replaces it.
-  const isScale = subresource === 'scale';
+  const usesRecord = keepsRecord(options.manager) && subresource !== 'scale';
   const unforced = options.force ? [] : conflicts;
-  const serious = isScale ? unforced : withoutAdopted(ownership, live, unforced, options.manager);
+  const serious = usesRecord ? withoutAdopted(ownership, live, unforced) : unforced;
   if (serious.length > 0) throw conflictError(serious);
   const fields = sortFields(difference(wanted, systemFields));
   // An apply that changes nothing keeps the manager's timestamp, or sets none for a new manager.
@@ -61,7 +61,7 @@ export function applyConfig(ownership: Ownership, live: KubernetesObject, config
   const self = isSame ? last : { ...identity, time, fields };
   const after = isEmptySet(fields) ? others : [...others, self];
   const result = isRecord(pruned) ? pruned : {};
-  const object = isScale ? result : withLastApplied(result, config, options.manager);
+  const object = usesRecord ? withLastApplied(result, config) : result;
   return { object, managedFields: managedFieldsOf(capUpdateManagers(after)) };
 }
 

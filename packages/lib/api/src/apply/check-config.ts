@@ -1,7 +1,33 @@
 import { isNumber, isRecord } from '../json.js';
-import { type ApplySchema, deduceSchema, type ListSchema, type MapSchema, type ScalarSchema } from './apply-schema.js';
+import { type ApplySchema, deduceSchema, type ScalarSchema } from './apply-schema.js';
+import { eachChild } from './each-child.js';
 import { goSyntax, goText } from './go-text.js';
-import { ElementError, elementText, fieldElement, itemElement } from './path-element.js';
+import { ElementError, elementText } from './path-element.js';
+
+interface Shape {
+  readonly fits: (value: unknown) => boolean;
+  /** The name of the shape in an error. */
+  readonly name: string;
+  /** How an error shows a value that does not fit. */
+  readonly show: (value: unknown) => string;
+}
+
+const shapes: Readonly<Record<ScalarSchema['type'] | 'map' | 'list', Shape>> = {
+  map: { fits: isRecord, name: 'map', show: goPointer },
+  list: { fits: Array.isArray, name: 'list', show: goPointer },
+  string: { fits: (value) => typeof value === 'string', name: 'string', show: goWrapper },
+  numeric: { fits: isNumber, name: 'numeric (int or float)', show: goTypeName },
+  boolean: { fits: (value) => typeof value === 'boolean', name: 'boolean', show: goPointer },
+  untyped: { fits: (value) => typeof value !== 'object', name: 'any scalar', show: goPointer },
+};
+
+interface Problem {
+  /** Relative to the value that was checked. Paths are built on the way up, so a valid configuration builds none. */
+  readonly path: string;
+  readonly text: string;
+}
+
+const noProblems: readonly Problem[] = [];
 
 /**
  * Checks an applied configuration against the schema. Returns errors with their paths, such as
@@ -9,71 +35,49 @@ import { ElementError, elementText, fieldElement, itemElement } from './path-ele
  * because users search for them.
  */
 export function configProblems(schema: ApplySchema, config: unknown): readonly string[] {
-  const problems: string[] = [];
-  check(schema, config, '', problems);
+  return problemsOf(schema, config).map(({ path, text }) => (path === '' ? text : `${path}: ${text}`));
+}
+
+function problemsOf(schema: ApplySchema | undefined, value: unknown): readonly Problem[] {
+  if (schema === undefined) return [{ path: '', text: 'field not declared in schema' }];
+  if (value === null || value === undefined) return noProblems;
+
+  const type = deduceSchema(schema, value);
+  const { fits, name, show } = shapes[type.kind === 'scalar' ? type.type : type.kind];
+  if (!fits(value)) return [{ path: '', text: `expected ${name}, got ${show(value)}` }];
+  return type.kind === 'scalar' ? noProblems : problemsOfChildren(type, value);
+}
+
+/** A list is checked up to its first item without a valid key. */
+function problemsOfChildren(schema: ApplySchema, parent: unknown): readonly Problem[] {
+  const problems: Problem[] = [];
+  const keys = schema.kind === 'list' ? new Set<string>() : undefined;
+  let index = 0;
+
+  try {
+    eachChild(schema, parent, (element, childSchema, child) => {
+      if (keys?.has(element)) problems.push({ path: '', text: `duplicate entries for key ${elementText(element)}` });
+      keys?.add(element);
+      index++;
+
+      const below = problemsOf(childSchema, child);
+      if (below.length === 0) return;
+      const step = elementText(element);
+      for (const { path, text } of below) problems.push({ path: step + path, text });
+    });
+  } catch (error) {
+    if (!(error instanceof ElementError)) throw error;
+    problems.push({ path: '', text: `element ${index}: ${error.message}` });
+  }
   return problems;
 }
 
-function check(schema: ApplySchema, value: unknown, path: string, problems: string[]): void {
-  if (value === null || value === undefined) return;
-  const type = deduceSchema(schema, value);
-  if (type.kind === 'scalar') checkScalar(type, value, path, problems);
-  else if (type.kind === 'list') checkList(type, value, path, problems);
-  else checkMap(type, value, path, problems);
+function goPointer(value: unknown): string {
+  return `&{${goText(value)}}`;
 }
 
-function checkScalar({ type }: ScalarSchema, value: unknown, path: string, problems: string[]): void {
-  const actual = isNumber(value) ? 'number' : typeof value;
-  const wrong = (what: string) => problems.push(located(path, what));
-  if (type === 'numeric' && actual !== 'number') wrong(`expected numeric (int or float), got ${goTypeName(value)}`);
-  if (type === 'string' && actual !== 'string') wrong(`expected string, got &value.valueUnstructured{Value:${goSyntax(value)}}`);
-  if (type === 'boolean' && actual !== 'boolean') wrong(`expected boolean, got &{${goText(value)}}`);
-  if (type === 'untyped' && actual === 'object') wrong(`expected any scalar, got &{${goText(value)}}`);
-}
-
-function checkMap(type: MapSchema, value: unknown, path: string, problems: string[]): void {
-  if (!isRecord(value)) {
-    problems.push(located(path, `expected map, got &{${goText(value)}}`));
-    return;
-  }
-  for (const name in value) {
-    const item = value[name];
-    const schema = type.field(name) ?? type.items;
-    // Fast path: most values are valid strings, so skip building the field path that only an error needs.
-    if (schema?.kind === 'scalar' && schema.type === 'string' && typeof item === 'string') continue;
-    const below = path + elementText(fieldElement(name));
-    if (schema === undefined) problems.push(located(below, 'field not declared in schema'));
-    else check(schema, item, below, problems);
-  }
-}
-
-function checkList(type: ListSchema, value: unknown, path: string, problems: string[]): void {
-  if (!Array.isArray(value)) {
-    problems.push(located(path, `expected list, got &{${goText(value)}}`));
-    return;
-  }
-  const seen = new Set<string>();
-  for (const [index, item] of value.entries()) {
-    const element = type.listType === 'atomic' ? `i:${index}` : elementOf(type, item, index, path, problems);
-    if (element === undefined) return;
-    if (seen.has(element)) problems.push(located(path, `duplicate entries for key ${elementText(element)}`));
-    seen.add(element);
-    check(type.items, item, path + elementText(element), problems);
-  }
-}
-
-function elementOf(type: ListSchema, item: unknown, index: number, path: string, problems: string[]): string | undefined {
-  try {
-    return itemElement(type, item);
-  } catch (error) {
-    if (!(error instanceof ElementError)) throw error;
-    problems.push(located(path, `element ${index}: ${error.message}`));
-    return undefined;
-  }
-}
-
-function located(path: string, what: string): string {
-  return path === '' ? what : `${path}: ${what}`;
+function goWrapper(value: unknown): string {
+  return `&value.valueUnstructured{Value:${goSyntax(value)}}`;
 }
 
 function goTypeName(value: unknown): string {

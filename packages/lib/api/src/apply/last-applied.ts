@@ -2,77 +2,91 @@ import { jsonText, parseJson } from '../exact-json.js';
 import { isRecord } from '../json.js';
 import type { KubernetesObject } from '../objects.js';
 import { utf8Length } from '../values/utf8.js';
-import { compareObjects } from './compare.js';
-import { difference, isEmptySet } from './field-set.js';
+import { difference, intersection, isEmptySet } from './field-set.js';
 import { appliedFields } from './fields-of.js';
 import type { Conflict, Ownership } from './ownership.js';
 import { ElementError } from './path-element.js';
+import { unchangedFields } from './unchanged-fields.js';
 
-/** The annotation in which client-side `kubectl apply` stores the applied configuration. */
-const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
+/**
+ * Client-side `kubectl apply` records its configuration in an annotation. Two rules let kubectl alternate between
+ * client-side and server-side apply on an object that has such a record:
+ *
+ * - A field that still has its recorded value is kubectl's own, whichever manager is listed for it.
+ * - A server-side apply replaces the record.
+ */
+
+type Json = Record<string, unknown>;
+
+const recordKey = 'kubectl.kubernetes.io/last-applied-configuration';
 /** Kubernetes' limit on the total size of an object's annotations. */
 const annotationsBytesMax = 256 * 1024;
-/** The only field manager that can migrate between client-side and server-side apply. */
-const kubectlManager = 'kubectl';
 
-/**
- * Drops the conflicts that come from kubectl's migration from client-side to server-side apply:
- * kubectl may take over the fields whose live value still matches the last-applied annotation. All
- * other conflicts are returned.
- */
+/** Whether the two rules hold for a field manager. */
+export function keepsRecord(manager: string): boolean {
+  return manager === 'kubectl';
+}
+
+/** Removes from each conflict the fields that still have their recorded value, and drops conflicts that have no others. */
 export function withoutAdopted(
-  ownership: Ownership,
+  { schema, apiVersion }: Ownership,
   live: KubernetesObject,
   conflicts: readonly Conflict[],
-  manager: string,
 ): readonly Conflict[] {
-  if (manager !== kubectlManager || conflicts.length === 0) return conflicts;
-  const own = fieldsOfLastApplied(ownership, live);
-  if (own === undefined) return conflicts;
-  return conflicts
-    .map(({ manager, fields }) => ({ manager, fields: difference(fields, own) }))
-    .filter(({ fields }) => !isEmptySet(fields));
-}
+  const text = recordIn(annotationsOf(live));
+  if (conflicts.length === 0 || text === undefined) return conflicts;
 
-/**
- * Updates the last-applied annotation, if the object has one, so that kubectl can return to
- * client-side apply.
- */
-export function withLastApplied(object: Record<string, unknown>, config: unknown, manager: string): Record<string, unknown> {
-  const { metadata } = object;
-  if (manager !== kubectlManager || !isRecord(metadata) || !isRecord(metadata['annotations'])) return object;
-  const { [lastAppliedAnnotation]: last, ...others } = metadata['annotations'];
-  if (typeof last !== 'string' || last === '') return object;
-  const annotations = { ...others, [lastAppliedAnnotation]: lastAppliedText(config) };
-  const fits =
-    Object.entries(annotations).reduce((bytes, [key, value]) => bytes + key.length + utf8Length(String(value)), 0) <=
-    annotationsBytesMax;
-  return { ...object, metadata: { ...metadata, annotations: fits ? annotations : others } };
-}
-
-/**
- * Serializes the configuration like kubectl: without the annotation itself, and with a trailing
- * newline.
- */
-function lastAppliedText(config: unknown): string {
-  if (!isRecord(config) || !isRecord(config['metadata'])) return `${jsonText(config)}\n`;
-  const { annotations, ...metadata } = config['metadata'];
-  const { [lastAppliedAnnotation]: _, ...others } = isRecord(annotations) ? annotations : {};
-  const kept = annotations === undefined ? metadata : { ...metadata, annotations: others };
-  return `${jsonText({ ...config, metadata: kept })}\n`;
-}
-
-function fieldsOfLastApplied({ schema, apiVersion }: Ownership, live: KubernetesObject) {
-  const text = live.metadata.annotations?.[lastAppliedAnnotation];
-  if (text === undefined || text === '') return undefined;
   try {
-    const config: unknown = parseJson(text);
-    if (!isRecord(config) || config['apiVersion'] !== apiVersion) return undefined;
-    const { added, modified, removed } = compareObjects(schema, config, live);
-    return [modified, added, removed].reduce(difference, appliedFields(schema, config));
+    const record: unknown = parseJson(text);
+    if (!isRecord(record) || record['apiVersion'] !== apiVersion) return conflicts;
+
+    const recorded = appliedFields(schema, record);
+    return conflicts.flatMap(({ manager, fields }) => {
+      const adopted = unchangedFields(intersection(fields, recorded), schema, record, live);
+      const contested = difference(fields, adopted);
+      return isEmptySet(contested) ? [] : [{ manager, fields: contested }];
+    });
   } catch (error) {
     // Any client can write the annotation, so treat a malformed one as absent.
-    if (error instanceof SyntaxError || error instanceof ElementError) return undefined;
+    if (error instanceof SyntaxError || error instanceof ElementError) return conflicts;
     throw error;
   }
+}
+
+/** Replaces the object's record, if it has one, with `config`. If that does not fit, the object is left without a record. */
+export function withLastApplied(object: Json, config: unknown): Json {
+  const { metadata } = object;
+  if (!isRecord(metadata) || recordIn(annotationsOf(object)) === undefined) return object;
+
+  const annotations = otherAnnotationsOf(object);
+  const text = `${jsonText(withoutRecord(config))}\n`;
+  const bytesLeft = annotationsBytesMax - bytesOf(annotations) - recordKey.length;
+  if (utf8Length(text) <= bytesLeft) annotations[recordKey] = text;
+  return { ...object, metadata: { ...metadata, annotations } };
+}
+
+/** A record never contains an earlier record. */
+function withoutRecord(config: unknown): unknown {
+  if (!isRecord(config) || !isRecord(config['metadata'])) return config;
+  const { annotations, ...metadata } = config['metadata'];
+  if (annotations === undefined) return config;
+  return { ...config, metadata: { ...metadata, annotations: otherAnnotationsOf(config) } };
+}
+
+function recordIn(annotations: Json): string | undefined {
+  const text = annotations[recordKey];
+  return typeof text === 'string' && text !== '' ? text : undefined;
+}
+
+function annotationsOf({ metadata }: { readonly metadata?: unknown }): Json {
+  return isRecord(metadata) && isRecord(metadata['annotations']) ? metadata['annotations'] : {};
+}
+
+function otherAnnotationsOf(object: Json): Json {
+  const { [recordKey]: _, ...others } = annotationsOf(object);
+  return others;
+}
+
+function bytesOf(annotations: Json): number {
+  return Object.entries(annotations).reduce((bytes, [key, value]) => bytes + key.length + utf8Length(String(value)), 0);
 }

@@ -1,15 +1,10 @@
 import { abandonedFields } from './abandoned-fields.js';
-import { difference, type FieldSet, intersection, isEmptySet, union, unionOf } from './field-set.js';
+import type { ApplySchema } from './apply-schema.js';
+import { type FieldSet, isEmptySet, unionOf } from './field-set.js';
 import { appliedFields } from './fields-of.js';
 import { groupByVersion, type Manager } from './managers.js';
-import { withNamedFields } from './named-fields.js';
 import type { OtherVersion, Ownership } from './ownership.js';
 import { removeFields } from './remove-fields.js';
-
-/** An API version, with the fields that the managers who used it own now. */
-interface Claim extends OtherVersion {
-  readonly owned: FieldSet;
-}
 
 /**
  * Removes the fields that the applier owned before and that no manager owns now, in any API version. Fields
@@ -20,63 +15,67 @@ interface Claim extends OtherVersion {
  */
 export function prune(ownership: Ownership, merged: unknown, last: Manager | undefined, managers: readonly Manager[]): unknown {
   if (last === undefined || isEmptySet(last.fields)) return merged;
+
   const hasRequestPaths = ({ apiVersion }: Manager) =>
     apiVersion === ownership.apiVersion || ownership.version(apiVersion)?.hasSamePaths === true;
   if (hasRequestPaths(last) && managers.every(hasRequestPaths)) {
-    const owners = managers.map(({ fields }) => fields);
-    return removeFields(ownership.schema, merged, abandonedFields(ownership.schema, merged, last.fields, owners));
+    return withoutAbandoned(ownership.schema, merged, last.fields, managers.map(fieldsOf));
   }
 
-  const byVersion = groupByVersion(managers);
-  const home = claimOf(ownership, last.apiVersion, byVersion.get(last.apiVersion) ?? []);
+  // The applier's previous fields have a meaning only in the version that it used then, so prune in that version.
+  const home = versionOf(ownership, last.apiVersion);
   if (home === undefined) return merged;
-  byVersion.delete(last.apiVersion);
-  const others = [...byVersion].flatMap(([apiVersion, entries]) => claimOf(ownership, apiVersion, entries) ?? []);
-  const whole = home.from(merged);
-  return home.back(removeFields(home.schema, whole, unclaimedFields(whole, last.fields, home, others)));
-}
-
-/** Returns undefined for a version that no longer exists, because its paths can no longer be interpreted. */
-function claimOf(ownership: Ownership, apiVersion: string, managers: readonly Manager[]): Claim | undefined {
-  const isRequested = apiVersion === ownership.apiVersion;
-  const version = isRequested ? { schema: ownership.schema, from: unchanged, back: unchanged } : ownership.version(apiVersion);
-  if (version === undefined) return undefined;
-  return {
-    schema: version.schema,
-    from: (object) => version.from(object),
-    back: (object) => version.back(object),
-    owned: withNamedFields(version.schema, unionOf(managers.map(({ fields }) => fields))),
-  };
-}
-
-function unchanged(object: unknown): unknown {
-  return object;
+  const object = home.from(merged);
+  const needed = neededPart(ownership, home, object, last, managers);
+  return home.back(withoutAbandoned(home.schema, object, last.fields, [appliedFields(home.schema, needed)]));
 }
 
 /**
- * Returns the fields of `previous` that no version claims. Objects can be converted between versions, but
- * field sets cannot. So the part of the object that stays is converted to each version in turn, and grows
- * there by that version's claim. Conversions may lose or default fields, so the order of the claims matters.
- * @param home the version of `whole`, `previous` and the result
+ * Returns the part of `object` that the managers of all versions need. It stands in for their field sets, because
+ * an object can be converted to another version and a field set cannot.
+ *
+ * Each version adds to what the earlier ones kept, because a conversion may compute one field from several that
+ * have different owners.
+ * @param home the version of `object`, `last` and the result
  */
-function unclaimedFields(whole: unknown, previous: FieldSet, home: Claim, others: readonly Claim[]): FieldSet {
-  const candidates = withNamedFields(home.schema, previous);
-  const present = presentFields(home, whole);
-  let staying = removeFields(home.schema, whole, candidates);
-  for (const claim of [home, ...others]) {
-    const wholeThere = convert(whole, home, claim);
-    const presentThere = claim === home ? present : presentFields(claim, wholeThere);
-    const kept = union(presentFields(claim, convert(staying, home, claim)), claim.owned);
-    const grown = removeFields(claim.schema, wholeThere, difference(presentThere, kept));
-    staying = convert(grown, claim, home);
+function neededPart(
+  ownership: Ownership,
+  home: OtherVersion,
+  object: unknown,
+  last: Manager,
+  managers: readonly Manager[],
+): unknown {
+  const byVersion = groupByVersion(managers);
+  const untouched = withoutAbandoned(home.schema, object, last.fields, []);
+  let needed = extendPart(home.schema, object, untouched, byVersion.get(last.apiVersion) ?? []);
+
+  for (const [apiVersion, owners] of byVersion) {
+    const other = apiVersion === last.apiVersion ? undefined : versionOf(ownership, apiVersion);
+    if (other === undefined) continue;
+
+    const toOther = (value: unknown) => other.from(home.back(value));
+    const extended = extendPart(other.schema, toOther(object), toOther(needed), owners);
+    needed = home.from(other.back(extended));
   }
-  return intersection(candidates, difference(present, presentFields(home, staying)));
+  return needed;
 }
 
-function convert(object: unknown, source: OtherVersion, target: OtherVersion): unknown {
-  return source === target ? object : target.from(source.back(object));
+/** Returns `whole` with only the fields that `part` has or that one of the managers owns. */
+function extendPart(schema: ApplySchema, whole: unknown, part: unknown, managers: readonly Manager[]): unknown {
+  const kept = [appliedFields(schema, part), unionOf(managers.map(fieldsOf))];
+  return withoutAbandoned(schema, whole, appliedFields(schema, whole), kept);
 }
 
-function presentFields({ schema }: OtherVersion, object: unknown): FieldSet {
-  return withNamedFields(schema, appliedFields(schema, object));
+function withoutAbandoned(schema: ApplySchema, object: unknown, released: FieldSet, owned: readonly FieldSet[]): unknown {
+  return removeFields(schema, object, abandonedFields(schema, object, released, owned));
+}
+
+/** Returns undefined for a version that no longer exists. */
+function versionOf(ownership: Ownership, apiVersion: string): OtherVersion | undefined {
+  if (apiVersion !== ownership.apiVersion) return ownership.version(apiVersion);
+  return { schema: ownership.schema, from: (object) => object, back: (object) => object };
+}
+
+function fieldsOf({ fields }: Manager): FieldSet {
+  return fields;
 }
