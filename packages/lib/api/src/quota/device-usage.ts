@@ -1,5 +1,5 @@
 import { compareText } from '@flotilla/base';
-import type { DeviceClass, DeviceSubRequest, ExactDeviceRequest, Pod, ResourceClaim } from '../generated/types.js';
+import type { DeviceClass, DeviceRequest, OwnerReference, Pod, ResourceClaim } from '../generated/types.js';
 import { requestsMax } from '../kinds/resource/limits.js';
 import { draNames, isExtendedResourceClaim } from '../pods/resource-claims.js';
 import { addQuantities, compareQuantities } from '../values/quantity.js';
@@ -12,9 +12,11 @@ export interface ClaimContext {
   claims(): readonly ResourceClaim[];
 }
 
+/** A number of devices, counted under the name of their class or under a name in a quota. */
+type Charge = readonly [name: string, count: bigint];
+
 /**
- * Charges a claim's devices to their classes, and to the extended resources that those classes provide. A request counts
- * with the most devices that it could get.
+ * Charges a claim's devices to their classes, and to the extended resources that those classes provide.
  * @param usageOfPod a pod has paid for its own extended resources, so their claim does not pay again
  */
 export function deviceUsage(
@@ -22,50 +24,74 @@ export function deviceUsage(
   context: ClaimContext | undefined,
   usageOfPod: (pod: Pod) => Readonly<Record<string, string>>,
 ): Record<string, string> {
-  const payer = context && podThatPaid(claim, context);
+  const charges = (claim.spec.devices?.requests ?? [])
+    .flatMap(mostDevicesOf)
+    .flatMap(([className, count]) => quotaNamesOfClass(className, context).map((name): Charge => [name, count]));
+  const totals = mergeCharges(charges, (a, b) => a + b);
+
+  const payer = context && payerOf(claim, context);
   const paid = payer === undefined ? {} : usageOfPod(payer);
-  const usage: Record<string, string> = {};
-  for (const [className, count] of countsByClass(claim)) {
-    usage[className + deviceClassSuffix] = String(count);
-    for (const resource of [
-      draNames.classResourcePrefix + className,
-      context?.deviceClass(className)?.spec.extendedResourceName,
-    ]) {
-      const name = `requests.${resource}`;
-      if (resource !== undefined) usage[name] = addQuantities([usage[name] ?? '0', String(count)]);
-    }
-  }
-  for (const [name, amount] of Object.entries(paid)) {
-    const own = usage[name];
-    if (own !== undefined) usage[name] = compareQuantities(own, amount) > 0 ? addQuantities([own, `-${amount}`]) : '0';
-  }
-  return usage;
+  return Object.fromEntries(totals.map(([name, count]) => [name, amountDue(name, count, paid[name])]));
 }
 
-function countsByClass({ spec }: ResourceClaim): ReadonlyMap<string, bigint> {
-  const countOf = ({ allocationMode, count = 1 }: ExactDeviceRequest | DeviceSubRequest) =>
-    BigInt(allocationMode === 'All' ? requestsMax : count);
+/** Returns, per class, the most devices that a request could get. Only one of its alternatives is allocated. */
+function mostDevicesOf({ exactly, firstAvailable = [] }: DeviceRequest): Charge[] {
+  const alternatives = exactly === undefined ? firstAvailable : [exactly];
+  const charges = alternatives
+    .map(
+      ({ deviceClassName, allocationMode, count = 1 }): Charge => [
+        deviceClassName,
+        BigInt(allocationMode === 'All' ? requestsMax : count),
+      ],
+    )
+    .filter(([, count]) => count > 0n);
+  // biome-ignore lint/complexity/useMathMinMax: Math.max does not take bigints
+  return mergeCharges(charges, (a, b) => (a > b ? a : b));
+}
+
+/** Returns the names under which a quota can limit the devices of a class. */
+function quotaNamesOfClass(className: string, context: ClaimContext | undefined): string[] {
+  const names = [className + deviceClassSuffix, `requests.${draNames.classResourcePrefix}${className}`];
+  const extendedName = context?.deviceClass(className)?.spec.extendedResourceName;
+  if (extendedName !== undefined) names.push(`requests.${extendedName}`);
+  return names;
+}
+
+/** Returns one charge per name. */
+function mergeCharges(charges: readonly Charge[], merge: (a: bigint, b: bigint) => bigint): Charge[] {
   const counts = new Map<string, bigint>();
-  for (const { exactly, firstAvailable = [] } of spec.devices?.requests ?? []) {
-    const most = new Map<string, bigint>();
-    for (const wanted of exactly === undefined ? firstAvailable : [exactly])
-      if (countOf(wanted) > (most.get(wanted.deviceClassName) ?? 0n)) most.set(wanted.deviceClassName, countOf(wanted));
-    for (const [className, count] of most) counts.set(className, (counts.get(className) ?? 0n) + count);
-  }
-  return counts;
+  for (const [name, count] of charges) counts.set(name, merge(counts.get(name) ?? 0n, count));
+  return [...counts];
 }
 
-/** Any user can create a claim that poses as a pod's, so only one claim per pod counts as paid for. */
-function podThatPaid(claim: ResourceClaim, context: ClaimContext): Pod | undefined {
-  const ownerOf = (candidate: ResourceClaim) =>
-    isExtendedResourceClaim(candidate) ? candidate.metadata.ownerReferences?.find(({ controller }) => controller) : undefined;
-  const owner = ownerOf(claim);
+/** The devices of a class are a plain number. An extended resource is a quantity, less what the pod has paid. */
+function amountDue(name: string, count: bigint, paid: string | undefined): string {
+  const amount = String(count);
+  if (paid === undefined) return name.endsWith(deviceClassSuffix) ? amount : addQuantities([amount]);
+  return compareQuantities(amount, paid) > 0 ? addQuantities([amount, `-${paid}`]) : '0';
+}
+
+/** Any user can create a claim that poses as a pod's, so a pod pays for only one claim. */
+function payerOf(claim: ResourceClaim, context: ClaimContext): Pod | undefined {
+  const owner = owningPodOf(claim);
   const pod = owner && context.pod(owner.name);
   if (pod === undefined || pod.metadata.uid !== owner?.uid) return undefined;
-  const ageOf = ({ metadata }: ResourceClaim) => `${metadata.creationTimestamp} ${metadata.name}`;
-  const owned = () => context.claims().filter((candidate) => ownerOf(candidate)?.uid === owner?.uid);
-  const name =
-    pod.status?.extendedResourceClaimStatus?.resourceClaimName ??
-    (owned().sort((a, b) => compareText(ageOf(a), ageOf(b)))[0] ?? claim).metadata.name;
-  return name === claim.metadata.name ? pod : undefined;
+
+  const paidClaim = claimNameOf(pod, context);
+  return paidClaim === undefined || paidClaim === claim.metadata.name ? pod : undefined;
+}
+
+/** The claim for a pod's extended resources is the one that its status names, or else the oldest that it owns. */
+function claimNameOf({ metadata, status }: Pod, context: ClaimContext): string | undefined {
+  const named = status?.extendedResourceClaimStatus?.resourceClaimName;
+  if (named !== undefined) return named;
+
+  const owned = context.claims().filter((claim) => owningPodOf(claim)?.uid === metadata.uid);
+  const ageOf = (claim: ResourceClaim) => `${claim.metadata.creationTimestamp} ${claim.metadata.name}`;
+  const [oldest] = owned.sort((a, b) => compareText(ageOf(a), ageOf(b)));
+  return oldest?.metadata.name;
+}
+
+function owningPodOf(claim: ResourceClaim): OwnerReference | undefined {
+  return isExtendedResourceClaim(claim) ? claim.metadata.ownerReferences?.find(({ controller }) => controller) : undefined;
 }

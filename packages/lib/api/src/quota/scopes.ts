@@ -7,70 +7,73 @@ import type {
 } from '../generated/types.js';
 import type { Draft, GroupResource, KubernetesObject } from '../objects.js';
 import { qosClassOf } from '../pods/pod-strategy.js';
+import { labelOperators } from '../selectors/label-selector.js';
+import { matchesRequirements } from '../selectors/requirement.js';
 
-type Requirement = Pick<ScopedResourceSelectorRequirement, 'scopeName' | 'operator' | 'values'>;
+/**
+ * What an object is in one scope. A boolean says whether the object is in the scope, whatever the operator.
+ * A list has the names of the object's classes, which a selector matches like the values of a label.
+ */
+type ScopeValue = boolean | readonly (string | undefined)[];
+type Scopes<T> = Readonly<Record<string, (object: Draft<T>) => ScopeValue>>;
 
-/** Whether an object matches all of a quota's scopes. */
+const podScopes: Scopes<Pod> = {
+  Terminating: ({ spec }) => spec?.activeDeadlineSeconds !== undefined,
+  NotTerminating: ({ spec }) => spec?.activeDeadlineSeconds === undefined,
+  BestEffort: ({ spec = {} }) => qosClassOf(spec) === 'BestEffort',
+  NotBestEffort: ({ spec = {} }) => qosClassOf(spec) !== 'BestEffort',
+  CrossNamespacePodAffinity: (pod) => affinityTerms(pod).some(namesNamespaces),
+  PriorityClass: ({ spec }) => [spec?.priorityClassName],
+};
+
+const claimScopes: Scopes<PersistentVolumeClaim> = {
+  // A PVC that is changing its class has several.
+  VolumeAttributesClass: ({ spec, status }) => [
+    spec?.volumeAttributesClassName,
+    status?.currentVolumeAttributesClassName,
+    status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
+  ],
+};
+
+/** By resource of the core group. The cast is safe, because the resource identifies an object's kind. */
+const scopesByResource = new Map<string, object>([
+  ['pods', podScopes],
+  ['persistentvolumeclaims', claimScopes],
+]) as ReadonlyMap<string, Scopes<KubernetesObject>>;
+
+/** Whether an object matches all of a quota's scopes. No object matches a scope that its kind lacks. */
 export function inQuotaScopes(
   { scopes = [], scopeSelector }: ResourceQuotaSpec,
   { group, resource }: GroupResource,
   object: Draft<KubernetesObject>,
 ): boolean {
-  const requirements: readonly Requirement[] = [
-    ...scopes.map((scopeName) => ({ scopeName, operator: 'Exists' as const })),
-    ...(scopeSelector?.matchExpressions ?? []),
-  ];
-  // Only pods and PVCs can match a scope. The casts are safe, because `resource` identifies the object's kind.
-  const matches = (requirement: Requirement): boolean => {
-    if (group !== '') return false;
-    if (resource === 'pods') return podMatches(requirement, object as Draft<Pod>);
-    return resource === 'persistentvolumeclaims' && claimMatches(requirement, object as Draft<PersistentVolumeClaim>);
+  const ofKind = group === '' ? scopesByResource.get(resource) : undefined;
+  const isSelected = ({ scopeName, operator, values = [] }: ScopedResourceSelectorRequirement): boolean => {
+    if (ofKind === undefined || !Object.hasOwn(ofKind, scopeName)) return false;
+    const value = ofKind[scopeName]?.(object) ?? false;
+    if (typeof value === 'boolean') return value;
+
+    const requirement = { key: 'class', operator: labelOperators.get(operator) ?? 'notin', values };
+    return labelSetsOf(value).some((labels) => matchesRequirements([requirement], labels));
   };
-  return requirements.every(matches);
+
+  const expressions = scopeSelector?.matchExpressions ?? [];
+  return scopes.every((scopeName) => isSelected({ scopeName, operator: 'Exists' })) && expressions.every(isSelected);
 }
 
-function podMatches(requirement: Requirement, { spec = {} }: Draft<Pod>): boolean {
-  switch (requirement.scopeName) {
-    case 'Terminating':
-      return spec.activeDeadlineSeconds !== undefined;
-    case 'NotTerminating':
-      return spec.activeDeadlineSeconds === undefined;
-    case 'BestEffort':
-      return qosClassOf(spec) === 'BestEffort';
-    case 'NotBestEffort':
-      return qosClassOf(spec) !== 'BestEffort';
-    case 'PriorityClass':
-      return nameMatches(requirement, spec.priorityClassName);
-    case 'CrossNamespacePodAffinity':
-      return affinityTerms(spec).some(
-        ({ namespaces = [], namespaceSelector }) => namespaces.length > 0 || namespaceSelector !== undefined,
-      );
-    default:
-      return false;
-  }
+/** Returns one set of labels per class. An object without a class is like one without the label. */
+function labelSetsOf(classNames: readonly (string | undefined)[]): readonly Readonly<Record<string, string>>[] {
+  const sets = classNames.flatMap((name) => (name ? [{ class: name }] : []));
+  return sets.length > 0 ? sets : [{}];
 }
 
-function affinityTerms({ affinity }: NonNullable<Draft<Pod>['spec']>): readonly Draft<PodAffinityTerm>[] {
-  return [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((part) => [
+function affinityTerms({ spec }: Draft<Pod>): readonly Draft<PodAffinityTerm>[] {
+  return [spec?.affinity?.podAffinity, spec?.affinity?.podAntiAffinity].flatMap((part) => [
     ...(part?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
     ...(part?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm = {} }) => podAffinityTerm),
   ]);
 }
 
-/** A PVC that is changing its VolumeAttributesClass matches every class in its spec and status. */
-function claimMatches(requirement: Requirement, { spec, status }: Draft<PersistentVolumeClaim>): boolean {
-  if (requirement.scopeName !== 'VolumeAttributesClass') return false;
-  const names = [
-    spec?.volumeAttributesClassName,
-    status?.currentVolumeAttributesClassName,
-    status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
-  ].filter((name) => (name ?? '') !== '');
-  return names.length === 0 ? nameMatches(requirement, '') : names.some((name) => nameMatches(requirement, name));
-}
-
-function nameMatches({ operator, values = [] }: Requirement, name = ''): boolean {
-  if (operator === 'Exists') return name !== '';
-  if (operator === 'DoesNotExist') return name === '';
-  const listed = name !== '' && values.includes(name);
-  return operator === 'In' ? listed : !listed;
+function namesNamespaces({ namespaces = [], namespaceSelector }: Draft<PodAffinityTerm>): boolean {
+  return namespaces.length > 0 || namespaceSelector !== undefined;
 }

@@ -2,7 +2,7 @@ import { compareText } from '@flotilla/base';
 import type { LabelSelector, LabelSelectorRequirement } from '../generated/types.js';
 import { matchesRequirements, type Requirement, requirementText } from './requirement.js';
 
-const operators: ReadonlyMap<string, Requirement['operator']> = new Map([
+export const labelOperators: ReadonlyMap<string, Requirement['operator']> = new Map([
   ['In', 'in'],
   ['NotIn', 'notin'],
   ['Exists', 'exists'],
@@ -37,7 +37,7 @@ export function labelSelectorRequirements(selector: LabelSelector): readonly Req
 }
 
 function fromExpression({ key, operator, values = [] }: LabelSelectorRequirement): Requirement {
-  const known = operators.get(operator);
+  const known = labelOperators.get(operator);
   if (known === undefined) throw new RangeError(`${JSON.stringify(operator)} is not a valid label selector operator`);
   return { key, operator: known, values: [...values].sort() };
 }
