@@ -1,6 +1,7 @@
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
-import { all, type Rule, transformed, untilError } from '../../validation/rules.js';
-import { format, maxLength, nonEmpty, textThat } from '../../validation/value-rules.js';
+import { all, type Rule, untilError } from '../../validation/rules.js';
+import { bySegmentCount, segments } from '../../validation/segmented-name.js';
+import { format, maxLength, nonEmpty, reject, textThat } from '../../validation/value-rules.js';
 
 const domainMax = 253;
 /** The maximum length of the path in a signer name, which leaves room for `<namespace>.<object name>`. */
@@ -26,13 +27,8 @@ const domain: Rule<string> = all(
 /** A signer's name is a domain and a path, such as `example.com/client`. */
 export const signerName: Rule<string> = untilError(
   nonEmpty(),
-  textThat(
-    (name) => name.split('/').length === 2,
-    "must be a fully qualified domain and path of the form 'example.com/signer-name'",
-  ),
-  all(
-    transformed((name) => name?.split('/')[0], domain),
-    transformed((name) => name?.split('/')[1], labelsIn(dns1123SubdomainProblems)),
-    maxLength(domainMax + 1 + pathMax),
+  bySegmentCount(
+    { 2: all(segments(domain, labelsIn(dns1123SubdomainProblems)), maxLength(domainMax + 1 + pathMax)) },
+    reject("must be a fully qualified domain and path of the form 'example.com/signer-name'"),
   ),
 );

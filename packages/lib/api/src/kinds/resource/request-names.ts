@@ -1,7 +1,8 @@
-import type { DeviceClaim } from '../../generated/types.js';
+import type { DeviceClaim, DeviceRequest } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { all, context, eachUnindexed, type Rule, type Rules, transformed, untilError } from '../../validation/rules.js';
-import { textThat } from '../../validation/value-rules.js';
+import { all, context, type Rule, type Rules } from '../../validation/rules.js';
+import { bySegmentCount, eachSegment } from '../../validation/segmented-name.js';
+import { reject, textThat } from '../../validation/value-rules.js';
 import { boundedList } from './collections.js';
 import { label } from './device-names.js';
 import { requestsMax } from './limits.js';
@@ -13,29 +14,23 @@ export function referringTo<T>(
   claimOf: (object: Partial<NoInfer<T>>) => Draft<DeviceClaim> | undefined,
   ...rules: Rules<T>
 ): Rule<T> {
-  return requestNames.from<T>(
-    (object) => {
-      const names = new Set<string>();
-      for (const { name = '', firstAvailable = [] } of claimOf(object)?.requests ?? []) {
-        names.add(name);
-        for (const subrequest of firstAvailable) names.add(`${name}/${subrequest.name ?? ''}`);
-      }
-      return names;
-    },
-    ...rules,
-  );
+  return requestNames.from<T>((object) => new Set(claimOf(object)?.requests?.flatMap(namesOf)), ...rules);
+}
+
+/** The names by which a request and its subrequests can be referred to. */
+function namesOf({ name = '', firstAvailable = [] }: Draft<DeviceRequest>): string[] {
+  return [name, ...firstAvailable.map((subrequest) => `${name}/${subrequest.name ?? ''}`)];
 }
 
 const unknownRequest = "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-/** `gpu` for a request, or `gpu/large` for a subrequest. It belongs inside `referringTo`. */
-export const requestReference: Rule<string> = untilError(
-  textThat((name) => name.split('/').length <= 2, unknownRequest),
-  all(
-    transformed((name = '') => name.split('/'), eachUnindexed(label)),
-    textThat((name) => requestNames.get().has(name), unknownRequest),
-  ),
+const knownName: Rule<string> = all(
+  eachSegment(label),
+  textThat((name) => requestNames.get().has(name), unknownRequest),
 );
+
+/** `gpu` for a request, or `gpu/large` for a subrequest. It belongs inside `referringTo`. */
+export const requestReference = bySegmentCount({ 1: knownName, 2: knownName }, reject(unknownRequest));
 
 /** An empty list refers to all requests. */
 export const requestReferences: Rule<readonly string[]> = boundedList(requestsMax, requestReference, String);
