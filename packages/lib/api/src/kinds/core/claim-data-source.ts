@@ -1,34 +1,51 @@
-import type { PersistentVolumeClaimSpec, TypedLocalObjectReference } from '../../generated/types.js';
+import type { PersistentVolumeClaimSpec, TypedObjectReference } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 
+/**
+ * A PVC has one data source, and two fields for it: `dataSourceRef` and the older `dataSource`, which cannot name a
+ * namespace. A client may set either. If it sets both, validation checks that they agree.
+ */
+
 type Spec = Draft<PersistentVolumeClaimSpec>;
+type Source = Draft<TypedObjectReference>;
+
+/** The kinds that a new PVC may name in `dataSource` alone, with their API groups. */
+const classicKinds: ReadonlyMap<string | undefined, string> = new Map([
+  ['PersistentVolumeClaim', ''],
+  ['VolumeSnapshot', 'snapshot.storage.k8s.io'],
+]);
 
 /**
- * Normalizes a PVC's data source. The older `dataSource` supports only PVCs and VolumeSnapshots,
- * and other kinds are silently dropped. `dataSourceRef` supports any kind, but is dropped if it
- * names a namespace.
- * @param old the spec before an update; if it had a data source, `dataSource` is kept
+ * Writes a PVC's data source to both fields. As in Kubernetes, an unsupported source is silently dropped.
+ * @param old the spec before an update
  */
 export function normalizeDataSource(spec: Spec, old?: PersistentVolumeClaimSpec): void {
-  const { dataSource, dataSourceRef } = spec;
-  if ((dataSourceRef?.namespace ?? '') !== '' && old?.dataSourceRef === undefined) delete spec.dataSourceRef;
-  const isNew = old?.dataSource === undefined && old?.dataSourceRef === undefined;
-  if (isNew && spec.dataSourceRef === undefined && dataSource !== undefined && !isClaimOrSnapshot(dataSource)) {
-    delete spec.dataSource;
-  }
-  alignDataSources(spec);
+  writeSource(spec, supportedSource(spec, old));
 }
 
-/** Copies `dataSource` to `dataSourceRef`, or the reverse, when only one is set. */
+/** Like `normalizeDataSource`, but takes any source as supported. */
 export function alignDataSources(spec: Spec): void {
-  const { dataSource, dataSourceRef } = spec;
-  if (dataSource !== undefined && dataSourceRef === undefined) spec.dataSourceRef = { ...dataSource };
-  if (dataSource !== undefined || dataSourceRef === undefined || (dataSourceRef.namespace ?? '') !== '') return;
-  const { namespace: _, ...source } = dataSourceRef;
-  spec.dataSource = source;
+  writeSource(spec, spec.dataSourceRef ?? spec.dataSource);
 }
 
-function isClaimOrSnapshot({ apiGroup = '', kind }: Draft<TypedLocalObjectReference>): boolean {
-  if (kind === 'PersistentVolumeClaim') return apiGroup === '';
-  return kind === 'VolumeSnapshot' && apiGroup === 'snapshot.storage.k8s.io';
+/** Prefers `dataSourceRef`. The limits on namespaces and kinds do not apply to a PVC that was stored with a source. */
+function supportedSource({ dataSource, dataSourceRef }: Spec, old: PersistentVolumeClaimSpec = {}): Source | undefined {
+  const hadReference = old.dataSourceRef !== undefined;
+  if (dataSourceRef !== undefined && (hadReference || !dataSourceRef.namespace)) return dataSourceRef;
+
+  const hadSource = hadReference || old.dataSource !== undefined;
+  const isClassic = classicKinds.get(dataSource?.kind) === (dataSource?.apiGroup ?? '');
+  return hadSource || isClassic ? dataSource : undefined;
+}
+
+function writeSource(spec: Spec, source: Source | undefined): void {
+  if (source === undefined) {
+    delete spec.dataSource;
+    delete spec.dataSourceRef;
+    return;
+  }
+
+  const { namespace, ...local } = source;
+  spec.dataSourceRef = { ...source };
+  if (!namespace) spec.dataSource ??= local;
 }
