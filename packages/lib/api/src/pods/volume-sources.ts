@@ -36,12 +36,6 @@ const qualifiedNames: readonly (readonly [string, RegExp])[] = [
   ['naa', /^naa.[A-Za-z0-9]{32}$/],
 ];
 
-const iscsiName = format((name) => {
-  const pattern = qualifiedNames.find(([prefix]) => name.startsWith(prefix))?.[1];
-  if (pattern === undefined) return ['must be valid format starting with iqn, eui, or naa'];
-  return pattern.test(name) ? [] : ['must be valid format'];
-});
-
 const lun = inRange(0, 255);
 const partition = inRange(0, 255, 'must be between 1 and 255, inclusive');
 
@@ -61,6 +55,24 @@ function uriLike(prefix: string, rest: string): Rule<string> {
 
 const managedUri = uriLike('/subscriptions/', '{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}');
 const blobUri = uriLike('https://', '{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd');
+
+/** @param unknownPrefix the error for an iSCSI name that starts with none of the known prefixes */
+export function iscsiSource(unknownPrefix: string): Rule<Draft<NonNullable<Volume['iscsi']>>> {
+  const iscsiName = format((name) => {
+    const pattern = qualifiedNames.find(([prefix]) => name.startsWith(prefix))?.[1];
+    if (pattern === undefined) return [unknownPrefix];
+    return pattern.test(name) ? [] : ['must be valid format'];
+  });
+
+  return all(
+    fields({ targetPortal: nonEmpty(), iqn: untilError(nonEmpty(), iscsiName), lun }),
+    when(
+      ({ chapAuthDiscovery, chapAuthSession }) => chapAuthDiscovery === true || chapAuthSession === true,
+      fields({ secretRef: present() }),
+    ),
+    fields({ initiatorName: optional(reportedAt('.initiatorname', iscsiName)) }),
+  );
+}
 
 type SharedName =
   | 'awsElasticBlockStore'
@@ -112,14 +124,7 @@ export const sharedSources: { readonly [K in SharedName]: Rule<Draft<NonNullable
   ),
   gcePersistentDisk: reportedAt('.persistentDisk', fields({ pdName: nonEmpty(), partition })),
   hostPath: untilError(fields({ path: nonEmpty() }), fields({ path: filePath('anywhere'), type: among(...hostPathTypes) })),
-  iscsi: all(
-    fields({ targetPortal: nonEmpty(), iqn: untilError(nonEmpty(), iscsiName), lun }),
-    when(
-      ({ chapAuthDiscovery, chapAuthSession }) => chapAuthDiscovery === true || chapAuthSession === true,
-      fields({ secretRef: present() }),
-    ),
-    fields({ initiatorName: optional(reportedAt('.initiatorname', iscsiName)) }),
-  ),
+  iscsi: iscsiSource('must be valid format starting with iqn, eui, or naa'),
   nfs: fields({ server: nonEmpty(), path: [nonEmpty(), textThat((path) => path.startsWith('/'), 'must be an absolute path')] }),
   quobyte: all(
     untilError(

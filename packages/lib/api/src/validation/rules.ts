@@ -186,14 +186,20 @@ export function eachKeyed<L extends readonly unknown[]>(
 
 /**
  * For fields that exclude each other: applies the rules of the first one that is present.
- * @param errors `none` applies to an object without any of the fields, and `extra` to each field after the first
+ * @param errors `none` applies to an object without any of the fields, and `extra` to each field after the first.
+ * `extraFor` replaces `extra` for the fields that it names.
  */
 export function alternatives<T>(
   rules: NoInfer<AlternativeRules<T>>,
-  errors: { readonly none?: Rule<unknown>; readonly extra?: Rule<unknown> } = {},
+  errors: {
+    readonly none?: Rule<unknown>;
+    readonly extra?: Rule<unknown>;
+    readonly extraFor?: NoInfer<AlternativeRules<T>>;
+  } = {},
 ): Rule<T> {
   const table = tableOf<T>(rules);
-  const { none = all(), extra = all() } = errors;
+  const { none = all(), extra = all(), extraFor = {} } = errors;
+  const extras = new Map(tableOf<T>(extraFor).map(({ name, rule }) => [name, rule]));
 
   return (object, path, update) => {
     let found: readonly FieldError[] | undefined;
@@ -201,7 +207,8 @@ export function alternatives<T>(
       const value = object?.[name];
       if (value === undefined || rule === undefined) continue;
       const at = pathOf(path, suffix);
-      found = found === undefined ? rule(value, at, update && { old: update.old?.[name] }) : found.concat(extra(value, at));
+      if (found === undefined) found = rule(value, at, update && { old: update.old?.[name] });
+      else found = found.concat((extras.get(name) ?? extra)(value, at));
     }
     return found ?? none(object, path);
   };

@@ -36,6 +36,7 @@ function partOfApiVersion(part: 'group' | 'version', rule: Rule<string>): Rule<s
   };
 }
 
+/** The fields that both admission policy kinds share. The API server compiles their CEL expressions separately on write. */
 export const policySpec: Rule<Draft<PolicySpec>> = fields({
   failurePolicy: untilError(present(), failurePolicy),
   paramKind: optional(
@@ -70,8 +71,3 @@ export const policySpec: Rule<Draft<PolicySpec>> = fields({
     }),
   ),
 });
-
-/**
- * Validates the fields that both admission policy kinds share. The API server compiles their CEL expressions
- * separately on write.
- */

@@ -1,9 +1,8 @@
-import { forbidden } from '../../errors/field-error.js';
 import type { ISCSIPersistentVolumeSource, PersistentVolumeSpec, SecretReference } from '../../generated/types.js';
 import { cloneJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { filePath } from '../../pods/paths.js';
-import { sharedSources } from '../../pods/volume-sources.js';
+import { iscsiSource, sharedSources } from '../../pods/volume-sources.js';
 import { validateDriverName } from '../../validation/driver-name.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
 import {
@@ -19,7 +18,7 @@ import {
   when,
   where,
 } from '../../validation/rules.js';
-import { demand, format, nonEmpty, requiredFormat, textThat } from '../../validation/value-rules.js';
+import { demand, forbid, format, nonEmpty, requiredFormat, textThat } from '../../validation/value-rules.js';
 
 type Spec = Draft<PersistentVolumeSpec>;
 
@@ -43,10 +42,7 @@ const iscsi: Rule<Draft<ISCSIPersistentVolumeSource>> = all(
     ),
   }),
   // For a PV, Kubernetes omits the list of prefixes from the error about a malformed name.
-  (source, path) =>
-    sharedSources
-      .iscsi(source, path)
-      .map((error) => ({ ...error, message: error.message.replace(/ starting with iqn, eui, or naa$/, '') })),
+  iscsiSource('must be valid format'),
   fields({ secretRef: optional(fields({ name: nonEmpty() })) }),
 );
 
@@ -96,16 +92,17 @@ const sources: { readonly [K in keyof Spec]?: Rule<NonNullable<Spec[K]>> } = {
   }),
 };
 
-const secondSource: Rule<unknown> = (source, path) => {
-  // Kubernetes allows `flexVolume` beside another source. The cast is safe, because the path says what the value is.
-  if (path.endsWith('.flexVolume')) return sharedSources.flexVolume(source as Spec['flexVolume'], path);
-  return [forbidden(path.replace(/cephfs$/, 'cephFS'), 'may not specify more than 1 volume type')];
-};
+const secondSource = forbid('may not specify more than 1 volume type');
 
 /** A PersistentVolume has exactly one source. */
 export const volumeSource: Rule<Spec> = hasNodeAffinity.from(
   ({ nodeAffinity }) => nodeAffinity !== undefined,
-  alternatives(sources, { none: demand('must specify a volume type'), extra: secondSource }),
+  alternatives(sources, {
+    none: demand('must specify a volume type'),
+    extra: secondSource,
+    // Kubernetes spells `cephfs` differently in this error, and allows `flexVolume` beside another source.
+    extraFor: { cephfs: reportedAt('.cephFS', secondSource), flexVolume: sharedSources.flexVolume },
+  }),
 );
 
 /** Returns a copy of a spec with only its source. */
