@@ -30,10 +30,21 @@ import { filePath } from './paths.js';
 
 const hostPathTypes = ['', 'BlockDevice', 'CharDevice', 'Directory', 'DirectoryOrCreate', 'File', 'FileOrCreate', 'Socket'];
 
-const qualifiedNames: readonly (readonly [string, RegExp])[] = [
-  ['iqn', /iqn\.\d{4}-\d{2}\.([A-Za-z0-9.-]+)(:[^,;*&$|\s]+)$/],
-  ['eui', /^eui.[A-Za-z0-9]{16}$/],
-  ['naa', /^naa.[A-Za-z0-9]{32}$/],
+/**
+ * Whether the name ends with `iqn.YYYY-MM.AUTHORITY:TARGET`. Kubernetes allows any text before that, and a single
+ * expression that does so would take quadratic time.
+ */
+function endsWithIqn(name: string): boolean {
+  const lastWord = name.split(/[,;*&$|\s]/).at(-1) ?? '';
+  // The target is not empty, so a colon in the last position does not count.
+  const beforeColons = lastWord.slice(0, -1).split(':').slice(0, -1);
+  return beforeColons.some((text) => /iqn\.\d{4}-\d{2}\../.test(text.split(/[^A-Za-z0-9.-]/).at(-1) ?? ''));
+}
+
+const qualifiedNames: readonly (readonly [string, (name: string) => boolean])[] = [
+  ['iqn', endsWithIqn],
+  ['eui', (name) => /^eui.[A-Za-z0-9]{16}$/.test(name)],
+  ['naa', (name) => /^naa.[A-Za-z0-9]{32}$/.test(name)],
 ];
 
 const lun = inRange(0, 255);
@@ -59,9 +70,9 @@ const blobUri = uriLike('https://', '{account-name}.blob.core.windows.net/{conta
 /** @param unknownPrefix the error for an iSCSI name that starts with none of the known prefixes */
 export function iscsiSource(unknownPrefix: string): Rule<Draft<NonNullable<Volume['iscsi']>>> {
   const iscsiName = format((name) => {
-    const pattern = qualifiedNames.find(([prefix]) => name.startsWith(prefix))?.[1];
-    if (pattern === undefined) return [unknownPrefix];
-    return pattern.test(name) ? [] : ['must be valid format'];
+    const isValid = qualifiedNames.find(([prefix]) => name.startsWith(prefix))?.[1];
+    if (isValid === undefined) return [unknownPrefix];
+    return isValid(name) ? [] : ['must be valid format'];
   });
 
   return all(

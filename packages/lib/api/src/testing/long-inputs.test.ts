@@ -21,6 +21,7 @@ import { validateFieldManager } from '../validation/field-manager.js';
 import { parseGoDuration } from '../values/go-duration.js';
 import { canonicalQuantity } from '../values/quantity.js';
 import { warnOfVolumes } from '../warnings/volume-warnings.js';
+import { validationMessage } from './refusal.js';
 
 /**
  * The length of the test inputs. The tests need no timing assertions, because a quadratic or worse algorithm
@@ -47,6 +48,16 @@ test('rejects a fieldPath with a million brackets', () => {
   const errors = fieldRefIn('env')({ apiVersion: 'v1', fieldPath: `a${"['".repeat(many)}` }, 'at');
   assert.match(errors[0]?.message ?? '', /field label not supported/);
   assert.deepEqual(fieldRefIn('env')({ apiVersion: 'v1', fieldPath: "metadata.labels['a']" }, 'at'), []);
+});
+
+test('checks an iSCSI name that repeats its prefix a hundred thousand times', () => {
+  const messageOf = (iqn: string) =>
+    validationMessage(kinds.pods, {
+      spec: { containers: [{ name: 'c', image: 'i' }], volumes: [{ name: 'v', iscsi: { targetPortal: 'p', iqn } }] },
+    });
+  assert.match(messageOf(`${'iqn.2001-01.a:'.repeat(many / 10)} `), /must be valid format$/);
+  assert.match(messageOf('iqn.2001-01.a'.repeat(many / 10)), /must be valid format$/);
+  assert.equal(messageOf('iqn.2001-01.a:'.repeat(many / 10)), '');
 });
 
 test('checks volume file paths with a million slashes for overlaps', () => {
