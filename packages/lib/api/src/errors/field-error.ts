@@ -97,7 +97,7 @@ export function tooMany(field: string, actual: number, max: number | bigint): Fi
 
 function fieldError(reason: FieldErrorReason, field: string, value: string, detail: string): FieldError {
   const error = { reason, field, message: [phrases[reason], value, detail].filter((part) => part !== '').join(': ') };
-  if (collected !== undefined && collected.push(error) >= fieldErrorsMax) throw enough;
+  if (collected !== undefined && collected.errors.push(error) >= collected.max) throw enough;
   return error;
 }
 
@@ -108,23 +108,33 @@ function fieldError(reason: FieldErrorReason, field: string, value: string, deta
 export const fieldErrorsMax = 1_000;
 
 /** The errors created during the current `firstErrors` call. */
-let collected: FieldError[] | undefined;
+let collected: { readonly errors: FieldError[]; readonly max: number } | undefined;
 const enough = new Error('there are enough field errors');
 
 /**
  * Runs a validation and returns its errors, aborting it once it has created `fieldErrorsMax`.
- * @param validate must discard few of the errors it creates, because all count toward the limit
+ * @param validate must discard none of the errors it creates, because all count toward the limit; see `hasErrors`
  */
 export function firstErrors(validate: () => readonly FieldError[]): readonly FieldError[] {
+  return collect(validate, fieldErrorsMax);
+}
+
+/** Whether a validation fails. It stops at its first error, which does not count toward an enclosing `firstErrors`. */
+export function hasErrors(validate: () => readonly FieldError[]): boolean {
+  return collect(validate, 1).length > 0;
+}
+
+function collect(validate: () => readonly FieldError[], max: number): readonly FieldError[] {
   const errors: FieldError[] = [];
-  collected = errors;
+  const outer = collected;
+  collected = { errors, max };
   try {
     return validate();
   } catch (error) {
     if (error !== enough) throw error;
     return errors;
   } finally {
-    collected = undefined;
+    collected = outer;
   }
 }
 

@@ -5,18 +5,18 @@ import { dns1123LabelProblems } from '../validation/names.js';
 import {
   all,
   cases,
-  context,
   each,
   eachKeyed,
-  either,
   fields,
   noErrors,
   optional,
   type Rule,
   reportedAt,
+  requiredContext,
   untilError,
+  where,
 } from '../validation/rules.js';
-import { absent, among, nonEmpty, requiredFormat, textThat } from '../validation/value-rules.js';
+import { absent, among, nonEmpty, requiredAmong, requiredFormat, textThat } from '../validation/value-rules.js';
 import { validateEnv, validateEnvFrom } from './validate-env.js';
 import { type Volumes, validateDevices, validateMounts } from './validate-mounts.js';
 import { hostPortConflicts, validateContainerPorts } from './validate-ports.js';
@@ -35,7 +35,7 @@ interface Surroundings {
   readonly takenNames: Set<string>;
 }
 
-export const surroundings = context<Surroundings>({ volumes: new Map(), claims: new Set(), spec: {}, takenNames: new Set() });
+export const surroundings = requiredContext<Surroundings>();
 
 const basics: Rule<Draft<Container>> = fields({
   name: requiredFormat(dns1123LabelProblems),
@@ -46,20 +46,21 @@ const basics: Rule<Draft<Container>> = fields({
   envFrom: validateEnvFrom,
 });
 
-/** Most errors in `resizePolicy` have the path of the list, as in Kubernetes. */
-function resizePolicies(...onRestartPolicy: readonly Rule<string>[]): Rule<readonly Draft<ContainerResizePolicy>[]> {
-  const atList = (...rules: readonly Rule<string>[]): Rule<string> => reportedAt('', reportedAt('', ...rules));
-  return eachKeyed((unique) =>
-    fields({
-      resourceName: [reportedAt('', unique), atList(untilError(nonEmpty(), among('cpu', 'memory')))],
-      restartPolicy: atList(untilError(nonEmpty(), among('NotRequired', 'RestartContainer')), ...onRestartPolicy),
-    }),
-  );
-}
+/** Moves an error from `list[0].field` to `list[0]`. */
+const atItem = (rule: Rule<string>): Rule<string> => reportedAt('', rule);
+/** Moves an error from `list[0].field` to `list`. */
+const atList = (rule: Rule<string>): Rule<string> => atItem(reportedAt('', rule));
 
-const anyResize = resizePolicies();
-const resizeInPlace = resizePolicies(
-  textThat((policy) => policy === 'NotRequired', "must be 'NotRequired' when pod `restartPolicy` is 'Never'"),
+const resizableResource = requiredAmong('cpu', 'memory');
+const resizeRestart = requiredAmong('NotRequired', 'RestartContainer');
+const noRestart = textThat((policy) => policy === 'NotRequired', "must be 'NotRequired' when pod `restartPolicy` is 'Never'");
+
+/** As in Kubernetes, these errors do not name the field. */
+const resizePolicy: Rule<readonly Draft<ContainerResizePolicy>[]> = eachKeyed((unique) =>
+  fields({
+    resourceName: [atItem(unique), atList(resizableResource)],
+    restartPolicy: [atList(resizeRestart), where(() => surroundings.get().spec.restartPolicy === 'Never', atList(noRestart))],
+  }),
 );
 
 /** The rules that regular, init and ephemeral containers share. */
@@ -70,7 +71,7 @@ export const anyContainer: Rule<Draft<Container>> = all(
   fields({
     imagePullPolicy: untilError(nonEmpty(), among('Always', 'IfNotPresent', 'Never')),
     resources: (resources, path) => validateResources(resources, path, surroundings.get().claims),
-    resizePolicy: either(() => surroundings.get().spec.restartPolicy === 'Never', resizeInPlace, anyResize),
+    resizePolicy,
     securityContext: optional((settings, path) =>
       validateSecurityContext(settings, path, surroundings.get().spec.hostUsers ?? true),
     ),

@@ -98,6 +98,7 @@ function mappedOnce(): Rule<Draft<ContainerExtendedResourceRequest>> {
 }
 
 const validateAnnotations = validator<Pod>(frozenAnnotations, podAnnotations);
+const validateHealth = validator<Pod>(resourceHealth);
 
 /** Validates an update of a pod's status subresource. */
 export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
@@ -116,6 +117,6 @@ export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[]
     ...(hasClaims ? claimsOf(old.spec)(status, 'status') : []),
     ...addresses(status, 'status'),
     ...containerUsers(old.spec)(status, 'status'),
-    ...resourceHealth(old.spec)(status, 'status'),
+    ...validateHealth(pod, old),
   ];
 }

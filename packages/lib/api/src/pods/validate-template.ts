@@ -1,3 +1,4 @@
+import { hasErrors } from '../errors/field-error.js';
 import type { LabelSelector, PodTemplateSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { labelSelectorRequirements } from '../selectors/label-selector.js';
@@ -73,7 +74,7 @@ export function selective(kind: string): Rule<Selector> {
 }
 
 export function hasMalformedSelector({ selector }: Workload): boolean {
-  return validateLabelSelector(selector, 'spec.selector').length > 0;
+  return hasErrors(() => validateLabelSelector(selector, 'spec.selector'));
 }
 
 /** Whether a workload would not find a pod with these labels. False for a malformed selector, which has errors of its own. */

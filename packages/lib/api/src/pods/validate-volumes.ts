@@ -10,7 +10,6 @@ import {
   eachUnindexed,
   fields,
   isSet,
-  noErrors,
   optional,
   type Rule,
   reportedAt,
@@ -19,7 +18,7 @@ import {
   when,
   where,
 } from '../validation/rules.js';
-import { forbid, format, nonEmpty, present, reject, requiredAmong, requiredFormat, textThat } from '../validation/value-rules.js';
+import { forbid, format, nonEmpty, present, reject, requiredAmong, requiredFormat } from '../validation/value-rules.js';
 import { compareQuantities } from '../values/quantity.js';
 import { filePath } from './paths.js';
 import { claimTemplate } from './validate-claim.js';
@@ -30,17 +29,8 @@ const iscsiNameMax = 64;
 
 type SourceName = Exclude<keyof Volume, 'name'>;
 
-/** The pod or template whose volumes are validated. */
-interface Owner {
-  /** Undefined for a template. */
-  readonly name: string | undefined;
-  /** The PVCs that will be created for the pod's ephemeral volumes. */
-  readonly generatedClaims: ReadonlySet<string>;
-  /** The volumes so far that have no errors, by name. */
-  readonly mountable: Map<string, Draft<Volume>>;
-}
-
-const owner = context<Owner>({ name: undefined, generatedClaims: new Set(), mountable: new Map() });
+/** The name of the pod whose volumes are validated. Undefined for a template. */
+const podName = context<string | undefined>(undefined);
 
 const filled = nonEmpty();
 const namedSecret: Rule<Draft<LocalObjectReference>> = optional(fields({ name: filled }));
@@ -91,7 +81,7 @@ const validators: { readonly [K in SourceName]: Rule<Draft<NonNullable<Volume[K]
   ephemeral: fields({ volumeClaimTemplate: untilError(present(), claimTemplate) }),
   image: fields({
     // A template may omit the reference, for an admission webhook to set.
-    reference: where(() => owner.get().name !== undefined, filled),
+    reference: where(() => podName.get() !== undefined, filled),
     pullPolicy: requiredAmong('Always', 'IfNotPresent', 'Never'),
   }),
 };
@@ -100,9 +90,6 @@ const sourceNames = Object.keys(validators) as SourceName[]; // safe cast: `vali
 
 /** Kubernetes' spelling of these sources in the path of the "more than 1 volume type" error. */
 const misspelt: Partial<Record<SourceName, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
-
-/** The sources that the current volume sets. */
-const sources = context<readonly SourceName[]>([]);
 
 function sourcesOf(volume: Draft<Volume>): SourceName[] {
   const keys = Object.keys(volume); // Searching a volume's few keys is faster than reading each absent source.
@@ -114,58 +101,46 @@ function validateSource<K extends SourceName>(name: K, volume: Draft<Volume>, pa
   return validators[name](source, `${path}.${name}`);
 }
 
-const firstSource: Rule<Draft<Volume>> = (volume = {}, path) => {
-  const [first] = sources.get();
-  return first === undefined ? [required(path, 'must specify a volume type')] : validateSource(first, volume, path);
-};
+/** The name of an ephemeral volume becomes part of its PVC's name. */
+const partOfClaimName: Rule<string> = unlessEmpty(
+  format((name) => {
+    if (!isSet(podName.get())) return [];
+    const claim = `${podName.get()}-${name}`;
+    return dns1123SubdomainProblems(claim).map((problem) => `PVC name ${JSON.stringify(claim)}: ${problem}`);
+  }),
+);
 
-const noFurtherSource: Rule<Draft<Volume>> = (_volume, path) => {
-  const further = sources.get().slice(1);
-  return further.map((name) => forbidden(`${path}.${misspelt[name] ?? name}`, 'may not specify more than 1 volume type'));
-};
-
-function claimNameProblems(volumeName: string): string[] {
-  const claim = `${owner.get().name}-${volumeName}`;
-  return dns1123SubdomainProblems(claim).map((problem) => `PVC name ${JSON.stringify(claim)}: ${problem}`);
-}
-
-/** Some sources make another name from the volume's. */
-const derivedNames: Rule<Draft<Volume>> = fields({
-  name: [
-    where(
-      ({ name = '', iscsi }) => iscsi?.initiatorName !== undefined && `${name}:${iscsi.targetPortal ?? ''}`.length > iscsiNameMax,
-      reject(
-        `Total length of <volume name>:<iscsi.targetPortal> must be under ${iscsiNameMax} characters if iscsi.initiatorName is specified.`,
-      ),
+const iscsiInterfaceName: Rule<Draft<Volume>> = fields({
+  name: where(
+    ({ name = '', iscsi }) => iscsi?.initiatorName !== undefined && `${name}:${iscsi.targetPortal ?? ''}`.length > iscsiNameMax,
+    reject(
+      `Total length of <volume name>:<iscsi.targetPortal> must be under ${iscsiNameMax} characters if iscsi.initiatorName is specified.`,
     ),
-    where(() => sources.get()[0] === 'ephemeral' && isSet(owner.get().name), unlessEmpty(format(claimNameProblems))),
-  ],
+  ),
 });
 
-const unusedName: Rule<string> = (name = '', path) => (owner.get().mountable.has(name) ? [duplicate(path, name)] : noErrors);
+const oneSource: Rule<Draft<Volume>> = (volume = {}, path) => {
+  const [first, ...further] = sourcesOf(volume);
+  if (first === undefined) return [required(path, 'must specify a volume type')];
 
-const soundVolume: Rule<Draft<Volume>> = sources.from(
-  sourcesOf,
-  firstSource,
-  derivedNames,
-  noFurtherSource,
-  fields({ name: [requiredFormat(dns1123LabelProblems), unusedName] }),
-);
-
-const makeMountable: Rule<Draft<Volume>> = (volume = {}) => {
-  owner.get().mountable.set(volume.name ?? '', volume);
-  return noErrors;
+  const errors = [...validateSource(first, volume, path), ...iscsiInterfaceName(volume, path)];
+  if (first === 'ephemeral') errors.push(...partOfClaimName(volume.name, `${path}.name`));
+  for (const name of further) {
+    errors.push(forbidden(`${path}.${misspelt[name] ?? name}`, 'may not specify more than 1 volume type'));
+  }
+  return errors;
 };
 
-const notGenerated = textThat(
-  (claim) => !owner.get().generatedClaims.has(claim),
-  'must not reference a PVC that gets created for an ephemeral volume',
-);
+/** What a volume must meet whatever the pod's other volumes are. */
+const soundVolume: Rule<Draft<Volume>> = all(oneSource, fields({ name: requiredFormat(dns1123LabelProblems) }));
 
-const volumeList: Rule<readonly Draft<Volume>[]> = each(
-  untilError(soundVolume, makeMountable),
-  fields({ persistentVolumeClaim: optional(fields({ claimName: notGenerated })) }),
-);
+/** Returns the names of the PVCs that will be created for the pod's ephemeral volumes. */
+function generatedClaims(volumes: readonly Draft<Volume>[], pod: string | undefined): ReadonlySet<string | undefined> {
+  const generating = isSet(pod) ? volumes.filter(({ ephemeral }) => ephemeral !== undefined) : [];
+  return new Set(generating.map(({ name }) => `${pod}-${name}`));
+}
+
+const generatedClaimUsed = reject('must not reference a PVC that gets created for an ephemeral volume');
 
 interface ValidatedVolumes {
   readonly errors: readonly FieldError[];
@@ -173,15 +148,23 @@ interface ValidatedVolumes {
   readonly valid: ReadonlyMap<string, Draft<Volume>>;
 }
 
-/** @param name the pod's name, which prefixes the PVCs of ephemeral volumes; undefined for templates */
-export function validateVolumes(volumes: readonly Draft<Volume>[], field: string, name?: string): ValidatedVolumes {
-  const generating = isSet(name) ? volumes.filter(({ ephemeral }) => ephemeral !== undefined) : [];
-  const pod: Owner = {
-    name,
-    generatedClaims: new Set(generating.map((volume) => `${name}-${volume.name}`)),
-    mountable: new Map(),
-  };
+/** @param pod the pod's name, which prefixes the PVCs of ephemeral volumes; undefined for templates */
+export function validateVolumes(volumes: readonly Draft<Volume>[], field: string, pod?: string): ValidatedVolumes {
+  const inPod = podName.from<Draft<Volume>>(() => pod, soundVolume);
+  const generated = generatedClaims(volumes, pod);
+  const errors: FieldError[] = [];
+  const valid = new Map<string, Draft<Volume>>();
 
-  const errors = owner.from<readonly Draft<Volume>[]>(() => pod, volumeList)(volumes, field);
-  return { errors, valid: pod.mountable };
+  for (const [index, volume] of volumes.entries()) {
+    const path = `${field}[${index}]`;
+    const { name = '', persistentVolumeClaim: { claimName } = {} } = volume;
+    const own = inPod(volume, path);
+    errors.push(...own);
+
+    if (valid.has(name)) errors.push(duplicate(`${path}.name`, name));
+    else if (own.length === 0) valid.set(name, volume);
+
+    if (generated.has(claimName)) errors.push(...generatedClaimUsed(claimName, `${path}.persistentVolumeClaim.claimName`));
+  }
+  return { errors, valid };
 }

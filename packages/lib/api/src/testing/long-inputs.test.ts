@@ -9,7 +9,7 @@ import { type Manager, managerKey } from '../apply/managers.js';
 import { modelApplySchema } from '../apply/model-apply-schema.js';
 import { computeOwnershipChange } from '../apply/ownership.js';
 import { JsonPath } from '../columns/json-path.js';
-import { fieldErrorsMax } from '../errors/field-error.js';
+import { fieldErrorsMax, firstErrors } from '../errors/field-error.js';
 import { kinds } from '../kinds/kinds.js';
 import { jsonPatch } from '../patch/json-patch.js';
 import { strategicMergePatch } from '../patch/strategic-merge-patch.js';
@@ -163,4 +163,12 @@ test('merges 20,000 managedFields entries with operation Update into 10 without 
   const together = unionOf(capped.map(({ fields }) => fields));
   assert.ok(equalSets(together, { 'f:data': Object.fromEntries(list(20_000, (i) => [`f:k${i}`, leaf])) as FieldSet }));
   assert.equal(new Set(capped.map(managerKey)).size, 10);
+});
+
+test('a selector with more than half the limit of errors gets each error once', () => {
+  const matchLabels = Object.fromEntries(list(600, (index) => [`-${index}`, 'a']));
+  const errors = firstErrors(
+    () => kinds.deployments.validate?.({ spec: { selector: { matchLabels }, strategy: { type: 'Recreate' } } }) ?? [],
+  );
+  assert.equal(errors.length, 601);
 });

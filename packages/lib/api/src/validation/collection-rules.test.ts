@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fieldErrorText } from '../errors/field-error.js';
-import { distinct, eachEntry, entryKey, entryValue, keyAtMap, valueAt } from './collection-rules.js';
+import { distinct, eachEntry, entryKey, entryValue, keyAtMap, mapKeys, valueAt } from './collection-rules.js';
 import { atPath, type Rule, type StringMap, transformed } from './rules.js';
 import { unchanged } from './update-rules.js';
 import { forbid, maxBytes, present, reject } from './value-rules.js';
@@ -32,4 +32,18 @@ test('transformed transforms the old value too', () => {
   const rule: Rule<string> = transformed((text) => text?.toLowerCase(), unchanged());
   assert.deepEqual(rule('Ab', 'x', { old: 'aB' }), []);
   assert.equal(rule('Ab', 'x', { old: 'c' }).length, 1);
+});
+
+test('the rules of maps and of repeats see the old value', () => {
+  const rules: Rule<StringMap>[] = [
+    eachEntry(entryValue(unchanged())),
+    eachEntry(entryKey(unchanged())),
+    eachEntry(keyAtMap(unchanged())),
+    mapKeys(unchanged()),
+  ];
+  for (const rule of rules) {
+    assert.equal(rule({ a: '1' }, 'x', { old: { a: '1' } }).length, 0);
+    assert.equal(rule({ a: '1' }, 'x', { old: {} }).length, 1);
+  }
+  assert.equal(distinct(String, unchanged())(['a', 'a'], 'x', { old: ['a', 'b'] }).length, 1);
 });

@@ -1,3 +1,4 @@
+import { defined } from '@flotilla/base';
 import { duplicate, type FieldError, notSupported } from '../errors/field-error.js';
 import type { Draft } from '../objects.js';
 
@@ -291,6 +292,12 @@ export function context<V>(fallback: V): Context<V> {
       };
     },
   };
+}
+
+/** A context without a fallback, for state that must never be shared between validations. */
+export function requiredContext<V>(): Context<V> {
+  const { get, from } = context<V | undefined>(undefined);
+  return { get: () => defined(get(), 'the rule runs inside `from` of its context'), from };
 }
 
 /** Turns the rules of a whole object into a hook of its definition, such as `validate` or `validateUpdate`. */

@@ -17,6 +17,7 @@ import {
   optional,
   type Rule,
   reportedAt,
+  requiredContext,
   unlessEmpty,
   untilError,
   validator,
@@ -120,4 +121,8 @@ test('a context reaches inner rules, and ends with its validation even if that i
 
   firstErrors(() => validator<Thing>(rule)({ parts: Array(2 * fieldErrorsMax).fill({}) }, { type: 'Legacy' }));
   assert.equal(isLenient.get(), false);
+});
+
+test('a required context has no value outside its rules', () => {
+  assert.throws(() => requiredContext<string>().get(), /inside `from`/);
 });

@@ -76,11 +76,11 @@ function validateOneOutcome({ holds, changed }: Change): FieldError[] {
   return errorsThatApply([
     [
       holds('Complete') && holds('Failed') && changed('Complete', 'Failed'),
-      inConditions('cannot set Complete=True and Failed=true conditions'),
+      () => inConditions('cannot set Complete=True and Failed=true conditions'),
     ],
     [
       holds('Complete') && holds('FailureTarget') && changed('Complete', 'FailureTarget'),
-      inConditions('cannot set Complete=True and FailureTarget=true conditions'),
+      () => inConditions('cannot set Complete=True and FailureTarget=true conditions'),
     ],
   ]);
 }
@@ -91,15 +91,15 @@ function validateCompletionTime({ status, holds, changed }: Change): FieldError[
   return errorsThatApply([
     [
       completionTime !== undefined && !holds('Complete') && changed('Complete', 'completionTime'),
-      invalid(at('completionTime'), completionTime, 'cannot set completionTime when there is no Complete=True condition'),
+      () => invalid(at('completionTime'), completionTime, 'cannot set completionTime when there is no Complete=True condition'),
     ],
     [
       completionTime === undefined && holds('Complete') && changed('Complete', 'completionTime'),
-      required(at('completionTime'), 'completionTime is required for Complete jobs'),
+      () => required(at('completionTime'), 'completionTime is required for Complete jobs'),
     ],
     [
       (completionTime ?? startTime ?? '') < (startTime ?? '') && changed('startTime', 'completionTime'),
-      invalid(at('completionTime'), completionTime, 'must be equal to or after `startTime`'),
+      () => invalid(at('completionTime'), completionTime, 'must be equal to or after `startTime`'),
     ],
   ]);
 }
@@ -110,11 +110,11 @@ function validateInterimConditions({ holds, changed }: Change): FieldError[] {
     [
       // Kubernetes also applies this rule when only `failedIndexes` changes. No valid write leads to such a Job.
       holds('Failed') && !holds('FailureTarget') && changed('Failed', 'FailureTarget'),
-      inConditions('cannot set Failed=True condition without the FailureTarget=true condition'),
+      () => inConditions('cannot set Failed=True condition without the FailureTarget=true condition'),
     ],
     [
       holds('Complete') && !holds('SuccessCriteriaMet') && changed('Complete', 'SuccessCriteriaMet'),
-      inConditions('cannot set Complete=True condition without the SuccessCriteriaMet=true condition'),
+      () => inConditions('cannot set Complete=True condition without the SuccessCriteriaMet=true condition'),
     ],
   ]);
 }
@@ -126,18 +126,18 @@ function validateFinished({ job, status, changed }: Change): FieldError[] {
   const uncountedPods = (uncounted.succeeded ?? []).length + (uncounted.failed ?? []).length;
 
   return errorsThatApply([
-    [active > 0 && changed('finished', 'active'), invalid(at('active'), active, 'active>0 is invalid for finished job')],
+    [active > 0 && changed('finished', 'active'), () => invalid(at('active'), active, 'active>0 is invalid for finished job')],
     [
       startTime === undefined && changed('finished', 'startTime') && !emptyAndSuspended,
-      required(at('startTime'), 'startTime is required for finished job'),
+      () => required(at('startTime'), 'startTime is required for finished job'),
     ],
     [
       uncountedPods > 0 && changed('finished', 'uncountedTerminatedPods'),
-      invalid(at('uncountedTerminatedPods'), uncounted, 'must be empty for finished job'),
+      () => invalid(at('uncountedTerminatedPods'), uncounted, 'must be empty for finished job'),
     ],
     [
       terminating > 0 && changed('finished', 'terminating'),
-      invalid(at('terminating'), terminating, 'terminating>0 is invalid for finished job'),
+      () => invalid(at('terminating'), terminating, 'terminating>0 is invalid for finished job'),
     ],
   ]);
 }
@@ -153,21 +153,22 @@ function validateSuccessCriteria({ job, holds }: Change): FieldError[] {
   return errorsThatApply([
     [
       holds('SuccessCriteriaMet') && holds('Failed'),
-      inConditions('cannot set SuccessCriteriaMet=True and Failed=true conditions'),
+      () => inConditions('cannot set SuccessCriteriaMet=True and Failed=true conditions'),
     ],
     [
       holds('SuccessCriteriaMet') && holds('FailureTarget'),
-      inConditions('cannot set SuccessCriteriaMet=True and FailureTarget=true conditions'),
+      () => inConditions('cannot set SuccessCriteriaMet=True and FailureTarget=true conditions'),
     ],
     [
       job.spec?.successPolicy !== undefined && !holds('SuccessCriteriaMet') && holds('Complete'),
-      inConditions('cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True'),
+      () => inConditions('cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True'),
     ],
   ]);
 }
 
-function errorsThatApply(rules: readonly (readonly [applies: boolean, error: FieldError])[]): FieldError[] {
-  return rules.flatMap(([applies, error]) => (applies ? [error] : []));
+/** Creates only the errors that apply, because each one counts toward the limit of `firstErrors`. */
+function errorsThatApply(rules: readonly (readonly [applies: boolean, error: () => FieldError])[]): FieldError[] {
+  return rules.flatMap(([applies, error]) => (applies ? [error()] : []));
 }
 
 function validateIndexes({ job, status, changed }: Change): FieldError[] {
